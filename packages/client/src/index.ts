@@ -50,7 +50,7 @@ export type {
 export { TaskCgroups } from './cgroups/task-cgroups.js';
 export type { TaskCgroupsOptions } from './cgroups/task-cgroups.js';
 export { ExecDriver } from './drivers/exec/exec-driver.js';
-export type { ExecDriverDeps } from './drivers/exec/exec-driver.js';
+export type { ExecDriverDeps } from './drivers/exec/sandbox-driver.js';
 export { execOptions } from './drivers/exec/exec-options.js';
 export type { ExecOptions } from './drivers/exec/exec-options.js';
 export { rawExecOptions, RawExecDriver } from './drivers/raw-exec-driver.js';
@@ -61,6 +61,7 @@ export type { ProcessDriverDeps, RawExecOptions } from './drivers/raw-exec-drive
 export { OWN_FOLDER } from './alloc-fs/records.js';
 export { RotatingFile } from './drivers/supervisor/rotating-file.js';
 export type { FilePosition, RotatingFileOptions } from './drivers/supervisor/rotating-file.js';
+export type { IsolationMode, NodeDriverOptions } from './drivers/node/node-options.js';
 export { NodeDriver } from './drivers/node-driver.js';
 export type { NodeDriverDeps, NodePrograms } from './drivers/node-driver.js';
 export type { TaskContext } from './drivers/node/module-task.js';

@@ -30,7 +30,7 @@ function valueOf(field: Field): string {
     case 'secret':
       return '""';
     case 'strings':
-      return '[]';
+      return JSON.stringify(field.someOf ?? []);
     default:
       return '{}';
   }

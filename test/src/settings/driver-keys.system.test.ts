@@ -9,6 +9,7 @@ import {
   type TaskDriver,
   type TaskStart,
 } from '@steppe/client';
+import { nodeDriverOptions } from '@steppe/client/internal';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { podmanDriver } from '../../../packages/containers/src/podman/podman-driver.js';
 import { readPodmanTaskSettings } from '../../../packages/containers/src/podman/podman-task-settings.js';
@@ -76,6 +77,7 @@ async function driverKeys(): Promise<readonly string[]> {
       key === 'allowed_modes' ? modes.map((mode) => `${key}.${mode}`) : key,
     ),
     'node.task': await ofTask(new NodeDriver(deps)),
+    'node.plugin': await knownTo(nodeDriverOptions),
     'docker.task': askedBy(() => readTaskSettings('docker', { image: 'a' })),
     'docker.plugin': askedBy(() => readPluginSettings({ logging: {} })),
     'podman.task': askedBy(() => readPodmanTaskSettings({ image: 'a' }, { allocId: '', dnsServers: [] })),

@@ -52,6 +52,13 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
     keys: below('node.task', 'module args isolation'),
     effect: processes('node runs its module with its args in a %s'),
   },
+  {
+    keys: ['node.plugin.allowed_isolation'],
+    effect: {
+      file: 'test/src/e2e/node-sandbox.system.test.ts',
+      name: 'a task that names no mode is sandboxed where only that is allowed',
+    },
+  },
   { keys: ['node.task.heartbeat'], effect: processes('node ends a module that blocks for longer than its heartbeat') },
   {
     keys: [

@@ -90,7 +90,7 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     warning: 'Tasks start without: consul',
   },
   {
-    use: '`dns` for the drivers `raw_exec` and `node`',
+    use: '`dns` for the drivers `raw_exec` and `node`, except in a sandbox',
     outcome: 'ignored',
     example: { group: block('network', block('dns', 'servers = ["192.0.2.53"]')) },
     warning: 'Tasks start without: dns',

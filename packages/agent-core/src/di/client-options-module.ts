@@ -1,7 +1,14 @@
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { execOptions, rawExecOptions } from '@steppe/client';
-import { ClientRuntimeOptions, ExecOptions, FingerprintOptions, RawExecOptions } from '@steppe/client/di';
+import {
+  ClientRuntimeOptions,
+  ExecOptions,
+  FingerprintOptions,
+  NodeDriverOptions,
+  RawExecOptions,
+} from '@steppe/client/di';
+import { nodeDriverOptions } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { parseCores, type ReservedResources } from '@steppe/domain';
 import { tmpdir } from 'node:os';
@@ -98,6 +105,9 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     const isOn = ['1', 'true'].includes(client.options['driver.raw_exec.enable'] ?? '');
     return { ...options, enabled: options.enabled || devMode || isOn };
   });
+  provide(bind(NodeDriverOptions), { config: AgentConfig }, ({ config }) =>
+    nodeDriverOptions(blockOf(config.plugin.find(({ name }) => name === 'node')?.config)),
+  );
   provide(bind(ExecOptions), { config: AgentConfig }, ({ config }) => ({
     ...execOptions(blockOf(config.plugin.find(({ name }) => name === 'exec')?.config)),
     chrootEnv: Object.keys(config.client.chrootEnv).length === 0 ? undefined : config.client.chrootEnv,

@@ -3,7 +3,8 @@ import type { Logger } from '@steppe/runtime';
 import { errorMessage, goQuote } from '@steppe/values';
 import type { GroupNetworks } from '../drivers/group-networks.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
-import { PLAIN_DRIVER, type DnsSettings, type DriverAbilities, type GroupNetwork } from '../drivers/alloc-context.js';
+import { taskAbilities } from '../drivers/task-abilities.js';
+import type { DnsSettings, DriverAbilities, GroupNetwork } from '../drivers/alloc-context.js';
 import type { CurrentAllocation } from '../hooks/allocation-hook.js';
 import type { NameLister, TextReader } from '../host/text-reader.js';
 import { bridgesOf, type BridgeOptions } from '../networks/bridge-options.js';
@@ -220,11 +221,11 @@ export function networkProblem({ networks: [network], tasks }: TaskGroup, driver
   if (mode === 'host') {
     return hasHostname ? 'hostname cannot be set on task group using "host" networking mode' : undefined;
   }
-  for (const { name, driver } of tasks) {
+  for (const { name, driver, config } of tasks) {
     const known = drivers.get(driver);
     // The task itself reports a missing driver.
     if (known === undefined) continue;
-    const { groupNetwork, hostname } = known.abilities ?? PLAIN_DRIVER;
+    const { groupNetwork, hostname } = taskAbilities(known, { config });
     if (!groupNetwork) return `task ${name} does not support ${goQuote(mode)} networking mode`;
     if (hasHostname && !hostname) return `hostname is not currently supported on driver ${driver}`;
   }

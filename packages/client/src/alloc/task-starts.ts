@@ -8,7 +8,8 @@ import {
   type TaskGroup,
 } from '@steppe/domain';
 import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
-import { PLAIN_DRIVER, type DriverAbilities } from '../drivers/alloc-context.js';
+import type { DriverAbilities } from '../drivers/alloc-context.js';
+import { taskAbilities } from '../drivers/task-abilities.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { tokenVariable } from '../identity/token-destinations.js';
 import type { GroupInput } from '../interpolation/alloc-variables.js';
@@ -84,8 +85,8 @@ export class TaskStarts {
     return isContained ? DIRECTORIES_IN_CONTAINER : this.#deps.directories.task(allocId, task.name);
   }
 
-  abilities({ driver }: Task): DriverAbilities {
-    return this.#deps.drivers.get(driver)?.abilities ?? PLAIN_DRIVER;
+  abilities(task: Task): DriverAbilities {
+    return taskAbilities(this.#deps.drivers.get(task.driver), task);
   }
 
   /** @param added - variables that replace those of the job */
@@ -122,6 +123,7 @@ export class TaskStarts {
           secrets: directories.secrets,
         },
         canMount: disk.canMount === true,
+        fileSystem: abilities.fileSystem,
         origin: {
           namespace: allocation.namespace,
           jobId: job.id,
@@ -170,11 +172,20 @@ export class TaskStarts {
       node: node(),
       directories: this.folderNames(task, allocation.id),
       groupAddress: network.current?.address ?? '',
-      host: this.abilities(task).environment === 'own' ? {} : host,
+      host: { ...(this.abilities(task).environment === 'own' ? {} : host), ...this.#portVariable(task) },
       parentCgroup,
       tokens: await tokens(task),
       ...fromHooks,
     });
+  }
+
+  #portVariable(task: Task): Variables {
+    const { assigned, network } = this.#deps;
+    const { portVariable } = this.abilities(task);
+    const [port, ...others] = assigned().allocation.allocatedResources?.shared?.ports ?? [];
+    if (portVariable === undefined || port === undefined || others.length > 0) return {};
+    // In the node's network, nothing forwards to the port that `to` names.
+    return { [portVariable]: `${network.current !== undefined && port.to > 0 ? port.to : port.value}` };
   }
 }
 

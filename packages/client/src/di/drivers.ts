@@ -13,6 +13,7 @@ import {
   ExecDriver,
   ExecOptions,
   NodeDriver,
+  NodeDriverOptions,
   RawExecDriver,
   RawExecOptions,
   TaskCgroups,
@@ -33,7 +34,11 @@ export function bindDrivers(bind: Bind): void {
     { options: RawExecOptions, ...shared },
     ({ options, ...deps }) => new RawExecDriverImpl(options, deps),
   );
-  provide(bind(DefaultNodeDriver), shared, (deps) => new NodeDriverImpl(deps));
+  provide(
+    bind(DefaultNodeDriver),
+    { options: optional(NodeDriverOptions), sandbox: optional(ExecOptions), ...shared },
+    (deps) => new NodeDriverImpl(deps),
+  );
   provide(
     bind(DefaultExecDriver),
     { options: optional(ExecOptions), ...shared },

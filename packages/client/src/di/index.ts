@@ -26,6 +26,7 @@ export {
   MemoryFingerprinter,
   NetworkFingerprinter,
   NodeDriver,
+  NodeDriverOptions,
   NodeIdentity,
   NomadFingerprinter,
   OsFingerprinter,

@@ -69,6 +69,10 @@ export const TaskCgroups = token<core.TaskCgroups>('@steppe/client/TaskCgroups')
 export type ExecOptions = core.ExecOptions;
 export const ExecOptions = token<core.ExecOptions>('@steppe/client/ExecOptions');
 
+/** Options of the `node` driver; the application may bind them. */
+export type NodeDriverOptions = core.NodeDriverOptions;
+export const NodeDriverOptions = token<core.NodeDriverOptions>('@steppe/client/NodeDriverOptions');
+
 /** Replaceable: the driver `exec`. */
 export const ExecDriver = token<core.TaskDriver>('@steppe/client/ExecDriver');
 

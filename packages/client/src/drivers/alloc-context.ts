@@ -12,6 +12,8 @@ export interface AllocContext {
   };
   /** Whether the agent may create mounts in these directories; default false. */
   readonly canMount?: boolean;
+  /** The view of the files for which the agent has prepared the task's directories and variables. */
+  readonly fileSystem?: DriverAbilities['fileSystem'];
   readonly origin: TaskOrigin;
   /** Ports of the group, with the address of the node on which each was reserved. */
   readonly ports: readonly AllocatedPort[];
@@ -109,6 +111,8 @@ export interface DriverAbilities {
    * makes that user the owner of the task's files.
    */
   readonly defaultUser?: string;
+  /** A variable that gets the port to listen on, if the group has exactly one. The job's own value takes precedence. */
+  readonly portVariable?: string;
 }
 
 /** Abilities of drivers that do not state any. */

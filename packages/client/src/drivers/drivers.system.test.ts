@@ -366,10 +366,10 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
 
 test.each<[object, string]>([
   [{}, 'node: config.module must be a string, got nothing'],
-  [{ module: 'x', isolation: 'vm' }, 'node: config.isolation must be process or thread, got "vm"'],
+  [{ module: 'x', isolation: 'vm' }, 'node: config.isolation must be process or thread or sandbox, got "vm"'],
   [{ module: 'x', heartbeat: 'soon' }, 'node: config.heartbeat must be a duration of at least 100ms, got "soon"'],
   [{ module: 'x', heartbeat: '1ms' }, 'node: config.heartbeat must be a duration of at least 100ms, got "1ms"'],
-  [{ module: 'x', isolation: true }, 'node: config.isolation must be process or thread, got "true"'],
+  [{ module: 'x', isolation: true }, 'node: config.isolation must be process or thread or sandbox, got "true"'],
 ])('node %j: %s', async (config, message) => {
   await expect(start(node, config)).rejects.toThrow(message);
 });

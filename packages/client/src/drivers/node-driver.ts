@@ -8,7 +8,19 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { limitsOf, type TaskCgroups } from '../cgroups/task-cgroups.js';
 import { DriverConfig } from './driver-config.js';
 import { isFile } from '../host/file-checks.js';
-import { preloadOf, type ModuleTask } from './node/module-task.js';
+import { clientError } from '../errors.js';
+import type { DriverAbilities } from './alloc-context.js';
+import { execOptions, type ExecOptions } from './exec/exec-options.js';
+import type { ModuleTask } from './node/module-task.js';
+import { nodeCommand, withLeastMemory } from './node/node-command.js';
+import {
+  defaultIsolation,
+  ISOLATION_MODES,
+  nodeDriverOptions,
+  type IsolationMode,
+  type NodeDriverOptions,
+} from './node/node-options.js';
+import { isSandboxHandle, NodeSandbox } from './node/node-sandbox.js';
 import { startThread } from './node/thread-runner.js';
 import { requireOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
@@ -31,17 +43,21 @@ export interface NodePrograms {
 export interface NodeDriverDeps {
   readonly clock: Clock;
   readonly programs?: NodePrograms;
-  /** Limits the resources of tasks; default: only the size of their heap. */
+  /** Limits the resources of tasks; default: only the size of their heap, and there is no sandbox. */
   readonly cgroups?: TaskCgroups | undefined;
+  /** Default: all modes are allowed. */
+  readonly options?: NodeDriverOptions | undefined;
+  /** The settings of the `exec` driver, which apply to the sandbox. */
+  readonly sandbox?: ExecOptions | undefined;
 }
 
 const SETTINGS = DRIVER_SETTINGS.node;
+const WITHOUT_CGROUPS = 'Driver cannot limit tasks without cgroups';
 const SHORTEST_HEARTBEAT_MS = 100;
 
 /**
- * Runs a JavaScript module in its own process or in a thread. Settings: `module`, `args`, `isolation` (`process` or
- * `thread`) and `heartbeat`, the longest time its event loop may be blocked. If the default export is a function, it is
- * called, and the task ends when it returns.
+ * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `args`, `isolation` and
+ * `heartbeat`, the longest time its event loop may be blocked.
  */
 export class NodeDriver extends ProcessDriver implements TaskDriver {
   readonly name = 'node';
@@ -49,18 +65,38 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
   readonly #cgroups: TaskCgroups | undefined;
   readonly #clock: Clock;
   readonly #programs: () => NodePrograms;
+  readonly #options: NodeDriverOptions;
+  readonly #sandbox: NodeSandbox | undefined;
 
-  constructor({ cgroups, clock, programs }: NodeDriverDeps) {
+  constructor({ cgroups, clock, programs, options = nodeDriverOptions(), sandbox = execOptions() }: NodeDriverDeps) {
     const installed = (): NodePrograms => programs ?? installedPrograms();
     super(new SupervisedTasks({ clock, program: () => installed().supervisor }));
     this.#cgroups = cgroups;
     this.#clock = clock;
     this.#programs = installed;
+    this.#options = options;
+    this.#sandbox =
+      cgroups && new NodeSandbox(sandbox, { cgroups, clock, ...(programs && { program: programs.supervisor }) });
+  }
+
+  abilitiesFor(config: TaskStart['config']): DriverAbilities | undefined {
+    const sandbox = this.#sandboxFor(config);
+    return sandbox && { ...sandbox.abilities, portVariable: 'PORT' };
   }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
+    const problem = this.#sandbox === undefined ? WITHOUT_CGROUPS : await this.#sandbox.findProblem();
+    const modes = this.#options.allowedIsolation.filter((mode) => mode !== 'sandbox' || problem === undefined);
+    if (modes.length === 0) {
+      const healthDescription = `allowed_isolation has only "sandbox": ${problem}`;
+      return { attributes: {}, detected: false, healthy: false, healthDescription };
+    }
     return {
-      attributes: { 'driver.node': '1', 'driver.node.version': process.versions.node },
+      attributes: {
+        'driver.node': '1',
+        'driver.node.version': process.versions.node,
+        'driver.node.isolation': modes.join(','),
+      },
       detected: true,
       healthy: true,
       healthDescription: 'Healthy',
@@ -69,37 +105,31 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
 
   async start(start: TaskStart): Promise<RunningTask> {
     const config = new DriverConfig(this.name, start.config, SETTINGS);
-    requireOwnUser(start, config);
-    const task: ModuleTask = {
-      module: moduleOf(config.text('module'), start),
+    const mode = this.#readIsolation(config, start);
+    if (mode !== 'sandbox') requireOwnUser(start, config);
+    const settings: Omit<ModuleTask, 'module'> = {
       args: config.texts('args'),
       heartbeatMs: heartbeatOf(config),
       title: taskProcessTitle('node', start),
     };
+    if (mode === 'sandbox') {
+      if (this.#sandbox === undefined) throw clientError({ code: 'DRIVER_START_REFUSED' }, WITHOUT_CGROUPS);
+      return this.#sandbox.start(start, settings, this.#programs().task);
+    }
+    const task: ModuleTask = { ...settings, module: moduleOf(config.text('module'), start) };
     const { network, cores = [] } = start.surroundings ?? {};
-    if (config.oneOf('isolation', ['process', 'thread'], 'process') === 'thread') {
+    if (mode === 'thread') {
       if (network !== undefined) throw config.invalid('isolation', 'must be "process" in a group with its own network');
       if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with reserved cores');
       const thread = await startThread(start, task, { clock: this.#clock, program: this.#programs().thread });
       return this.withCommands(thread, start);
     }
-    const { memoryMb, memoryMaxMb } = start.resources;
-    const cgroup = limitsOf(this.#cgroups, start, { memoryMb: Math.max(memoryMb, LEAST_MEMORY_MB) });
-    const memory = memoryMaxMb > 0 ? memoryMaxMb : memoryMb;
-    const { execArgv, env } = preloadOf(task, this.#programs().task, start.env);
+    const cgroup = limitsOf(this.#cgroups, withLeastMemory(start));
     const command = {
       command: process.execPath,
-      args: [
-        `--max-old-space-size=${cgroup === undefined ? memory : heapWithin(memory)}`,
-        '--enable-source-maps',
-        ...execArgv,
-        task.module,
-        ...task.args,
-      ],
-      env,
+      ...nodeCommand(task, start, { preload: this.#programs().task, isLimited: cgroup !== undefined }),
       network: await prepareProcessNetwork(start),
       cgroup,
-      heartbeatMs: task.heartbeatMs,
     };
     return this.withCommands(await this.tasks.start(start, command), start);
   }
@@ -112,11 +142,45 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     handle: Readonly<Record<string, unknown>>,
     start: TaskStart,
   ): Promise<RunningTask | undefined> {
+    if (this.#sandbox !== undefined && isSandboxHandle(handle)) return this.#sandbox.recover(handle, start);
     // A thread does not survive its agent.
     return Object.keys(handle).length === 0 ? undefined : super.recover(handle, start);
   }
 
+  override find(start: TaskStart): Promise<RunningTask | undefined> {
+    return this.#sandboxFor(start.config)?.find(start) ?? super.find(start);
+  }
+
+  #sandboxFor(config: TaskStart['config']): NodeSandbox | undefined {
+    const mode = ISOLATION_MODES.find((each) => each === config['isolation']) ?? defaultIsolation(this.#options);
+    return mode === 'sandbox' ? this.#sandbox : undefined;
+  }
+
+  /** @throws DRIVER_CONFIG_INVALID */
+  #readIsolation(config: DriverConfig, { surroundings }: TaskStart): IsolationMode {
+    const { allowedIsolation } = this.#options;
+    const mode = config.oneOf('isolation', ISOLATION_MODES, defaultIsolation(this.#options));
+    if (!allowedIsolation.includes(mode)) {
+      throw config.invalid(
+        'isolation',
+        `must be ${allowedIsolation.join(' or ')} on this node (allowed_isolation in its plugin "node")`,
+      );
+    }
+    // The agent has checked the user and chosen the paths before it knew the variables.
+    if (surroundings?.fileSystem === (this.#sandbox !== undefined && mode === 'sandbox' ? 'node' : 'own')) {
+      throw config.invalid('isolation', 'must be written without variables to turn the sandbox on or off');
+    }
+    return mode;
+  }
+
   protected async commandPlace(task: TaskStart): Promise<ExecContext> {
+    // The caller has only needed the permission for isolated tasks.
+    if (task.surroundings?.fileSystem === 'own') {
+      throw clientError(
+        { code: 'DRIVER_START_REFUSED' },
+        'cannot exec into a task that started before the sandbox became its default; restart the task',
+      );
+    }
     const network = await prepareProcessNetwork(task);
     return { launcher: network === undefined ? [] : networkLauncher(network), env: task.env, folder: task.taskFolder };
   }
@@ -135,16 +199,6 @@ function moduleOf(name: string, { taskFolder }: TaskStart): string {
     return own;
   }
 }
-
-/** Memory of a Node.js process outside its heap. */
-const RUNTIME_MB = 48;
-const LEAST_MEMORY_MB = 64;
-
-/** The garbage collector should react before the kernel kills the task. */
-const heapWithin = (memoryMb: number): number => {
-  const limit = Math.max(memoryMb, LEAST_MEMORY_MB);
-  return Math.max(limit - RUNTIME_MB, Math.floor(limit / 2));
-};
 
 const installedPrograms = (): NodePrograms => ({
   supervisor: driverProgram('task-supervisor'),

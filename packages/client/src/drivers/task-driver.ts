@@ -153,6 +153,11 @@ export interface TaskDriver extends Contribution {
   /** Default: {@link PLAIN_DRIVER}. */
   readonly abilities?: DriverAbilities;
   /**
+   * For drivers whose abilities depend on the task; `undefined` stands for `abilities`.
+   * @param config - the driver settings as the job has them: neither checked nor interpolated
+   */
+  abilitiesFor?(config: Readonly<Record<string, unknown>>): DriverAbilities | undefined;
+  /**
    * For drivers whose tasks can only join networks that the driver has created itself. The other tasks of the group join
    * these networks too.
    */

@@ -1,5 +1,6 @@
 import type { Task } from '@steppe/domain';
 import { findUser } from '../drivers/process-user.js';
+import type { DriverAbilities } from '../drivers/alloc-context.js';
 
 /** Nomad's defaults. */
 const DEFAULT_USERS: ReadonlySet<string> = new Set(['root', 'Administrator']);
@@ -24,8 +25,10 @@ export class DeniedUsers {
   }
 
   /** Differs from Nomad: compares ids too, because `user = "0"` is root as well. */
-  async includes({ driver, user }: Pick<Task, 'driver' | 'user'>): Promise<boolean> {
-    if (user === '' || !this.#drivers.has(driver)) return false;
+  async includes({ driver, user }: Pick<Task, 'driver' | 'user'>, abilities?: DriverAbilities): Promise<boolean> {
+    // The sandbox of `node` is that of `exec`, so it must not be a way around that driver's list.
+    const names = driver === 'node' && abilities?.fileSystem === 'own' ? [driver, 'exec'] : [driver];
+    if (user === '' || !names.some((each) => this.#drivers.has(each))) return false;
     // Containers take `user:group`, and run as root if the user is left out.
     const name = user.split(':', 1).join('') || '0';
     if (this.#users.has(name)) return true;

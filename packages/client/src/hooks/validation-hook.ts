@@ -1,3 +1,4 @@
+import { taskAbilities } from '../drivers/task-abilities.js';
 import type { DeniedUsers } from './denied-users.js';
 import { TASK_EVENTS } from '../task-events.js';
 import { volumeProblem } from '../volumes/volume-mounts.js';
@@ -16,7 +17,7 @@ export const validationHook = (allocation: AllocHookContext, deps: ValidationHoo
   forTask: (context) => ({
     setUp: async () => {
       const task = context.task();
-      if ((await deps.deniedUsers?.includes(task)) === true) {
+      if ((await deps.deniedUsers?.includes(task, taskAbilities(deps.drivers.get(task.driver), task))) === true) {
         const reason = `running as user ${JSON.stringify(task.user)} is disallowed`;
         throw hookFailure(TASK_EVENTS.hookFailed('validate', reason), 'stop');
       }

@@ -14,8 +14,11 @@ export function parseMounts(table: string): readonly Mount[] {
   });
 }
 
-export interface MountInfo {
-  readonly mountpoint: string;
+export interface MountInfo extends Pick<Mount, 'mountpoint' | 'type'> {
+  /** The same for all mounts of a file system. */
+  readonly deviceId: string;
+  /** The path in the file system that appears at the mountpoint. */
+  readonly root: string;
   /** Whether it receives mounts from a master, to which it sends none. */
   readonly isSlave: boolean;
   /** Whether mounts below it appear at its peers. */
@@ -25,10 +28,11 @@ export interface MountInfo {
 /** @param table - in the format of `/proc/self/mountinfo` */
 export const parseMountInfo = (table: string): readonly MountInfo[] =>
   table.split('\n').flatMap((line) => {
-    const [, , , , mountpoint, , ...tags] = line.split(' - ', 1).join('').split(' ');
+    const [fields = [], [type = ''] = []] = line.split(' - ', 2).map((part) => part.split(' '));
+    const [, , deviceId = '', root = '', mountpoint, , ...tags] = fields.map(unescapeMount);
     const has = (tag: string): boolean => tags.some((each) => each.startsWith(`${tag}:`));
     if (mountpoint === undefined) return [];
-    return [{ mountpoint: unescapeMount(mountpoint), isSlave: has('master'), isShared: has('shared') }];
+    return [{ mountpoint, type, deviceId, root, isSlave: has('master'), isShared: has('shared') }];
   });
 
 /** Finds the mount that contains a directory: the innermost one, and the latest of several at the same mountpoint. */

@@ -6,6 +6,7 @@ export { isPrivateDirReserved, reservePrivateDir } from '../alloc-fs/private-dir
 export { PRIVATE_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
 export { ServerFinder } from '../di/server-finder.js';
+export { nodeDriverOptions } from '../drivers/node/node-options.js';
 export { RegionGuard } from '../region/region-guard.js';
 export { noRegionStore } from '../region/region-record.js';
 export type { NodeSessionDeps } from '../runtime/node-session.js';

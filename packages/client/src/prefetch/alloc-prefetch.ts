@@ -4,6 +4,7 @@ import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { TaskPrefetch } from '../drivers/task-driver.js';
 import { volumeProblem } from '../volumes/volume-mounts.js';
 import { PREFETCH_EVENTS } from './prefetch-events.js';
+import { taskAbilities } from '../drivers/task-abilities.js';
 
 export type AllocPrefetchDeps = Pick<NodeDeps, 'drivers' | 'deniedUsers' | 'node'>;
 
@@ -69,7 +70,8 @@ export class AllocPrefetch {
   async #isRefused(task: Task): Promise<boolean> {
     const { deniedUsers, drivers, node } = this.#deps;
     const { assigned, group } = this.#runner;
-    if (group === undefined || (await deniedUsers?.includes(task)) === true) return true;
+    const abilities = taskAbilities(drivers.get(task.driver), task);
+    if (group === undefined || (await deniedUsers?.includes(task, abilities)) === true) return true;
     return volumeProblem({ ...assigned, group, task, node: node() }, drivers.get(task.driver)) !== undefined;
   }
 }

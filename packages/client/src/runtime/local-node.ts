@@ -165,8 +165,10 @@ export class LocalNode {
     const { devMode = false, lists = {} } = this.#options;
     const isChosen = allowlist('driver', lists)?.has('node') === true;
     if (devMode || isChosen || !this.#deps.enabledDrivers.has('node') || process.getuid?.() !== 0) return;
+    const { drivers, attributes } = this.#deps.driverWatch.found;
+    if (drivers['node']?.detected === false || attributes['driver.node.isolation'] === 'sandbox') return;
     this.#deps.logger.warn('the driver "node" runs the code of every job as root', {
-      fix: 'add it to the client option "driver.denylist", or to "driver.allowlist" if all jobs are trusted',
+      fix: 'set allowed_isolation = ["sandbox"] in plugin "node", or add it to the client option "driver.allowlist" if all jobs are trusted',
     });
   }
 

@@ -8,7 +8,8 @@ import {
   type VolumeMount,
 } from '@steppe/domain';
 import type { TaskDriver } from '../drivers/task-driver.js';
-import { PLAIN_DRIVER, type TaskMount } from '../drivers/alloc-context.js';
+import { taskAbilities } from '../drivers/task-abilities.js';
+import type { TaskMount } from '../drivers/alloc-context.js';
 
 export interface VolumeMountsInput {
   readonly allocation: Allocation;
@@ -50,7 +51,7 @@ export const taskMounts = (input: VolumeMountsInput): readonly TaskMount[] =>
 export function volumeProblem(input: VolumeMountsInput, driver: TaskDriver | undefined): string | undefined {
   const volumes = mountedVolumes(input);
   if (volumes.length === 0 || driver === undefined) return undefined;
-  if ((driver.abilities ?? PLAIN_DRIVER).fileSystem !== 'own') {
+  if (taskAbilities(driver, input.task).fileSystem !== 'own') {
     return `task driver "${driver.name}" for "${input.task.name}" does not support host volumes`;
   }
   const missing = volumes.filter(({ volume }) => volume === undefined).map(({ name }) => name);

@@ -211,7 +211,7 @@ function decodeScalar(
     case 'size':
       return sizeOf(value, place);
     case 'strings':
-      return stringsOf(value, place);
+      return stringsOf(value, place, field.someOf);
     case 'stringMap':
       return stringMapOf(value, place);
   }
@@ -317,9 +317,10 @@ function sizeOf(value: Hcl1Value, place: Place): number {
   }
 }
 
-function stringsOf(value: Hcl1Value, place: Place): readonly string[] {
+function stringsOf(value: Hcl1Value, place: Place, someOf?: readonly string[]): readonly string[] {
   if (value.kind !== 'list') throw invalid(value.at, place, `must be a list of strings, got ${describe(value)}`);
-  return value.items.map((item) => decodeString(item, place));
+  if (someOf !== undefined && value.items.length === 0) throw invalid(value.at, place, 'must not be empty');
+  return value.items.map((item) => oneOf(decodeString(item, place), someOf, item, place));
 }
 
 function stringMapOf(value: Hcl1Value, place: Place): Readonly<Record<string, string>> {

@@ -38,6 +38,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     no_pivot_root: noEffect(flag()),
     ...deniedIds,
   },
+  node: { allowed_isolation: strings('replace', { someOf: ['process', 'thread', 'sandbox'] }) },
   docker: {
     endpoint: string('', {
       pattern: /^$|^(unix|tcp|https?):\/\/./,

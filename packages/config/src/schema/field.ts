@@ -81,6 +81,8 @@ export interface StringsField extends FieldBase {
   readonly kind: 'strings';
   readonly default: readonly string[];
   readonly merge: 'append' | 'replace';
+  /** The list must name one or more of these, and nothing else. */
+  readonly someOf?: readonly string[];
   /** Whether an empty list replaces the earlier one, instead of counting as omitted. Default false. */
   readonly emptyCounts?: boolean;
   /** Whether the API shows an empty list as `[]` instead of `null`. */

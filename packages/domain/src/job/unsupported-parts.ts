@@ -16,7 +16,8 @@ const LEFT_OUT_OF_GROUPS: readonly Part<TaskGroup>[] = [
   [
     'dns',
     ({ networks: [network], tasks }) =>
-      network?.dns !== undefined && tasks.some(({ driver }) => WITHOUT_FILES.has(driver)),
+      network?.dns !== undefined &&
+      tasks.some(({ driver, config }) => WITHOUT_FILES.has(driver) && config['isolation'] !== 'sandbox'),
   ],
 ];
 const LEFT_OUT_OF_TASKS: readonly Part<Task>[] = [

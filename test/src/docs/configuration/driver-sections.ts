@@ -52,6 +52,9 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     'allowed_modes.ipc': '`["host"]` lets tasks ask for the IPC namespace of the node.',
     ...DENIED_IDS,
   }),
+  driver('node', 'See [Sandboxed Node.js tasks](../jobs/node-sandbox.md).', {
+    allowed_isolation: 'Values of `isolation` that tasks may use. Only `sandbox` confines them.',
+  }),
   driver('docker', 'See [Containers](../jobs/containers.md).', {
     endpoint: ['URL of the container engine.', '`DOCKER_HOST`, `"unix:///var/run/docker.sock"`, or a rootless socket'],
     'tls.ca': 'PEM file of the CA of `endpoint`.',

@@ -1,4 +1,5 @@
 import { execOptions, rawExecOptions } from '@steppe/client';
+import { nodeDriverOptions } from '@steppe/client/internal';
 import { AGENT_SCHEMA } from '../../../../packages/config/src/schema/agent-schema.js';
 import { CLIENT_OPTIONS } from '../../../../packages/config/src/schema/client-options.js';
 import { DRIVER_SETTINGS } from '../../../../packages/config/src/schema/driver-settings.js';
@@ -33,6 +34,7 @@ function driverDefaults(): Readonly<Record<string, Values>> {
   return {
     raw_exec: { ...rawExecOptions() },
     exec: { allowCaps: exec.allowedCapabilities, defaultPidMode: exec.pidMode, defaultIpcMode: exec.ipcMode },
+    node: { ...nodeDriverOptions() },
     docker: {
       ...docker,
       gc: { ...docker.gc, danglingContainers: docker.gc.dangling },

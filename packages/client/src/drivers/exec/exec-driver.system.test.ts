@@ -195,6 +195,30 @@ if (detected) {
       expect(stdout.split('\n')).toEqual(expect.arrayContaining(mounts));
     });
 
+    test("sees the file systems below a system directory read-only, without the agent's data", async () => {
+      const [shown, disk] = [createTempDirectory(), createTempDirectory()];
+      chmodSync(shown, 0o755);
+      const mounts = [
+        ['-t', 'tmpfs', 'tmpfs', disk],
+        ['--bind', disk, join(shown, 'a b')],
+        ['-t', 'tmpfs', 'tmpfs', join(shown, 'a b/inner')],
+        ['-t', 'proc', 'proc', join(shown, 'proc')],
+        ['--bind', allocation, join(shown, 'alias')],
+      ];
+      try {
+        for (const args of mounts) execFileSync('mount', ['--make-private', '-o', 'X-mount.mkdir', ...args]);
+        mkdirSync(join(disk, 'data'));
+        for (const file of ['tool', 'inner/tool', 'data/key']) writeFileSync(join(shown, 'a b', file), '');
+        chmodSync(allocation, 0o755);
+        const system = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+        const by = driverWith({}, { chrootEnv: { ...system, [shown]: '/opt' }, hiddenPaths: [join(disk, 'data')] });
+        const { stdout } = await run('cd /opt; touch "a b/new" "a b/inner/new"; find . -type f | sort', {}, by);
+        expect(stdout).toBe('./a b/inner/tool\n./a b/tool\n');
+      } finally {
+        for (const args of mounts.toReversed()) execFileSync('umount', args.slice(-1));
+      }
+    });
+
     test('has only the files of chroot_env, which need not contain any tool', async () => {
       const libraries = Object.fromEntries(['/lib', '/lib64', '/usr/lib'].map((path) => [path, path]));
       const chrootEnv = { ...libraries, '/bin/sh': '/bin/sh', '/etc/passwd': '/opt/users', '/missing': '/missing' };

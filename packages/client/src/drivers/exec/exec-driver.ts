@@ -1,242 +1,37 @@
 import type { DriverInfo } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
-import type { Clock } from '@steppe/runtime';
-import { taskProcessTitle } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
-import { execFile } from 'node:child_process';
-import { dirname, isAbsolute, join } from 'node:path';
-import { promisify } from 'node:util';
-import { openBelow } from '../../alloc-fs/directory.js';
 import { makeExecutable } from '../../alloc-fs/make-executable.js';
-import { recordsDirectory } from '../../alloc-fs/records.js';
-import { namesBelow } from '../../alloc-fs/resolve-path.js';
-import type { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { clientError } from '../../errors.js';
-import { writeResolverFile } from '../resolver-file.js';
-import type { ExecContext } from '../commands/exec-context.js';
 import { DriverConfig } from '../driver-config.js';
-import { ProcessDriver } from '../process-driver.js';
-import { resolveProcessUser } from '../process-user.js';
-import { driverProgram } from '../program.js';
-import { SupervisedTasks } from '../supervisor/supervised-task.js';
-import { TOOL_PATH } from '../../host/system-tools.js';
-import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from '../task-driver.js';
-import type { AllocContext } from '../alloc-context.js';
-import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
-import { taskNamespaceMode, type ExecOptions } from './exec-options.js';
+import type { RunningTask, TaskDriver, TaskStart } from '../task-driver.js';
 import { findInRoot } from './find-in-root.js';
-import {
-  confine,
-  createNamespaces,
-  enterLegacyTask,
-  enterNamespaces,
-  ISOLATION_TOOLS,
-  type Confinement,
-} from './isolated-command.js';
-import { ownBinds, rootDirScript, unsafeTarget, volumeBinds, type TaskBind } from './root-dir.js';
-import { SeccompLoader } from './seccomp-loader.js';
-import { SystemView } from './system-view.js';
-import { findMainProcess, waitForIsolatedShell } from './waiting-shell.js';
+import { SandboxDriver } from './sandbox-driver.js';
 
-export interface ExecDriverDeps {
-  readonly clock: Clock;
-  /** Path of the supervisor program; default: the installed one. */
-  readonly program?: string;
-  readonly cgroups: TaskCgroups;
-}
-
-const SETTINGS = DRIVER_SETTINGS.exec;
-const MAX_MOUNTS = 128;
-const DEFAULT_USER = 'nobody';
-const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
-/**
- * Fails with the reason if a tool or a privilege is missing. BusyBox lacks `env -S`, and util-linux before 2.34
- * `--root`.
- */
-const CHECK = `
-for tool in ${ISOLATION_TOOLS.join(' ')}; do
-  command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
-done
-env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
-
-/**
- * Runs a command in its own root filesystem, with the system's programs but without the node's other files, processes
- * and users. A node has this driver only if it can isolate tasks completely.
- */
-export class ExecDriver extends ProcessDriver implements TaskDriver {
+/** Runs a command in a sandbox. A node has this driver only if it can isolate tasks completely. */
+export class ExecDriver extends SandboxDriver implements TaskDriver {
   readonly name = 'exec';
-  readonly abilities = { fileSystem: 'own', groupNetwork: true, hostname: false, defaultUser: DEFAULT_USER } as const;
-  readonly #options: ExecOptions;
-  readonly #cgroups: TaskCgroups;
-  readonly #clock: Clock;
-  readonly #seccomp: SeccompLoader;
-  #canIsolate = false;
-
-  constructor(options: ExecOptions, { cgroups, clock, program }: ExecDriverDeps) {
-    super(
-      new SupervisedTasks({
-        clock,
-        program: () => program ?? driverProgram('task-supervisor'),
-        mainProcess: findMainProcess,
-      }),
-    );
-    this.#options = options;
-    this.#cgroups = cgroups;
-    this.#clock = clock;
-    this.#seccomp = new SeccompLoader(options.seccomp);
-  }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
-    const problem = await this.#findProblem();
-    return problem === undefined
-      ? {
-          attributes: { 'driver.exec': '1', 'driver.exec.seccomp': await this.#seccomp.detect() },
-          detected: true,
-          healthy: true,
-          healthDescription: 'Healthy',
-        }
-      : { attributes: {}, detected: false, healthy: false, healthDescription: problem };
+    const problem = await this.findProblem();
+    if (problem !== undefined) return { attributes: {}, detected: false, healthy: false, healthDescription: problem };
+    const attributes = { 'driver.exec': '1', 'driver.exec.seccomp': await this.seccomp.detect() };
+    return { attributes, detected: true, healthy: true, healthDescription: 'Healthy' };
   }
 
   async start(task: TaskStart): Promise<RunningTask> {
-    const config = new DriverConfig(this.name, task.config, SETTINGS);
+    const config = this.readConfig(task);
     const command = config.text('command');
-    const pidMode = taskNamespaceMode(config, 'pid', this.#options);
-    const ipcMode = taskNamespaceMode(config, 'ipc', this.#options);
-    const system = SystemView.ofTask(this.#options.chrootEnv);
-    const confinement = await this.#buildConfinement(task, config, system);
-    const { surroundings, taskFolder } = task;
-    if (surroundings === undefined) throw refused('the allocation directories are unknown');
-    const binds = bindsOf(taskFolder, surroundings, system);
-    const rootScript = rootDirScript({
-      mountPoint: join(recordsDirectory(taskFolder), 'root'),
-      system,
-      binds,
-      hiddenPaths: [dirname(surroundings.folders.allocation), ...(this.#options.hiddenPaths ?? [])],
-      resolverFile: await prepareResolverFile(taskFolder, surroundings, system),
-    });
-    const namespaces = createNamespaces({
-      title: taskProcessTitle('exec', task),
-      rootScript,
-      pidMode,
-      ipcMode,
-      network: surroundings.network?.namespace,
-    });
-    const { launcher, prefix } = confine(confinement, {
-      hasChrootEnv: this.#options.chrootEnv !== undefined,
-      initTitle: pidMode === 'host' ? undefined : taskProcessTitle('init', task),
-    });
-    const filter = await this.#seccomp.buildPrefix(confinement.capabilities);
-    const { path, source } = findInRoot(command, { system, binds }, task.taskName);
-    if (source !== undefined) makeExecutable(taskFolder, source);
-    const [program = '', ...args] = [...prefix, path, ...config.texts('args')];
-    const keepsChroot =
-      confinement.innerSetpriv === undefined && !hasCapability(confinement.capabilities, 'sys_chroot');
-    const running = await this.tasks.start(task, {
-      command: program,
-      args,
-      env: task.env,
-      launcher: [...filter, ...namespaces, ...launcher],
-      owner: confinement.user,
-      cgroup: this.#cgroups.planFor(task),
-      heartbeatMs: 0,
-      notes: keepsChroot ? ['Started with the capability sys_chroot: dropping it needs setpriv in chroot_env'] : [],
-    });
-    return this.withCommands(running, task);
-  }
-
-  protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
-    const config = new DriverConfig(this.name, task.config, SETTINGS);
-    const confinement = await this.#buildConfinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
-    const filter = await this.#seccomp.buildPrefix(confinement.capabilities);
-    const shell = await waitForIsolatedShell(pid, this.#clock);
-    if (shell === undefined) throw refused('the task has just ended');
-    const common = { env: task.env, cgroup: this.#cgroups.planFor(task) };
-    if (this.tasks.isImported(task)) {
-      const { user, workDirectory } = confinement;
-      if (user === undefined || user.uid === 0) {
-        throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
+    return this.startInSandbox(task, this.readSystemView(), (root) => {
+      const found = findInRoot(command, root);
+      if (found === undefined) {
+        throw clientError({ code: 'DRIVER_START_FAILED', task: task.taskName }, `file ${command} not found under path`);
       }
-      return { ...common, launcher: [...filter, ...enterLegacyTask(shell, user)], folder: workDirectory };
-    }
-    const { launcher, prefix } = confine(confinement, { hasChrootEnv: this.#options.chrootEnv !== undefined });
-    const title = taskProcessTitle('command', task);
-    return {
-      ...common,
-      launcher: [...filter, ...enterNamespaces(shell, { title, hasTerminal, user: confinement.user }), ...launcher],
-      prefix,
-      folder: undefined,
-    };
+      if (found.source !== undefined) makeExecutable(task.taskFolder, found.source);
+      return { command: found.path, args: config.texts('args'), env: task.env, heartbeatMs: 0 };
+    });
   }
 
-  async #buildConfinement(task: TaskStart, config: DriverConfig, system: SystemView): Promise<Confinement> {
-    const { allowedCapabilities, allowedUserCapabilities = allowedCapabilities, deniedIds } = this.#options;
-    const workDirectory = config.text('work_dir', '/');
-    if (!isAbsolute(workDirectory)) {
-      throw refused(`work_dir must be absolute but got relative path ${JSON.stringify(workDirectory)}`);
-    }
-    const asked = { add: config.texts('cap_add'), drop: config.texts('cap_drop') };
-    const ofRoot = capabilitiesOf({ ...asked, defaults: DEFAULT_CAPABILITIES, allowed: allowedCapabilities });
-    const problem = await this.#findProblem();
-    if (problem !== undefined) throw refused(`tasks cannot be isolated: ${problem}`);
-    const user = await resolveProcessUser({ user: task.user || DEFAULT_USER }, config, deniedIds);
-    const capabilities =
-      user === undefined || user.uid === 0
-        ? ofRoot
-        : capabilitiesOf({ ...asked, defaults: UNPRIVILEGED_CAPABILITIES, allowed: allowedUserCapabilities });
-    return { user, capabilities, workDirectory, innerSetpriv: SETPRIV_PATHS.find((path) => system.hasFile(path)) };
+  protected readConfig({ config }: TaskStart): DriverConfig {
+    return new DriverConfig(this.name, config, DRIVER_SETTINGS.exec);
   }
-
-  shareCores(cores: readonly number[]): void {
-    this.#cgroups.share(cores);
-  }
-
-  /** Why this node cannot isolate tasks; `undefined` if it can. */
-  async #findProblem(): Promise<string | undefined> {
-    if (this.#canIsolate) return undefined;
-    if (process.platform !== 'linux') return 'Driver needs Linux';
-    if (process.getuid?.() !== 0) return 'Driver must run as root';
-    if (this.#cgroups.problem !== undefined) return `Driver cannot limit tasks: ${this.#cgroups.problem}`;
-    try {
-      await promisify(execFile)('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH } });
-    } catch (error) {
-      const { stderr = '' } = error as { readonly stderr?: string };
-      return `Driver cannot isolate tasks: ${stderr.trim() || errorMessage(error)}`;
-    }
-    this.#canIsolate = true;
-    return undefined;
-  }
-}
-
-const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
-
-/** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
-function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
-  const { folders, mounts } = surroundings;
-  if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
-    throw refused('the propagation mode "bidirectional" needs a container');
-  }
-  if (mounts.length > MAX_MOUNTS) throw refused(`a task may have ${MAX_MOUNTS} volume mounts, got ${mounts.length}`);
-  const volumes = volumeBinds(mounts, system);
-  const unsafe = unsafeTarget(volumes);
-  if (unsafe !== undefined) {
-    throw refused(`a volume cannot be mounted at ${unsafe}, below a directory of the task, /proc or /dev`);
-  }
-  const own = ownBinds(taskDir, surroundings);
-  // Only the agent can write to their parents, so they are still directories when `mount` follows their paths.
-  for (const { source } of own) {
-    openBelow(folders.allocation, namesBelow(folders.allocation, source) ?? [], { create: true }).close();
-  }
-  return [...own, ...volumes];
-}
-
-/** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
-async function prepareResolverFile(
-  taskDir: string,
-  { dns, fallbackDns }: AllocContext,
-  system: SystemView,
-): Promise<string> {
-  // `chroot_env` may give tasks a file of the operator's choice.
-  const settings = dns ?? (system.showsOwn('/etc/resolv.conf') ? fallbackDns : undefined);
-  return settings === undefined ? '' : writeResolverFile(taskDir, settings);
 }

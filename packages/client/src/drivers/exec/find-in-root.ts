@@ -1,12 +1,17 @@
 import { isAbsolute, posix } from 'node:path';
 import { Directory, hasCode, using } from '../../alloc-fs/directory.js';
 import { resolvePath } from '../../alloc-fs/resolve-path.js';
-import { clientError } from '../../errors.js';
 import { isAtOrBelow, isLeaf, type Bind, type SystemView } from './system-view.js';
 
 const PROGRAM_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
 /** The command is looked for in every volume. */
 const MAX_STEPS = 64;
+
+/** What the root directory of a task contains. */
+export interface TaskRoot {
+  readonly system: SystemView;
+  readonly binds: readonly Bind[];
+}
 
 export interface FoundCommand {
   /** In the root of the task. */
@@ -17,13 +22,9 @@ export interface FoundCommand {
 
 /**
  * Finds the file of a command in the root directory of a task. As in Nomad, `local` comes first, even for an absolute path.
- * @throws DRIVER_START_FAILED if there is none
+ * @returns `undefined` if there is none
  */
-export function findInRoot(
-  command: string,
-  { system, binds }: { readonly system: SystemView; readonly binds: readonly Bind[] },
-  task: string,
-): FoundCommand {
+export function findInRoot(command: string, { system, binds }: TaskRoot): FoundCommand | undefined {
   const ofTask = ['/local', '/', ...binds.map(({ target }) => target)];
   const candidates = isAbsolute(command)
     ? [posix.join('/local', posix.resolve(command)), posix.resolve(command)]
@@ -38,7 +39,7 @@ export function findInRoot(
     const below = posix.relative(bind.target, path);
     if (mayBeFile(bind.source, below)) return { path: candidate, source: posix.join(bind.source, below) };
   }
-  throw clientError({ code: 'DRIVER_START_FAILED', task }, `file ${command} not found under path`);
+  return undefined;
 }
 
 /** A symlink that leads elsewhere, such as a virtual environment's `python`, can only be followed inside the task. */

@@ -2,6 +2,7 @@ import { shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
+import { Submounts } from './submounts.js';
 import { isLeaf, SystemView, type Bind } from './system-view.js';
 
 const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
@@ -66,20 +67,21 @@ export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string |
  */
 export function rootDirScript({ mountPoint, system, binds, hiddenPaths, resolverFile }: RootDirOptions): string {
   const root = shellQuote(mountPoint);
+  const submounts = new Submounts(hiddenPaths);
   return `
 set -e
 umask 022
 mkdir -p ${root}
 mount -t tmpfs -o mode=0755,nodev,size=64k tmpfs ${root}
 cd ${root}
-${systemFiles(SystemView.ofPrograms(), hiddenPaths)}
+${systemFiles(SystemView.ofPrograms(), submounts)}
 mkdir -p task old proc/sys/kernel
 # umount and setpriv read these two.
 ln -s ../task/proc/self proc/self
 cat /proc/sys/kernel/cap_last_cap >proc/sys/kernel/cap_last_cap
 mount -t tmpfs -o mode=0777,nodev tmpfs task
 cd task
-${systemFiles(system, hiddenPaths)}
+${systemFiles(system, submounts)}
 ${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? resolverFile : '')).join('\n')}
 ${KERNEL_FILES}
 ${binds.map(bind).join('\n')}
@@ -121,11 +123,14 @@ for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}"
 mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev`;
 
 /** Puts the node's files below the working directory. */
-const systemFiles = (system: SystemView, hiddenPaths: readonly string[]): string =>
+const systemFiles = (system: SystemView, submounts: Submounts): string =>
   [
-    ...system.binds.map((each) => bind({ ...each, readOnly: true })),
+    ...system.binds.flatMap((each) => [
+      each.isCopied === true ? copy(each) : bind({ ...each, readOnly: true }),
+      ...submounts.below(each).map(bindSubmount),
+    ]),
     ...symlinks([...system.links]),
-    ...system.appearancesOf(hiddenPaths).map(hide),
+    ...system.appearancesOf(submounts.hiddenPaths).map(hide),
   ].join('\n');
 
 /** One `ln` creates all links in the root that are named like their targets, such as `/bin`. */
@@ -150,7 +155,17 @@ function bind({ source, target, readOnly = false, isShared = false }: TaskBind):
   ].join('\n');
 }
 
-/** The path is missing if its parent is hidden, or if it is on a file system that is mounted below a bind. */
+/** A file system that has gone, is covered by another, or refuses root, must not keep all tasks from starting. */
+function bindSubmount({ source, target }: Bind): string {
+  if (source === target && NAME_FILES.includes(source)) return '';
+  const to = inRoot(target);
+  const mount = `[ -e ${to} ] && [ ! -L ${to} ] && mount --bind --make-private ${shellQuote(source)} ${to}`;
+  return `if ${mount}; then mount -o remount,bind,nodev,ro ${to}; fi`;
+}
+
+const copy = ({ source, target }: Bind): string => `install -D -m 0555 ${shellQuote(source)} ${inRoot(target)}`;
+
+/** The path is missing if its parent is hidden, or if it is on a file system that the task does not get. */
 function hide({ source, target }: Bind): string {
   const cover = isLeaf(source) ? '--bind -o ro,nodev /dev/null' : '-t tmpfs -o ro,size=4k,mode=0 tmpfs';
   return `if [ -e ${inRoot(target)} ]; then mount ${cover} ${inRoot(target)}; fi`;

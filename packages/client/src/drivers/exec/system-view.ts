@@ -19,6 +19,8 @@ export interface Bind {
   readonly target: string;
   /** Whether the operator has named only its parent directory. */
   readonly isImplicit?: boolean;
+  /** Whether the task gets a copy of the file, because its user could not read the original. */
+  readonly isCopied?: boolean;
 }
 
 /** The part of the node's own files that appears in a root directory. No task can change them. */
@@ -67,6 +69,14 @@ export class SystemView {
     return new SystemView(binds, links);
   }
 
+  /** A view with more files and symlinks. It leaves out the symlinks that would be in a mounted directory. */
+  with(binds: readonly Bind[], links: readonly (readonly [path: string, target: string])[]): SystemView {
+    const free = links
+      .map(([path, target]) => [this.resolve(path), target] as const)
+      .filter(([path]) => this.onNode(path) === undefined && !OWN_DIRECTORY.test(path));
+    return new SystemView([...this.binds, ...binds], new Map([...this.links, ...free]));
+  }
+
   /** Follows the symlinks in a path as the task would. From outside, an absolute one would lead to the node's files. @throws DRIVER_START_REFUSED */
   resolve(path: string): string {
     if (path.length > MAX_PATH_LENGTH) throw refused(`a path has more than ${MAX_PATH_LENGTH} characters`);
@@ -96,6 +106,11 @@ export class SystemView {
   showsOwn(path: string): boolean {
     const shown = this.onNode(path);
     return shown !== undefined && isLeaf(path) && resolveRealPaths([shown])[0] === resolveRealPaths([path])[0];
+  }
+
+  /** Whether a path leads to the same file as on the node, with the symlinks that the task sees. */
+  reachesOwn(path: string): boolean {
+    return this.hasFile(path) && this.onNode(this.resolve(path)) === resolveRealPaths([path])[0];
   }
 
   /** Whether the task finds a regular file at a path. */
@@ -138,7 +153,7 @@ const linkAt = (path: string | undefined): string | undefined =>
 const tryLstat = (path: string | undefined) => (path === undefined ? undefined : attempt(() => lstatSync(path)));
 
 /** Leaves out the paths that do not exist. */
-const resolveRealPaths = (paths: readonly string[]): readonly string[] =>
+export const resolveRealPaths = (paths: readonly string[]): readonly string[] =>
   paths.flatMap((path) => attempt(() => realpathSync(path)) ?? []);
 
 function attempt<T>(read: () => T): T | undefined {

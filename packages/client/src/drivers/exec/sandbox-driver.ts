@@ -1,0 +1,233 @@
+import type { Clock } from '@steppe/runtime';
+import { taskProcessTitle } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { execFile } from 'node:child_process';
+import { dirname, isAbsolute, join } from 'node:path';
+import { promisify } from 'node:util';
+import { openBelow } from '../../alloc-fs/directory.js';
+import { recordsDirectory } from '../../alloc-fs/records.js';
+import { namesBelow } from '../../alloc-fs/resolve-path.js';
+import type { TaskCgroups } from '../../cgroups/task-cgroups.js';
+import { clientError } from '../../errors.js';
+import { writeResolverFile } from '../resolver-file.js';
+import type { ExecContext } from '../commands/exec-context.js';
+import type { DriverConfig } from '../driver-config.js';
+import { ProcessDriver } from '../process-driver.js';
+import { resolveProcessUser } from '../process-user.js';
+import { driverProgram } from '../program.js';
+import { SupervisedTasks, type TaskCommand as MainCommand } from '../supervisor/supervised-task.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
+import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
+import type { AllocContext } from '../alloc-context.js';
+import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
+import { taskNamespaceMode, type ExecOptions } from './exec-options.js';
+import type { TaskRoot } from './find-in-root.js';
+import {
+  confine,
+  createNamespaces,
+  enterLegacyTask,
+  enterNamespaces,
+  ISOLATION_TOOLS,
+  type Confinement,
+} from './isolated-command.js';
+import { ownBinds, rootDirScript, unsafeTarget, volumeBinds, type TaskBind } from './root-dir.js';
+import { SeccompLoader } from './seccomp-loader.js';
+import { SystemView } from './system-view.js';
+import { findMainProcess, waitForIsolatedShell } from './waiting-shell.js';
+
+export interface ExecDriverDeps {
+  readonly clock: Clock;
+  /** Path of the supervisor program; default: the installed one. */
+  readonly program?: string;
+  readonly cgroups: TaskCgroups;
+}
+
+const MAX_MOUNTS = 128;
+const DEFAULT_USER = 'nobody';
+const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
+/**
+ * Fails with the reason if a tool or a privilege is missing. BusyBox lacks `env -S`, and util-linux before 2.34
+ * `--root`.
+ */
+const CHECK = `
+for tool in ${ISOLATION_TOOLS.join(' ')}; do
+  command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
+done
+env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
+
+/**
+ * A driver that runs each task in its own root filesystem, with the system's programs but without the node's other
+ * files, processes and users.
+ */
+export abstract class SandboxDriver extends ProcessDriver {
+  readonly abilities = { fileSystem: 'own', groupNetwork: true, hostname: false, defaultUser: DEFAULT_USER } as const;
+  protected readonly seccomp: SeccompLoader;
+  readonly #options: ExecOptions;
+  readonly #cgroups: TaskCgroups;
+  readonly #clock: Clock;
+  #canIsolate = false;
+
+  constructor(options: ExecOptions, { cgroups, clock, program }: ExecDriverDeps) {
+    super(
+      new SupervisedTasks({
+        clock,
+        program: () => program ?? driverProgram('task-supervisor'),
+        mainProcess: findMainProcess,
+      }),
+    );
+    this.#options = options;
+    this.#cgroups = cgroups;
+    this.#clock = clock;
+    this.seccomp = new SeccompLoader(options.seccomp);
+  }
+
+  /** The settings of a task. Those of the sandbox that a driver does not accept have their defaults. */
+  protected abstract readConfig(task: TaskStart): DriverConfig;
+
+  protected readSystemView(): SystemView {
+    return SystemView.ofTask(this.#options.chrootEnv);
+  }
+
+  /** @param findCommand - returns the command with the paths that the task sees */
+  protected async startInSandbox(
+    task: TaskStart,
+    system: SystemView,
+    findCommand: (root: TaskRoot) => Pick<MainCommand, 'command' | 'args' | 'env' | 'heartbeatMs'>,
+  ): Promise<RunningTask> {
+    const config = this.readConfig(task);
+    const pidMode = taskNamespaceMode(config, 'pid', this.#options);
+    const ipcMode = taskNamespaceMode(config, 'ipc', this.#options);
+    const confinement = await this.#buildConfinement(task, config, system);
+    const { surroundings, taskFolder } = task;
+    if (surroundings === undefined) throw refused('the allocation directories are unknown');
+    const binds = bindsOf(taskFolder, surroundings, system);
+    const rootScript = rootDirScript({
+      mountPoint: join(recordsDirectory(taskFolder), 'root'),
+      system,
+      binds,
+      hiddenPaths: [dirname(surroundings.folders.allocation), ...(this.#options.hiddenPaths ?? [])],
+      resolverFile: await prepareResolverFile(taskFolder, surroundings, system),
+    });
+    const namespaces = createNamespaces({
+      title: taskProcessTitle('exec', task),
+      rootScript,
+      pidMode,
+      ipcMode,
+      network: surroundings.network?.namespace,
+    });
+    const { launcher, prefix } = confine(confinement, {
+      hasChrootEnv: this.#options.chrootEnv !== undefined,
+      initTitle: pidMode === 'host' ? undefined : taskProcessTitle('init', task),
+    });
+    const filter = await this.seccomp.buildPrefix(confinement.capabilities);
+    const main = findCommand({ system, binds });
+    const [program = '', ...args] = [...prefix, main.command, ...main.args];
+    const keepsChroot =
+      confinement.innerSetpriv === undefined && !hasCapability(confinement.capabilities, 'sys_chroot');
+    const running = await this.tasks.start(task, {
+      command: program,
+      args,
+      env: main.env,
+      launcher: [...filter, ...namespaces, ...launcher],
+      owner: confinement.user,
+      cgroup: this.#cgroups.planFor(task),
+      heartbeatMs: main.heartbeatMs,
+      notes: keepsChroot ? ['Started with the capability sys_chroot: dropping it needs setpriv in chroot_env'] : [],
+    });
+    return this.withCommands(running, task);
+  }
+
+  protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
+    const confinement = await this.#buildConfinement(task, this.readConfig(task), this.readSystemView());
+    const filter = await this.seccomp.buildPrefix(confinement.capabilities);
+    const shell = await waitForIsolatedShell(pid, this.#clock);
+    if (shell === undefined) throw refused('the task has just ended');
+    const common = { env: task.env, cgroup: this.#cgroups.planFor(task) };
+    if (this.tasks.isImported(task)) {
+      const { user, workDirectory } = confinement;
+      if (user === undefined || user.uid === 0) {
+        throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
+      }
+      return { ...common, launcher: [...filter, ...enterLegacyTask(shell, user)], folder: workDirectory };
+    }
+    const { launcher, prefix } = confine(confinement, { hasChrootEnv: this.#options.chrootEnv !== undefined });
+    const title = taskProcessTitle('command', task);
+    return {
+      ...common,
+      launcher: [...filter, ...enterNamespaces(shell, { title, hasTerminal, user: confinement.user }), ...launcher],
+      prefix,
+      folder: undefined,
+    };
+  }
+
+  async #buildConfinement(task: TaskStart, config: DriverConfig, system: SystemView): Promise<Confinement> {
+    const { allowedCapabilities, allowedUserCapabilities = allowedCapabilities, deniedIds } = this.#options;
+    const workDirectory = config.text('work_dir', '/');
+    if (!isAbsolute(workDirectory)) {
+      throw refused(`work_dir must be absolute but got relative path ${JSON.stringify(workDirectory)}`);
+    }
+    const asked = { add: config.texts('cap_add'), drop: config.texts('cap_drop') };
+    const ofRoot = capabilitiesOf({ ...asked, defaults: DEFAULT_CAPABILITIES, allowed: allowedCapabilities });
+    const problem = await this.findProblem();
+    if (problem !== undefined) throw refused(`tasks cannot be isolated: ${problem}`);
+    const user = await resolveProcessUser({ user: task.user || DEFAULT_USER }, config, deniedIds);
+    const capabilities =
+      user === undefined || user.uid === 0
+        ? ofRoot
+        : capabilitiesOf({ ...asked, defaults: UNPRIVILEGED_CAPABILITIES, allowed: allowedUserCapabilities });
+    return { user, capabilities, workDirectory, innerSetpriv: SETPRIV_PATHS.find((path) => system.hasFile(path)) };
+  }
+
+  shareCores(cores: readonly number[]): void {
+    this.#cgroups.share(cores);
+  }
+
+  /** Why this node cannot isolate tasks; `undefined` if it can. */
+  protected async findProblem(): Promise<string | undefined> {
+    if (this.#canIsolate) return undefined;
+    if (process.platform !== 'linux') return 'Driver needs Linux';
+    if (process.getuid?.() !== 0) return 'Driver must run as root';
+    if (this.#cgroups.problem !== undefined) return `Driver cannot limit tasks: ${this.#cgroups.problem}`;
+    try {
+      await promisify(execFile)('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH } });
+    } catch (error) {
+      const { stderr = '' } = error as { readonly stderr?: string };
+      return `Driver cannot isolate tasks: ${stderr.trim() || errorMessage(error)}`;
+    }
+    this.#canIsolate = true;
+    return undefined;
+  }
+}
+
+const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
+
+/** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
+function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
+  const { folders, mounts } = surroundings;
+  if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
+    throw refused('the propagation mode "bidirectional" needs a container');
+  }
+  if (mounts.length > MAX_MOUNTS) throw refused(`a task may have ${MAX_MOUNTS} volume mounts, got ${mounts.length}`);
+  const volumes = volumeBinds(mounts, system);
+  const unsafe = unsafeTarget(volumes);
+  if (unsafe !== undefined) {
+    throw refused(`a volume cannot be mounted at ${unsafe}, below a directory of the task, /proc or /dev`);
+  }
+  const own = ownBinds(taskDir, surroundings);
+  // Only the agent can write to their parents, so they are still directories when `mount` follows their paths.
+  for (const { source } of own) {
+    openBelow(folders.allocation, namesBelow(folders.allocation, source) ?? [], { create: true }).close();
+  }
+  return [...own, ...volumes];
+}
+
+/** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
+async function prepareResolverFile(
+  taskDir: string,
+  { dns, fallbackDns }: AllocContext,
+  system: SystemView,
+): Promise<string> {
+  // `chroot_env` may give tasks a file of the operator's choice.
+  const settings = dns ?? (system.showsOwn('/etc/resolv.conf') ? fallbackDns : undefined);
+  return settings === undefined ? '' : writeResolverFile(taskDir, settings);
+}

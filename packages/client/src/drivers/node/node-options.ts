@@ -1,0 +1,23 @@
+import { DriverConfig } from '../driver-config.js';
+
+export const ISOLATION_MODES = ['process', 'thread', 'sandbox'] as const;
+export type IsolationMode = (typeof ISOLATION_MODES)[number];
+
+/** Settings of the `node` driver on this node. */
+export interface NodeDriverOptions {
+  /** The values that `isolation` may have. */
+  readonly allowedIsolation: readonly IsolationMode[];
+}
+
+/** Reads the `config` block of `plugin "node"`. @throws DRIVER_CONFIG_INVALID */
+export function nodeDriverOptions(config: Readonly<Record<string, unknown>> = {}): NodeDriverOptions {
+  const settings = new DriverConfig('node', config, ['allowed_isolation']);
+  const named = new Set(settings.has('allowed_isolation') ? settings.texts('allowed_isolation') : ISOLATION_MODES);
+  const allowedIsolation = ISOLATION_MODES.filter((mode) => named.has(mode));
+  if (named.size > 0 && allowedIsolation.length === named.size) return { allowedIsolation };
+  throw settings.invalid('allowed_isolation', `must list one or more of ${ISOLATION_MODES.join(', ')}`);
+}
+
+/** The mode of a task that names none. */
+export const defaultIsolation = ({ allowedIsolation }: NodeDriverOptions): IsolationMode =>
+  (['process', 'sandbox'] as const).find((mode) => allowedIsolation.includes(mode)) ?? 'thread';
