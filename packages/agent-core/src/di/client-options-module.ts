@@ -79,7 +79,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
         ...volumesDirOf(config),
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
-        pidsLimits: { task: client.taskPidsLimit, total: client.totalPidsLimit },
+        pidsLimits: { task: client.taskPidsLimit ?? 0, total: client.totalPidsLimit ?? 0 },
         lists: client.options,
         maxKillTimeoutMs: client.maxKillTimeoutMs,
         prefetchImages: client.prefetchImages,

@@ -68,7 +68,7 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
     bind(MetricsRoutes),
     { config: AgentConfig, cache: MetricsCache },
     ({ config: { telemetry }, ...deps }) =>
-      new MetricsRoutes({ prometheus: telemetry.prometheusMetrics, requiresAcl: telemetry.requireAcl }, deps),
+      new MetricsRoutes({ prometheus: telemetry.prometheusMetrics, requiresAcl: telemetry.requireAcl === true }, deps),
   );
   bind(HttpRouteContribution).toService(MetricsRoutes);
 });

@@ -13,3 +13,4 @@ export { vaultIdentitySettings } from '../schema/vault-identity-settings.js';
 export { dnsServerSettings } from '../schema/discovery-settings.js';
 export { parseRecursor } from '../validate/dns-block.js';
 export { loadForValidation } from '../load/load-agent-config.js';
+export { DEFAULT_MAX_LOGINS } from '../schema/agent-schema.js';

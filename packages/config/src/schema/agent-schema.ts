@@ -34,6 +34,7 @@ const LIMIT_COUNT = { min: -Infinity, zeroCounts: true };
 const PORT = { min: 1, max: 65_535 };
 const OPEN = { isOpen: true };
 const FRACTIONAL = { isFractional: true };
+export const DEFAULT_MAX_LOGINS = 1_000;
 
 /** Maximum number of concurrent streams of a kind, per token and in total. */
 const streamLimits = { max_per_token: int(64, { min: 1 }), max_total: int(512, { min: 1 }) };
@@ -404,7 +405,7 @@ export const AGENT_SCHEMA = {
     token_min_expiration_ttl: duration('1m'),
     token_max_expiration_ttl: duration('24h'),
     /** Steppe only. */
-    max_logins_per_subject: int(1_000, { min: 1, wire: false }),
+    max_logins_per_subject: int(DEFAULT_MAX_LOGINS, { min: 1, wire: false }),
   }),
   tls: block(tls, { wire: 'TLSConfig' }),
   limits: block(
@@ -490,8 +491,14 @@ export const AGENT_SCHEMA = {
 
 type Settings = ConfigOf<typeof AGENT_SCHEMA>;
 
+/** Keys that a release adds are optional, so that configurations built in code still compile. */
+type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>;
+
 /** The complete configuration of an agent with every default filled in. */
-export type AgentConfig = Omit<Settings, 'extension' | 'serviceDiscovery' | 'dns'> & {
+export type AgentConfig = Omit<Settings, 'extension' | 'serviceDiscovery' | 'dns' | 'acl' | 'client' | 'telemetry'> & {
+  readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
+  readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
+  readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
   readonly serviceDiscovery?: Settings['serviceDiscovery'];
   readonly dns?: Settings['dns'];
   /** The `extension` blocks, in the order in which they are loaded. */

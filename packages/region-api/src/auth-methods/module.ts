@@ -2,6 +2,7 @@ import type { TokenLimits } from '@steppe/acl';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
+import { DEFAULT_MAX_LOGINS } from '@steppe/config/internal';
 import { StateReads } from '@steppe/region';
 import {
   AUTH_METHOD_EVENTS,
@@ -38,7 +39,7 @@ export const authMethodsModule = new ContainerModule(({ bind }) => {
       new LoginTokens(
         {
           ...limitsOf(config),
-          maxPerSubject: config.acl.maxLoginsPerSubject,
+          maxPerSubject: config.acl.maxLoginsPerSubject ?? DEFAULT_MAX_LOGINS,
           isAuthoritative: isAuthoritative(config, identity),
         },
         deps,

@@ -23,4 +23,9 @@ export function withCausesFor(reader: CauseReader, evaluation: Evaluation): Eval
 
 /** An evaluation as a caller may see it. */
 export const encodeEvaluationFor = (reader: CauseReader, evaluation: Evaluation): Record<string, unknown> =>
-  EVALUATION_WIRE.encodeSparse(withCausesFor(reader, redactEvaluation(evaluation, reader.mayReadJobs)));
+  EVALUATION_WIRE.encodeSparse(
+    withCausesFor(
+      reader,
+      redactEvaluation(evaluation, (namespace) => reader.mayReadJobs(namespace)),
+    ),
+  );
