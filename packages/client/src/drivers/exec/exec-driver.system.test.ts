@@ -353,6 +353,13 @@ if (detected) {
       expect(log('stderr')).toBe('');
     });
 
+    test('gets its kill signal in a process group of its own', async () => {
+      const task = await by.start(startOf("exec setsid sh -c 'echo ready; exec sleep 1000'"));
+      await printed('ready\n');
+      await task.stop({ signal: '', timeoutMs: 600_000 });
+      expect(await task.exit).toMatchObject({ signal: 2 });
+    });
+
     test('has its orphans reaped', async () => {
       const script = `orphan=$(sleep 1000 >&- & echo $!); kill $orphan
         while [ -e /proc/$orphan ]; do sleep 0.02; done; exit 7`;

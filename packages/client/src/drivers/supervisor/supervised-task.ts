@@ -264,11 +264,18 @@ class SupervisedTask implements RunningTask {
   }
 
   async stop({ signal, timeoutMs }: { readonly signal: string; readonly timeoutMs: number }): Promise<void> {
-    if (!this.hasEnded) killGroup(this.#process.pid, signalOf(signal === '' ? 'SIGINT' : signal));
+    if (!this.hasEnded) this.#signalGroups(signalOf(signal === '' ? 'SIGINT' : signal));
     await raceDeadline({ clock: this.#clock, timeoutMs }, () => this.exit).catch(() => {
-      if (!this.hasEnded) killGroup(this.#process.pid, 'SIGKILL');
+      if (!this.hasEnded) this.#signalGroups('SIGKILL');
     });
     await this.exit;
+  }
+
+  /** Programs such as `timeout` leave the shim's process group and lead their own. */
+  #signalGroups(signal: NodeJS.Signals | 0): void {
+    const main = this.#mainProcess();
+    killGroup(this.#process.pid, signal);
+    if (main !== undefined) killGroup(main, signal);
   }
 
   async usage(): Promise<TaskUsage> {
