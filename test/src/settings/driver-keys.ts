@@ -45,6 +45,13 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
     effect: processes('exec shares the %s namespace with a task that asks, if allowed_modes lets it'),
   },
   {
+    keys: ['exec.plugin.seccomp'],
+    effect: {
+      file: 'packages/client/src/drivers/exec/exec-driver.system.test.ts',
+      name: 'applies seccomp = %s to a task and its commands',
+    },
+  },
+  {
     keys: below('exec.plugin', 'default_pid_mode default_ipc_mode'),
     effect: processes('exec has the default modes of the node, and the older option enables raw_exec'),
   },

@@ -47,6 +47,7 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     allow_caps:
       'Capabilities that tasks may have, or `"all"`. Unless it is set, tasks that do not run as root are limited to `audit_write`, `net_bind_service`, `setpcap` and `sys_chroot`.',
     default_pid_mode: 'PID namespace of a task without `pid_mode`: `private` or `host`.',
+    seccomp: 'The [seccomp filter](../jobs/exec-driver.md#system-calls) of tasks: `default`, `strict` or `off`.',
     default_ipc_mode: 'IPC namespace of a task without `ipc_mode`: `private` or `host`.',
     'allowed_modes.pid': '`["host"]` lets tasks ask for the PID namespace of the node.',
     'allowed_modes.ipc': '`["host"]` lets tasks ask for the IPC namespace of the node.',
