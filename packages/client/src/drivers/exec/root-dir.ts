@@ -74,14 +74,13 @@ umask 022
 mkdir -p ${root}
 mount -t tmpfs -o mode=0755,nodev,size=64k tmpfs ${root}
 cd ${root}
-${systemFiles(SystemView.ofPrograms(), submounts)}
-mkdir -p task old proc/sys/kernel
+${systemFiles(SystemView.ofPrograms(), submounts, 'task old proc/sys/kernel')}
 # umount and setpriv read these two.
 ln -s ../task/proc/self proc/self
 cat /proc/sys/kernel/cap_last_cap >proc/sys/kernel/cap_last_cap
 mount -t tmpfs -o mode=0777,nodev tmpfs task
 cd task
-${systemFiles(system, submounts)}
+${systemFiles(system, submounts, 'proc sys dev alloc local secrets tmp')}
 ${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? resolverFile : '')).join('\n')}
 ${KERNEL_FILES}
 ${binds.map(bind).join('\n')}
@@ -95,7 +94,6 @@ mount -n -c --move /task /`;
 
 /** Mounted from fstab files, because running `mount` for each entry would take longer than all the rest. */
 const KERNEL_FILES = `
-mkdir -p proc sys dev alloc local secrets tmp
 {
   echo proc proc proc nosuid,nodev,noexec
   echo sysfs sys sysfs ro,nosuid,nodev,noexec
@@ -122,9 +120,13 @@ ln -s pts/ptmx /proc/self/fd dev
 for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}" "dev/\${number#*:}"; done
 mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev`;
 
-/** Puts the node's files below the working directory. */
-const systemFiles = (system: SystemView, submounts: Submounts): string =>
+/**
+ * Puts the node's files below the working directory.
+ * @param directories - more mount points, which share one `mkdir` because each program delays the task
+ */
+const systemFiles = (system: SystemView, submounts: Submounts, directories: string): string =>
   [
+    `mkdir -p ${directories} ${topDirectories(system).map(inRoot).join(' ')}`,
     ...system.binds.flatMap((each) => [
       each.isCopied === true ? copy(each) : bind({ ...each, readOnly: true }),
       ...submounts.below(each).map(bindSubmount),
@@ -132,6 +134,9 @@ const systemFiles = (system: SystemView, submounts: Submounts): string =>
     ...symlinks([...system.links]),
     ...system.appearancesOf(submounts.hiddenPaths).map(hide),
   ].join('\n');
+
+const topDirectories = ({ binds }: SystemView): readonly string[] =>
+  binds.filter(({ source, target }) => posix.dirname(target) === '/' && !isLeaf(source)).map(({ target }) => target);
 
 /** One `ln` creates all links in the root that are named like their targets, such as `/bin`. */
 function symlinks(links: readonly (readonly [path: string, target: string])[]): readonly string[] {
