@@ -116,6 +116,13 @@ describeWithNamespaces('the sandbox of the node driver', () => {
     });
   });
 
+  test('it calls a default function', async () => {
+    const { log } = await run('function', 'module.exports = ({ args }) => console.log(args[0])', {
+      config: { args: ['called'] },
+    });
+    expect(await log()).toBe('called');
+  });
+
   test('it runs a Node.js that only root may read', async () => {
     chmodSync(join(home, 'bin/node'), 0o700);
     const { events } = await run('umask', 'process.exitCode = 3');
