@@ -97,6 +97,18 @@ skipUnless(
     );
   });
 
+  test('the client has every setting that doctor recommends, and offers only the sandbox of the node driver', async () => {
+    const report = JSON.parse(await run('steppe doctor -json -timeout=3m -skip=machine,agents.disk'));
+    expect(report.Passed).toContain('security.confinement');
+    const node = JSON.parse(await run('steppe node status -json $(steppe node status -quiet)'));
+    expect(node.Attributes).toMatchObject({
+      'driver.node.isolation': 'sandbox',
+      'driver.exec.seccomp': 'strict',
+      'nomad.env_allowlist': 'true',
+      'artifact.credentials.restricted': 'true',
+    });
+  });
+
   test('join refuses the name of a live node, and a revoked token unless the node has registered', async () => {
     await run('steppe join-token create -role=client 2>/dev/null | cut -d" " -f3- > ticket');
     const join = 'env HOME=/root/late steppe join -dir=late -http-port=4666 -no-start';

@@ -102,12 +102,12 @@ const failing = (Name: string, OK: boolean): Script =>
 const jobs = (...list: readonly object[]): Script => ({ 'GET /v1/jobs/health': list });
 const job = (Status: string, ID = 'web'): object => ({ Namespace: 'shop', ID, Status, Reason: 'the reason' });
 
+const attributes = (id: string, Attributes: object = {}): Script => ({ [`GET /v1/node/${id}`]: { Attributes } });
 const withVault = (...names: readonly string[]): Script => ({
   ...selves(
     Object.fromEntries(names.map((name) => [name, { config: { Vaults: [{ Name: 'default', Enabled: true }] } }])),
   ),
-  'GET /v1/node/n1': { Attributes: {} },
-  'GET /v1/node/n2': { Attributes: { 'vault.version': '2.0.1' } },
+  ...attributes('n2', { 'vault.version': '2.0.1' }),
 });
 
 const HEALTHY: Script = {
@@ -116,6 +116,8 @@ const HEALTHY: Script = {
   'GET /v1/operator/autopilot/health': { FailureTolerance: 1, Voters: SERVERS, Servers: [] },
   ...members(...SERVERS.map((name) => member(name)), member('z.south', 'failed', { region: 'south' })),
   ...nodes(node('n1'), node('n2')),
+  ...attributes('n1'),
+  ...attributes('n2'),
   ...selves(),
   ...diagnostics(),
   ...jobs(),
@@ -189,6 +191,9 @@ test.each<[string, string, string, Script]>([
   ['security.acl', 'warning', N1, selves({ n1: { config: { ACL: {} } } })],
   ['security.acl', 'info', B, ofB({ config: { ACL: {}, DevMode: true } })],
   ['security.state-secret', 'warning', B, ofB({ stats: { state: { ...STATE, encrypted: 'false' } } })],
+  ['security.confinement', 'info', N1, attributes('n1', { 'driver.node.isolation': 'process,sandbox' })],
+  ['security.confinement', 'info', N1, attributes('n1', { 'driver.exec.seccomp': 'unavailable' })],
+  ['security.confinement', 'info', N1, attributes('n1', { 'driver.podman.unconfined.enabled': '0' })],
   ['nodes.down', 'warning', N1, nodes(node('n1', { Status: 'down' }), node('n2'))],
   ['nodes.down', 'critical', N1, nodes(node('n1', { Status: 'disconnected' }))],
   ['nodes.draining', 'warning', N1, nodes(node('n1', { Drain: true }))],

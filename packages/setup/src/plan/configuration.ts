@@ -7,6 +7,23 @@ const FOUNDING = `
   bootstrap_expect = 1
 `;
 
+const pluginBlock = (name: string, lines: readonly string[]): string =>
+  `plugin "${name}" {\n  config {\n${lines.map((line) => `    ${line}\n`).join('')}  }\n}\n`;
+
+/** These are stricter than the defaults, which must not break the jobs of existing nodes. */
+const DRIVER_BLOCKS = [
+  pluginBlock('node', ["# The other modes run jobs as the agent's user.", 'allowed_isolation = ["sandbox"]']),
+  pluginBlock('exec', ['# "default" also allows user namespaces, io_uring and 32-bit programs.', 'seccomp = "strict"']),
+  ...['docker', 'podman'].map((driver) =>
+    pluginBlock(driver, [
+      '# Jobs can neither join the networks of other allocations, disable seccomp, nor raise their process limit.',
+      'allow_foreign_namespaces = false',
+      'allow_unconfined         = false',
+      'pids_limit               = 4096',
+    ]),
+  ),
+];
+
 const quote = (value: string | readonly string[]): string => JSON.stringify(value).replaceAll('","', '", "');
 
 /** The text of an agent's configuration file. @param isFounding - whether this server still has to found its region */
@@ -26,6 +43,7 @@ bind_addr  = ${quote(bind)}
     ...(bind !== address || isLoopback(address) ? [advertise] : []),
     `ports {\n  http = ${httpPort}\n${serverPorts}}\n`,
     isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
+    ...(isServer ? [] : DRIVER_BLOCKS),
     tlsBlock(settings, layout),
     `acl {\n  enabled = ${settings.hasAcls}\n}\n`,
   ].join('\n');
@@ -83,8 +101,17 @@ function clientBlock({ servers, device, nodePool }: Settings): string {
   servers = ${quote(servers)}
 ${nodePool === 'default' ? '' : pool}${device === '' ? '' : network}
   options {
-    # This driver would run jobs as the agent's user, without isolation.
-    "driver.denylist" = "node"
+    # Tasks inherit only these variables from the agent.
+    "env.allowlist" = "PATH,HOME,LANG,LANGUAGE,LC_*,TZ,JAVA_HOME,*_PROXY,*_proxy,SSL_CERT_*,NODE_EXTRA_CA_CERTS"
+
+    # Secret programs run as the agent. List the variables that jobs may pass to them.
+    "secret_programs.env.allowlist" = ""
+    "secret_programs.check_owner"   = "true"
+  }
+
+  artifact {
+    # Downloads use this machine's credentials only at these hosts.
+    credential_hosts = []
   }
 }
 `;

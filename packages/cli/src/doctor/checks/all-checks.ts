@@ -1,5 +1,6 @@
 import { AGENT_CHECKS } from './agent-checks.js';
 import type { Check } from './check.js';
+import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
 import { NODE_CHECKS } from './node-checks.js';
@@ -13,6 +14,7 @@ export const CHECKS: readonly Check[] = [
   ...SERVER_CHECKS,
   ...AGENT_CHECKS,
   ...SECURITY_CHECKS,
+  CONFINEMENT_CHECK,
   ...NODE_CHECKS,
   VAULT_CHECK,
   ...JOB_CHECKS,

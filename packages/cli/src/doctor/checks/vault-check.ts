@@ -20,7 +20,8 @@ function serverFindings({ agents }: RegionFacts): readonly Outcome[] {
 }
 
 function regionFindings({ agents, nodes, unaskedNodes }: RegionFacts): readonly Outcome[] {
-  if (valueOf(nodes)?.length === 0 || agents.some(({ hasReachedVault }) => hasReachedVault !== undefined)) return [];
+  if (valueOf(nodes)?.length === 0 || agents.some((agent) => hasVault(agent) && agent.attributes !== undefined))
+    return [];
   if (unaskedNodes > 0 || 'missing' in nodes || agents.some(({ settings }) => 'missing' in settings)) {
     return [{ subject: '', reason: 'no node that answered has Vault enabled, but not all were asked or answered' }];
   }
@@ -34,26 +35,24 @@ function regionFindings({ agents, nodes, unaskedNodes }: RegionFacts): readonly 
   ];
 }
 
-const nodeFindings = ({ subject, hasReachedVault = { value: true } }: AgentFacts): readonly Outcome[] =>
-  given(
-    hasReachedVault,
-    (hasReached) =>
-      hasReached
-        ? []
-        : [
-            {
-              severity: 'warning',
-              subject,
-              cause: 'It has Vault enabled but has not reached it, so it gets no tasks with a vault block',
-              remedy:
-                'Check vault.address and the TLS settings of its vault block; its log has the error. An agent from before the support for Vault needs an upgrade.',
-            },
-          ],
+function nodeFindings({ subject, attributes }: AgentFacts): readonly Outcome[] {
+  if (attributes === undefined) return [];
+  const finding: Outcome = {
+    severity: 'warning',
     subject,
-  );
+    cause: 'It has Vault enabled but has not reached it, so it gets no tasks with a vault block',
+    remedy:
+      'Check vault.address and the TLS settings of its vault block; its log has the error. An agent from before the support for Vault needs an upgrade.',
+  };
+  return given(attributes, (values) => ('vault.version' in values ? [] : [finding]), subject);
+}
 
 export const VAULT_CHECK: Check = {
   id: 'nodes.vault',
   applies: ({ region }) => region.agents.some(hasVault),
-  judge: ({ region }) => [...serverFindings(region), ...regionFindings(region), ...region.agents.flatMap(nodeFindings)],
+  judge: ({ region }) => [
+    ...serverFindings(region),
+    ...regionFindings(region),
+    ...region.agents.filter(hasVault).flatMap(nodeFindings),
+  ],
 };

@@ -15,9 +15,11 @@ export interface AgentFacts {
   readonly flag: string;
   readonly settings: Fact<AgentSettings>;
   readonly diagnostics: Fact<Diagnostics>;
-  /** Only for a node that has Vault enabled. */
-  readonly hasReachedVault?: Fact<boolean>;
+  /** Only for a node. */
+  readonly attributes?: Fact<NodeAttributes>;
 }
+
+export type NodeAttributes = Readonly<Record<string, string>>;
 
 export interface AgentSettings {
   /** Both are empty without that role. */

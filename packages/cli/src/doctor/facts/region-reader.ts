@@ -13,7 +13,13 @@ import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
 import * as v from 'valibot';
 import { jsonField } from '../../shared/json-field.js';
-import { readDiagnostics, readSettings, type AgentFacts, type AgentTarget } from './agent-facts.js';
+import {
+  readDiagnostics,
+  readSettings,
+  type AgentFacts,
+  type AgentTarget,
+  type NodeAttributes,
+} from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
 import { untrusted } from './untrusted-json.js';
@@ -120,19 +126,19 @@ export class RegionReader {
   async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject' | 'flag'>> {
     const settings = await this.#read('agent:read', (options) => readSettings(this.#client, target, options));
     if ('missing' in settings) return { settings, diagnostics: settings };
-    const { hasVault, nodeId } = settings.value;
+    const { nodeId } = settings.value;
     // Second, so that its round trip, which limits the precision of the clock, has no handshake.
     return {
       settings,
       diagnostics: await this.#read('agent:read', (options) => readDiagnostics(this.#client, target, options)),
-      ...(hasVault && nodeId !== '' && { hasReachedVault: await this.#hasReachedVault(nodeId) }),
+      ...(nodeId !== '' && { attributes: await this.#attributes(nodeId) }),
     };
   }
 
-  #hasReachedVault(id: string): Promise<Fact<boolean>> {
+  #attributes(id: string): Promise<Fact<NodeAttributes>> {
     return this.#read('node:read', async (options) => {
       const { Attributes } = await this.#client.get('/v1/node/{id}', { id, stale: true }, options);
-      return jsonField(Attributes, 'vault.version') !== undefined;
+      return Attributes ?? {};
     });
   }
 
