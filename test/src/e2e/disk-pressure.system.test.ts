@@ -1,11 +1,17 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Node } from '@steppe/api';
 import { eventually, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellTask, type RunningAlloc } from '../api/running-job.js';
 import { Cluster } from '../kit/cluster.js';
+
+interface Node {
+  readonly ID: string;
+  readonly Attributes: Readonly<Record<string, string>>;
+  readonly Meta: Readonly<Record<string, string>>;
+  readonly Events: readonly { readonly Message: string }[];
+}
 
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
@@ -57,8 +63,8 @@ skipUnless(
     await worker.start({ config: `client { disk_pressure { ${settings} } meta { settings = "(${settings})" } }` });
     return eventually(async () => {
       const { Meta, Attributes } = await readNode();
-      expect(Meta?.['settings']).toBe(`(${settings})`);
-      return Attributes?.['unique.storage.pressure'];
+      expect(Meta['settings']).toBe(`(${settings})`);
+      return Attributes['unique.storage.pressure'];
     });
   }
 
@@ -68,7 +74,7 @@ skipUnless(
     const cwd = join(directoryOf(hog), 'main/local');
     spawnSync('sh', ['-c', FILL], { cwd });
     const description = `Disk pressure: low on space; largest allocations: ${hog.ID.slice(0, 8)} (9`;
-    await eventually(async () => expect((await readNode()).Events?.at(-1)?.Message).toContain(description));
+    await eventually(async () => expect((await readNode()).Events.at(-1)?.Message).toContain(description));
     expect(await readNode()).toMatchObject({ Status: 'ready', SchedulingEligibility: 'eligible' });
     expect(JSON.stringify(await readNode())).not.toMatch(/\bhog\b/);
     expect(existsSync(directoryOf(ended))).toBe(false);
@@ -88,7 +94,7 @@ skipUnless(
     for (const job of ['web', 'new-system', 'old-system', 'hog']) {
       expect((await waitFor(job)).TaskStates['main']?.Restarts).toBe(0);
     }
-    expect((await readNode()).Events?.map(({ Message }) => Message)).toContain('Disk pressure has ended');
+    expect((await readNode()).Events.map(({ Message }) => Message)).toContain('Disk pressure has ended');
   });
 
   test.each([

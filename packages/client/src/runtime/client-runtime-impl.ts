@@ -75,7 +75,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#running = Promise.all([
       session.run(registration, lifetime),
       collector.run(lifetime),
-      diskPressure.run(lifetime),
+      diskPressure?.run(lifetime),
     ]);
   }
 

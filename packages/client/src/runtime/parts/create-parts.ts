@@ -69,7 +69,7 @@ export interface RuntimeParts {
   readonly hostMeter: HostMeter;
   readonly allocations: Allocations;
   readonly collector: GarbageCollector;
-  readonly diskPressure: DiskPressure;
+  readonly diskPressure?: DiskPressure;
   readonly session: NodeSession;
   /** Aborted when the client stops. */
   readonly shutdown: AbortController;
