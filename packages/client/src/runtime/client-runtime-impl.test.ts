@@ -267,7 +267,10 @@ describe('registration and heartbeats', () => {
     await clock.advance(2_000);
     await starting;
     await clock.advance(0);
-    expect(link.registrations[0]?.registration.attributes).toEqual({ 'cpu.arch': 'amd64' });
+    expect(link.registrations[0]?.registration.attributes).toEqual({
+      'cpu.arch': 'amd64',
+      'nomad.env_allowlist': 'false',
+    });
   });
 
   test('prefers the fingerprinter with the higher order and rejects duplicate names', async () => {
@@ -278,7 +281,10 @@ describe('registration and heartbeats', () => {
     });
     const { link, start } = create({ fingerprinters: [mine('late', 1), ARCH, mine('early', -1)] });
     await start();
-    expect(link.registrations[0]?.registration.attributes).toEqual({ 'cpu.arch': 'late' });
+    expect(link.registrations[0]?.registration.attributes).toEqual({
+      'cpu.arch': 'late',
+      'nomad.env_allowlist': 'false',
+    });
     expect(() => create({ fingerprinters: [ARCH, mine('arch', 1)] })).toThrow('share the key "arch"');
   });
 });
