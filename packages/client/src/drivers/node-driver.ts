@@ -34,7 +34,7 @@ import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 /** Paths of the helper programs; default: the installed ones. */
 export interface NodePrograms {
   readonly supervisor: string;
-  /** The preload of a process: one file that imports only modules of Node.js. */
+  /** The preload of a process. It may import relative paths, but no packages, which a sandbox lacks. */
   readonly task: string;
   /** The preload of a thread. */
   readonly thread: string;
