@@ -57,22 +57,30 @@ export function reloadBackground(layout: Layout): void {
 }
 
 /** Stops the agent and its etcd member, whose files the user of a unit could not open. Tasks keep running. */
-export async function stopBackground(layout: Layout, { clock, print }: SetupHost): Promise<void> {
-  const stop = async (pid: number): Promise<void> => {
-    const deadline = clock.monotonic() + STOP_TIMEOUT_MS;
-    signal(pid, 'SIGINT');
-    while (startOf(pid) !== undefined) {
-      if (clock.monotonic() > deadline) throw failure(`Process ${pid} does not stop. End it, and repeat this command.`);
-      await sleep(clock, POLL_MS);
-    }
-  };
+export async function stopBackground(layout: Layout, host: SetupHost): Promise<void> {
   const agent = readBackgroundPid(layout);
   if (agent !== undefined) {
-    await stop(agent);
-    print('Stopped the agent in the background.');
+    await stopProcess(agent, host);
+    host.print('Stopped the agent in the background.');
   }
-  await Promise.all(findEtcdSupervisors(layout).map(stop));
+  await Promise.all(findEtcdSupervisors(layout).map((pid) => stopProcess(pid, host)));
   rmSync(layout.pid, { force: true });
+}
+
+/** Its etcd member keeps running, so that the region keeps its quorum. */
+export async function restartBackground(layout: Layout, host: SetupHost): Promise<void> {
+  const agent = readBackgroundPid(layout);
+  if (agent !== undefined) await stopProcess(agent, host);
+  await startBackground(layout, host);
+}
+
+async function stopProcess(pid: number, { clock }: SetupHost): Promise<void> {
+  const deadline = clock.monotonic() + STOP_TIMEOUT_MS;
+  signal(pid, 'SIGINT');
+  while (startOf(pid) !== undefined) {
+    if (clock.monotonic() > deadline) throw failure(`Process ${pid} does not stop. End it, and repeat this command.`);
+    await sleep(clock, POLL_MS);
+  }
 }
 
 function signal(pid: number, name: NodeJS.Signals): void {

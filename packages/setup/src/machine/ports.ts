@@ -20,6 +20,12 @@ export function listenError({ host, port }: Endpoint, protocol: 'tcp' | 'udp'): 
   });
 }
 
+/** Why no port of an address can be opened: usually, the machine does not have it. */
+export async function findAddressProblem(address: string): Promise<string | undefined> {
+  const code = await listenError({ host: address, port: 0 }, 'tcp');
+  return code && `This machine cannot listen on ${address} (${code})`;
+}
+
 /** Opens a TCP connection, and closes it again. @returns the local address that it used, or the code of its error */
 export function tryConnection(endpoint: Endpoint): Promise<{ readonly from?: string; readonly error?: string }> {
   return new Promise((resolve) => {

@@ -65,6 +65,14 @@ export async function startUnit(layout: Layout, host: SetupHost): Promise<void> 
   if (!isOk) throw failure(`The unit ${unitOf(layout)} did not start: ${output}\n\n${await readUnitLog(layout, host)}`);
 }
 
+export async function stopUnit(layout: Layout, host: SetupHost): Promise<void> {
+  await mustRun(host, 'systemctl', 'stop', unitOf(layout));
+}
+
+export async function restartUnit(layout: Layout, host: SetupHost): Promise<void> {
+  await mustRun(host, 'systemctl', 'restart', unitOf(layout));
+}
+
 export async function reloadUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'reload', unitOf(layout));
 }

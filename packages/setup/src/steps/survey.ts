@@ -1,22 +1,21 @@
 import { errorMessage } from '@steppe/values';
-import { createPrivateKey } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname } from 'node:path';
-import { callAgent } from '../cluster/agent-api.js';
 import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
-import { readBackgroundPid, findEtcdSupervisors } from '../machine/background.js';
+import { findEtcdSupervisors } from '../machine/background.js';
 import { isPresent, isWritable } from '../machine/files.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import { listenError } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { hasUnit, isUnitActive, checkSystemd } from '../machine/systemd.js';
+import { hasUnit, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
-import { changedFlags, invalidSettings, localAddress, type Settings } from '../plan/settings.js';
-import type { Runner, StartFacts } from '../plan/start-plan.js';
+import { changedFlags, invalidSettings, type Settings } from '../plan/settings.js';
+import type { StartFacts } from '../plan/start-plan.js';
 import type { Installation } from './installation.js';
+import { findRunner } from './local-agents.js';
 
 /** What a run finds on the machine before it changes anything. */
 export interface Survey extends Omit<StartFacts, 'hasNewCertificate'> {
@@ -63,15 +62,6 @@ export async function surveyMachine({ layout, flags, earlier, wanted }: Subject,
   };
   const wantsStart = flags['no-start'] !== true;
   return { settings: isRepeat ? settings : { ...settings, ...found }, problems, running, wantsSystemd, wantsStart };
-}
-
-async function findRunner({ layout, settings }: Installation, host: SetupHost): Promise<Runner | undefined> {
-  if (readBackgroundPid(layout) !== undefined) return 'background';
-  if (await isUnitActive(layout, host)) return 'systemd';
-  const api = { host: localAddress(settings), port: settings.httpPort };
-  const reply = await callAgent(api, '/v1/agent/health').catch(() => undefined);
-  // Its key identifies the agent even if the certificate has expired.
-  return reply?.certificate?.checkPrivateKey(createPrivateKey(readFileSync(layout.key))) ? 'other' : undefined;
 }
 
 async function findEtcd({ isFirst }: Settings, host: SetupHost): Promise<{ program?: string; problem?: Problem }> {
