@@ -190,6 +190,9 @@ importers:
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../../packages/artifacts
+      '@steppe/cli':
+        specifier: workspace:*
+        version: link:../../packages/cli
       '@steppe/client':
         specifier: workspace:*
         version: link:../../packages/client

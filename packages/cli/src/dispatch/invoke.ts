@@ -39,7 +39,7 @@ async function run(
   } catch (error) {
     io.writeError(`${errorMessage(error)}\n`);
     if (error instanceof UsageError || isSteppeError(error, 'FLAG_INVALID')) {
-      io.writeError(`For additional help try 'steppe ${entry.name} -help'\n`);
+      io.writeError(`For additional help try '${entry.program ?? 'steppe'} ${entry.name} -help'\n`);
     }
     return command.failure ?? 1;
   }
@@ -75,8 +75,8 @@ function rejectExtraArguments(args: readonly string[], { takes }: Command): void
   );
 }
 
-function helpText({ name, alias }: CommandEntry, { flags, takes, help }: Command): string {
-  const usage = ['Usage: steppe', name, '[options]', takes].filter((word) => word !== '').join(' ');
+function helpText({ program = 'steppe', name, alias }: CommandEntry, { flags, takes, help }: Command): string {
+  const usage = ['Usage:', program, name, '[options]', takes].filter((word) => word !== '').join(' ');
   const aliasLine = alias === undefined ? '' : `Alias: steppe ${alias}\n`;
   return `${usage}\n${aliasLine}\n  ${help}\n\n${flagHelp(flags)}`;
 }

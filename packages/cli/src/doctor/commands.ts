@@ -5,7 +5,13 @@ export const DOCTOR_GROUP: CommandGroup = {
     {
       name: 'doctor',
       synopsis: 'find problems of this machine and the region, with their remedies',
-      load: async () => (await import('./doctor.js')).doctor,
+      load: async () => {
+        const [{ createDoctor }, { findEtcd }] = await Promise.all([
+          import('./doctor.js'),
+          import('@steppe/etcd-members/internal'),
+        ]);
+        return createDoctor({ name: 'steppe', findEtcd });
+      },
     },
   ],
 };

@@ -2,13 +2,13 @@ import type { ConnectionOptions } from '@steppe/api/node';
 import { shorten, type FlagTable, type FlagValues } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError, type Command } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { CHECKS } from './checks/all-checks.js';
 import { Deadline } from './facts/deadline.js';
 import { findInstallations } from './facts/installations.js';
 import { localConnection } from './facts/local-agent.js';
-import { collectMachineFacts } from './facts/machine-facts.js';
+import { collectMachineFacts, type DoctorProgram } from './facts/machine-facts.js';
 import { NODE_SAMPLE, collectRegionFacts } from './facts/region-facts.js';
 import { EXIT_CODES, groups, judge, type GroupedFinding, type Report } from './report.js';
 
@@ -43,27 +43,28 @@ const findingLines = ({ id, severity, subjects, cause, remedy }: GroupedFinding)
   `  Remedy: ${remedy}`,
 ];
 
-export const doctor = defineCommand({
-  flags: FLAGS,
-  takes: '',
-  help: 'Checks this machine and the region, and changes nothing. Exits with 0 if all is well, 1 for a warning, 2 for a critical finding, and 3 if it could not check everything.',
-  failure: EXIT_CODES.unknown,
-  run: async ({ flags, io }) => {
-    const skipped = skippedChecks(flags.skip ?? []);
-    const allNodes = flags['all-nodes'] === true;
-    const deadline = new Deadline(positiveDuration('-timeout', flags.timeout ?? (allNodes ? '2m' : '12s')) / 1e6);
-    const installations = findInstallations(flags.config ?? [], io.environment);
-    const configs = installations.flatMap(({ loaded }) => ('value' in loaded ? loaded.value.config : []));
-    const connection = chooseConnection({ flags, io }, configs.map(localConnection)[0]);
-    const [machine, region] = await Promise.all([
-      collectMachineFacts(installations, io.environment, deadline),
-      collectRegionFacts(connection, { allNodes }, deadline),
-    ]);
-    const report = judge({ nowMs: Date.now(), machine, region }, skipped);
-    io.writeOut(flags.json === true ? reportJson(report) : reportText(report));
-    return EXIT_CODES[report.status];
-  },
-});
+export const createDoctor = (program: DoctorProgram): Command =>
+  defineCommand({
+    flags: FLAGS,
+    takes: '',
+    help: 'Checks this machine and the region, and changes nothing. Exits with 0 if all is well, 1 for a warning, 2 for a critical finding, and 3 if it could not check everything.',
+    failure: EXIT_CODES.unknown,
+    run: async ({ flags, io }) => {
+      const skipped = skippedChecks(flags.skip ?? []);
+      const allNodes = flags['all-nodes'] === true;
+      const deadline = new Deadline(positiveDuration('-timeout', flags.timeout ?? (allNodes ? '2m' : '12s')) / 1e6);
+      const installations = findInstallations(flags.config ?? [], io.environment);
+      const configs = installations.flatMap(({ loaded }) => ('value' in loaded ? loaded.value.config : []));
+      const connection = chooseConnection({ flags, io }, configs.map(localConnection)[0]);
+      const [machine, region] = await Promise.all([
+        collectMachineFacts(installations, { program, environment: io.environment }, deadline),
+        collectRegionFacts(connection, { allNodes }, deadline),
+      ]);
+      const report = judge({ nowMs: Date.now(), machine, region }, skipped);
+      io.writeOut(flags.json === true ? reportJson(report) : reportText(report));
+      return EXIT_CODES[report.status];
+    },
+  });
 
 /** @throws UsageError for a name that selects no check, or if no check remains */
 function skippedChecks(values: readonly string[]): ReadonlySet<string> {

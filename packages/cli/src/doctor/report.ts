@@ -1,6 +1,7 @@
 import { CHECKS } from './checks/all-checks.js';
 import type { Facts, Finding, Gap, Severity } from './checks/check.js';
 import { NODE_SAMPLE } from './facts/region-facts.js';
+import { NO_TOKEN } from './facts/region-reader.js';
 
 /** As monitoring plugins have them. */
 export const EXIT_CODES = { ok: 0, warning: 1, critical: 2, unknown: 3 } satisfies Readonly<Record<string, number>>;
@@ -33,6 +34,8 @@ interface GroupedGap {
 const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'info'];
 /** Causes quote nodes and jobs. */
 const MAX_TEXT = 600;
+const ONLY_LOCAL =
+  'Without a token, only this machine, its agent and its path to the leader were checked; -token adds the region.';
 
 export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
   const results = CHECKS.filter(({ id, applies }) => !skipped.has(id) && applies?.(facts) !== false).map((check) => ({
@@ -47,12 +50,14 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
       ),
     )
     .toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
-  const gaps = results.flatMap(({ id, outcomes }) =>
+  const allGaps = results.flatMap(({ id, outcomes }) =>
     groupGaps(
       id,
       outcomes.filter((outcome) => 'reason' in outcome),
     ),
   );
+  // A client machine should have no token, so its lack must not keep a healthy one from passing.
+  const gaps = allGaps.filter(({ reason }) => facts.machine.program === 'steppe' || reason !== NO_TOKEN);
   const worst = findings[0]?.severity ?? 'info';
   const withoutFindings = gaps.length > 0 ? 'unknown' : 'ok';
   return {
@@ -61,7 +66,7 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
     gaps,
     passed: results.filter(({ outcomes }) => outcomes.length === 0).map(({ id }) => id),
     skipped: [...skipped],
-    notes: notesOf(facts, skipped),
+    notes: [...notesOf(facts, skipped), ...(gaps.length < allGaps.length ? [ONLY_LOCAL] : [])],
   };
 }
 

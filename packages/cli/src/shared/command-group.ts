@@ -11,7 +11,9 @@ export interface CommandGroup {
 }
 
 export interface CommandEntry {
-  /** Words after `steppe`. */
+  /** Default `steppe`. */
+  readonly program?: string;
+  /** Words after the program. */
   readonly name: string;
   /** Top-level shorthand, such as `run` for `job run`. */
   readonly alias?: string;

@@ -1,6 +1,5 @@
 import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
 import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
-import { findEtcd } from '@steppe/etcd-members/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +11,20 @@ import { isForbidden, roleOf, type Installation } from './installations.js';
 import { askLocalAgent, type LocalAgent } from './local-agent.js';
 import { readTlsFiles, type TlsFiles } from './tls-files.js';
 
+/** The program that runs the command. */
+export interface DoctorProgram {
+  readonly name: 'steppe' | 'steppe-worker';
+  /** Rejects if etcd cannot be run. The worker has no code of the server role. */
+  readonly findEtcd?: (program: string, path: string) => Promise<unknown>;
+}
+
+interface Caller {
+  readonly program: DoctorProgram;
+  readonly environment: CliIo['environment'];
+}
+
 export interface MachineFacts {
+  readonly program: DoctorProgram['name'];
   /** Such as `22.1.0`. */
   readonly nodeVersion: string;
   readonly installations: readonly Installation[];
@@ -49,12 +61,12 @@ const SECRET_SETTINGS = ['server.encrypt', 'client.key', 'server.state.etcd.pass
 
 export async function collectMachineFacts(
   installations: readonly Installation[],
-  environment: CliIo['environment'],
+  caller: Caller,
   deadline: Deadline,
 ): Promise<MachineFacts> {
   const inspect = async (paths: readonly string[], config: AgentConfig): Promise<InstalledAgent> => {
     const [etcdProblem, disks, health] = await Promise.all([
-      needsEtcd(config) ? deadline.attempt(() => findEtcdProblem(config, environment)) : undefined,
+      needsEtcd(config) ? deadline.attempt(() => findEtcdProblem(config, caller)) : undefined,
       deadline.attempt(() => readDataDiskSpace(config)),
       askLocalAgent(config, deadline),
     ]);
@@ -72,17 +84,25 @@ export async function collectMachineFacts(
   const agents = installations.flatMap(({ paths, loaded }) =>
     'value' in loaded ? inspect(paths, loaded.value.config) : [],
   );
-  return { nodeVersion: process.versions.node, installations, agents: await Promise.all(agents) };
+  return {
+    program: caller.program.name,
+    nodeVersion: process.versions.node,
+    installations,
+    agents: await Promise.all(agents),
+  };
 }
 
 const needsEtcd = ({ server: { enabled, bootstrapExpect, state } }: AgentConfig): boolean =>
   enabled && (state.engine === 'etcd' ? state.etcd.addresses.length === 0 : state.engine === '' && bootstrapExpect > 1);
 
-const findEtcdProblem = ({ server }: AgentConfig, { PATH }: CliIo['environment']): Promise<string | null> =>
-  findEtcd(server.state.etcd.program, PATH === undefined ? SERVICE_PATH : `${PATH}:${SERVICE_PATH}`).then(
-    () => null,
-    errorMessage,
-  );
+async function findEtcdProblem(
+  { server }: AgentConfig,
+  { program, environment: { PATH } }: Caller,
+): Promise<string | null> {
+  if (program.findEtcd === undefined) throw new Error('only `steppe doctor` checks this');
+  const path = PATH === undefined ? SERVICE_PATH : `${PATH}:${SERVICE_PATH}`;
+  return program.findEtcd(server.state.etcd.program, path).then(() => null, errorMessage);
+}
 
 /** Keys, and the configuration files that contain secrets. */
 function secretPaths({ tls, server, files }: AgentConfig): readonly string[] {

@@ -39,6 +39,7 @@ export interface LeaderAnswer {
 }
 
 export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
+export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
 const PAGE_SIZE = 1_000;
 /** No region has it, so only a rule for all namespaces allows it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
@@ -175,7 +176,7 @@ export class RegionReader {
 
   /** `undefined` if the token is valid. */
   async #checkToken(): Promise<string | undefined> {
-    if (!this.#client.hasToken) return 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
+    if (!this.#client.hasToken) return NO_TOKEN;
     const isValid = await this.#deadline.attempt((options) =>
       this.#client.get('/v1/acl/token/self', { stale: true }, options).then(
         () => true,

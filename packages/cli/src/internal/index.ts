@@ -1,0 +1,5 @@
+/**
+ * Shared with Steppe's other packages. Not a public API.
+ * @packageDocumentation
+ */
+export { runWorkerDoctor } from '../process/worker-doctor.js';
