@@ -184,7 +184,9 @@ function nameFile(path: string, system: SystemView, source: string): string {
   if (system.onNode(path) !== path || !isLeaf(path)) return '';
   const mount = bind({ source: path, target, readOnly: true });
   // The file may be a symlink into a directory that the task does not see, such as `/run/NetworkManager`.
-  return system.onNode(target) === undefined ? mount : `if [ -f ${inRoot(target)} ]; then\n${mount}\nfi`;
+  if (system.onNode(target) === undefined) return mount;
+  // On most nodes, the mount of `/etc` already shows the same file.
+  return `if [ -f ${inRoot(target)} ] && [ ! ${inRoot(target)} -ef ${path} ]; then\n${mount}\nfi`;
 }
 
 function coverIfReplaced(directory: string): string {
