@@ -1,6 +1,7 @@
-import { caPin, pinnedCa } from '@steppe/certificates/internal';
+import { caPin, certificatesIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
+import type { X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -20,10 +21,40 @@ const CA_FILE = 'connection-ca.pem';
  * @returns whether the command line of this user now reaches the cluster
  */
 export function saveConnection(connection: Connection, host: SetupHost): boolean {
+  return saveForUsers(host, (environment) => saveForUser(environment, connection, host));
+}
+
+/** How the API of an agent on this machine has changed. */
+interface Change {
+  readonly formerAddresses: readonly string[];
+  readonly address: string;
+  /** All CAs that the region is known to have had, in PEM. */
+  readonly knownCas: string;
+  readonly ca: string;
+}
+
+/** Gives the saved connections of a region the new address of a machine, and the current CAs. They keep their tokens. */
+export function updateConnection({ formerAddresses, address, knownCas, ca }: Change, host: SetupHost): void {
+  saveForUsers(host, (environment) => {
+    const [file, saved] = [connectionFile(environment), savedConnection(environment)];
+    if (file === undefined || saved === undefined || saved.caCert === '') return false;
+    const [text, trusted] = [readFileSync(file, 'utf8'), readFileSync(saved.caCert, 'utf8')];
+    const isTrusted = (each: X509Certificate): boolean => pinnedCa(trusted, caPin(String(each))) !== undefined;
+    if (!certificatesIn(knownCas).some(isTrusted)) return false;
+    const lacksCa = saved.caCert === join(dirname(file), CA_FILE) && !certificatesIn(ca).every(isTrusted);
+    const moved = formerAddresses.reduce((each, former) => each.replaceAll(`"${former}"`, `"${address}"`), text);
+    if (lacksCa) replaceFile(saved.caCert, ca, 0o644);
+    if (moved !== text) replaceFile(file, moved, 0o600);
+    if (lacksCa || moved !== text) host.print(`Updated the connection in ${file}.`);
+    return true;
+  });
+}
+
+function saveForUsers(host: SetupHost, write: (environment: Environment) => boolean): boolean {
   const { environment, uid } = host;
   const save = (of: Environment): boolean => {
     try {
-      return saveForUser(of, connection, host);
+      return write(of);
     } catch (error) {
       host.warn(`The connection was not saved. ${errorMessage(error)}`);
       return false;
