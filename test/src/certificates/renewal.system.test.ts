@@ -3,6 +3,7 @@ import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { issuerIn, namesIn } from '@steppe/certificates/internal';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { NODES } from '@steppe/state';
+import { JOIN_TOKENS } from '@steppe/state/internal';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -118,6 +119,31 @@ test('the CA changes in three rounds, without a file being copied to a client', 
     expect(issuerIn(both, read(each, 'cert'))).toBe(next.certificate);
     expect((await each.call('/v1/agent/self', { ca: next.certificate })).status).toBe(200);
   }
+});
+
+test('join tokens end with a change of the CA by hand, also those that an earlier release has stored', async () => {
+  const options = { host: ownLoopbackHost(), settings: 'server { state { engine = "lmdb" } }' };
+  const create = async (at: Machine) => (await at.call('/v1/join-tokens', { body: { Role: 'client' } })).json();
+  const first = await startIssuer(cluster, authority, options);
+  const earlier = await create(first);
+  await first.stateStore().transact((tx) => {
+    for (const { caPin: _, ...token } of tx.rows(JOIN_TOKENS)) tx.put(JOIN_TOKENS, token);
+  });
+  await first.agent.stop();
+  const server = await startIssuer(cluster, authority, options);
+  await eventually(() => expect(server.stateStore().snapshot().rows(JOIN_TOKENS)[0]?.caPin).toBeDefined());
+  const tokens = [earlier, await create(server)];
+  const request = { Role: 'client', Name: 'new', CSR: await createCertificateRequest(createKey()) };
+  const enroll = () =>
+    Promise.all(tokens.map(({ Token }) => server.call('/v1/join/enroll', { body: { ...request, Token } })));
+  expect(await enroll()).toMatchObject([{ status: 200 }, { status: 200 }]);
+
+  const next = await newCa();
+  writeFileSync(server.file('ca'), authority.certificate + next.certificate);
+  writeFileSync(server.file('ca-key'), next.key);
+  expect((await server.call('/v1/join-tokens')).json()).toMatchObject([{ Status: 'revoked' }, { Status: 'revoked' }]);
+  tokens.push(await create(server));
+  expect((await enroll()).map(({ code }) => code)).toEqual(['JOIN_TOKEN_OUTDATED', 'JOIN_TOKEN_OUTDATED', '']);
 });
 
 test('a key of another CA is named, and changes nothing', async () => {

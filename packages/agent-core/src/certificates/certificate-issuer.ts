@@ -10,6 +10,11 @@ import { readPem } from './pem-files.js';
 
 type Names = Required<Pick<CertificateOrder, 'dnsNames' | 'addresses'>>;
 
+export interface IssuingCa {
+  readonly pin: string;
+  readonly validFromMs: number;
+}
+
 interface CertificateIssuerDeps {
   /** The settings in effect. */
   readonly config: () => AgentConfig;
@@ -77,13 +82,20 @@ export class CertificateIssuer implements Startable, Reloadable {
     if (!tls.http) return { problem: 'tls.http is off' };
     if (tls.verifyHttpsClient) return { problem: 'tls.verify_https_client refuses machines without a certificate' };
     try {
-      const ca = issuerIn((await this.authority()).certificate, await readPem('tls.cert_file', tls.certFile));
+      const authority = await this.authority();
+      const ca = issuerIn(authority.certificate, await readPem('tls.cert_file', tls.certFile));
       if (ca === undefined) return { problem: 'no CA in tls.ca_file has signed tls.cert_file' };
-      return { address: advertise.http, pin: caPin(ca) };
+      return { address: advertise.http, pin: caPin(ca), issuerPin: issuingCaOf(authority).pin };
     } catch (error) {
       return { problem: errorMessage(error) };
     }
   }
+}
+
+/** Identifies the CA to which the key belongs. */
+export function issuingCaOf(authority: CertificateAuthority): IssuingCa {
+  const { certificate } = openCa(authority);
+  return { pin: caPin(String(certificate)), validFromMs: Date.parse(certificate.validFrom) };
 }
 
 /** The names of a server's role and of its advertised addresses. */

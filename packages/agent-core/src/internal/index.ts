@@ -32,7 +32,8 @@ export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc
 export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export type { NodeProof } from '../rpc/node-request.js';
-export { CertificateIssuer } from '../certificates/certificate-issuer.js';
+export type { IssuingCa } from '../certificates/certificate-issuer.js';
+export { CertificateIssuer, issuingCaOf } from '../certificates/certificate-issuer.js';
 export type { IssuedCertificate, JoinEndpoint, RenewalRequest } from '../rpc/certificate-methods.js';
 export { NodeRenewCertificate, StatusJoinEndpoint } from '../rpc/certificate-methods.js';
 export { readPem } from '../certificates/pem-files.js';

@@ -18,7 +18,14 @@ export interface IssuedCertificate {
 }
 
 /** Where machines can join: the advertised HTTP address of a server, and the pin of the CA of its certificate. */
-export type JoinEndpoint = { readonly address: string; readonly pin: string } | { readonly problem: string };
+export type JoinEndpoint =
+  | {
+      readonly address: string;
+      readonly pin: string;
+      /** Of the CA with which it issues certificates. Earlier releases send none. */
+      readonly issuerPin?: string;
+    }
+  | { readonly problem: string };
 
 /** Issues a certificate for a registered node. */
 export const NodeRenewCertificate = defineRpcMethod<RenewalRequest, IssuedCertificate>('Node.RenewCertificate', {

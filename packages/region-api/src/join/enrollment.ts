@@ -1,10 +1,12 @@
 import { BlockList, isIP } from 'node:net';
 import {
+  issuingCaOf,
   readPem,
   type CertificateIssuer,
   type IssuedCertificate,
   type RenewalRequest,
 } from '@steppe/agent-core/internal';
+import type { CertificateAuthority } from '@steppe/certificates';
 import { agentNames, parseJoinToken } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, secretDigest } from '@steppe/domain';
@@ -61,20 +63,23 @@ export class Enrollment {
 
   /** Stores nothing, so it can be repeated. @throws the errors of `JOIN_ERRORS`, ISSUER_MISSING */
   async enroll(asked: EnrollmentRequest, from: string): Promise<Enrolled> {
-    const { tokens, logger } = this.#deps;
+    const { tokens, issuer, logger } = this.#deps;
     const { id, secret } = parseJoinToken(asked.token.reveal());
     const state = await this.#readConfirmedState();
     const token = tokens.find(state, id, new Secret(secret));
     if (token === undefined) throw joinError('JOIN_TOKEN_UNKNOWN');
     const fields = { role: asked.role, name: asked.name, from, join_token_id: id };
-    const refusal = this.#refusal(state, token, asked);
+    // It is read once, so that a rotation cannot come between the check and the use.
+    const authority = await issuer.authority();
+    const isOutdated = tokens.predates(token, issuingCaOf(authority));
+    const refusal = isOutdated ? joinError('JOIN_TOKEN_OUTDATED', token.role) : this.#refusal(state, token, asked);
     if (refusal !== undefined) {
       logger.warn('refused a joining machine', { ...fields, error: refusal.message });
       throw refusal;
     }
     const enrolled = await (token.role === 'server'
-      ? this.#enrollServer(asked)
-      : this.#enrollNewNode(asked, token, from));
+      ? this.#enrollServer(asked, authority)
+      : this.#enrollNewNode(asked, token, from, authority));
     logger.info('issued a certificate to a joining machine', fields);
     return enrolled;
   }
@@ -85,7 +90,7 @@ export class Enrollment {
     const applicant = { node: { id: nodeId, name: '', nodePool: '' }, digest: secretDigest(new Secret(secretId)) };
     // A node that was off until its certificate expired has usually been garbage-collected too.
     if (admittedPool(state, applicant, this.#deps.clock.now()) === undefined) throw joinError('RENEWAL_REFUSED');
-    const issued = await this.#issueClientCertificate(request, from);
+    const issued = await this.#issueClientCertificate(request, from, await this.#deps.issuer.authority());
     this.#deps.logger.info('renewed the certificate of a node', { node_id: nodeId, from });
     return issued;
   }
@@ -114,11 +119,10 @@ export class Enrollment {
       : joinError('SERVER_NAME_TAKEN', name, namesake.address);
   }
 
-  async #enrollServer({ request, hosts }: EnrollmentRequest): Promise<Enrolled> {
+  async #enrollServer({ request, hosts }: EnrollmentRequest, authority: CertificateAuthority): Promise<Enrolled> {
     const { issuer, membership, config } = this.#deps;
     const { region, server } = config();
     const { secretFile } = server.state;
-    const authority = await issuer.authority();
     const stateSecret = secretFile === '' ? '' : await readPem('server.state.secret_file', secretFile);
     return {
       ...(await issuer.issue(request, agentNames('server', region, hosts), authority)),
@@ -130,8 +134,13 @@ export class Enrollment {
     };
   }
 
-  async #enrollNewNode({ name, request }: EnrollmentRequest, joinToken: JoinToken, from: string): Promise<Enrolled> {
-    const issued = await this.#issueClientCertificate(request, from);
+  async #enrollNewNode(
+    { name, request }: EnrollmentRequest,
+    joinToken: JoinToken,
+    from: string,
+    authority: CertificateAuthority,
+  ): Promise<Enrolled> {
+    const issued = await this.#issueClientCertificate(request, from, authority);
     const { introductions, clock } = this.#deps;
     const { id: joinTokenId, nodePool, expiresAtMs } = joinToken;
     const ttlMs = Math.min(Math.max(expiresAtMs - clock.now(), INTRODUCTION_TTL_MS.min), INTRODUCTION_TTL_MS.max);
@@ -139,9 +148,12 @@ export class Enrollment {
     return { ...issued, introduction: { token, nodePool } };
   }
 
-  async #issueClientCertificate(request: string, from: string): Promise<IssuedCertificate> {
+  async #issueClientCertificate(
+    request: string,
+    from: string,
+    authority: CertificateAuthority,
+  ): Promise<IssuedCertificate> {
     const { issuer, membership, config } = this.#deps;
-    const authority = await issuer.authority();
     const ofServers = [
       ...membership.members().flatMap(({ address, tags }) => [address, tags['rpc_addr'] ?? '']),
       // These include the address of a load balancer, through which the client may have come.

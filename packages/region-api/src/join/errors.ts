@@ -20,6 +20,10 @@ export const JOIN_ERRORS = {
     text: (time: string, role: string) => `the join token expired at ${time}; ${another(role)}`,
   },
   JOIN_TOKEN_REVOKED: { status: 403, text: (time: string) => `the join token was revoked at ${time}` },
+  JOIN_TOKEN_OUTDATED: {
+    status: 403,
+    text: (role: string) => `the join token ended when the region's CA changed; ${another(role)}`,
+  },
   JOIN_TOKEN_WRONG_ROLE: {
     status: 403,
     text: (has: string, asked: string) =>

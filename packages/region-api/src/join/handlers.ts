@@ -1,5 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
-import type { CertificateIssuer } from '@steppe/agent-core/internal';
+import { issuingCaOf, type CertificateIssuer, type IssuingCa } from '@steppe/agent-core/internal';
 import { formatJoinToken, JOIN_TOKEN_BYTES, type AgentRole } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp } from '@steppe/domain';
@@ -29,7 +29,7 @@ interface JoinHandlersDeps {
   readonly tokens: JoinTokens;
   readonly endpoints: JoinEndpoints;
   readonly enrollment: Enrollment;
-  readonly issuer: Pick<CertificateIssuer, 'readBundle'>;
+  readonly issuer: Pick<CertificateIssuer, 'readBundle' | 'authority'>;
   readonly reads: StateReads;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -45,8 +45,9 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   async listTokens(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [{ table: JOIN_TOKENS }]);
     const tokens = this.#deps.tokens.list(read.value, await resolveManagedRoles(request));
+    const ca = await this.#deps.issuer.authority().then(issuingCaOf, () => undefined);
     return json(
-      tokens.map((token) => this.#encode(token)),
+      tokens.map((token) => this.#encode(token, ca)),
       readHeaders(read),
     );
   }
@@ -57,11 +58,11 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     await permission.authorize(request);
     const asked = await TOKEN_BODY.read(request);
     const { role } = asked;
-    const { address, pin } = await endpoints.find();
+    const { address, pin, issuerPin: caPin = pin } = await endpoints.find();
     if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
     const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');
     const secret = randomBytes(JOIN_TOKEN_BYTES.secret).toString('hex');
-    const { index, value } = await tokens.create({ ...asked, id, secret: new Secret(secret) });
+    const { index, value } = await tokens.create({ ...asked, id, caPin, secret: new Secret(secret) });
     logger.info('join token created', { join_token_id: id, role, expires: encodeTimestamp(value.expiresAtMs) });
     return json(
       encodeNewJoinToken({
@@ -124,8 +125,11 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     return json({ CA: ca, Certificate: certificate });
   }
 
-  #encode(token: Omit<JoinToken, 'createIndex' | 'modifyIndex'>) {
-    return encodeJoinToken({ ...token, status: this.#deps.tokens.statusOf(token) });
+  #encode(token: Omit<JoinToken, 'createIndex' | 'modifyIndex'>, ca?: IssuingCa) {
+    const { tokens } = this.#deps;
+    const status = tokens.statusOf(token);
+    const isOutdated = status === 'active' && ca !== undefined && tokens.predates(token, ca);
+    return encodeJoinToken({ ...token, status: isOutdated ? 'revoked' : status });
   }
 }
 

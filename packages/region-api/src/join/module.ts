@@ -2,14 +2,15 @@ import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
 import { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
-import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import { StateStore } from '@steppe/state/di';
+import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { JOIN_API } from './contract.js';
 import { Enrollment } from './enrollment.js';
 import { JoinHandlers } from './handlers.js';
 import { JoinEndpoints } from './join-endpoints.js';
+import { TokenPinning } from './token-pinning.js';
 
 export const joinModule = new ContainerModule(({ bind }) => {
   const shared = {
@@ -19,6 +20,7 @@ export const joinModule = new ContainerModule(({ bind }) => {
     logger: namedLogger('nomad.join'),
   };
   provide(bind(JoinTokens), { state: StateStore, clock: Clock }, (deps) => new JoinTokens(deps));
+  provide(bind(Startable), { ...shared, leadership: Leadership, clock: Clock }, (deps) => new TokenPinning(deps));
   provide(
     bind(Enrollment),
     { ...shared, state: StateStore, membership: Membership, introductions: IntroductionTokens, clock: Clock },

@@ -12,9 +12,15 @@ const MAX_COLLECTED = 32;
 type Role = JoinToken['role'];
 type StoredToken = Omit<JoinToken, 'createIndex' | 'modifyIndex'>;
 
-interface NewJoinToken extends Pick<JoinToken, 'id' | 'role' | 'nodePool' | 'description'> {
+interface NewJoinToken extends Pick<JoinToken, 'id' | 'role' | 'nodePool' | 'description' | 'caPin'> {
   readonly secret: Secret;
   readonly ttlMs: number;
+}
+
+/** The CA with which a server issues certificates. */
+interface IssuingCa {
+  readonly pin: string;
+  readonly validFromMs: number;
 }
 
 /** The join tokens of a region. Forgotten ones are deleted with the next new token, so that no timer is needed. */
@@ -69,6 +75,24 @@ export class JoinTokens {
   statusOf({ revokedAtMs, expiresAtMs }: StoredToken): 'active' | 'expired' | 'revoked' {
     if (revokedAtMs > 0) return 'revoked';
     return this.#clock.now() < expiresAtMs ? 'active' : 'expired';
+  }
+
+  /** Whether the CA has changed since a token was created. The pin in its text proves nothing: the holder can rewrite it. */
+  predates({ caPin, createdAtMs }: StoredToken, ca: IssuingCa): boolean {
+    return caPin === undefined ? createdAtMs < ca.validFromMs : caPin !== ca.pin;
+  }
+
+  /** Gives the tokens of earlier releases a pin, so that they end with this CA. @throws what a transaction throws */
+  async pinTo(ca: IssuingCa): Promise<void> {
+    const lacksPin = (token: JoinToken): boolean =>
+      token.caPin === undefined && this.statusOf(token) === 'active' && !this.predates(token, ca);
+    await this.#state.catchUp();
+    for (const { id } of this.#state.snapshot().rows(JOIN_TOKENS).filter(lacksPin)) {
+      await this.#state.transact((tx) => {
+        const token = tx.get(JOIN_TOKENS, id);
+        if (token !== undefined && lacksPin(token)) tx.put(JOIN_TOKENS, { ...token, caPin: ca.pin });
+      });
+    }
   }
 
   #get(reader: StateReader, id: string): JoinToken | undefined {

@@ -10,6 +10,8 @@ const JOIN_TOKEN_ROW = fields({
   role: v.picklist(['server', 'client']),
   /** The pool that its clients are admitted to; empty for servers. */
   nodePool: v.string(),
+  /** The pin of the CA that issued certificates when it was created. Earlier releases stored none. */
+  caPin: v.exactOptional(v.string()),
   description: v.string(),
   createdAtMs: v.number(),
   expiresAtMs: v.number(),
