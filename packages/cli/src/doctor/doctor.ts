@@ -2,7 +2,7 @@ import type { ConnectionOptions } from '@steppe/api/node';
 import { shorten, type FlagTable, type FlagValues } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError, type Command } from '../shared/command.js';
+import { CLIENT_FLAGS, defineCommand, findLiveConnection, UsageError, type Command } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { CHECKS } from './checks/all-checks.js';
 import { Deadline } from './facts/deadline.js';
@@ -55,7 +55,7 @@ export const createDoctor = (program: DoctorProgram): Command =>
       const deadline = new Deadline(positiveDuration('-timeout', flags.timeout ?? (allNodes ? '2m' : '12s')) / 1e6);
       const installations = findInstallations(flags.config ?? [], io.environment);
       const configs = installations.flatMap(({ loaded }) => ('value' in loaded ? loaded.value.config : []));
-      const connection = chooseConnection({ flags, io }, configs.map(localConnection)[0]);
+      const connection = await chooseConnection({ flags, io }, configs.map(localConnection)[0]);
       const [machine, region] = await Promise.all([
         collectMachineFacts(installations, { program, environment: io.environment }, deadline),
         collectRegionFacts(connection, { allNodes }, deadline),
@@ -82,11 +82,11 @@ function skippedChecks(values: readonly string[]): ReadonlySet<string> {
 }
 
 /** If nothing names an agent, the configuration on this machine says how to reach one. */
-function chooseConnection(
+async function chooseConnection(
   source: { readonly flags: FlagValues<typeof FLAGS>; readonly io: CliIo },
   local: Partial<ConnectionOptions> | undefined,
-): ConnectionOptions {
-  const given = connectionOf(source);
+): Promise<ConnectionOptions> {
+  const given = await findLiveConnection(source);
   const { STEPPE_ADDR, NOMAD_ADDR } = source.io.environment;
   const isNamed = (source.flags.address ?? STEPPE_ADDR ?? NOMAD_ADDR ?? '') !== '' || given.address !== DEFAULT_ADDRESS;
   if (isNamed || local === undefined) return given;

@@ -2,7 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import { connectionOptions, createClient, type ConnectionOptions } from '@steppe/api/node';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, connectionOf } from '../shared/command.js';
+import { CLIENT_FLAGS, findLiveConnection } from '../shared/command.js';
 
 export const NOMAD_FLAGS = {
   'nomad-address': { kind: 'string', usage: 'address of a Nomad agent; default NOMAD_ADDR or http://127.0.0.1:4646' },
@@ -40,8 +40,11 @@ export function nomadConnection(flags: FlagValues<typeof NOMAD_FLAGS>, environme
 }
 
 /** Ignores the `NOMAD_…` variables, so that Nomad's token never goes to Steppe. */
-export const steppeConnection = (flags: FlagValues<typeof STEPPE_FLAGS>, environment: Environment): Connection =>
-  connect(connectionOf({ flags, io: { environment: without('NOMAD_', environment) } }));
+export const steppeConnection = async (
+  flags: FlagValues<typeof STEPPE_FLAGS>,
+  environment: Environment,
+): Promise<Connection> =>
+  connect(await findLiveConnection({ flags, io: { environment: without('NOMAD_', environment) } }));
 
 const without = (prefix: string, environment: Environment): Environment =>
   Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith(prefix)));

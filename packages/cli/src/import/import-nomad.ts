@@ -33,7 +33,7 @@ export const importNomad = defineCommand({
     rejectIdleFlags(flags);
     const nomad = new NomadReader(nomadConnection(flags, io.environment));
     if (flags.check === true) return (await check(nomad, flags, io)) ? 0 : FINDINGS;
-    const steppe = steppeConnection(flags, io.environment);
+    const steppe = await steppeConnection(flags, io.environment);
     return (await copyRegion({ nomad, steppe, overwrite: flags.overwrite === true, io })) ? 0 : FINDINGS;
   },
 });

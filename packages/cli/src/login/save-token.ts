@@ -14,6 +14,9 @@ const UNSAVED = [
   ['tlsSkipVerify', '-tls-skip-verify'],
 ] as const;
 
+export const unsavedFlags = (connection: ConnectionOptions): readonly string[] =>
+  UNSAVED.filter(([option]) => Boolean(connection[option])).map(([, flag]) => flag);
+
 /**
  * Checks that a connection can be saved.
  * @returns a function that saves it with a token, reports that, and tells whether it succeeded
@@ -25,7 +28,7 @@ export function tokenSaver(connection: ConnectionOptions, io: CliIo): (token: st
   // A file that cannot be read may still hold the only copy of a token.
   savedConnection(environment);
   const say = (line: string): void => io.writeError(`${line}\n`);
-  const unsaved = UNSAVED.filter(([option]) => Boolean(connection[option])).map(([, flag]) => flag);
+  const unsaved = unsavedFlags(connection);
   return (token, authMethod) => {
     try {
       const { file, backup } = saveLogin({ address, caCert, tlsServerName, token, authMethod }, environment);

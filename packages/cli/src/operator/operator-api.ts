@@ -1,8 +1,8 @@
-import { NodeTransport, type ConnectionOptions } from '@steppe/api/node';
+import type { ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
 import type { FlagTable } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, connectionOf, createCommandTransport, defineCommand, UsageError } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
@@ -67,8 +67,10 @@ export const operatorApi = defineCommand({
     };
     log(`> ${method} ${path}`);
     for (const [name, value] of Object.entries(headers)) log(`> ${name}: ${value}`);
+    const isUrl = WHOLE_URL.test(given) || HOST_AND_PORT.test(given);
+    const transport = createCommandTransport({ flags: isUrl ? { ...flags, address: connection.address } : flags, io });
     const response = await withErrorPrefix('Error performing request: ', () =>
-      new NodeTransport(connection).send({ method, path, headers, ...(body.length === 0 ? {} : { body }) }),
+      transport.send({ method, path, headers, ...(body.length === 0 ? {} : { body }) }),
     );
     log(`< ${response.status}`);
     for (const name of SHOWN_HEADERS) {
@@ -84,6 +86,7 @@ export const operatorApi = defineCommand({
 
 const hasInput = ({ isInputTerminal = false }: CliIo): boolean => !isInputTerminal;
 
+const WHOLE_URL = /^https?:\/\//i;
 /** Start of a URL without a scheme, such as `localhost:4646/v1/jobs`. */
 const HOST_AND_PORT = /^[^/?]+:\d+(\/|$)/;
 
@@ -95,10 +98,10 @@ function requestOf(
 ): { readonly connection: ConnectionOptions; readonly path: string } {
   const scheme = (): string => (/^https:/i.test(connectionTo().address) ? 'https' : 'http');
   const given = HOST_AND_PORT.test(text) ? `${scheme()}://${text}` : text;
-  const isWhole = /^https?:\/\//i.test(given);
+  const isWhole = WHOLE_URL.test(given);
   if (isWhole && !URL.canParse(given)) throw new UsageError(`Invalid URL: ${given}`);
   const url = new URL(isWhole ? given : `http://agent/${given.replace(/^\//, '')}`);
-  // The saved token is only for the saved address.
+  // The saved token is only for the saved addresses.
   const connection = connectionTo(isWhole ? url.origin : undefined);
   const { region, namespace } = connection;
   for (const [name, value = ''] of Object.entries({ region, namespace, filter })) {

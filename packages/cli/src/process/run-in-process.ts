@@ -8,6 +8,11 @@ export const runInProcess = ({ loadAgentFactory, commands }: CliOptions): Promis
     (io) => runCli(process.argv.slice(2), io, commands),
     async (args) => {
       const [{ runAgentCommand }, createAgent] = await Promise.all([import('@steppe/agent'), loadAgentFactory()]);
-      return runAgentCommand(args, process, createAgent);
+      const dev = args.some((arg) => /^--?dev\b/.test(arg)) ? await import('../setup/dev-warning.js') : undefined;
+      return runAgentCommand(args, process, (config, ...rest) => {
+        const warning = dev?.devWarning(config, process.env);
+        if (warning !== undefined) process.stderr.write(`==> WARNING: ${warning}\n`);
+        return createAgent(config, ...rest);
+      });
     },
   );

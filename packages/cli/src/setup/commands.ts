@@ -1,8 +1,21 @@
 import type { CommandGroup } from '../shared/command-group.js';
 
 export const SETUP_GROUP: CommandGroup = {
-  synopses: { setup: 'prepare other programs to work with the cluster' },
+  synopses: {
+    connection: 'share the connection to a cluster',
+    setup: 'prepare other programs to work with the cluster',
+  },
   commands: [
+    {
+      name: 'connection export',
+      synopsis: 'write a connection for a colleague or a workstation',
+      load: async () => (await import('./connection.js')).connectionExport,
+    },
+    {
+      name: 'connection import',
+      synopsis: 'save an exported connection',
+      load: async () => (await import('./connection.js')).connectionImport,
+    },
     {
       name: 'env',
       synopsis: 'print the variables that connect other programs to the cluster',

@@ -1,8 +1,9 @@
-import { connectionOptions, createClient, type ConnectionOptions } from '@steppe/api/node';
-import type { ApiClient } from '@steppe/api';
+import { connectionOptions, NodeTransport, type ConnectionOptions } from '@steppe/api/node';
+import { ApiClient, ConnectionFailed, type Transport } from '@steppe/api';
 import { savedConnection, type SavedConnection } from '@steppe/setup';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
+import type { FailoverTransport } from './failover-transport.js';
 
 /** A command: its flags, its arguments and its implementation. */
 export interface Command<Flags extends FlagTable = FlagTable> {
@@ -57,7 +58,7 @@ export function defineCommand<const Flags extends FlagTable>(command: Command<Fl
 
 interface ConnectionSource {
   readonly flags: FlagValues<typeof CLIENT_FLAGS>;
-  readonly io: Pick<CliIo, 'environment'>;
+  readonly io: Pick<CliIo, 'environment'> & Partial<Pick<CliIo, 'writeError'>>;
 }
 
 /** Connection options from the flags, then the environment, then the saved connection. */
@@ -76,30 +77,66 @@ export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions
   };
   const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   const options = connectionOptions(defined, io.environment);
-  const isAddressGiven =
-    (flags.address || (io.environment['STEPPE_ADDR'] ?? io.environment['NOMAD_ADDR'] ?? '')) !== '';
-  const saved = isAddressGiven ? savedFor(options.address, io.environment) : savedConnection(io.environment);
+  const isGiven = isAddressGiven({ flags, io });
+  const saved = isGiven ? savedFor(options.address, io.environment) : savedConnection(io.environment);
   if (saved === undefined) return options;
   return {
     ...options,
-    address: saved.address,
+    address: isGiven ? options.address : saved.address,
     token: options.token || saved.token,
     caCert: options.caCert || (options.caPath === '' ? saved.caCert : ''),
     tlsServerName: options.tlsServerName || saved.tlsServerName,
   };
 }
 
+const isAddressGiven = ({ flags, io }: ConnectionSource): boolean =>
+  (flags.address || (io.environment['STEPPE_ADDR'] ?? io.environment['NOMAD_ADDR'] ?? '')) !== '';
+
 /** The saved connection if it has this address: its token must not go anywhere else. */
-function savedFor(address: string, environment: CliIo['environment']): SavedConnection | undefined {
+export function savedFor(address: string, environment: CliIo['environment']): SavedConnection | undefined {
   try {
     const saved = savedConnection(environment);
-    return saved !== undefined && new URL(saved.address).href === new URL(address).href ? saved : undefined;
+    const known = saved === undefined ? [] : [saved.address, ...(saved.servers ?? [])];
+    return known.some((each) => new URL(each).href === new URL(address).href) ? saved : undefined;
   } catch {
     // Whoever names an address does not depend on the file.
     return undefined;
   }
 }
 
+/** `undefined` unless the saved connection chooses the agent. Other commands do not load the code. */
+function loadFailover(source: ConnectionSource): Promise<FailoverTransport> | undefined {
+  const saved = isAddressGiven(source) ? undefined : savedConnection(source.io.environment);
+  if (saved === undefined) return undefined;
+  const options = connectionOf(source);
+  const warn = (text: string): void => source.io.writeError?.(`Warning: ${text}\n`);
+  return import('./failover-transport.js').then((loaded) => new loaded.FailoverTransport(options, saved, warn));
+}
+
+/** As {@link connectionOf}, with a server of the saved connection that answers, if one does. */
+export async function findLiveConnection(source: ConnectionSource): Promise<ConnectionOptions> {
+  const options = connectionOf(source);
+  const failover = await loadFailover(source);
+  try {
+    return { ...options, address: (await failover?.chooseAddress()) ?? options.address };
+  } catch (error) {
+    if (!(error instanceof ConnectionFailed)) throw error;
+    source.io.writeError?.(`Warning: no server of the saved connection ${failover?.file} can be reached\n`);
+    return options;
+  }
+}
+
+export function createCommandTransport(source: ConnectionSource): Transport {
+  const failover = loadFailover(source);
+  if (failover === undefined) return new NodeTransport(connectionOf(source));
+  return {
+    send: async (request) => (await failover).send(request),
+    open: async (request) => (await failover).open(request),
+  };
+}
+
 /** API client for the connection options of the flags and the environment. */
-export const createCommandClient = (connecting: ConnectionSource): ApiClient =>
-  createClient({ ...connectionOf(connecting), retries: 0 }, connecting.io.environment);
+export function createCommandClient(source: ConnectionSource): ApiClient {
+  const { token, region, namespace } = connectionOf(source);
+  return new ApiClient({ token, region, namespace, transport: createCommandTransport(source), retries: 0 });
+}

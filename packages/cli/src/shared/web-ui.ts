@@ -1,6 +1,6 @@
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
-import { connectionOf, type CLIENT_FLAGS } from './command.js';
+import { findLiveConnection, type CLIENT_FLAGS } from './command.js';
 
 /** Flag of commands whose object also has a page in the web UI. */
 export const UI_FLAG = {
@@ -17,8 +17,8 @@ export const jobPage = ({ id, namespace }: { readonly id: string; readonly names
   namespace === 'default' ? id : `${id}@${namespace}`;
 
 /** The URL of a page of the web UI. @param names - path segments; none for the home page */
-export function uiUrl(where: Where, ...names: readonly string[]): URL {
-  const { address, region } = connectionOf(where);
+export async function findUiUrl(where: Where, ...names: readonly string[]): Promise<URL> {
+  const { address, region } = await findLiveConnection(where);
   const url = new URL(address);
   const directory = url.pathname.replace(/\/$/, '');
   if (names.length > 0) url.pathname = [directory, 'ui', ...names.map(encodeURIComponent)].join('/');
@@ -26,9 +26,9 @@ export function uiUrl(where: Where, ...names: readonly string[]): URL {
   return url;
 }
 
-/** Opens a page if `-ui` is set. @param names - as for {@link uiUrl} */
+/** Opens a page if `-ui` is set. @param names - as for {@link findUiUrl} */
 export async function openUiIfRequested(where: Where, ...names: readonly string[]): Promise<void> {
-  if (where.flags.ui === true) await openPage(where.io, uiUrl(where, ...names));
+  if (where.flags.ui === true) await openPage(where.io, await findUiUrl(where, ...names));
 }
 
 export async function openPage(io: CliIo, { href }: URL): Promise<void> {

@@ -3,7 +3,7 @@ import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '
 import { findJob } from '../job/job-lookup.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';
-import { jobPage, openPage, uiUrl } from '../shared/web-ui.js';
+import { findUiUrl, jobPage, openPage } from '../shared/web-ui.js';
 import { resolveByPrefix } from './resolve-by-prefix.js';
 
 const FLAGS = {
@@ -27,14 +27,15 @@ export const ui = (kinds: readonly ObjectKind[]): Command =>
     run: async ({ flags, args, io }) => {
       const client = createCommandClient({ flags, io });
       const [id] = args;
-      let page = uiUrl({ flags, io });
+      let names: readonly string[] = [];
       if (id !== undefined) {
         const supported = kinds.filter(({ name }) => SECTIONS.has(name));
         const { kind, name } = await withErrorPrefix('Error querying: ', () => resolveByPrefix(client, id, supported));
         // The same ID can exist in several namespaces.
         const shownName = kind.name === 'job' ? jobPage(await findJob(client, name)) : name;
-        page = uiUrl({ flags, io }, SECTIONS.get(kind.name) ?? '', shownName);
+        names = [SECTIONS.get(kind.name) ?? '', shownName];
       }
+      const page = await findUiUrl({ flags, io }, ...names);
       const shown = shownAddress(page);
       if (flags.authenticate === true) {
         const { OneTimeToken: token } = await withErrorPrefix('Error creating a one-time token: ', () =>

@@ -12,11 +12,13 @@ export interface ServerTagsInput {
   readonly bootstrapExpect: number;
   /** Where the etcd members of other servers connect; absent if the server runs none. */
   readonly etcdPort?: number;
+  /** `host:port` of the HTTP API; absent unless it uses TLS. */
+  readonly httpsAddress?: string;
 }
 
-/** Creates the gossip tags of a Nomad server, and `etcd_port`. */
+/** Creates the gossip tags of a Nomad server, `etcd_port` and `https_addr`. */
 export function serverTags(input: ServerTagsInput): Readonly<Record<string, string>> {
-  const { id, region, datacenter, build, rpcAddress, rpcPort, bootstrapExpect, etcdPort } = input;
+  const { id, region, datacenter, build, rpcAddress, rpcPort, bootstrapExpect, etcdPort, httpsAddress } = input;
   return {
     build,
     dc: datacenter,
@@ -31,5 +33,6 @@ export function serverTags(input: ServerTagsInput): Readonly<Record<string, stri
     ...(bootstrapExpect === 1 ? { bootstrap: '1' } : {}),
     ...(bootstrapExpect === 0 ? {} : { expect: `${bootstrapExpect}` }),
     ...(etcdPort === undefined ? {} : { etcd_port: `${etcdPort}` }),
+    ...(httpsAddress === undefined ? {} : { https_addr: httpsAddress }),
   };
 }

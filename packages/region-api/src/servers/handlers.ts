@@ -14,12 +14,14 @@ import { readRows } from '../shared/scheduling-reads.js';
 import { AUTOPILOT_BODY, UNHEALTHY, type ServerChoice, type SERVERS_API } from './contract.js';
 import { encodeRegionHealth, encodeStorageServers, encodeTransfer } from './schemas.js';
 import type { ServerChanges } from './server-changes.js';
+import type { ServerUrls } from './server-urls.js';
 
 const SETTINGS = { table: AUTOPILOT_CONFIGURATION, key: AUTOPILOT_CONFIGURATION_KEY };
 
 interface ServerHandlersDeps {
   readonly view: ClusterView;
   readonly changes: ServerChanges;
+  readonly urls: ServerUrls;
   readonly reads: StateReads;
   readonly settings: AutopilotSettings;
   readonly health: HealthWatch;
@@ -35,7 +37,8 @@ export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
   }
 
   async leader(request: ApiRequest): Promise<Reply> {
-    return json(await this.#deps.view.leader(readOptions(request)));
+    const urls = this.#deps.urls.text();
+    return json(await this.#deps.view.leader(readOptions(request)), urls === '' ? {} : { 'X-Steppe-Servers': urls });
   }
 
   async peers(request: ApiRequest): Promise<Reply> {

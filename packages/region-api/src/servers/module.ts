@@ -1,6 +1,7 @@
 import { AgentClock } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain';
+import { Membership } from '@steppe/gossip/di';
 import { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region';
 import { ServerClocks } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
@@ -10,6 +11,7 @@ import { ClusterView } from '../shared/tokens.js';
 import { SERVERS_API } from './contract.js';
 import { ServerHandlers } from './handlers.js';
 import { ServerChanges } from './server-changes.js';
+import { ServerUrls } from './server-urls.js';
 
 export const serversModule = new ContainerModule(({ bind }) => {
   provide(
@@ -19,10 +21,17 @@ export const serversModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(AutopilotSettings);
   provide(
+    bind(ServerUrls),
+    { config: AgentConfig, membership: Membership, logger: namedLogger('nomad') },
+    (deps) => new ServerUrls(deps),
+  );
+  bind(Startable).toService(ServerUrls);
+  provide(
     bind(SERVERS_API.handlers),
     {
       view: ClusterView,
       changes: ServerChanges,
+      urls: ServerUrls,
       reads: StateReads,
       settings: AutopilotSettings,
       health: HealthWatch,

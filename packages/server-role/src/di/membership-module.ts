@@ -36,6 +36,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
             rpcPort: addresses.rpcPort,
             bootstrapExpect: server.bootstrapExpect,
             ...(runsMember(config) ? { etcdPort: server.state.etcd.peerPort } : {}),
+            ...(config.tls.http ? { httpsAddress: addresses.http } : {}),
           }),
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,

@@ -35,7 +35,7 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
     const token = (pending ?? readIfPresent(layout.token) ?? '').trim();
     const administration = { api: ownApi(installation), token, clock: host.clock };
     if (pending !== undefined) await bootstrapAcls(administration);
-    const isSaved = connect(administration, host);
+    const isSaved = connect(installation, administration, host);
     if (flags.client === true) {
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
@@ -54,9 +54,9 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
   });
 }
 
-const connect = ({ api, token }: Administration, host: SetupHost): boolean =>
+const connect = ({ layout }: Installation, { api, token }: Administration, host: SetupHost): boolean =>
   saveConnection(
-    { address: `https://${formatEndpoint(api)}`, ca: api.trust.ca, tlsServerName: api.trust.name, token },
+    { address: `https://${formatEndpoint(api)}`, ca: api.trust.ca, tlsServerName: api.trust.name, token, layout },
     host,
   );
 

@@ -34,7 +34,7 @@ export async function joinCluster(flags: JoinFlags, args: readonly string[], hos
     const installation = await enlist({ layout, flags, server, token }, host);
     const { trust, ...own } = ownApi(installation);
     const address = `https://${formatEndpoint(own)}`;
-    saveConnection({ address, ca: trust.ca, tlsServerName: trust.name, token: '' }, host);
+    saveConnection({ address, ca: trust.ca, tlsServerName: trust.name, token: '', layout }, host);
     if (installation.settings.hasAcls) host.print(TOKEN_ADVICE[token.role]);
   });
 }

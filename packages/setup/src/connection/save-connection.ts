@@ -5,13 +5,16 @@ import type { X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
-import { createFile, replaceFile } from '../machine/files.js';
+import { replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { connectionFile, savedConnection, type SavedConnection } from './saved-connection.js';
+import type { Layout } from '../plan/layout.js';
+import { connectionFile, readFields, requireConnectionFile, writeFields } from './connection-file.js';
+import type { PortableConnection } from './replace-connection.js';
+import { savedConnection } from './saved-connection.js';
 
-interface Connection extends Omit<SavedConnection, 'caCert'> {
-  /** In PEM. Users get a copy, because they may not be able to read the agent's. */
-  readonly ca: string;
+/** A connection to the agent on this machine. Users get a copy of the CA, because they may not be able to read the agent's. */
+interface Connection extends PortableConnection {
+  readonly layout: Layout;
 }
 
 const CA_FILE = 'connection-ca.pem';
@@ -41,7 +44,8 @@ export function updateConnection({ formerAddresses, address, knownCas, ca }: Cha
     const [text, trusted] = [readFileSync(file, 'utf8'), readFileSync(saved.caCert, 'utf8')];
     const isTrusted = (each: X509Certificate): boolean => pinnedCa(trusted, caPin(String(each))) !== undefined;
     if (!certificatesIn(knownCas).some(isTrusted)) return false;
-    const lacksCa = saved.caCert === join(dirname(file), CA_FILE) && !certificatesIn(ca).every(isTrusted);
+    const lacksCa =
+      saved.caCert.startsWith(join(dirname(file), 'connection-ca.')) && !certificatesIn(ca).every(isTrusted);
     const moved = formerAddresses.reduce((each, former) => each.replaceAll(`"${former}"`, `"${address}"`), text);
     if (lacksCa) replaceFile(saved.caCert, ca, 0o644);
     if (moved !== text) replaceFile(file, moved, 0o600);
@@ -72,23 +76,23 @@ function saveForUsers(host: SetupHost, write: (environment: Environment) => bool
   return invoker.isShared ? invoker.isSaved : save(environment);
 }
 
-function saveForUser(environment: Environment, { ca, ...connection }: Connection, host: SetupHost): boolean {
-  const file = connectionFile(environment);
-  if (file === undefined) throw new Error('HOME is not set.');
+function saveForUser(environment: Environment, { ca, layout, ...connection }: Connection, host: SetupHost): boolean {
+  const file = requireConnectionFile(environment);
+  const serversFile = layout.role === 'server' ? join(layout.dataDir, 'server-urls') : undefined;
   const earlier = savedConnection(environment);
   if (earlier !== undefined) {
     const isSame = earlier.caCert !== '' && pinnedCa(readFileSync(earlier.caCert, 'utf8'), caPin(ca)) !== undefined;
     if (!isSame) throw new Error(`${file} is for another cluster. To replace it, delete it and repeat this command.`);
-    if (connection.token !== '' && (earlier.address !== connection.address || earlier.token !== connection.token)) {
-      host.warn(
-        `${file} has another address or token, and was kept. To replace it, delete it and repeat this command.`,
-      );
+    if (connection.token !== '' && earlier.token !== connection.token) {
+      host.warn(`${file} has another token, and was kept. To replace it, delete it and repeat this command.`);
     }
+    const fields = readFields(file);
+    if (serversFile !== undefined && fields['serversFile'] === undefined) writeFields(file, { ...fields, serversFile });
     return true;
   }
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   replaceFile(join(dirname(file), CA_FILE), ca, 0o644);
-  createFile(file, `${JSON.stringify({ ...connection, caCert: CA_FILE }, undefined, 2)}\n`, 0o600);
+  writeFields(file, { ...connection, caCert: CA_FILE, serversFile });
   host.print(`Saved the connection for the command line in ${file}.`);
   return true;
 }

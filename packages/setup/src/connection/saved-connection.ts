@@ -1,9 +1,11 @@
 import { errorMessage, SteppeError } from '@steppe/values';
-import { isObject } from '@steppe/values/internal';
-import { userDirectory, type Environment } from '@steppe/runtime/internal';
+import type { Environment } from '@steppe/runtime/internal';
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { systemCode } from '../errors.js';
+import { connectionFile, parseFields } from './connection-file.js';
+
+const MAX_SERVERS = 32;
 
 /** How to reach a cluster. The names are those of the options of `createClient` in `@steppe/api/node`. */
 export interface SavedConnection {
@@ -11,17 +13,21 @@ export interface SavedConnection {
   /** Path of the CA's certificate. */
   readonly caCert: string;
   readonly tlsServerName: string;
-  /** Empty if there is none. Send it only to `address`. */
+  /** Empty if there is none. Send it only to `address` and `servers`. */
   readonly token: string;
+  /** The known servers of the region. Absent unless `caCert` and `tlsServerName` can prove that an address is a server's. */
+  readonly servers?: readonly string[];
 }
 
-export function connectionFile(environment: Environment): string | undefined {
-  const directory = userDirectory('XDG_CONFIG_HOME', environment);
-  return directory === undefined ? undefined : join(directory, 'connection.json');
-}
+/** The URLs in a list that a server has written. */
+export const parseServers = (text: string): readonly string[] =>
+  [...new Set(text.split(/\s+/))].filter(isServerUrl).slice(0, MAX_SERVERS);
+
+const isServerUrl = (url: unknown): url is string =>
+  typeof url === 'string' && url.startsWith('https://') && URL.canParse(url);
 
 /**
- * The connection that `steppe init`, `steppe join` or `steppe login -save` has saved for the user of an environment, if any.
+ * The connection that `steppe init`, `steppe join`, `steppe connection import` or `steppe login -save` has saved for the user of an environment, if any.
  * @throws SAVED_CONNECTION_INVALID
  */
 export function savedConnection(environment: Environment): SavedConnection | undefined {
@@ -43,11 +49,9 @@ export function savedConnection(environment: Environment): SavedConnection | und
 /** A process that has switched users often keeps a `HOME` that it cannot enter. */
 const isForeignHome = (error: unknown, file: string): boolean => systemCode(error) === 'EACCES' && !existsSync(file);
 
-/** It has no schema, because every command reads this file, and loading Valibot would delay their start. */
 function decode(text: string, directory: string): SavedConnection {
-  const stored: unknown = JSON.parse(text);
-  const fields = isObject(stored) ? stored : {};
-  const field = (name: keyof SavedConnection): string => {
+  const fields = parseFields(text);
+  const field = (name: keyof SavedConnection | 'serversFile'): string => {
     const value = fields[name] ?? '';
     if (typeof value !== 'string') throw new Error(`"${name}" must be a string`);
     return value;
@@ -56,5 +60,20 @@ function decode(text: string, directory: string): SavedConnection {
   if (!/^https?:\/\//.test(address) || !URL.canParse(address)) throw new Error('"address" must be a URL');
   const caCert = field('caCert') === '' ? '' : resolve(directory, field('caCert'));
   if (caCert !== '' && !existsSync(caCert)) throw new Error(`its CA ${caCert} is missing`);
-  return { address, caCert, tlsServerName: field('tlsServerName'), token: field('token') };
+  const connection = { address, caCert, tlsServerName: field('tlsServerName'), token: field('token') };
+  const servers = fields['servers'] ?? [];
+  if (!Array.isArray(servers) || !servers.every(isServerUrl))
+    throw new Error('"servers" must be a list of https:// URLs');
+  if (!address.startsWith('https:') || caCert === '' || !/^server\..+\.nomad$/.test(connection.tlsServerName))
+    return connection;
+  return { ...connection, servers: parseServers([...servers, readServersFile(field('serversFile'))].join(' ')) };
+}
+
+/** The server on this machine keeps the file current. Only its user and root can read it. */
+function readServersFile(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
 }

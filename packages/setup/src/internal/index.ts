@@ -5,6 +5,10 @@
 export { INIT_FLAGS, JOIN_COMMAND } from '../commands/flags.js';
 export { initCluster } from '../commands/init.js';
 export { joinCluster } from '../commands/join.js';
-export { saveLogin } from '../connection/save-login.js';
+export { connectionFile } from '../connection/connection-file.js';
+export { rememberServers } from '../connection/remember-servers.js';
+export { importConnection, saveLogin } from '../connection/replace-connection.js';
+export type { PortableConnection } from '../connection/replace-connection.js';
+export { parseServers } from '../connection/saved-connection.js';
 export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';
