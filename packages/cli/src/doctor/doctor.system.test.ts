@@ -194,6 +194,7 @@ test.each<[string, string, string, Script]>([
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.node.isolation': 'process,sandbox' })],
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.exec.seccomp': 'unavailable' })],
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.podman.unconfined.enabled': '0' })],
+  ['nodes.unheard', 'warning', N1, nodes(node('n1', { Unheard: true }), node('n2'))],
   ['nodes.down', 'warning', N1, nodes(node('n1', { Status: 'down' }), node('n2'))],
   ['nodes.down', 'critical', N1, nodes(node('n1', { Status: 'disconnected' }))],
   ['nodes.draining', 'warning', N1, nodes(node('n1', { Drain: true }))],
@@ -232,8 +233,29 @@ test('a lost quorum is one finding that names the failed servers', async () => {
   });
   expect(report.Findings.map(({ ID }) => ID)).toEqual(['region.leader', 'servers.health']);
   expect(report.Findings[0]?.Cause).toContain('1 of 3 servers are alive, and 2 are needed. Failed: b.global, c.global');
-  expect(report.NotChecked).toMatchObject([{ ID: 'servers.health', Reason: 'the region has no leader' }]);
+  expect(report.NotChecked).toMatchObject([
+    { ID: 'servers.health', Reason: 'the region has no leader' },
+    { ID: 'servers.count' },
+    { ID: 'nodes.unheard' },
+  ]);
   expect(agent.seen().join()).not.toContain('autopilot');
+});
+
+test.each<[string, Script, string]>([
+  [
+    'a management token',
+    { 'GET /v1/operator/raft/configuration': { Servers: SERVERS.slice(0, 2).map((Node) => ({ Node, Voter: true })) } },
+    '1 of 2 voters are alive, and 2 are needed. Failed: b.global',
+  ],
+  ['another token', { 'GET /v1/operator/raft/configuration': DENIED }, 'a majority of the voters is down'],
+])('a voter that was forced to leave still counts, with %s', async (_, peers, cause) => {
+  const { Findings } = await examine({
+    'GET /v1/agent/health': { server: { ok: false, message: 'no leader: the etcd cluster has no quorum' } },
+    'GET /v1/status/leader': () => ({ body: '""' }),
+    ...members(member('a.global'), member('b.global', 'left')),
+    ...peers,
+  });
+  expect(Findings).toMatchObject([{ Kind: 'lost-quorum', Cause: expect.stringContaining(cause) }]);
 });
 
 test('a leader without a majority of running servers is critical, and a nameless voter is named by its ID', async () => {

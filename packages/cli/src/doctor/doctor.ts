@@ -102,8 +102,9 @@ function subjectText(subjects: readonly string[]): string {
 function reportJson({ status, findings, gaps, passed, skipped, notes }: Report): string {
   const report = {
     Status: status,
-    Findings: findings.map(({ id, severity, subjects, cause, remedy }) => ({
+    Findings: findings.map(({ id, kind, severity, subjects, cause, remedy }) => ({
       ID: id,
+      Kind: kind,
       Severity: severity,
       Subject: subjectText(subjects),
       Subjects: subjects,

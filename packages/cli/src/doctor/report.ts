@@ -21,6 +21,7 @@ export interface Report {
 /** Findings of one check that differ only in their subject. */
 export interface GroupedFinding extends Pick<Finding, 'severity' | 'cause' | 'remedy'> {
   readonly id: string;
+  readonly kind: string | undefined;
   readonly subjects: readonly string[];
 }
 
@@ -73,13 +74,13 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
 function groupFindings(id: string, findings: readonly Finding[]): readonly GroupedFinding[] {
   return groups(findings, ({ severity, cause, remedy }) => [severity, bounded(cause), remedy].join('\n')).map(
     (group) => {
-      const [{ severity, cause, remedy, values = {} }] = group;
+      const [{ severity, cause, remedy, kind, values = {} }] = group;
       const subjects = subjectsOf(group);
       const filled = remedy.replace(
         /\b[A-Z_]{3,}\b/g,
         (word) => (subjects.length === 1 ? values[word] : undefined) ?? word,
       );
-      return { id, severity, subjects, cause: bounded(cause), remedy: filled };
+      return { id, kind, severity, subjects, cause: bounded(cause), remedy: filled };
     },
   );
 }

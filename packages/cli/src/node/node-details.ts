@@ -22,7 +22,7 @@ export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: DisplayO
     ['DC', node.Datacenter],
     ['Drain', `${node.Drain}`],
     ['Eligibility', node.SchedulingEligibility],
-    ['Status', node.Status],
+    ['Status', node.Unheard === true ? 'unheard' : node.Status],
     ['CSI Controllers', names(node.CSIControllerPlugins)],
     ['CSI Drivers', names(node.CSINodePlugins)],
     ...(uptime === undefined ? [] : ([['Uptime', formatDurationMs(uptime * 1_000)]] as const)),

@@ -30,7 +30,7 @@ export function nodeTable(
       : []),
     ['Drain', (node) => `${node.Drain}`],
     ['Eligibility', (node) => node.SchedulingEligibility],
-    ['Status', (node) => node.Status],
+    ['Status', (node) => (node.Unheard === true ? 'unheard' : node.Status)],
     ...(running === undefined
       ? []
       : [['Running Allocs', ({ ID }: NodeListStub) => `${running.get(ID) ?? 0}`] as const]),

@@ -2,7 +2,8 @@ import { msToNanoseconds } from '@steppe/values';
 import { drainDeadlineMs } from '../node/drain-deadline.js';
 import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
 import type { DrainRecord, DrainStrategy, DriverInfo, HostNetwork, HostVolume, Node, NodeEvent } from '../node/node.js';
-import { absent, computed, field, sharedFields, type ComputedField } from './computed-object.js';
+import { isUnheard } from '../node/unheard-node.js';
+import { absent, computed, field, optionalField, sharedFields, type ComputedField } from './computed-object.js';
 import {
   ANYTHING,
   described,
@@ -95,6 +96,10 @@ const COMMON = sharedFields<Node>()({
   SchedulingEligibility: field(oneOf(...SCHEDULING_ELIGIBILITIES), (node) => node.schedulingEligibility),
   Status: field(oneOf(...NODE_STATUSES), (node) => node.status),
   StatusDescription: field(TEXT, (node) => node.statusDescription),
+  Unheard: optionalField(
+    described(FLAG, 'Set if the node is `ready`, but its first heartbeat to this leader is overdue.'),
+    (node) => isUnheard(node) || undefined,
+  ),
 });
 
 /** One row of `GET /v1/nodes`. The absent fields are filled in if the query asks for them. */

@@ -16,7 +16,7 @@ import { ClusterDiscovery, type BootstrapProposal } from './cluster-discovery.js
 import { etcdArguments, type EtcdOptions } from './etcd-arguments.js';
 import { findEtcd } from './etcd-program.js';
 import type { MemberReport, Peer } from './bootstrap.js';
-import { MemberStateFile, type Cluster, type MemberRecord } from './member-state-file.js';
+import { MemberStateFile, type Cluster, type MemberRecord, type SeenServer } from './member-state-file.js';
 import { forceNewCluster } from './force-new-cluster.js';
 import { RecoveryRequest } from './recovery-request.js';
 import type { KnownServer } from './known-server.js';
@@ -141,6 +141,10 @@ export class LocalMember {
     return this.#options.serverId;
   }
 
+  get seenServers(): readonly SeenServer[] {
+    return this.#stateFile.record?.seen ?? [];
+  }
+
   /** Whether this server belongs to a cluster. */
   get isMember(): boolean {
     return this.#stateFile.record?.isEmpty === false;
@@ -259,7 +263,10 @@ export class LocalMember {
     const servers = this.#peers.addresses(record?.servers ?? {});
     const cluster = nameOf(record?.cluster ?? this.#target);
     await this.#supervisor.update({ self: serverId, region, host, port, tls, cluster, servers });
-    if (record !== undefined && !isDeepStrictEqual(servers, record.servers)) this.#stateFile.update({ servers });
+    const seen = this.#peers.seen(this.seenServers);
+    if (record !== undefined && !isDeepStrictEqual([servers, seen], [record.servers, this.seenServers])) {
+      this.#stateFile.update({ servers, seen });
+    }
   }
 
   /** Keeps the member running. @throws an `Error` if it is not healthy */

@@ -13,6 +13,9 @@ const CLUSTER = fields({
 /** An etcd cluster. Recovery from a loss of quorum starts a new epoch, which members of the older epoch join. */
 export interface Cluster extends Infer<typeof CLUSTER> {}
 
+const SEEN_SERVER = fields({ id: v.string(), name: v.string(), address: v.string() });
+export interface SeenServer extends Infer<typeof SEEN_SERVER> {}
+
 const MEMBER_RECORD = fields({
   version: v.number(),
   cluster: CLUSTER,
@@ -24,6 +27,8 @@ const MEMBER_RECORD = fields({
   hasWorked: v.boolean(),
   /** Last known `host:port` of the other supervisors, by server id, so that all servers can start at once. */
   servers: record(v.string()),
+  /** Names servers that gossip has forgotten, the most recently known first. Absent in files of earlier releases. */
+  seen: v.exactOptional(list(SEEN_SERVER)),
   /** Absent until the member has been healthy, and in files of earlier releases. */
   etcd: v.exactOptional(VERSION_RECORD),
 });

@@ -1,5 +1,9 @@
 import type { MemberReport, Peer } from './bootstrap.js';
 import type { KnownServer } from './known-server.js';
+import type { SeenServer } from './member-state-file.js';
+
+/** Far more than a region has voters. */
+const MAX_SEEN = 32;
 
 /** `host:port` of supervisors by server id. */
 export type SupervisorAddresses = Readonly<Record<string, string>>;
@@ -41,6 +45,16 @@ export class Peers {
         supervisorAddress === undefined ? [] : [[id, supervisorAddress]],
       ),
     );
+  }
+
+  /** The servers that are alive, followed by those that were. */
+  seen(remembered: readonly SeenServer[]): readonly SeenServer[] {
+    const known = this.#deps
+      .servers()
+      .filter(({ status }) => status === 'alive')
+      .map(({ id, name, address = '' }) => ({ id, name, address }))
+      .toSorted((a, b) => a.id.localeCompare(b.id));
+    return [...known, ...remembered.filter(({ id }) => !known.some((server) => server.id === id))].slice(0, MAX_SEEN);
   }
 
   /** Requests a report from every server that may be alive. */

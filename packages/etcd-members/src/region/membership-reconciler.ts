@@ -75,7 +75,11 @@ export class MembershipReconciler implements StoragePeers {
 
   async list(): Promise<readonly StoragePeer[]> {
     const members = await this.#membership.list();
-    return members.map(({ peerUrls, isLearner }) => ({ serverId: serverIdOf(peerUrls) ?? '', isVoter: !isLearner }));
+    return members.map(({ peerUrls, isLearner }) => {
+      const serverId = serverIdOf(peerUrls) ?? '';
+      const lastSeen = this.#deps.member.seenServers.find(({ id }) => id === serverId);
+      return { serverId, isVoter: !isLearner, ...(lastSeen && { lastSeen }) };
+    });
   }
 
   async remove(serverId: string): Promise<void> {

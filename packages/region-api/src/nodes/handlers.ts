@@ -1,5 +1,5 @@
 import { encodeNode, type Node } from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
+import { hasDiskPressure, isUnheard } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import { regionError, type NodeAvailability, type NodeChange, type StateReads } from '@steppe/region';
 import type { IntroductionTokens, NodeIdentities, NodeOperations } from '@steppe/region/internal';
@@ -108,11 +108,11 @@ function nodeChanged(change: NodeChange): Reply {
 }
 
 /** The first thing that keeps a node from full service, or `ready`. */
-function conditionOf({ status, drain, schedulingEligibility, attributes, drivers }: Node): string {
+function conditionOf({ status, statusDescription, drain, schedulingEligibility, attributes, drivers }: Node): string {
   if (status !== 'ready') return status;
   if (drain !== undefined) return 'draining';
   if (schedulingEligibility === 'ineligible') return 'ineligible';
-  if (hasDiskPressure({ attributes })) return 'unhealthy';
+  if (hasDiskPressure({ attributes }) || isUnheard({ status, statusDescription })) return 'unhealthy';
   return Object.values(drivers).some(({ detected, healthy }) => detected && !healthy) ? 'unhealthy' : 'ready';
 }
 

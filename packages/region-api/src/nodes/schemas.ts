@@ -22,7 +22,8 @@ export const NODE_COUNT = named(
     Count: INTEGER,
     Status: {
       ...oneOf('down', 'disconnected', 'initializing', 'draining', 'ineligible', 'unhealthy', 'ready'),
-      description: 'The first of these that applies. An `unhealthy` node has an unhealthy driver.',
+      description:
+        'The first of these that applies. An `unhealthy` node has an unhealthy driver or disk pressure, or is `Unheard`.',
     },
   }),
 );

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODE_POOL_WIRE, type NodeRegistration } from '@steppe/domain';
+import { isUnheard } from '@steppe/domain/internal';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODE_POOLS, NODES, type Leadership } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, StallingClock } from '@steppe/testing';
@@ -139,6 +140,31 @@ describe('NodeRegistry', () => {
     expect(node(ID)?.status).toBe('down');
     for (const each of [registry, next.registry]) await each.stop();
     expect(clock.pending).toBe(0);
+  });
+
+  test('a new leader marks a node whose heartbeat is overdue, until it reports or is down', async () => {
+    const { registry, lead, node, clock } = await setUp();
+    const reelect = (): void => [false, true].forEach(lead);
+    await registry.start();
+    await registry.register(registration(), secret);
+    await registry.updateStatus(ID, secret, 'ready');
+    const before = node(ID);
+    reelect();
+    await clock.advance(19_000);
+    await registry.updateStatus(ID, secret, 'ready');
+    await clock.advance(2_000);
+    expect(node(ID)).toBe(before);
+
+    reelect();
+    await clock.advance(20_000);
+    expect(isUnheard(node(ID))).toBe(true);
+    await registry.updateStatus(ID, secret, 'ready');
+    expect(node(ID)).toMatchObject({ status: 'ready', statusDescription: '' });
+
+    reelect();
+    await clock.advance(300_000);
+    expect(node(ID)).toMatchObject({ status: 'down', statusDescription: '' });
+    await registry.stop();
   });
 
   test('a reelected leader also grants the failover TTL', async () => {

@@ -7,7 +7,7 @@ import {
   type NodeRegistration,
   type NodeStatus,
 } from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
+import { hasDiskPressure, isUnheard } from '@steppe/domain/internal';
 import {
   TimeSlicer,
   type Clock,
@@ -42,6 +42,7 @@ import { putNode, type NodeEventInput } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
 import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
 import { registeredNode } from './registered-node.js';
+import { UnheardNodes } from './unheard-nodes.js';
 
 export interface NodeRegistryOptions {
   /** `server.min_heartbeat_ttl`, milliseconds. */
@@ -88,6 +89,7 @@ export class NodeRegistry implements Startable {
   readonly #timers = new Map<string, Timer>();
   readonly #listening: ListeningTimers;
   readonly #stagger: HeartbeatStagger;
+  readonly #unheard: UnheardNodes;
   readonly #unlisten: (() => void)[] = [];
   /** Changes whenever leadership is gained or lost. */
   #term = 0;
@@ -97,6 +99,7 @@ export class NodeRegistry implements Startable {
     this.#deps = deps;
     this.#listening = new ListeningTimers(deps.clock, { maxRecoveryMs: MAX_RETRY_MS });
     this.#stagger = new HeartbeatStagger(options);
+    this.#unheard = new UnheardNodes(deps);
   }
 
   async start(): Promise<void> {
@@ -248,8 +251,11 @@ export class NodeRegistry implements Startable {
     for (const { id, status } of state.snapshot().rows(NODES)) {
       if (turns.isOver) await turns.next();
       if (term !== this.#term) return;
-      if (status !== 'down' && !this.#timers.has(id)) this.#arm(id, ttlMs);
+      if (status === 'down' || this.#timers.has(id)) continue;
+      this.#arm(id, ttlMs);
+      this.#unheard.add(id);
     }
+    this.#unheard.markAfter(this.#longestSilenceMs() - this.#options.heartbeatGraceMs);
     await this.#createMissingEvaluations();
   }
 
@@ -280,6 +286,7 @@ export class NodeRegistry implements Startable {
   }
 
   #arm(nodeId: string, delayMs: number): void {
+    this.#unheard.delete(nodeId);
     this.#timers.get(nodeId)?.cancel();
     this.#timers.set(
       nodeId,
@@ -291,6 +298,7 @@ export class NodeRegistry implements Startable {
     this.#term += 1;
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
+    this.#unheard.clear();
   }
 
   async #expireHeartbeat(nodeId: string): Promise<void> {
@@ -307,7 +315,8 @@ export class NodeRegistry implements Startable {
         if (before === undefined || this.#timers.has(nodeId)) return [];
         const status = mayReconnect(tx, nodeId, clock.now()) ? 'disconnected' : 'down';
         if (status === before.status) return [];
-        const missed = { ...before, lastMissedHeartbeatIndex: tx.index };
+        const statusDescription = isUnheard(before) ? '' : before.statusDescription;
+        const missed = { ...before, statusDescription, lastMissedHeartbeatIndex: tx.index };
         return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
       });
       this.#announceServices(node);

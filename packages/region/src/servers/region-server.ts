@@ -2,7 +2,7 @@
 export interface RegionServer {
   /** Server UUID; the address if the gossip pool does not know the server. */
   readonly id: string;
-  /** Member name; `undefined` if the gossip pool does not know the server. */
+  /** Member name; `undefined` if this server has never seen it. */
   readonly name: string | undefined;
   /** RPC address; empty if it is not known. */
   readonly address: string;

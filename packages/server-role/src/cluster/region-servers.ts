@@ -1,7 +1,7 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
 import type { RegionServer } from '@steppe/region';
-import type { Leadership, StoragePeers } from '@steppe/state';
+import type { Leadership, StoragePeer, StoragePeers } from '@steppe/state';
 
 export interface RegionServersDeps {
   readonly identity: Pick<AgentIdentity, 'region'>;
@@ -32,10 +32,10 @@ export class RegionServers {
         ),
       );
     }
-    return (await storagePeers.list()).map(({ serverId, isVoter }) =>
+    return (await storagePeers.list()).map(({ serverId, isVoter, lastSeen }) =>
       described(
         members.find(({ id }) => id === serverId),
-        { id: serverId, address: '', isLeader: serverId === leader?.id, isVoter },
+        { id: serverId, ...remembered(lastSeen, members), isLeader: serverId === leader?.id, isVoter },
       ),
     );
   }
@@ -66,12 +66,24 @@ export class RegionServers {
   }
 }
 
+/** A successor may have taken the name or the address, by which commands select a server. */
+function remembered(
+  lastSeen: StoragePeer['lastSeen'],
+  members: readonly ServerMember[],
+): Pick<RegionServer, 'name' | 'address'> {
+  const { name, address = '' } = lastSeen ?? {};
+  return {
+    name: members.some(({ member }) => member.name === name) ? `${name} (replaced)` : name,
+    address: members.some(({ peerAddress }) => peerAddress === address) ? '' : address,
+  };
+}
+
 /** @param defaults - the values that the gossip pool may not know */
 function described(
   known: ServerMember | undefined,
-  defaults: Pick<RegionServer, 'id' | 'address' | 'isLeader' | 'isVoter'>,
+  defaults: Pick<RegionServer, 'id' | 'address' | 'isLeader' | 'isVoter'> & Partial<Pick<RegionServer, 'name'>>,
 ): RegionServer {
-  if (known === undefined) return { ...defaults, name: undefined, status: 'none', version: '' };
+  if (known === undefined) return { name: undefined, ...defaults, status: 'none', version: '' };
   const { id, member, peerAddress, build } = known;
   return { ...defaults, id, address: peerAddress, name: member.name, status: member.status, version: build };
 }

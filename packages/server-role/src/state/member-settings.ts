@@ -93,7 +93,7 @@ function otherServers(membership: Membership, { region, serverId }: AgentIdentit
     const status = member.status === 'alive' || member.status === 'failed' ? member.status : 'left';
     if (servers.get(server.id)?.status === 'alive') continue;
     const supervisor = server.etcdAddress === undefined ? {} : { supervisorAddress: server.etcdAddress };
-    servers.set(server.id, { id: server.id, name: member.name, status, ...supervisor });
+    servers.set(server.id, { id: server.id, name: member.name, address: server.peerAddress, status, ...supervisor });
   }
   return [...servers.values()];
 }

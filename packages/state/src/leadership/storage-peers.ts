@@ -6,6 +6,8 @@ export interface StoragePeer {
   readonly serverId: string;
   /** Whether it counts towards the quorum. New servers are learners until they have caught up. */
   readonly isVoter: boolean;
+  /** Its member name and RPC address when this server last saw it alive. */
+  readonly lastSeen?: { readonly name: string; readonly address: string };
 }
 
 /** The servers that replicate the region's state. Absent if the storage is external. */

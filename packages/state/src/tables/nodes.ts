@@ -1,4 +1,5 @@
 import type { Node } from '@steppe/domain';
+import { isUnheard } from '@steppe/domain/internal';
 import { fields, NODE, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
@@ -32,6 +33,7 @@ export const NODES = defineTable<Node>({
     status: { values: ({ status }) => status },
     pool: { values: ({ nodePool }) => nodePool },
     draining: { values: ({ drain }) => (drain === undefined ? undefined : 'true') },
+    unheard: { values: (node) => (isUnheard(node) ? 'true' : undefined) },
     consul: { values: ({ attributes }) => (attributes['consul.configured'] === 'true' ? 'true' : undefined) },
   },
 });

@@ -19,7 +19,7 @@ export interface Quorum {
   readonly expected: number;
 }
 
-/** Name of a peer that gossip does not know. */
+/** Name of a peer that the answering server has never seen. */
 const UNKNOWN = '(unknown)';
 
 export const nameOfPeer = ({ ID, Node }: Peer): string => (Node === UNKNOWN ? ID : Node);

@@ -33,6 +33,14 @@ export function NodeState({ node, allocations }: NodeStateProps) {
   return (
     <>
       {isGone ? <Gone node={node} allocations={allocations} /> : null}
+      {status === 'unheard' ? (
+        <Callout tone="warning" title="The leader has not heard from the node">
+          <p>
+            Its allocations are shown as it last reported them. Check that its agent is running and can reach the
+            servers.
+          </p>
+        </Callout>
+      ) : null}
       {node.DrainStrategy === null ? null : (
         <DrainCallout id={node.ID} drain={node.DrainStrategy} message={drainMessage(node)} allocations={allocations} />
       )}

@@ -2,10 +2,18 @@ import type { NodeListStub } from '@steppe/api';
 import { equals } from '../../data/filter.js';
 import type { Tone } from '../../parts/label.js';
 
-type Described = Pick<NodeListStub, 'Status' | 'Drain' | 'SchedulingEligibility' | 'Drivers' | 'LastDrain'>;
+type Described = Pick<NodeListStub, 'Status' | 'Drain' | 'SchedulingEligibility' | 'Drivers' | 'LastDrain' | 'Unheard'>;
 
 /** The most urgent first. */
-export const NODE_STATUSES = ['down', 'disconnected', 'draining', 'ineligible', 'initializing', 'ready'] as const;
+export const NODE_STATUSES = [
+  'down',
+  'disconnected',
+  'unheard',
+  'draining',
+  'ineligible',
+  'initializing',
+  'ready',
+] as const;
 
 export interface NodeStatus {
   readonly status: (typeof NODE_STATUSES)[number];
@@ -19,6 +27,7 @@ export function nodeStatus(node: Described): NodeStatus {
   const { Status, Drain, SchedulingEligibility, LastDrain } = node;
   if (Status === 'down') return { status: Status, tone: 'danger', reason: 'Missed its heartbeats' };
   if (Status === 'disconnected') return { status: Status, tone: 'warning', reason: 'Missed its heartbeats' };
+  if (node.Unheard === true) return { status: 'unheard', tone: 'warning', reason: 'No heartbeat to this leader' };
   if (Drain) return { status: 'draining', tone: 'warning', reason: drainMessage(node) };
   if (SchedulingEligibility === 'ineligible') {
     return {
@@ -49,6 +58,7 @@ export function urgencyOf(node: Described): number {
 
 /** The filter expression for the nodes with a status. `draining` includes those that went down during their drain. */
 export function statusFilter(status: string): string {
+  if (status === 'unheard') return 'Unheard == true';
   if (status === 'draining') return 'Drain == true';
   if (status === 'ready' || status === 'initializing') {
     return `${equals('Status', status)} and SchedulingEligibility == "eligible"`;

@@ -19,8 +19,12 @@ const MAX_TEXT = 160;
 
 const withText = (lead: string, text = ''): string => (text === '' ? lead : `${lead}: ${shortened(text, MAX_TEXT)}`);
 
-function ofStatus({ Status: status, StatusDescription }: NodeListStub, details?: NodeDetails): Finding | undefined {
+function ofStatus(
+  { Status: status, StatusDescription, Unheard }: NodeListStub,
+  details?: NodeDetails,
+): Finding | undefined {
   const sinceMs = (details?.StatusUpdatedAt ?? 0) * 1_000;
+  if (Unheard === true) return { status: 'unheard', sinceMs: 0, cause: StatusDescription };
   if (status === 'ready') return undefined;
   if (status === 'down') return { status, sinceMs, cause: 'Its heartbeats have stopped' };
   if (status === 'disconnected') {

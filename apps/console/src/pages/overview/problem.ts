@@ -24,6 +24,7 @@ const WORST_FIRST = [
   'failing',
   'unhealthy',
   'disconnected',
+  'unheard',
   'blocked',
   'degraded',
   'initializing',

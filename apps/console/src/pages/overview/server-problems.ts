@@ -1,4 +1,5 @@
 import type { AgentHealthResponse, AgentMember, OperatorHealthReply, ServerHealth } from '@steppe/api';
+import { nameOfPeer } from '../../data/outage/quorum.js';
 import { timeOf, type Problem } from './problem.js';
 
 /** What is known about the servers. A token may allow only some of it. */
@@ -19,7 +20,7 @@ interface Server {
 const FAILED = { status: 'failed', cause: 'It does not answer the other servers' } as const;
 
 function whyUnhealthy({ SerfStatus, LastContact, LastIndex }: ServerHealth, leader?: ServerHealth): string {
-  if (SerfStatus !== 'alive') return 'It is a peer, but not a member of the gossip pool';
+  if (SerfStatus !== 'alive') return 'It still counts towards the quorum, but is not running or cannot be reached';
   const behind = (leader?.LastIndex ?? 0) - LastIndex;
   const lag = behind > 0 ? `, and its index is ${behind.toLocaleString('en')} behind` : '';
   return `Its last contact with the leader was ${LastContact.replace(/\.\d+/, '')} ago${lag}`;
@@ -31,7 +32,10 @@ export function serversOf({ autopilot, members = [] }: ServerFacts): readonly Se
   const leader = peers.find(({ Leader }) => Leader);
   const failed = new Set(members.filter(({ Status }) => Status === 'failed').map(({ Name }) => Name));
   const ofPeer = (peer: ServerHealth): Server => {
-    const known = { name: peer.Name, sinceMs: peer.Healthy ? 0 : timeOf(peer.StableSince) };
+    const known = {
+      name: nameOfPeer({ ...peer, Node: peer.Name }),
+      sinceMs: peer.Healthy ? 0 : timeOf(peer.StableSince),
+    };
     if (peer.SerfStatus === 'failed' || failed.has(peer.Name)) return { ...known, ...FAILED };
     return peer.Healthy
       ? { ...known, status: 'healthy', cause: '' }

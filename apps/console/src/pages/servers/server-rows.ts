@@ -47,10 +47,16 @@ export interface RegionSummary {
 const rpcAddress = ({ Addr, Tags }: AgentMember): string =>
   addressOf(Tags?.['rpc_addr'] ?? Addr ?? '', Tags?.['port'] ?? '');
 
+/** Only a management token may list the peers, but autopilot knows the voters too. */
+const peersOf = ({ peers, autopilot }: ServerFacts): readonly Peer[] | undefined =>
+  peers ?? autopilot?.Servers?.map(({ ID, Name, Address, Voter }) => ({ ID, Node: Name, Address, Voter }));
+
 function statusOf(member: AgentMember, facts: ServerFacts): Pick<ServerRow, 'status' | 'tone'> {
   const { Name, Status } = member;
   if (Status !== 'alive') {
-    return { status: Status, tone: Status === 'failed' ? 'danger' : Status === 'left' ? 'neutral' : 'warning' };
+    const isVoter = peersOf(facts)?.some(({ Node, Voter }) => Node === Name && Voter) === true;
+    const isMissed = Status === 'failed' || (Status === 'left' && isVoter);
+    return { status: Status, tone: isMissed ? 'danger' : Status === 'left' ? 'neutral' : 'warning' };
   }
   // Gossip takes a while to notice a failure, and only a leader checks more.
   const isHealthy = facts.leader
@@ -82,7 +88,7 @@ export function serverRows(facts: ServerFacts): readonly ServerRow[] {
       lastContact: isLeader ? undefined : check?.LastContact,
     };
   });
-  const forgotten = peers
+  const forgotten = (peersOf(facts) ?? [])
     .filter(({ Node }) => !members.some(({ Name }) => Name === Node))
     .map(
       (peer): ServerRow => ({
@@ -101,8 +107,8 @@ export function serverRows(facts: ServerFacts): readonly ServerRow[] {
 
 /** The quorum of the region, from the same facts as its rows. */
 export function summaryOf(facts: ServerFacts): RegionSummary {
-  const { members, peers, leader } = facts;
-  const { total, alive, needed, expected } = quorumOf(members, peers);
+  const { members, leader } = facts;
+  const { total, alive, needed, expected } = quorumOf(members, peersOf(facts));
   const counts = { total, needed, expected, working: alive, tolerance: undefined };
   if (leader === undefined) return { ...counts, status: 'unknown', tone: 'neutral' };
   if (leader === '') return { ...counts, status: alive < needed ? 'no quorum' : 'no leader', tone: 'danger' };

@@ -4,17 +4,21 @@ import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
 import { NODE_CHECKS } from './node-checks.js';
+import { REGION_CHECKS } from './region-checks.js';
 import { SECURITY_CHECKS } from './security-checks.js';
 import { SERVER_CHECKS } from './server-checks.js';
+import { UNHEARD_CHECK } from './unheard-check.js';
 import { VAULT_CHECK } from './vault-check.js';
 
 /** Causes come before their effects, in the report too. Each check has a row in docs/operating/doctor.md. */
 export const CHECKS: readonly Check[] = [
   ...MACHINE_CHECKS,
+  ...REGION_CHECKS,
   ...SERVER_CHECKS,
   ...AGENT_CHECKS,
   ...SECURITY_CHECKS,
   CONFINEMENT_CHECK,
+  UNHEARD_CHECK,
   ...NODE_CHECKS,
   VAULT_CHECK,
   ...JOB_CHECKS,

@@ -17,6 +17,8 @@ export interface Finding {
   readonly subject: string;
   readonly cause: string;
   readonly remedy: string;
+  /** Which of its check's `kinds` it is. */
+  readonly kind?: string;
   /** Replace placeholders such as `NODE_ID` in the remedy, unless the finding is grouped with others. */
   readonly values?: Readonly<Record<string, string>>;
 }
@@ -34,21 +36,42 @@ export type Outcome = Finding | Gap;
 export interface Check {
   /** Stable, because people skip checks and route alerts by it. */
   readonly id: string;
+  /** One for each of its remedies. Each needs a test in test/src/remedies. */
+  readonly kinds?: readonly string[];
   /** Default: always. */
   readonly applies?: (facts: Facts) => boolean;
   readonly judge: (facts: Facts) => readonly Outcome[];
 }
 
+/** A finding whose remedy follows from its kind. */
+export interface Diagnosis<Kind extends string> extends Omit<Finding, 'remedy'> {
+  readonly kind: Kind;
+}
+
+/** Defines a check that can print only the remedies in a table, so that none of them goes untested. */
+export const withRemedies = <Kind extends string>(
+  id: string,
+  remedies: Readonly<Record<Kind, string>>,
+  judge: (facts: Facts) => readonly (Diagnosis<NoInfer<Kind>> | Gap)[],
+): Check => ({
+  id,
+  kinds: Object.keys(remedies),
+  judge: (facts) => judge(facts).map((each) => ('kind' in each ? { ...each, remedy: remedies[each.kind] } : each)),
+});
+
 /** Judges a fact, or reports that it is missing. */
-export const given = <T>(fact: Fact<T>, judge: (value: T) => readonly Outcome[], subject = ''): readonly Outcome[] =>
-  'value' in fact ? judge(fact.value) : [{ subject, reason: fact.missing }];
+export const given = <T, const Found = Outcome>(
+  fact: Fact<T>,
+  judge: (value: T) => readonly Found[],
+  subject = '',
+): readonly (Found | Gap)[] => ('value' in fact ? judge(fact.value) : [{ subject, reason: fact.missing }]);
 
 /** Judges one fact of every agent that was asked, and reports the agents that could not even be listed. */
-export function eachAgent<T>(
+export function eachAgent<T, const Found = Outcome>(
   region: RegionFacts,
   factOf: (agent: AgentFacts) => Fact<T>,
-  judge: (value: T, agent: AgentFacts) => readonly Outcome[],
-): readonly Outcome[] {
+  judge: (value: T, agent: AgentFacts) => readonly Found[],
+): readonly (Found | Gap)[] {
   return [
     ...given(region.servers, () => []),
     ...given(region.nodes, () => []),
@@ -57,11 +80,11 @@ export function eachAgent<T>(
 }
 
 /** Like {@link eachAgent}, without the nodes. */
-export function eachServer<T>(
+export function eachServer<T, const Found = Outcome>(
   region: RegionFacts,
   factOf: (agent: AgentFacts) => Fact<T>,
-  judge: (value: T, agent: AgentFacts) => readonly Outcome[],
-): readonly Outcome[] {
+  judge: (value: T, agent: AgentFacts) => readonly Found[],
+): readonly (Found | Gap)[] {
   return eachAgent({ ...region, nodes: { value: [] }, agents: region.agents.filter(isServer) }, factOf, judge);
 }
 

@@ -6,6 +6,7 @@ import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
 import { isDiagnosed, repeatsOutage } from './health-findings.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
+import { silenceFinding, SILENCE_KINDS } from './silent-agent.js';
 
 const MACHINE = 'this machine';
 const OLDEST_NODE: readonly [major: number, minor: number] = [20, 19];
@@ -68,7 +69,10 @@ function nodeFindings({ machine: { nodeVersion } }: Facts): readonly Outcome[] {
 const configFindings = ({ machine }: Facts): readonly Outcome[] =>
   machine.installations.flatMap(({ paths, loaded, isForbidden }): readonly Outcome[] => {
     const subject = subjectOf({ paths });
-    const remedy = `Correct it, and check it with \`steppe config validate ${paths.map((path) => shellWord(path)).join(' ')}\`.`;
+    const remedy =
+      machine.program === 'steppe'
+        ? `Correct it, and check it with \`steppe config validate ${paths.map((path) => shellWord(path)).join(' ')}\`.`
+        : 'Correct it, and run this command again.';
     if ('missing' in loaded) {
       return [
         isForbidden
@@ -83,8 +87,12 @@ const configFindings = ({ machine }: Facts): readonly Outcome[] =>
 
 function certificateFindings(agent: InstalledAgent, { nowMs }: Facts): readonly Outcome[] {
   const subject = subjectOf(agent);
-  const remedy = "Use the region's CA, and a certificate with its key from one `steppe tls cert create`.";
+  const remedy =
+    agent.setup === undefined
+      ? "Use the region's CA, and a certificate with its key from one `steppe tls cert create`."
+      : 'Restore the file. To get a new certificate, repeat the `steppe init` or `steppe join` of this machine.';
   if (agent.tls === undefined) return [];
+  if (agent.setup?.hasLostData === true) return [{ subject, reason: 'its data directory is lost' }];
   return given(
     agent.tls,
     ({ problem, certificates }) => [
@@ -138,33 +146,15 @@ function cgroupFindings({ cgroups = 'usable' }: InstalledAgent): readonly Outcom
   ];
 }
 
-function agentFindings(agent: InstalledAgent, { region }: Facts): readonly Outcome[] {
+function agentFindings(agent: InstalledAgent, { region, machine }: Facts): readonly Outcome[] {
   const subject = `the agent of ${subjectOf(agent)}`;
   const unit = agent.role === 'server' ? 'steppe' : 'steppe-worker';
-  const command = `steppe agent ${agent.paths.map((path) => `-config=${shellWord(path)}`).join(' ')}`;
-  const log = `Its log has the details: \`journalctl -u ${unit}\`, or the output of the agent.`;
+  const output = agent.setup === undefined ? 'the output of the agent' : `${agent.dataDir}/agent.log`;
+  const log = `Its log has the details: \`journalctl -u ${unit}\`, or ${output}.`;
   return given(
     agent.health,
     (health) => {
-      if ('silence' in health) {
-        return health.silence.endsWith('connection refused')
-          ? [
-              {
-                severity: 'critical',
-                subject,
-                cause: 'It is not running',
-                remedy: `Start it with \`systemctl start ${unit}\`, or with \`${command}\`.`,
-              },
-            ]
-          : [
-              {
-                severity: 'critical',
-                subject,
-                cause: `It does not answer: ${health.silence}`,
-                remedy: `Restart it, and check that no other program has its port. ${log}`,
-              },
-            ];
-      }
+      if ('silence' in health) return [{ ...silenceFinding(agent, health.silence, machine.program), subject }];
       const isReported = (message: string): boolean =>
         valueOf(region.health)?.some((other) => other.message === message) === true;
       return health
@@ -206,6 +196,6 @@ export const MACHINE_CHECKS: readonly Check[] = [
     given(agent.disks, (disks) => disks.flatMap((disk) => diskFindings(MACHINE, disk)), subjectOf(agent)),
   ),
   ofInstalled('machine.cgroups', cgroupFindings, ({ cgroups }) => cgroups !== undefined),
-  ofInstalled('machine.agent', agentFindings),
+  { ...ofInstalled('machine.agent', agentFindings), kinds: SILENCE_KINDS },
   { id: 'machine.clock', judge: ownClockFindings },
 ];

@@ -25,7 +25,7 @@ export function findInstallations(
   const files = given.flatMap((path) =>
     isSetUp(path) ? FILE_NAMES.map((name) => join(path, name)).filter(existsSync) : path,
   );
-  if (files.length > 0 && files.every((file) => hasKeys(dirname(file), basename(file)))) {
+  if (files.length > 0 && files.every(isFromSetup)) {
     return files.map((file) => load([file], environment));
   }
   if (given.length > 0) return [load(given, environment)];
@@ -46,6 +46,7 @@ export function findInstallations(
 /** `init` and `join` put `server-keys` beside `server.hcl`, and each of their files is a whole agent. */
 const hasKeys = (directory: string, name: string): boolean =>
   FILE_NAMES.includes(name) && existsSync(join(directory, name.replace('.hcl', '-keys')));
+export const isFromSetup = (file: string): boolean => hasKeys(dirname(file), basename(file));
 const isSetUp = (directory: string): boolean => FILE_NAMES.some((name) => hasKeys(directory, name));
 
 /** Such as `server` in `server.global.nomad`. */

@@ -1,13 +1,14 @@
-import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
+import { diskFiles, machineInterfaces, readSources, type AgentConfig } from '@steppe/config';
 import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { isIP } from 'node:net';
+import { dirname, join, resolve } from 'node:path';
 import type { CliIo } from '../../shared/cli-io.js';
 import { jsonField } from '../../shared/json-field.js';
 import type { Deadline } from './deadline.js';
-import type { Fact } from './fact.js';
-import { isForbidden, roleOf, type Installation } from './installations.js';
+import { valueOf, type Fact } from './fact.js';
+import { isForbidden, isFromSetup, roleOf, type Installation } from './installations.js';
 import { askLocalAgent, type LocalAgent } from './local-agent.js';
 import { readTlsFiles, type TlsFiles } from './tls-files.js';
 
@@ -35,6 +36,11 @@ export interface MachineFacts {
 export interface InstalledAgent {
   readonly paths: readonly string[];
   readonly role: 'server' | 'client';
+  readonly dataDir: string;
+  /** `undefined` if it was configured by hand. */
+  readonly setup: SetupFacts | undefined;
+  /** Its `bind_addr`, if this machine does not have that address. */
+  readonly lostAddress: string | undefined;
   /** `undefined` without TLS. */
   readonly tls: Fact<TlsFiles> | undefined;
   readonly secretFiles: readonly SecretFile[];
@@ -44,6 +50,13 @@ export interface InstalledAgent {
   /** `undefined` without the client role. */
   readonly cgroups: Cgroups | undefined;
   readonly health: LocalAgent;
+}
+
+/** Of an agent that `init` or `join` has set up. */
+interface SetupFacts {
+  /** The value of their `-dir`, if they had one. */
+  readonly dir: string | undefined;
+  readonly hasLostData: boolean;
 }
 
 interface SecretFile {
@@ -73,6 +86,9 @@ export async function collectMachineFacts(
     return {
       paths,
       role: roleOf(config),
+      dataDir: config.dataDir,
+      setup: inspectSetup(paths, config),
+      lostAddress: isLocal(config.bindAddr) ? undefined : config.bindAddr,
       tls: config.tls.http || config.tls.rpc ? readTlsFiles(config, Date.now()) : undefined,
       secretFiles: secretPaths(config).map((path) => ({ path, mode: readMode(path) })),
       etcdProblem,
@@ -91,6 +107,23 @@ export async function collectMachineFacts(
     agents: await Promise.all(agents),
   };
 }
+
+function inspectSetup([file = '']: readonly string[], config: AgentConfig): SetupFacts | undefined {
+  if (!isFromSetup(file)) return undefined;
+  const { dataDir, tls } = config;
+  const dir = resolve(dirname(file));
+  return {
+    dir: dirname(dataDir) === dir ? dir : undefined,
+    // The certificate is there before the first start.
+    hasLostData: [tls.certFile, join(dataDir, roleOf(config))].every((path) => valueOf(readMode(path)) === null),
+  };
+}
+
+/** Names, wildcards and loopback addresses count as local. */
+const isLocal = (address: string): boolean =>
+  isIP(address) === 0 ||
+  /^(0\.0\.0\.0$|::1?$|127\.)/.test(address) ||
+  machineInterfaces().some((each) => each.address === address);
 
 const needsEtcd = ({ server: { enabled, bootstrapExpect, state } }: AgentConfig): boolean =>
   enabled && (state.engine === 'etcd' ? state.etcd.addresses.length === 0 : state.engine === '' && bootstrapExpect > 1);

@@ -15,6 +15,8 @@ export interface RegionFacts {
   readonly leader: Fact<LeaderAnswer>;
   readonly servers: Fact<readonly AgentMember[]>;
   readonly autopilot: Fact<OperatorHealthReply>;
+  /** Names of the servers that count towards the quorum; read only while autopilot cannot tell, for lack of a leader. */
+  readonly voters?: readonly string[] | undefined;
   readonly nodes: Fact<readonly NodeListStub[]>;
   readonly jobs: Fact<readonly UnhealthyJob[]>;
   /** Missing if `jobs` may cover only some namespaces. */
@@ -31,6 +33,10 @@ const CONCURRENCY = 16;
 
 /** A name is the node's own choice, and need not be unique. */
 export const nodeSubject = ({ Name, ID }: NodeListStub): string => `node ${shorten(Name)} (${ID.slice(0, 8)})`;
+
+/** Servers of earlier releases forget the name of a voter that is absent when they start. */
+export const serverName = ({ ID, Name }: { readonly ID: string; readonly Name: string }): string =>
+  Name === '(unknown)' ? ID : Name;
 
 export async function collectRegionFacts(
   connection: ConnectionOptions,
@@ -57,7 +63,8 @@ export async function collectRegionFacts(
     ask(nodeSubject(node), `-node-id=${shellWord(node.ID)}`, { node_id: node.ID });
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
-  const [autopilot, jobs, seesAllJobs, first, servers, nodes] = await Promise.all([
+  const [voters, autopilot, jobs, seesAllJobs, first, servers, nodes] = await Promise.all([
+    reading.leader.then((leader) => (valueOf(leader)?.address === '' ? readVoters(reader) : undefined)),
     reading.leader.then((leader) =>
       valueOf(leader)?.address === '' ? { missing: 'the region has no leader' } : reader.autopilot(),
     ),
@@ -80,12 +87,18 @@ export async function collectRegionFacts(
     servers: await reading.servers,
     nodes: await reading.nodes,
     autopilot,
+    voters,
     jobs,
     seesAllJobs,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
     unaskedNodes: (await connected).length - nodes.length,
   };
 }
+
+const readVoters = async (reader: RegionReader): Promise<readonly string[] | undefined> =>
+  valueOf(await reader.peers())
+    ?.filter(({ Voter }) => Voter)
+    .map(({ ID, Node }) => serverName({ ID, Name: Node }));
 
 const withoutRegion = (environment: ConnectionOptions['environment']): ConnectionOptions['environment'] => ({
   ...environment,

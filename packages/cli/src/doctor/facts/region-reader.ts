@@ -6,6 +6,7 @@ import {
   type NodeListStub,
   type OperatorHealthReply,
   type Page,
+  type RaftServer,
   type RequestOptions,
 } from '@steppe/api';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
@@ -78,6 +79,14 @@ export class RegionReader {
     return this.#read('node:read', async (options) => {
       const { Members, ServerRegion } = await this.#client.get('/v1/agent/members', { stale: true }, options);
       return Members.filter(({ Tags, Status }) => Tags?.['region'] === (region || ServerRegion) && Status !== 'left');
+    });
+  }
+
+  /** The only list of voters that needs no leader. */
+  peers(): Promise<Fact<readonly RaftServer[]>> {
+    return this.#read('the type management', async (options) => {
+      const { Servers } = await this.#client.get('/v1/operator/raft/configuration', { stale: true }, options);
+      return Servers ?? [];
     });
   }
 

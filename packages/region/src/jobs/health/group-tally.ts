@@ -9,6 +9,11 @@ export interface Example {
   readonly condition: Condition;
 }
 
+const UNHEARD: Condition = {
+  state: 'shaky',
+  reason: 'The leader has not heard from the node of an allocation, which may not be running',
+};
+
 /** The allocations of a group, reduced to what its health depends on. The order in which they are added does not matter. */
 export class GroupTally {
   /** Allocations that should run, by their condition. */
@@ -56,7 +61,8 @@ export class GroupTally {
     return this.#openFailures;
   }
 
-  add(allocation: Allocation): void {
+  /** @param isUnheard - whether the leader has not heard from its node */
+  add(allocation: Allocation, isUnheard = false): void {
     if (this.#failedDeploymentIds.has(allocation.deploymentId)) this.#addSuspect(allocation);
     const { clientStatus, nextAllocation, jobModifyIndex } = allocation;
     const { type } = this.#job;
@@ -76,7 +82,7 @@ export class GroupTally {
         this.#addEnded(allocation);
     } else if (!isServerTerminal(allocation)) {
       if (clientStatus === 'unknown') this.unknown = newer(allocation, this.unknown);
-      else this.#addLive(allocation, isCurrent);
+      else this.#addLive(allocation, isCurrent, isUnheard);
     }
   }
 
@@ -91,10 +97,11 @@ export class GroupTally {
     else if (allocation.nextAllocation === '') this.#failed.push(allocation);
   }
 
-  #addLive(allocation: Allocation, isCurrent: boolean): void {
+  #addLive(allocation: Allocation, isCurrent: boolean, isUnheard: boolean): void {
     const isJudged =
       allocation.deploymentId === this.#activeDeploymentId && allocation.deploymentStatus?.healthy === undefined;
-    const condition = conditionOf(allocation, this.#nowMs, isJudged);
+    const reported = conditionOf(allocation, this.#nowMs, isJudged);
+    const condition = isUnheard && ['up', 'starting'].includes(reported.state) ? UNHEARD : reported;
     this.counts[condition.state] += 1;
     if (allocation.clientStatus === 'running') this.running += 1;
     if (!isCurrent) this.outdated += 1;

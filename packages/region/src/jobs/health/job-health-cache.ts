@@ -1,4 +1,5 @@
 import type { JobKey } from '@steppe/domain';
+import { isUnheard } from '@steppe/domain/internal';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
 import { eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
 import {
@@ -238,7 +239,10 @@ export class JobHealthCache implements Startable {
       const row = rows && (rows(after, key) ?? rows(before, key));
       if (row !== undefined) changed.add(jobKey({ namespace: row.namespace, id: row.jobId }));
       else if (table === JOBS.name) changed.add(key);
-      else if (table === NODES.name) hasNodes = true;
+      else if (table === NODES.name) {
+        hasNodes = true;
+        for (const job of jobsAffectedByNode(key, before, after)) changed.add(job);
+      }
     }
     // The loop also visits the parents that it adds.
     for (const key of changed) {
@@ -272,6 +276,12 @@ export class JobHealthCache implements Startable {
     for (const key of keys) for (const listener of this.#listeners.get(key) ?? []) listener();
   }
 }
+
+/** The keys of a node's jobs, if it has become unheard or has ceased to be. */
+const jobsAffectedByNode = (nodeId: string, before: StateSnapshot, after: StateSnapshot): readonly string[] =>
+  isUnheard(before.get(NODES, nodeId)) === isUnheard(after.get(NODES, nodeId))
+    ? []
+    : Array.from(after.find(ALLOCATIONS, 'node', nodeId), ({ namespace, jobId }) => jobKey({ namespace, id: jobId }));
 
 type RowOfJob = (
   snapshot: StateSnapshot,

@@ -19,6 +19,8 @@ export interface JobFacts {
   readonly deployments: Iterable<Deployment>;
   /** Why the job's pool and datacenters have no node for it; asked only for system jobs without allocations. */
   readonly missingNodes: () => string | undefined;
+  /** Whether the leader has not heard from a node; absent if it has from all. */
+  readonly isUnheard?: (nodeId: string) => boolean;
   readonly nowMs: number;
 }
 
@@ -50,7 +52,8 @@ export function* jobHealth(facts: JobFacts): Steps<Assessment> {
     .toSorted((a, b) => (newer(a, b) === a ? -1 : 1));
   const tallies = new Map(job.taskGroups.map(({ name }) => [name, new GroupTally(job, deployments, nowMs)]));
   yield* eachInSteps(facts.allocations, (allocation) => {
-    if (allocation.createIndex >= job.createIndex) tallies.get(allocation.taskGroup)?.add(allocation);
+    if (allocation.createIndex >= job.createIndex)
+      tallies.get(allocation.taskGroup)?.add(allocation, facts.isUnheard?.(allocation.nodeId));
   });
   const scheduling = yield* schedulingOf(facts);
   const groups = job.taskGroups.map((group) => {

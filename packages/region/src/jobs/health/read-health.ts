@@ -1,4 +1,5 @@
 import { isLaunchedOnly, type Job } from '@steppe/domain';
+import { isUnheard } from '@steppe/domain/internal';
 import type { Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
 import { NODES, type JobRow, type StateReader } from '@steppe/state';
@@ -36,6 +37,7 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
     }
     return { health: parentHealth(job, ...children), untilMs };
   }
+  const [anyUnheard] = reader.find(NODES, 'unheard', 'true');
   return yield* jobHealth({
     job,
     allocations: allocationsOfJob(reader, job),
@@ -45,6 +47,7 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
       didReadNodes();
       return missingNodes(reader.range(NODES), job)?.message;
     },
+    ...(anyUnheard && { isUnheard: (nodeId: string) => isUnheard(reader.get(NODES, nodeId)) }),
     nowMs,
   });
 }

@@ -1,0 +1,12 @@
+import type { AgentMember } from '@steppe/api';
+
+export const REGION = 'the region';
+/** In the health of a server whose etcd member knows no leader. */
+export const NO_QUORUM = 'has no quorum';
+
+export const isAlive = ({ Status }: AgentMember): boolean => Status === 'alive';
+export const expectedOf = (servers: readonly AgentMember[]): number =>
+  Math.max(0, ...servers.map(({ Tags }) => Number(Tags?.['expect']) || 0));
+/** With an external etcd, the quorum is that cluster's, and one server is enough. */
+export const needQuorum = (servers: readonly AgentMember[]): boolean =>
+  servers.some(({ Tags }) => Tags?.['etcd_port'] !== undefined || Tags?.['build']?.includes('steppe') !== true);

@@ -1,0 +1,101 @@
+import { shellWord } from '@steppe/command-line';
+import { valueOf } from '../facts/fact.js';
+import type { InstalledAgent } from '../facts/machine-facts.js';
+import type { RegionFacts } from '../facts/region-facts.js';
+import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
+import { expectedOf, isAlive, needQuorum, NO_QUORUM, REGION } from './quorum.js';
+
+const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
+const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';
+const MATCH_TLS =
+  "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. Run this command on the agent's machine to check its certificate.";
+
+const LEADER_REMEDIES = {
+  'no-server':
+    'Run `steppe start` on the servers. If they have moved, run `steppe join ADDRESS TOKEN` here. Otherwise check -region, client.servers, and that their RPC port, 4647, is open.',
+  unjoined:
+    'If other servers run, get a token there with `steppe join-token create -role=server`, and run `steppe join ADDRESS TOKEN` on this one, or set its retry_join. If none has its data, restore a backup.',
+  gathering:
+    'Start the others. If they run, check retry_join, server.encrypt, and that port 4648 is open for TCP and UDP.',
+  'lost-quorum':
+    'Run `steppe start` on the missing servers. Only if they are off and gone for good, run `steppe operator raft recover DATA_DIR` on a surviving server.',
+  'no-storage':
+    'Run this command again in a minute. If nothing changes, check that the servers reach etcd (their own members use port 4649), and read their logs.',
+};
+type LeaderDiagnosis = Diagnosis<keyof typeof LEADER_REMEDIES>;
+type Outage = Pick<LeaderDiagnosis, 'kind' | 'cause'>;
+
+const isSilent = ({ health }: InstalledAgent): boolean => 'value' in health && 'silence' in health.value;
+
+const connectionFindings = ({ region: { address, health }, machine }: Facts): readonly Outcome[] =>
+  'value' in health
+    ? []
+    : [
+        {
+          severity: 'critical',
+          subject: `the agent at ${address}`,
+          cause: `It cannot be asked: ${health.missing}`,
+          remedy: machine.agents.some(isSilent)
+            ? SEE_MACHINE
+            : (health.advice ?? (/certificate|TLS|HTTPS/.test(health.missing) ? MATCH_TLS : START_AGENT)),
+        },
+      ];
+
+function leaderFindings({ region, machine }: Facts): readonly (LeaderDiagnosis | Gap)[] {
+  const { address, health, leader } = region;
+  if ('missing' in health) return [{ subject: '', reason: 'no agent answers' }];
+  const ofAgent = (kind: Outage['kind'], cause: string): readonly LeaderDiagnosis[] => [
+    { kind, severity: 'critical', subject: `the agent at ${address}`, cause },
+  ];
+  if ('missing' in leader) return ofAgent('no-server', `It reaches no server of the region: ${leader.missing}`);
+  if (leader.value.address !== '') return [];
+  const trouble = health.value.map(({ message }) => message).join('\n');
+  if (trouble.includes('no cluster to join')) {
+    return ofAgent('unjoined', 'It has no state, and has found no server that has one. The region may be healthy');
+  }
+  if (trouble.includes('on this server only'))
+    return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
+  const { kind, cause } = outageOf(region, trouble);
+  const dataDir = machine.agents.find(({ role }) => role === 'server')?.dataDir;
+  return [
+    {
+      kind,
+      severity: 'critical',
+      subject: REGION,
+      cause: `It has no leader, so nothing is scheduled; tasks keep running. ${cause}`,
+      values: dataDir === undefined ? {} : { DATA_DIR: shellWord(dataDir) },
+    },
+  ];
+}
+
+function outageOf({ servers: members, voters }: RegionFacts, trouble: string): Outage {
+  const servers = valueOf(members);
+  const gathering: Outage = { kind: 'gathering', cause: 'Fewer servers than bootstrap_expect have found each other' };
+  const uncounted: Outage = {
+    kind: 'lost-quorum',
+    cause: 'Usually, a majority of the voters is down, or cannot be reached on port 4649',
+  };
+  if (trouble.includes('waiting for servers to bootstrap')) return gathering;
+  if (servers === undefined) return uncounted;
+  // Gossip omits voters that were forced to leave, or that it has not seen since a restart.
+  const isCounted = needQuorum(servers) && voters !== undefined && voters.length > 0;
+  const names = isCounted ? voters : servers.map(({ Name }) => Name);
+  const failed = names.filter((name) => !servers.some((server) => server.Name === name && isAlive(server)));
+  const share = `${names.length - failed.length} of ${names.length} ${isCounted ? 'voters' : 'servers'}`;
+  const quorum = Math.floor(names.length / 2) + 1;
+  if (needQuorum(servers) && names.length - failed.length < quorum) {
+    const cause = `The quorum is lost: ${share} are alive, and ${quorum} are needed. Failed: ${failed.join(', ')}`;
+    return { kind: 'lost-quorum', cause };
+  }
+  if (!isCounted && trouble.includes(NO_QUORUM)) return uncounted;
+  if (!isCounted && servers.length < expectedOf(servers)) return gathering;
+  return {
+    kind: 'no-storage',
+    cause: `${share} appear alive, so they are electing one, have only just failed, or cannot use etcd`,
+  };
+}
+
+export const REGION_CHECKS: readonly Check[] = [
+  { id: 'region.connection', judge: connectionFindings },
+  withRemedies('region.leader', LEADER_REMEDIES, leaderFindings),
+];

@@ -1,0 +1,29 @@
+import { valueOf } from '../facts/fact.js';
+import { nodeSubject } from '../facts/region-facts.js';
+import { given, withRemedies, type Check } from './check.js';
+
+const REMEDIES = {
+  silent:
+    'A running agent reconnects within a minute. Otherwise run `steppe start` on its machine, with steppe or steppe-worker. If the servers have moved, run `steppe join ADDRESS TOKEN` there.',
+};
+
+/** Nodes that are `ready` without evidence. */
+export const UNHEARD_CHECK: Check = withRemedies('nodes.unheard', REMEDIES, ({ region }) => {
+  // This shows sooner than an overdue heartbeat, and with servers of earlier releases.
+  const unconnected = new Set(
+    region.agents
+      .filter(({ settings }) => 'missing' in settings && settings.missing.includes('No path to node'))
+      .map(({ subject }) => subject),
+  );
+  if (valueOf(region.leader)?.address === '') return [{ subject: '', reason: 'the region has no leader' }];
+  return given(region.nodes, (nodes) =>
+    nodes
+      .filter((node) => node.Unheard === true || (node.Status === 'ready' && unconnected.has(nodeSubject(node))))
+      .map((node) => ({
+        kind: 'silent',
+        severity: 'warning',
+        subject: nodeSubject(node),
+        cause: `${node.Unheard === true ? 'This leader has not heard from it' : 'It is connected to no server'}, so its tasks may not be running`,
+      })),
+  );
+});
