@@ -11,7 +11,7 @@ interface Finding {
   readonly Remedy: string;
 }
 
-interface Advice extends Finding {
+export interface Advice extends Finding {
   /** Runs the command of the remedy that contains a text. @param values - for its placeholders, such as `TOKEN` */
   readonly run: (host: string, text: string, values?: Readonly<Record<string, string>>) => Promise<string>;
 }

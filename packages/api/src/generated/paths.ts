@@ -2295,6 +2295,8 @@ export interface Node {
   /** Unix time in seconds. */
   StatusUpdatedAt: number;
   TLSEnabled: boolean;
+  /** Set if the node is `ready`, but its first heartbeat to this leader is overdue. */
+  Unheard?: boolean;
 }
 
 export interface NodeChange {
@@ -2306,7 +2308,7 @@ export interface NodeChange {
 
 export interface NodeCount {
   Count: number;
-  /** The first of these that applies. An `unhealthy` node has an unhealthy driver. */
+  /** The first of these that applies. An `unhealthy` node has an unhealthy driver or disk pressure, or is `Unheard`. */
   Status: 'down' | 'disconnected' | 'initializing' | 'draining' | 'ineligible' | 'unhealthy' | 'ready';
 }
 
@@ -2374,6 +2376,8 @@ export interface NodeListStub {
   SchedulingEligibility: 'eligible' | 'ineligible';
   Status: 'initializing' | 'ready' | 'down' | 'disconnected';
   StatusDescription: string;
+  /** Set if the node is `ready`, but its first heartbeat to this leader is overdue. */
+  Unheard?: boolean;
   Version: string;
 }
 

@@ -33,7 +33,7 @@ test('only a node that needs no attention is green, and it comes last', () => {
     'ready warning',
     'ready success',
   ]);
-  expect(nodes.map(urgencyOf)).toEqual([0, 1, 2, 3, 4, 5, 6]);
+  expect(nodes.map(urgencyOf)).toEqual([0, 1, 3, 4, 5, 6, 7]);
 });
 
 test('a drain counts what has stopped since its start, and what must still stop', () => {

@@ -60,18 +60,18 @@ export const withRemedies = <Kind extends string>(
 });
 
 /** Judges a fact, or reports that it is missing. */
-export const given = <T, const Found = Outcome>(
+export const given = <T, const Found extends readonly object[]>(
   fact: Fact<T>,
-  judge: (value: T) => readonly Found[],
+  judge: (value: T) => Found,
   subject = '',
-): readonly (Found | Gap)[] => ('value' in fact ? judge(fact.value) : [{ subject, reason: fact.missing }]);
+): readonly (Found[number] | Gap)[] => ('value' in fact ? judge(fact.value) : [{ subject, reason: fact.missing }]);
 
 /** Judges one fact of every agent that was asked, and reports the agents that could not even be listed. */
-export function eachAgent<T, const Found = Outcome>(
+export function eachAgent<T, const Found extends readonly object[]>(
   region: RegionFacts,
   factOf: (agent: AgentFacts) => Fact<T>,
-  judge: (value: T, agent: AgentFacts) => readonly Found[],
-): readonly (Found | Gap)[] {
+  judge: (value: T, agent: AgentFacts) => Found,
+): readonly (Found[number] | Gap)[] {
   return [
     ...given(region.servers, () => []),
     ...given(region.nodes, () => []),
@@ -80,11 +80,11 @@ export function eachAgent<T, const Found = Outcome>(
 }
 
 /** Like {@link eachAgent}, without the nodes. */
-export function eachServer<T, const Found = Outcome>(
+export function eachServer<T, const Found extends readonly object[]>(
   region: RegionFacts,
   factOf: (agent: AgentFacts) => Fact<T>,
-  judge: (value: T, agent: AgentFacts) => readonly Found[],
-): readonly (Found | Gap)[] {
+  judge: (value: T, agent: AgentFacts) => Found,
+): readonly (Found[number] | Gap)[] {
   return eachAgent({ ...region, nodes: { value: [] }, agents: region.agents.filter(isServer) }, factOf, judge);
 }
 
