@@ -18,6 +18,7 @@ test('only a node that needs no attention is green, and it comes last', () => {
   const nodes = [
     { ...INELIGIBLE, Status: 'down', Drain: true },
     { ...READY, Status: 'disconnected' },
+    { ...READY, Unheard: true },
     { ...INELIGIBLE, Drain: true },
     INELIGIBLE,
     { ...READY, Status: 'initializing' },
@@ -27,13 +28,14 @@ test('only a node that needs no attention is green, and it comes last', () => {
   expect(nodes.map(nodeStatus).map(({ status, tone }) => `${status} ${tone}`)).toEqual([
     'down danger',
     'disconnected warning',
+    'unheard warning',
     'draining warning',
     'ineligible warning',
     'initializing info',
     'ready warning',
     'ready success',
   ]);
-  expect(nodes.map(urgencyOf)).toEqual([0, 1, 3, 4, 5, 6, 7]);
+  expect(nodes.map(urgencyOf)).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
 });
 
 test('a drain counts what has stopped since its start, and what must still stop', () => {

@@ -153,7 +153,7 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
   const log = `Its log has the details: \`journalctl -u ${unit}\`, or ${output}.`;
   return given(
     agent.health,
-    (health) => {
+    (health): readonly Finding[] => {
       if ('silence' in health) return [{ ...silenceFinding(agent, health.silence, machine.program), subject }];
       const isReported = (message: string): boolean =>
         valueOf(region.health)?.some((other) => other.message === message) === true;

@@ -1,6 +1,6 @@
 import { valueOf } from '../facts/fact.js';
 import { nodeSubject } from '../facts/region-facts.js';
-import { given, withRemedies, type Check } from './check.js';
+import { given, withRemedies, type Check, type Diagnosis } from './check.js';
 
 const REMEDIES = {
   silent:
@@ -16,7 +16,7 @@ export const UNHEARD_CHECK: Check = withRemedies('nodes.unheard', REMEDIES, ({ r
       .map(({ subject }) => subject),
   );
   if (valueOf(region.leader)?.address === '') return [{ subject: '', reason: 'the region has no leader' }];
-  return given(region.nodes, (nodes) =>
+  return given(region.nodes, (nodes): readonly Diagnosis<keyof typeof REMEDIES>[] =>
     nodes
       .filter((node) => node.Unheard === true || (node.Status === 'ready' && unconnected.has(nodeSubject(node))))
       .map((node) => ({
