@@ -168,6 +168,7 @@ test('routes without a required permission are listed and do not reject invalid 
     '/v1/join/ca',
     '/v1/join/enroll',
     '/v1/join/renew',
+    '/v1/join/status/:id',
     '/v1/metrics',
     '/v1/openapi.json',
     '/v1/operator/license',

@@ -136,6 +136,7 @@ const rows: readonly Row[] = [
   { path: '/v1/join-tokens', type: JSON_TYPE, shows: '[]' },
   { method: 'PUT', path: '/v1/join-tokens', body: '{"Role":"client"}', status: 400, shows: 'ca_key_file is not set' },
   { method: 'DELETE', path: '/v1/join-token/none', status: 404, shows: 'join token not found' },
+  { path: '/v1/join/status/none', status: 200, shows: 'does not know this agent' },
   { path: '/v1/join/ca', status: 400, shows: 'only by HTTPS' },
   { method: 'PUT', path: '/v1/join/enroll', status: 400, shows: 'only by HTTPS' },
   { method: 'PUT', path: '/v1/join/renew', status: 400, shows: 'only by HTTPS' },

@@ -7,3 +7,4 @@ export type { JoinTokenParts } from '../join-token.js';
 export { formatJoinToken, JOIN_TOKEN_BYTES, parseJoinToken } from '../join-token.js';
 export { loadX509 } from '../load-x509.js';
 export type { DistinguishedName } from '../x509.js';
+export { regionProof } from '../region-proof.js';

@@ -23,8 +23,9 @@ export async function runCli(
 ): Promise<number> {
   const [first = ''] = argv;
   if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], streams);
-  if (first === 'init' && (await import('../setup/job-init-alias.js')).meansJobInit(argv.slice(1))) {
-    return runCli(['job', ...argv], streams);
+  if (first === 'init' || first === 'start') {
+    const { meansJobInit, meansJobStart } = await import('../setup/job-aliases.js');
+    if ((first === 'init' ? meansJobInit : meansJobStart)(argv.slice(1))) return runCli(['job', ...argv], streams);
   }
   const io = withPrintableText(streams);
   const { table, problems } = await loadCommandTable(argv, io.environment, own);

@@ -90,7 +90,6 @@ export const JOB_GROUP: CommandGroup = {
     },
     {
       name: 'job start',
-      alias: 'start',
       synopsis: 'start a stopped job',
       load: async () => (await import('./job-start.js')).jobStart,
     },

@@ -9,7 +9,7 @@ import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 export const jobStart = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
   takes: '<job>',
-  help: 'Starts the latest version of a stopped job.',
+  help: 'Starts the latest version of a stopped job. `steppe start <job>` does the same.',
   run: async ({ flags, args, io }) => {
     const client = createCommandClient({ flags, io });
     const found = await findJob(client, requireJobId(args));

@@ -36,5 +36,10 @@ export const SETUP_GROUP: CommandGroup = {
       synopsis: 'let tasks log in to Vault with their workload identities',
       load: async () => (await import('./vault/setup-vault.js')).setupVault,
     },
+    {
+      name: 'start',
+      synopsis: 'start the agents of this machine, or a stopped job',
+      load: async () => (await import('./init-and-join.js')).start,
+    },
   ],
 };

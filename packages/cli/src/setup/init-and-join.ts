@@ -5,6 +5,8 @@ import {
   initCluster,
   JOIN_COMMAND,
   joinCluster,
+  START_COMMAND,
+  startMachine,
   type SetupHost,
 } from '@steppe/setup/internal';
 import type { CliIo } from '../shared/cli-io.js';
@@ -33,6 +35,15 @@ export const join = defineCommand({
   ...JOIN_COMMAND,
   run: async ({ flags, args, io }) => {
     await joinCluster(flags, args, hostOf(io));
+    return 0;
+  },
+});
+
+export const start = defineCommand({
+  ...START_COMMAND,
+  help: `${START_COMMAND.help} With the name of a job, this is \`steppe job start\`.`,
+  run: async ({ flags, io }) => {
+    await startMachine(flags, hostOf(io));
     return 0;
   },
 });

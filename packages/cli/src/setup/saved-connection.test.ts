@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../dispatch/main-command.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { meansJobInit } from './job-init-alias.js';
+import { meansJobInit, meansJobStart } from './job-aliases.js';
 
 const home = createTempDirectory();
 const file = join(home, 'steppe', 'connection.json');
@@ -50,4 +50,9 @@ test('a broken file is named but not quoted, and only matters without an address
 test('init with the arguments of job init is still that command', () => {
   expect([['-short'], ['web.hcl'], ['-template=a', '-region=north']].every(meansJobInit)).toBe(true);
   expect([[], ['-region=north'], ['-single', 'extra'], ['-help'], ['-typo']].some(meansJobInit)).toBe(false);
+});
+
+test('start with a job is still job start', () => {
+  expect([['web'], ['-detach', '-address', 'http://a', 'web']].map(meansJobStart)).toEqual([true, true]);
+  expect([[], ['-address', '10.0.0.1'], ['-dir', 'web']].map(meansJobStart)).toEqual([false, false, false]);
 });

@@ -14,3 +14,4 @@ export { dnsServerSettings } from '../schema/discovery-settings.js';
 export { parseRecursor } from '../validate/dns-block.js';
 export { loadForValidation } from '../load/load-agent-config.js';
 export { DEFAULT_MAX_LOGINS } from '../schema/agent-schema.js';
+export { ConfigEditor } from '../load/config-editor.js';

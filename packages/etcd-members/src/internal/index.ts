@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { findEtcd } from '../member/etcd-program.js';
+export { MemberStateFile } from '../member/member-state-file.js';

@@ -63,7 +63,10 @@ export function nextBootstrapStep(
   const silent = others.find(({ report }) => report === undefined);
   if (silent !== undefined) return wait(`server ${silent.name} is not responding`);
   const ids = [self.id, ...others.map(({ id }) => id)].toSorted();
-  if (self.expect === 0) return wait('no cluster to join, and server.bootstrap_expect is not set');
+  if (self.expect === 0)
+    return wait(
+      'no cluster to join: name a server of the region with `steppe join` or in retry_join; only a new region needs server.bootstrap_expect',
+    );
   if (ids.length < self.expect) return wait(`waiting for servers to bootstrap: found ${ids.length} of ${self.expect}`);
   const other = others.find(({ report }) => report?.expect !== self.expect && report?.expect !== 0);
   if (other !== undefined) {

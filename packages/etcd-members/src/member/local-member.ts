@@ -211,7 +211,8 @@ export class LocalMember {
     while (!this.#isStopping) {
       try {
         await this.#check();
-        this.#degraded.end();
+        // A member that has only just been configured does not run yet.
+        if (this.#status.isWorking || this.#deps.isLeaving()) this.#degraded.end();
       } catch (error) {
         this.#degraded.begin(errorMessage(error), { isRefusal: error instanceof VersionRefused });
       }

@@ -7,3 +7,4 @@ export { ServerChanges } from '../servers/server-changes.js';
 export { LocalClusterView } from '../shared/local-cluster-view.js';
 export { Enrollment } from '../join/enrollment.js';
 export { JoinEndpoints } from '../join/join-endpoints.js';
+export { JoinStatus } from '../join/join-status.js';

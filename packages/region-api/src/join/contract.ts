@@ -5,7 +5,7 @@ import { defineResource } from '../resource.js';
 import { MANAGE } from '../shared/permissions.js';
 import { JOIN_ERRORS } from './errors.js';
 import { ENROLLMENT_BODY, RENEWAL_BODY, TOKEN_BODY } from './requests.js';
-import { ENROLLMENT, JOIN_CA, JOIN_TOKEN, NEW_JOIN_TOKEN, RENEWAL } from './schemas.js';
+import { ENROLLMENT, JOIN_CA, JOIN_STATUS, JOIN_TOKEN, NEW_JOIN_TOKEN, RENEWAL } from './schemas.js';
 
 export const WRITE_NODES = plainPermission('NodeWrite');
 
@@ -53,6 +53,16 @@ export const JOIN_API = defineResource({
       methods: ['GET'],
       summary: "Read a server's CAs, time, region and version before joining.",
       describes: { reply: JOIN_CA },
+    }),
+    readStatus: defineContract({
+      path: '/v1/join/status/:id',
+      methods: ['GET'],
+      summary: "Read the region's ID and servers, and whether it sees the node or server with this full ID.",
+      describes: { reply: JOIN_STATUS },
+      commonParameters: true,
+      answeredBy: ONLY_LEADER_OF_REGION,
+      // Machines have no ACL token.
+      acl: undefined,
     }),
     enroll: defineContract({
       ...FOR_MACHINES,

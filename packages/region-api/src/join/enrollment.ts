@@ -7,14 +7,14 @@ import {
   type RenewalRequest,
 } from '@steppe/agent-core/internal';
 import type { CertificateAuthority } from '@steppe/certificates';
-import { agentNames, parseJoinToken } from '@steppe/certificates/internal';
+import { agentNames, parseJoinToken, regionProof } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, secretDigest } from '@steppe/domain';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
 import { admittedPool, type IntroductionTokens, type JoinTokens } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import { NODES, type StateReader, type StateStore } from '@steppe/state';
-import type { JoinToken } from '@steppe/state/internal';
+import { NODE_SECRETS, NODES, type StateReader, type StateStore } from '@steppe/state';
+import { FORMER_NODES, type JoinToken } from '@steppe/state/internal';
 import { isSteppeError, Secret } from '@steppe/values';
 import { joinError } from './errors.js';
 import type { EnrollmentRequest } from './requests.js';
@@ -42,6 +42,8 @@ interface ServerSecrets {
 
 interface Enrolled extends IssuedCertificate {
   readonly secrets?: ServerSecrets;
+  /** For a node that the region knows. */
+  readonly proof?: string;
   /** For a client. */
   readonly introduction?: { readonly token: Secret; readonly nodePool: string };
 }
@@ -81,7 +83,8 @@ export class Enrollment {
       ? this.#enrollServer(asked, authority)
       : this.#enrollNewNode(asked, token, from, authority));
     logger.info('issued a certificate to a joining machine', fields);
-    return enrolled;
+    const digest = (state.get(NODE_SECRETS, asked.nodeId) ?? state.get(FORMER_NODES, asked.nodeId))?.digest;
+    return digest ? { ...enrolled, proof: regionProof(digest, asked.request, enrolled.ca) } : enrolled;
   }
 
   /** @throws RENEWAL_REFUSED, STATE_UNCONFIRMED, CERTIFICATE_REQUEST_INVALID, ISSUER_MISSING */

@@ -19,8 +19,9 @@ import { WRITE_NODES, type JOIN_API } from './contract.js';
 import type { Enrollment } from './enrollment.js';
 import { joinError } from './errors.js';
 import type { JoinEndpoints } from './join-endpoints.js';
+import type { JoinStatus } from './join-status.js';
 import { asksForServerToken, ENROLLMENT_BODY, RENEWAL_BODY, TOKEN_BODY } from './requests.js';
-import { encodeJoinToken, encodeNewJoinToken, encodeServer } from './schemas.js';
+import { encodeJoinToken, encodeNewJoinToken, encodeServer, encodeServerAddresses } from './schemas.js';
 
 const NO_STORE = { 'Cache-Control': 'no-store' };
 
@@ -29,6 +30,7 @@ interface JoinHandlersDeps {
   readonly tokens: JoinTokens;
   readonly endpoints: JoinEndpoints;
   readonly enrollment: Enrollment;
+  readonly status: JoinStatus;
   readonly issuer: Pick<CertificateIssuer, 'readBundle' | 'authority'>;
   readonly reads: StateReads;
   readonly clock: Clock;
@@ -60,6 +62,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     const { role } = asked;
     const { address, pin, issuerPin: caPin = pin } = await endpoints.find();
     if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
+    await this.#deps.status.ensureRegionId();
     const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');
     const secret = randomBytes(JOIN_TOKEN_BYTES.secret).toString('hex');
     const { index, value } = await tokens.create({ ...asked, id, caPin, secret: new Secret(secret) });
@@ -92,11 +95,18 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     return json({ CA, Region: config().region, Time: encodeTimestamp(clock.now()), Version: BUILD.steppeVersion });
   }
 
+  async readStatus(request: ApiRequest): Promise<Reply> {
+    const { status, enrollment } = this.#deps;
+    const { regionId, etcdClusterId, problem } = await status.read(request.path['id'] ?? '');
+    const Servers = enrollment.servers().map(encodeServerAddresses);
+    return json({ EtcdClusterID: etcdClusterId, Problem: problem, RegionID: regionId, Servers });
+  }
+
   async enroll(request: ApiRequest): Promise<Reply> {
     const { enrollment, endpoints, config } = this.#deps;
     const from = tlsCaller(request);
     const asked = await ENROLLMENT_BODY.read(request);
-    const { certificate, ca, secrets, introduction } = await enrollment.enroll(asked, from);
+    const { certificate, ca, secrets, introduction, proof } = await enrollment.enroll(asked, from);
     const { acl, region, datacenter, server, tls } = config();
     const reply = {
       ACLEnabled: acl.enabled,
@@ -107,6 +117,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       Role: asked.role,
       Servers: enrollment.servers().map(encodeServer),
       ...(introduction && { IntroductionToken: introduction.token.reveal(), NodePool: introduction.nodePool }),
+      ...(proof && { RegionProof: proof }),
       ...(secrets && {
         CAKey: secrets.caKey.reveal(),
         CertificateTTL: formatDurationMs(tls.certificateTtlMs),

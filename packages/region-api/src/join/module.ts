@@ -10,6 +10,7 @@ import { JOIN_API } from './contract.js';
 import { Enrollment } from './enrollment.js';
 import { JoinHandlers } from './handlers.js';
 import { JoinEndpoints } from './join-endpoints.js';
+import { JoinStatus } from './join-status.js';
 import { TokenPinning } from './token-pinning.js';
 
 export const joinModule = new ContainerModule(({ bind }) => {
@@ -29,7 +30,14 @@ export const joinModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(JOIN_API.handlers),
-    { ...shared, endpoints: JoinEndpoints, enrollment: Enrollment, reads: StateReads, clock: Clock },
+    {
+      ...shared,
+      endpoints: JoinEndpoints,
+      enrollment: Enrollment,
+      status: JoinStatus,
+      reads: StateReads,
+      clock: Clock,
+    },
     ({ reloader, ...deps }) => new JoinHandlers({ ...deps, config: () => reloader.config }),
   );
 });

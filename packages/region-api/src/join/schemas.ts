@@ -64,12 +64,29 @@ export const ENROLLMENT_REQUEST = named(
   ),
 );
 
-const SERVER = computed<ServerMember>('EnrollmentServer')({
+const ADDRESSES = sharedFields<ServerMember>()({
   GossipAddress: field(TEXT, ({ member }) => joinHostPort(member.address, member.port)),
-  Name: field(TEXT, ({ member }) => member.name),
   RPCAddress: field(TEXT, ({ clientAddress }) => clientAddress),
 });
+
+const SERVER_ADDRESSES = computed<ServerMember>('ServerAddresses')(ADDRESSES);
+export const encodeServerAddresses = encoderOf(SERVER_ADDRESSES);
+
+const SERVER = computed<ServerMember>('EnrollmentServer')({
+  ...ADDRESSES,
+  Name: field(TEXT, ({ member }) => member.name),
+});
 export const encodeServer = encoderOf(SERVER);
+
+export const JOIN_STATUS = named(
+  'JoinStatus',
+  objectOf({
+    EtcdClusterID: described(TEXT, 'Empty unless the servers run etcd themselves.'),
+    Problem: described(TEXT, 'Empty for a ready and connected node, and for a healthy server.'),
+    RegionID: TEXT,
+    Servers: listOf(SERVER_ADDRESSES),
+  }),
+);
 
 export const ENROLLMENT = named(
   'Enrollment',
@@ -90,6 +107,7 @@ export const ENROLLMENT = named(
       IntroductionToken: described(TEXT, 'Admits a client with this name to the pool of the join token.'),
       IntroductionEnforcement: TEXT,
       NodePool: TEXT,
+      RegionProof: described(TEXT, 'Shows a client that joins again that the region knows the secret of its node.'),
       SingleServer: FLAG,
       StateSecret: TEXT,
     },

@@ -45,3 +45,4 @@ export { RegionUsage } from '../usage/region-usage.js';
 export { loadRegionImports } from '../import/load-region-imports.js';
 export type { ImportResult } from '../import/import-result.js';
 export type { RegionImports } from '../import/region-imports.js';
+export { ensureRegionIdentity, regionIdentity } from '../backups/region-identity.js';

@@ -1,13 +1,16 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { CertificateIssuer, NodeRenewCertificate, StatusJoinEndpoint } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { Enrollment, JoinEndpoints } from '@steppe/region-api/internal';
+import { HealthWatch } from '@steppe/region';
+import { Enrollment, JoinEndpoints, JoinStatus } from '@steppe/region-api/internal';
 import { rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { provide } from '@steppe/runtime/di';
+import { provide, Random } from '@steppe/runtime/di';
+import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
-import { isEmbedded } from '../state/member-settings.js';
+import { NodeConnections } from '../rpc/node-connections.js';
+import { isEmbedded, readEtcdClusterId } from '../state/member-settings.js';
 
 const ASK_TIMEOUT_MS = 3_000;
 
@@ -22,6 +25,16 @@ export const enrollmentModule = new ContainerModule(({ bind }) => {
         own: () => issuer.joinEndpoint(),
         peers: () => peers.alive(identity.region),
         ask: (address) => rpc.call(address, StatusJoinEndpoint, null, { timeoutMs: ASK_TIMEOUT_MS }),
+      }),
+  );
+  provide(
+    bind(JoinStatus),
+    { config: AgentConfig, connections: NodeConnections, state: StateStore, health: HealthWatch, random: Random },
+    ({ config, connections, ...deps }) =>
+      new JoinStatus({
+        ...deps,
+        isConnected: async (id) => connections.isConnected(id) || (await connections.find(id)) !== undefined,
+        etcdClusterId: () => readEtcdClusterId(config),
       }),
   );
   provide(bind(RpcContribution), { issuer: CertificateIssuer, enrollment: Enrollment }, ({ issuer, enrollment }) => ({

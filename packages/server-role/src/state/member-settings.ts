@@ -2,6 +2,7 @@ import { memberName, type AgentIdentity } from '@steppe/agent-core';
 import { serverDir, type RpcCertificates } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { clusterTls, createMemberState, type KnownServer, type TunnelTls } from '@steppe/etcd-members';
+import { MemberStateFile } from '@steppe/etcd-members/internal';
 import { parseServerMember, type Membership } from '@steppe/gossip';
 import type { StateOptions } from '@steppe/state';
 import { Secret } from '@steppe/values';
@@ -37,6 +38,10 @@ export function runsMember(config: AgentConfig): boolean {
 export function isEmbedded(config: AgentConfig): boolean {
   return config.server.state.engine !== 'etcd' && !runsMember(config);
 }
+
+/** Empty for a server without an etcd member. */
+export const readEtcdClusterId = (config: AgentConfig): string =>
+  runsMember(config) ? (new MemberStateFile(memberDir(serverDir(config) ?? '')).record?.cluster.id ?? '') : '';
 
 /** Directory of a server's etcd member, within its data directory. */
 const memberDir = (directory: string): string => join(directory, 'etcd');

@@ -8,7 +8,7 @@ import type { ServerResponse } from 'node:http';
 import { problemsOf } from '../errors.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { issueLocally, generateKeys } from '../steps/founding-keys.js';
-import { enroll, type NodeCredentials } from './enroll.js';
+import { enroll } from './enroll.js';
 
 const clock = new SystemClock();
 const [pinned, other] = await Promise.all([generateKeys(clock.now()), generateKeys(clock.now())]);
@@ -43,10 +43,7 @@ test.each([
 });
 
 /** Enrolls a client at a server that refuses it. */
-async function enrollRefused(
-  answer: (path: string, response: ServerResponse, time: SimClock) => unknown,
-  node?: NodeCredentials,
-) {
+async function enrollRefused(answer: (path: string, response: ServerResponse, time: SimClock) => unknown) {
   const key = createKey();
   const authority = { certificate: pinned.ca, key: pinned.caKey };
   const cert = await issueLocally({ role: 'server', key, settings: DEFAULT_SETTINGS }, authority, clock.now());
@@ -62,27 +59,9 @@ async function enrollRefused(
   const endpoint = { host: '127.0.0.1', port: server.port };
   const token = { role: 'client', id: '0', secret: '0', pin: caPin(pinned.ca) } as const;
   const host = { clock: time, warn: (line: string) => void warnings.push(line) };
-  const problems = await enroll(endpoint, { token, key, name: 'alder', hosts: [], node }, host).then(
-    () => [],
-    problemsOf,
-  );
+  const problems = await enroll(endpoint, { token, key, name: 'alder', hosts: [] }, host).then(() => [], problemsOf);
   return { ...problems[0], warnings };
 }
-
-const NODE = { id: 'id', secret: 'secret' };
-
-test.each([
-  { what: 'a node that has never run', node: undefined, enrollment: 403, renewal: 200, isFinal: true },
-  { what: 'a node that the region does not know', node: NODE, enrollment: 403, renewal: 403, isFinal: true },
-  { what: 'a node that has registered', node: NODE, enrollment: 403, renewal: 200, isFinal: false },
-  { what: 'a name that is taken', node: NODE, enrollment: 409, renewal: 200, isFinal: true },
-])('whether the refusal of $what is final', async ({ node, enrollment, renewal, isFinal }) => {
-  const refusal = await enrollRefused(
-    (path, response) => response.writeHead(path === '/v1/join/renew' ? renewal : enrollment).end('the cause'),
-    node,
-  );
-  expect(refusal).toMatchObject({ cause: expect.stringContaining('the cause'), isFinal, warnings: [] });
-});
 
 test('a server without a quorum is reported while it is awaited', async () => {
   const refusal = await enrollRefused(async (_, response, time) => {

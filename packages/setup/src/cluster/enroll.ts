@@ -1,8 +1,9 @@
 import { createCertificateRequest } from '@steppe/certificates';
-import { formatJoinToken, pinnedCa, type JoinTokenParts } from '@steppe/certificates/internal';
+import { formatJoinToken, pinnedCa, regionProof, type JoinTokenParts } from '@steppe/certificates/internal';
+import { secretDigest } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { sleep, type Clock } from '@steppe/runtime';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, Secret } from '@steppe/values';
 import * as v from 'valibot';
 import { refusal, refuseIfAny, systemCode, type Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -24,9 +25,21 @@ interface Applicant {
   /** Its private key, which is not sent. */
   readonly key: string;
   readonly hosts: readonly string[];
+  /** Its secret is not sent. */
   readonly node?: NodeCredentials | undefined;
   /** Where it has its name from, if not from the command line. */
   readonly config?: string;
+  /** Replaces the token's CA, for a machine that relies on the reply because it knows the server's. */
+  readonly trust?: Required<AgentApi>['trust'];
+}
+
+export type Issued = Pick<Enrollment, 'certificate' | 'ca'>;
+
+export interface Admission extends Enrollment {
+  readonly region: string;
+  readonly api: Required<AgentApi>;
+  /** Whether the server has proved that its region knows the node's secret, and has these CAs. */
+  readonly knowsNode: boolean;
 }
 
 interface ServerRefusal extends Problem {
@@ -48,15 +61,13 @@ const CA_REPLY = v.object({
   Time: v.pipe(v.string(), v.transform(Date.parse), v.finite()),
 });
 
-/** Exchanges a join token for a certificate. The token only goes to a server of the CA that it pins. @throws SETUP_REFUSED */
-export async function enroll(
-  server: Endpoint,
-  applicant: Applicant,
-  host: Host,
-): Promise<Enrollment & { readonly region: string }> {
+const RENEWAL_REPLY = v.object({ CA: v.string(), Certificate: v.string() });
+
+/** Exchanges a join token for a certificate. The token only goes to a server of the CA that it pins, or of `trust`. @throws SETUP_REFUSED */
+export async function enroll(server: Endpoint, applicant: Applicant, host: Host): Promise<Admission> {
   const { token, name, key, hosts, node } = applicant;
   const { ca, region } = await fetchPinnedAuthority(server, token.pin, host.clock);
-  const api = { ...server, trust: { ca, name: `server.${region}.nomad` } };
+  const api = { ...server, trust: applicant.trust ?? { ca, name: `server.${region}.nomad` } };
   const { role } = token;
   const CSR = await createCertificateRequest(key);
   const body = { Token: formatJoinToken(token), Role: role, Name: name, CSR, Addresses: hosts, NodeID: node?.id };
@@ -65,19 +76,21 @@ export async function enroll(
     const problem: ServerRefusal = {
       cause: `The server has refused this machine: ${printable(reply.body)}`,
       remedy: remedyOf(reply, applicant),
-      isFinal: reply.status === 409 || (reply.status === 403 && (await isStranger(api, node, CSR))),
+      isFinal: reply.status === 409,
     };
     throw refusal(problem);
   }
   try {
     const fields = tryDecodeJson(JSON_OBJECT, reply.body) ?? {};
-    return { ...decodeEnrollment(fields, { role, region, key }), region };
+    const enrollment = decodeEnrollment(fields, { role, region, key });
+    const proof = node && regionProof(secretDigest(new Secret(node.secret)), CSR, enrollment.ca);
+    return { ...enrollment, region, api, knowsNode: proof !== undefined && fields['RegionProof'] === proof };
   } catch (error) {
     throw refusal({ cause: `Cannot join: ${errorMessage(error)}.`, remedy: 'Use the version of Steppe that it runs.' });
   }
 }
 
-/** Whether a problem of {@link enroll} also stops a client that has a certificate from an earlier run. */
+/** Whether a problem of {@link enroll} also stops a machine that has a certificate from an earlier run. */
 export const isFinal = (problem: Problem): boolean => 'isFinal' in problem && problem.isFinal === true;
 
 /** Without a quorum, a server takes long to answer even with an error, so the user is told early. */
@@ -103,12 +116,17 @@ const unanswered = (place: string, error: unknown): Problem =>
         remedy: ADDRESS_REMEDY,
       };
 
-/** Whether the node has never registered, or was purged. Servers renew the certificates of exactly the other nodes. */
-async function isStranger(api: AgentApi, node: NodeCredentials | undefined, CSR: string): Promise<boolean> {
-  if (node === undefined) return true;
-  const body = { NodeID: node.id, SecretID: node.secret, CSR };
+/** Needs no token. @returns `refused` if the node has never registered or was purged, and `undefined` without an answer */
+export async function renewCertificate(
+  api: Required<AgentApi>,
+  { node, key }: Pick<Applicant, 'node' | 'key'>,
+): Promise<Issued | 'refused' | undefined> {
+  if (node === undefined) return 'refused';
+  const body = { NodeID: node.id, SecretID: node.secret, CSR: await createCertificateRequest(key) };
   const reply = await callAgent(api, '/v1/join/renew', { body }).catch(() => undefined);
-  return reply?.status === 403;
+  if (reply?.status === 403) return 'refused';
+  const issued = tryDecodeJson(RENEWAL_REPLY, reply?.body ?? '');
+  return issued && { ca: issued.CA, certificate: issued.Certificate };
 }
 
 /** Repeats a request while the region has no leader. */
@@ -159,7 +177,7 @@ async function fetchPinnedAuthority(
     throw refusal({
       cause: `${place} has another CA than the one that the token pins. The token was not sent.`,
       remedy:
-        'Check that the address and the token are from the same cluster. If they are, the connection is being intercepted.',
+        'Check that the address and the token are from the same cluster. If its CA has changed since, use a new token from `steppe join-token create`. Otherwise, the connection is being intercepted.',
     });
   }
   refuseIfAny(skewedClock({ sentMs, serverMs, receivedMs }));

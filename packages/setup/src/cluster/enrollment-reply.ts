@@ -2,7 +2,7 @@ import { certificatesIn, issuerIn, openCa, type AgentRole } from '@steppe/certif
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { createPrivateKey } from 'node:crypto';
 import * as v from 'valibot';
-import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
+import { formatEndpoint, parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { isCertificateTtl } from '../plan/settings.js';
 
 /** What a server gives to a joining machine. All of it is safe to write into a configuration. */
@@ -44,12 +44,22 @@ const ENDPOINT = v.nonOptional(
   ),
 );
 
+export const SERVERS = v.pipe(
+  v.array(v.object({ RPCAddress: ENDPOINT, GossipAddress: ENDPOINT })),
+  v.nonEmpty(),
+  v.mapItems(({ RPCAddress, GossipAddress }) => ({ rpc: RPCAddress, gossip: GossipAddress })),
+);
+
+/** The addresses for the configuration of an agent. */
+export const serversOf = (role: AgentRole, { servers }: Pick<Enrollment, 'servers'>): readonly string[] =>
+  servers.map(({ rpc, gossip }) => formatEndpoint(role === 'server' ? gossip : rpc));
+
 const REPLY = v.object({
   Role: v.string(),
   Region: v.string(),
   CA: v.string(),
   Certificate: v.string(),
-  Servers: v.pipe(v.array(v.object({ RPCAddress: ENDPOINT, GossipAddress: ENDPOINT })), v.nonEmpty()),
+  Servers: SERVERS,
   ACLEnabled: v.boolean(),
   Datacenter: matching(/^[^\p{C}"\\${}*]{1,128}$/u),
   IntroductionToken: v.nullish(matching(/^[\w.-]*$/), ''),
@@ -82,7 +92,7 @@ export function decodeEnrollment(fields: object, expected: Expected): Enrollment
     ca,
     datacenter: reply.Datacenter,
     hasAcls: reply.ACLEnabled,
-    servers: reply.Servers.map(({ RPCAddress, GossipAddress }) => ({ rpc: RPCAddress, gossip: GossipAddress })),
+    servers: reply.Servers,
     introductionToken: reply.IntroductionToken || undefined,
     nodePool: reply.IntroductionToken === '' ? 'default' : decodeValue(INTRODUCTION, fields, { describe }).NodePool,
     ...(expected.role === 'server' && { ofServer: decodeServerSecrets(fields, ca) }),

@@ -42,10 +42,26 @@ export const JOIN_COMMAND = {
     ...MACHINE_FLAGS,
     server: { kind: 'bool', usage: 'fail unless the token is for a server' },
     client: { kind: 'bool', usage: 'fail unless the token is for a client' },
+    'trust-region': {
+      kind: 'bool',
+      usage: 'let a client that has joined before join a region that it does not recognize',
+    },
   },
   takes: '<address> [<token, or ->]',
-  help: 'Adds this machine to the cluster of a server, in the role of the join token, and starts its agent. The token may also be in STEPPE_JOIN_TOKEN. Can be repeated.',
+  help: 'Adds this machine to the cluster of a server, in the role of the join token, and starts its agent. The token may also be in STEPPE_JOIN_TOKEN. Repeat it to bring a machine back after a loss of data, a new address, a restore or a new CA.',
 } as const satisfies { flags: FlagTable; takes: string; help: string };
 
+export const START_COMMAND = {
+  flags: {
+    address: { ...MACHINE_FLAGS.address, usage: 'new address at which other machines reach this one' },
+    bind: MACHINE_FLAGS.bind,
+    dir: { ...MACHINE_FLAGS.dir, usage: 'the -dir with which this machine was set up' },
+    systemd: MACHINE_FLAGS.systemd,
+  },
+  takes: '',
+  help: 'Starts the agents that `init` or `join` has set up on this machine, at its current address, and waits until their region sees them. Needs no token.',
+} as const satisfies { flags: FlagTable; takes: string; help: string };
+
+export type StartFlags = FlagValues<typeof START_COMMAND.flags>;
 export type InitFlags = FlagValues<typeof INIT_FLAGS>;
 export type JoinFlags = FlagValues<typeof JOIN_COMMAND.flags>;

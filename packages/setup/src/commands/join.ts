@@ -70,6 +70,8 @@ function roleProblems(flags: JoinFlags, { role }: JoinTokenParts, { findEtcd }: 
     const cause = 'The token is for a server, but steppe-worker can only be a client.';
     return [{ cause, remedy: `${remedy}, or install steppe and run \`steppe join\`.` }];
   }
+  if (role === 'server' && flags['trust-region'] === true)
+    return [{ cause: '-trust-region is for clients, but the token is for a server.', remedy: 'Leave the flag out.' }];
   return SERVER_FLAGS.filter((flag) => role === 'client' && flags[flag] !== undefined).map((flag) => ({
     cause: `-${flag} is for servers, but the token is for a client.`,
     remedy: 'Leave the flag out.',

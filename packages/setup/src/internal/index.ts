@@ -2,13 +2,15 @@
  * Shared with Steppe's programs. Not a public API.
  * @packageDocumentation
  */
-export { INIT_FLAGS, JOIN_COMMAND } from '../commands/flags.js';
+export { INIT_FLAGS, JOIN_COMMAND, START_COMMAND } from '../commands/flags.js';
 export { initCluster } from '../commands/init.js';
 export { joinCluster } from '../commands/join.js';
+export { startMachine } from '../commands/start.js';
 export { connectionFile } from '../connection/connection-file.js';
 export { rememberServers } from '../connection/remember-servers.js';
 export { importConnection, saveLogin } from '../connection/replace-connection.js';
 export type { PortableConnection } from '../connection/replace-connection.js';
 export { parseServers } from '../connection/saved-connection.js';
+export { findAddressProblem } from '../machine/ports.js';
 export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';

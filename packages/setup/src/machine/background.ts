@@ -67,13 +67,6 @@ export async function stopBackground(layout: Layout, host: SetupHost): Promise<v
   rmSync(layout.pid, { force: true });
 }
 
-/** Its etcd member keeps running, so that the region keeps its quorum. */
-export async function restartBackground(layout: Layout, host: SetupHost): Promise<void> {
-  const agent = readBackgroundPid(layout);
-  if (agent !== undefined) await stopProcess(agent, host);
-  await startBackground(layout, host);
-}
-
 async function stopProcess(pid: number, { clock }: SetupHost): Promise<void> {
   const deadline = clock.monotonic() + STOP_TIMEOUT_MS;
   signal(pid, 'SIGINT');

@@ -8,6 +8,7 @@ import {
   lstatSync,
   mkdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
 } from 'node:fs';
@@ -47,6 +48,14 @@ export function replaceFile(path: string, text: string, mode: number, owner?: Ow
     if (owner !== undefined && process.geteuid?.() === 0) fchownSync(file, owner.uid, owner.gid);
   };
   replaceFileSync(path, text, { mode, prepare, temporary: path + STAGED });
+}
+
+/** Changes the text of a file, and keeps its mode, its owner and links to it. @returns whether the text was different */
+export function rewriteFile(path: string, text: string): boolean {
+  if (readFileSync(path, 'utf8') === text) return false;
+  const stats = statSync(path);
+  replaceFile(realpathSync(path), text, stats.mode & 0o777, stats);
+  return true;
 }
 
 /** Creates a private directory that appears with all its files. @throws ENOTEMPTY */

@@ -69,10 +69,6 @@ export async function stopUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'stop', unitOf(layout));
 }
 
-export async function restartUnit(layout: Layout, host: SetupHost): Promise<void> {
-  await mustRun(host, 'systemctl', 'restart', unitOf(layout));
-}
-
 export async function reloadUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'reload', unitOf(layout));
 }

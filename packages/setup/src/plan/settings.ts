@@ -11,6 +11,8 @@ const TEXTS = v.nullish(v.pipe(v.array(v.string()), v.readonly()), []);
 /** The record of an installation stores them, so each has a default. */
 export const SETTINGS = v.object({
   region: v.nullish(v.string(), 'global'),
+  /** Empty if an earlier release has set the machine up. */
+  regionId: v.nullish(v.string(), ''),
   datacenter: v.nullish(v.string(), 'dc1'),
   name: v.nullish(v.string(), ''),
   address: v.nullish(v.string(), ''),
@@ -79,7 +81,7 @@ export const isRegion = (text: string): boolean => /^[a-z\d](?:[a-z\d_-]{0,61}[a
 
 const isName = (text: string): boolean => /^\w[\w.-]{0,127}$/.test(text);
 const isAddress = (text: string): boolean => isIP(text) !== 0 && isHost(text);
-const isWildcard = (text: string): boolean => /^[0.:]+$/.test(text);
+export const isWildcard = (text: string): boolean => /^[0.:]+$/.test(text);
 
 /** `NaN` for a text that is not a duration. */
 export function durationMs(text: string): number {
@@ -123,6 +125,10 @@ export function invalidSettings(settings: Settings): readonly Problem[] {
       }));
   });
 }
+
+/** A repeated run checks only these flags, because a configuration may have values that no flag allows. */
+export const invalidAddresses = ({ address = '127.0.0.1', bind = address }: InitFlags): readonly Problem[] =>
+  invalidSettings({ ...DEFAULT_SETTINGS, name: 'any', address, bind });
 
 /** Flags of a repeated run that ask for something else than the agent has. */
 export function changedFlags(flags: InitFlags, settings: Settings, config: string): readonly Problem[] {

@@ -1,3 +1,5 @@
+import type { Endpoint } from './endpoint.js';
+
 /** What runs an agent. `other` is anything that these commands have not started. */
 export type Runner = 'background' | 'systemd' | 'other';
 
@@ -14,6 +16,8 @@ export interface StartFacts {
   readonly wantsStart: boolean;
   readonly running: Runner | undefined;
   readonly hasNewCertificate: boolean;
+  /** The server whose region must see the agent. Without one, the agent passes the question on. */
+  readonly witness?: Endpoint;
 }
 
 /** The steps from the agent's present state to the wanted one. Each can be repeated. */

@@ -1,9 +1,11 @@
-import { beforeEach, expect, jest, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { createKey, issueCertificate } from '@steppe/certificates';
-import { agentNames, caPin, issuerIn, namesIn, type AgentRole } from '@steppe/certificates/internal';
+import { agentNames, caPin, issuerIn, namesIn, regionProof, type AgentRole } from '@steppe/certificates/internal';
+import { secretDigest } from '@steppe/domain';
 import { createTempDirectory, MockServer, ownLoopbackHost } from '@steppe/testing';
+import { Secret } from '@steppe/values';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { createProcessHost } from '../machine/setup-host.js';
@@ -24,69 +26,136 @@ beforeEach(() => {
   [dir, address] = [createTempDirectory(), ownLoopbackHost()];
 });
 
-/** A server that lets every machine join. */
-async function startCluster(keys: FoundingKeys) {
+const NODE_SECRET = 'secret-of-the-node';
+
+/** A server that lets every machine join, except at the paths in `refusals`. */
+async function startCluster(
+  keys: FoundingKeys,
+  { id = 'ours', nodeSecret = NODE_SECRET, provenCa = keys.ca, stateSecret = 'ours' } = {},
+) {
+  const received: object[] = [];
+  const refusals = new Map<string | undefined, number>();
   const key = createKey();
   const cert = await issueLocally({ role: 'server', key, settings: DEFAULT_SETTINGS }, authorityOf(keys), Date.now());
   const { port, raw: server } = await MockServer.start(undefined, { tls: { key, cert } });
   const reply = async (request: IncomingMessage): Promise<object> => {
     const common = { CA: keys.ca, Region: 'global', Time: new Date() };
     if (request.url === '/v1/join/ca') return common;
-    const { Role, CSR } = (await json(request)) as { Role: AgentRole; CSR: string };
+    const Servers = [{ RPCAddress: `127.0.0.1:${port}`, GossipAddress: `127.0.0.1:${port}` }];
+    if (request.method === 'GET') return { RegionID: id, EtcdClusterID: '', Problem: '', Servers };
+    const body = (await json(request)) as { Role?: AgentRole; CSR: string };
+    const { Role = 'client', CSR } = body;
+    received.push(body);
     const order = { request: CSR, ...agentNames(Role, 'global', []), nowMs: Date.now(), lifetimeMs: YEAR_MS };
     return {
       ...common,
       Role,
       Certificate: await issueCertificate(order, authorityOf(keys)),
-      Servers: [{ RPCAddress: `127.0.0.1:${port}`, GossipAddress: `127.0.0.1:${port}` }],
+      Servers,
+      RegionProof: regionProof(secretDigest(new Secret(nodeSecret)), CSR, provenCa),
       Datacenter: 'dc1',
       ACLEnabled: true,
       CAKey: keys.caKey,
       CertificateTTL: '2160h',
       GossipKeys: [randomKey()],
       IntroductionEnforcement: 'strict',
-      StateSecret: '',
+      StateSecret: stateSecret,
     };
   };
-  server.on('request', (request, response) => void reply(request).then((body) => response.end(JSON.stringify(body))));
-  return { server, endpoint: { host: '127.0.0.1', port }, pin: caPin(keys.ca) };
+  server.on(
+    'request',
+    (request, response) =>
+      void reply(request).then((body) =>
+        response.writeHead(refusals.get(request.url) ?? 200).end(JSON.stringify(body)),
+      ),
+  );
+  return { received, refusals, endpoint: { host: '127.0.0.1', port }, pin: caPin(keys.ca) };
 }
 
-function joinAs(role: AgentRole, { endpoint, pin }: Awaited<ReturnType<typeof startCluster>>) {
+function joinAs(role: AgentRole, { endpoint, pin }: Awaited<ReturnType<typeof startCluster>>, more = {}) {
   output = '';
   const write = (text: string): void => void (output += text);
   const host = createProcessHost({ environment: {}, writeOut: write, writeError: write, input: () => process.stdin });
-  const flags = { dir, address, name: 'birch', 'no-start': true };
+  const flags = { dir, address, name: 'birch', 'no-start': true, ...more };
   const token = { role, id: '0', secret: '0', pin };
   return enlist({ layout: layoutOf(role, dir, host), flags, server: endpoint, token }, host);
 }
 
-test('a client that has missed a change of the CA joins again, once it trusts the new CA', async () => {
-  const [before, after] = await Promise.all([startCluster(oldCa), startCluster(newCa)]);
-  const { layout } = await joinAs('client', before);
-  const [first, key] = [read(layout.certificate), read(layout.key)];
-  await joinAs('client', before);
-  await expect(joinAs('client', after)).rejects.toThrow('a client of another cluster');
-  expect(read(layout.certificate)).toBe(first);
+/** A client whose agent has run. */
+async function createNode() {
+  const cluster = await startCluster(oldCa);
+  const { layout } = await joinAs('client', cluster);
+  mkdirSync(`${layout.dataDir}/client`);
+  writeFileSync(`${layout.dataDir}/client/client-id`, 'node');
+  writeFileSync(`${layout.dataDir}/client/secret-id`, NODE_SECRET);
+  return { cluster, layout };
+}
 
-  appendFileSync(layout.trustedCas, newCa.ca);
-  await joinAs('client', after);
-  expect(output).toContain('Replaced the certificate of the previous CA.');
-  expect([read(layout.trustedCas), read(layout.key)]).toEqual([newCa.ca, key]);
+test.each(['as it was', 'wiped', 'from an earlier release'])(
+  'a client %s finds its region under a new CA and address',
+  async (state) => {
+    const [{ layout }, after] = await Promise.all([createNode(), startCluster(newCa)]);
+    if (state === 'wiped') rmSync(layout.dataDir, { recursive: true });
+    if (state === 'from an earlier release')
+      writeFileSync(layout.record, read(layout.record).replace(/"regionId".*/, ''));
+    writeFileSync(layout.config, read(layout.config).replace('servers = [', '$&"mine.example", '));
+    await joinAs('client', after);
+    expect(read(layout.trustedCas)).toBe(newCa.ca);
+    expect(issuerIn(newCa.ca, read(layout.certificate))).toBe(newCa.ca);
+    expect(read(layout.config)).toContain(`servers = ["127.0.0.1:${after.endpoint.port}", "mine.example", ]`);
+
+    await joinAs('client', after);
+    expect(output).not.toMatch(/Replaced|Updated/);
+  },
+);
+
+test.each([
+  ['only claims the ID', newCa, { nodeSecret: 'guess' }, 'has not proved'],
+  ['passes on the proof of another CA', newCa, { provenCa: oldCa.ca }, 'has not proved'],
+  ['only has the same CA', oldCa, { id: 'theirs', nodeSecret: 'guess' }, 'another region ID'],
+])('a region that %s gets no secret of a node, unless the user trusts it', async (_, keys, claims, error) => {
+  const [{ layout }, other] = await Promise.all([createNode(), startCluster(keys, claims)]);
+  const files = (): string[] => [layout.config, layout.trustedCas, layout.certificate].map(read);
+  const before = files();
+  await expect(joinAs('client', other)).rejects.toThrow(error);
+  other.refusals.set('/v1/join/enroll', 403);
+  await expect(joinAs('client', other)).rejects.toThrow('has refused');
+  expect(JSON.stringify(other.received)).not.toContain(NODE_SECRET);
+  expect(files()).toEqual(before);
+
+  other.refusals.clear();
+  await joinAs('client', other, { 'trust-region': true });
+  expect(read(layout.config)).toContain(`:${other.endpoint.port}"`);
+});
+
+test('only a node that the region knows can do without a valid token', async () => {
+  const { cluster } = await createNode();
+  await joinAs('client', { ...cluster, pin: caPin(newCa.ca) });
+  expect(output).toContain('Continuing with the certificate');
+  cluster.refusals.set('/v1/join/enroll', 409);
+  await expect(joinAs('client', cluster)).rejects.toThrow('Set another name');
+  cluster.refusals.set('/v1/join/enroll', 403).set('/v1/join/renew', 403);
+  await expect(joinAs('client', cluster)).rejects.toThrow('Create a new token');
+});
+
+test('a server takes a new CA only from servers with its state secret', async () => {
+  const { layout } = await joinAs('server', await startCluster(oldCa));
+  const other = await startCluster(newCa, { stateSecret: 'theirs' });
+  await expect(joinAs('server', other)).rejects.toThrow('another state secret');
+  expect(read(layout.ca)).toBe(oldCa.ca);
+
+  await joinAs('server', await startCluster(newCa));
+  expect([read(layout.ca), read(layout.caKey)]).toEqual([newCa.ca, newCa.caKey]);
   expect(issuerIn(newCa.ca, read(layout.certificate))).toBe(newCa.ca);
-
-  await joinAs('client', after);
-  expect(output).not.toContain('Replaced');
 });
 
 test.each([
   ['its CA', oldCa],
   ['the new CA during a change', newCa],
-])('a joined server replaces its expired certificate with the key of %s, and asks nobody', async (_, issuer) => {
+])('a joined server replaces its expired certificate with the key of %s, without a valid token', async (_, issuer) => {
   const cluster = await startCluster(oldCa);
   const { layout, settings } = await joinAs('server', cluster);
-  const asked = jest.fn();
-  cluster.server.on('request', asked);
+  cluster.refusals.set('/v1/join/enroll', 403);
   const agent = { role: 'server', settings, key: read(layout.key) } as const;
   writeFileSync(layout.certificate, await issueLocally(agent, authorityOf(oldCa), Date.now() - YEAR_MS));
   if (issuer === newCa) {
@@ -103,5 +172,4 @@ test.each([
   expect(certificate.checkIP(address)).toBe(address);
   expect(namesIn(pem).dnsNames).toContain('server.global.nomad');
   expect(issuerIn(read(layout.ca), pem)).toBe(issuer.ca);
-  expect(asked).not.toHaveBeenCalled();
 });

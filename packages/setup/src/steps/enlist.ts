@@ -1,32 +1,30 @@
 import { createKey } from '@steppe/certificates';
 import type { JoinTokenParts } from '@steppe/certificates/internal';
 import { privateAddress } from '@steppe/values';
-import { readFileSync } from 'node:fs';
 import { printable } from '../cluster/agent-api.js';
-import { enroll, isFinal } from '../cluster/enroll.js';
-import type { Enrollment } from '../cluster/enrollment-reply.js';
+import { enroll } from '../cluster/enroll.js';
+import { serversOf, type Enrollment } from '../cluster/enrollment-reply.js';
+import { fetchJoinStatus } from '../cluster/join-status.js';
 import { findUnreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
 import { problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
+import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { hostsOf, invalidSettings, settingsOf, type Settings } from '../plan/settings.js';
+import { answerIn, contactRegion, type Contact } from './contact-region.js';
 import {
   completeInstallation,
   createInstallation,
-  isSignedBy,
-  needsCertificate,
-  nodeCredentials,
   readInstallation,
-  reissueCertificate,
-  writeCertificate,
+  readRecordedSettings,
   writeIntroductionToken,
-  writeTrustedCas,
   type Installation,
 } from './installation.js';
-import { otherCluster, otherRoleProblems } from './membership.js';
+import { LEAVE_FIRST, otherRoleProblems } from './membership.js';
+import { reconcile } from './reconcile.js';
+import { moveLocalClient } from './resume.js';
 import { startAgent } from './start-agent.js';
 import { surveyMachine } from './survey.js';
 
@@ -71,10 +69,11 @@ async function enlistFirstTime({ layout, flags, server, token }: Request, host: 
   const settings: Settings = {
     ...survey.settings,
     region,
+    regionId: answerIn(await fetchJoinStatus(enrollment.api, undefined))?.regionId ?? '',
     hasAcls,
     nodePool,
     datacenter: flags.datacenter ?? enrollment.datacenter,
-    servers: serversOf(layout, enrollment),
+    servers: serversOf(layout.role, enrollment),
     ...(ofServer && {
       gossipKey: ofServer.gossipKeys[0] ?? '',
       certificateTtl: ofServer.certificateTtl.replace(/(?<=h)0m0s$/, ''),
@@ -97,59 +96,38 @@ async function enlistFirstTime({ layout, flags, server, token }: Request, host: 
   const installation = createInstallation({ layout, settings, certificate }, { ca, key, ...secrets });
   completeInstallation(installation, host);
   if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
-  await startAgent(installation, { ...survey, hasNewCertificate: false }, host);
+  await startAgent(installation, { ...survey, hasNewCertificate: false, witness: server }, host);
   return installation;
 }
 
-async function enlistAgain(earlier: Installation, request: Request, host: SetupHost): Promise<Installation> {
+async function enlistAgain(
+  earlier: Installation,
+  { flags, server, token }: Request,
+  host: SetupHost,
+): Promise<Installation> {
   const { layout, settings } = earlier;
-  const survey = await surveyMachine({ layout, flags: request.flags, earlier, wanted: settings }, host);
-  refuseIfAny([...otherCluster(layout, [request.token.pin]), ...survey.problems]);
-  const enrollment = layout.role === 'client' ? await enrollAgain(earlier, request, host) : undefined;
-  refuseIfAny(otherPool(earlier, enrollment));
+  const { from: route } = await tryConnection(server);
+  const survey = await surveyMachine({ layout, flags, earlier, wanted: settings, route }, host);
+  refuseIfAny(survey.problems);
+  // The region may list a server under either address, and refuses its name under any other.
+  const ipAddresses = [...settings.ipAddresses, survey.settings.address, readRecordedSettings(layout).address];
+  const applicant = { ...earlier, settings: { ...settings, ipAddresses } };
+  const contact = await contactRegion(applicant, { server, token, trustsRegion: flags['trust-region'] === true }, host);
+  refuseIfAny([...otherPool(earlier, contact?.enrollment), ...singleServerProblems(earlier, contact)]);
 
   host.print(`This machine has already joined, as the ${layout.role} ${settings.name}.`);
-  completeInstallation(earlier, host);
-  const needsReissue = layout.role === 'server' && needsCertificate(earlier, host);
-  if (needsReissue) await reissueCertificate(earlier, host);
-  const wasReplaced = enrollment !== undefined && refreshClient(earlier, enrollment, host);
-  await startAgent(earlier, { ...survey, hasNewCertificate: needsReissue || wasReplaced }, host);
-  return earlier;
+  const { installation, facts } = await reconcile({ earlier, survey, contact }, host);
+  await startAgent(installation, facts, host);
+  await moveLocalClient({ from: earlier, to: installation, flags }, host);
+  return installation;
 }
 
-/** A client that has registered can start without this, for example after its token has expired, and renews its certificate itself. */
-function enrollAgain(
-  { layout, settings }: Installation,
-  { server, token }: Request,
-  host: SetupHost,
-): Promise<Enrollment | undefined> {
-  const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
-  const earlier = { node: nodeCredentials(layout, host), config: layout.config };
-  return enroll(server, { ...applicant, ...earlier }, host).catch((error: unknown) => {
-    if (problemsOf(error).some(isFinal)) throw error;
-    for (const { cause } of problemsOf(error))
-      host.warn(`Continuing with the certificate that this machine has. ${cause}`);
-    return undefined;
-  });
-}
-
-/** @returns whether it has replaced the certificate */
-function refreshClient(client: Installation, enrollment: Enrollment, host: SetupHost): boolean {
-  const { layout, settings } = client;
-  if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
-  const current = serversOf(layout, enrollment);
-  // The agent learns the other servers from any one, but cannot find a region that has been rebuilt elsewhere.
-  if (!current.some((server) => settings.servers.includes(server))) {
-    host.warn(
-      `If the agent finds no server, set "servers" in ${layout.config} to ${current.join(', ')}, and restart it.`,
-    );
-  }
-  const isExpired = needsCertificate(client, host);
-  if (!isExpired && isSignedBy(client, enrollment.ca)) return false;
-  writeTrustedCas(layout, enrollment.ca);
-  writeCertificate(layout, enrollment.certificate);
-  host.print(`Replaced the ${isExpired ? 'expired certificate' : 'certificate of the previous CA'}.`);
-  return true;
+function singleServerProblems({ layout, settings }: Installation, contact: Contact | undefined): readonly Problem[] {
+  if (contact === undefined || contact.status?.problem === '') return [];
+  if (contact.enrollment?.ofServer?.isSingleServer === true) return [SINGLE_SERVER];
+  if (!settings.isSingle) return [];
+  const cause = `${layout.config} is for the only server of a region, which cannot join others.`;
+  return [{ cause, remedy: `\`steppe start\` starts it. ${LEAVE_FIRST}` }];
 }
 
 function otherPool({ layout, settings }: Installation, enrollment: Enrollment | undefined): readonly Problem[] {
@@ -161,6 +139,3 @@ function otherPool({ layout, settings }: Installation, enrollment: Enrollment | 
     },
   ];
 }
-
-const serversOf = ({ role }: Layout, { servers }: Enrollment): readonly string[] =>
-  servers.map(({ rpc, gossip }) => formatEndpoint(role === 'server' ? gossip : rpc));

@@ -1,26 +1,22 @@
 import { createKey } from '@steppe/certificates';
 import { privateAddress } from '@steppe/values';
-import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { createHash, randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type { InitFlags } from '../commands/flags.js';
 import { problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
-import { createFile, isPresent, readIfPresent, replaceFile } from '../machine/files.js';
+import { createFile, isPresent, readIfPresent, rewriteFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { CLOCK_REMEDY, implausibleClock } from '../plan/clock.js';
 import { withoutFounding } from '../plan/configuration.js';
 import type { Layout } from '../plan/layout.js';
 import { settingsOf } from '../plan/settings.js';
+import { readAgentData } from './agent-data.js';
 import { generateKeys, issueLocally, randomKey, readBackupKeys, type FoundingKeys } from './founding-keys.js';
-import {
-  completeInstallation,
-  createInstallation,
-  needsCertificate,
-  readInstallation,
-  reissueCertificate,
-  type Installation,
-} from './installation.js';
+import { createInstallation, readInstallation, type Installation } from './installation.js';
 import { checkLocalClient } from './local-client.js';
-import { otherRoleProblems, pinsOf, startOver } from './membership.js';
+import { LEAVE_FIRST, otherRoleProblems, pinsOf } from './membership.js';
+import { reconcile } from './reconcile.js';
+import { moveLocalClient } from './resume.js';
 import { startAgent } from './start-agent.js';
 import { surveyMachine, type Survey } from './survey.js';
 
@@ -30,7 +26,7 @@ export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupH
   if (earlier?.settings.isFirst === false) {
     throw refusal({
       cause: 'This machine has joined a cluster, so it cannot found one.',
-      remedy: `Repeat \`steppe join\` to start its agent. ${startOver(layout)}`,
+      remedy: `\`steppe start\` starts its agent. ${LEAVE_FIRST}`,
     });
   }
   const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
@@ -46,13 +42,16 @@ export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupH
     ...(flags.client === true ? await checkLocalClient(flags, survey.settings, host) : []),
   ]);
 
-  const installation = earlier ?? (await createServer({ layout, survey, keys: backup.keys }, host));
-  const hasNewCertificate = earlier !== undefined && needsCertificate(earlier, host);
+  const server = earlier ?? (await createServer({ layout, survey, keys: backup.keys }, host));
   if (earlier !== undefined) host.print(`This machine is already set up, as the server ${earlier.settings.name}.`);
-  completeInstallation(installation, host);
-  if (hasNewCertificate) await reissueCertificate(installation, host);
+  const { installation, facts } = await reconcile(
+    { earlier: server, survey: earlier ? survey : { ...survey, settings: server.settings } },
+    host,
+  );
+  refoundIfEmpty(installation, host);
   reserveBootstrap(layout);
-  await startAgent(installation, { ...survey, hasNewCertificate }, host);
+  await startAgent(installation, facts, host);
+  await moveLocalClient({ from: server, to: installation, flags }, host);
   if (survey.wantsStart && isPresent(layout.pendingToken)) forbidFounding(layout);
   return installation;
 }
@@ -86,10 +85,12 @@ function readBackup(
   if (directory === undefined) return { problems: [] };
   try {
     const keys = readBackupKeys(directory, clock.now());
-    if (earlier === undefined || readFileSync(earlier.layout.caKey, 'utf8') === keys.caKey)
+    if (earlier === undefined || readIfPresent(earlier.layout.stateSecret)?.trim() === keys.stateSecret.trim())
       return { keys, problems: [] };
-    const remedy = startOver(earlier.layout);
-    return { problems: [{ cause: `This machine was set up with another CA than that in ${directory}.`, remedy }] };
+    const remedy = `Leave out -keys-from. ${LEAVE_FIRST}`;
+    return {
+      problems: [{ cause: `This machine was set up with another state secret than that in ${directory}.`, remedy }],
+    };
   } catch (error) {
     return { problems: problemsOf(error) };
   }
@@ -101,7 +102,13 @@ function reserveBootstrap({ pendingToken, bootstrapDigest }: Layout): void {
   createFile(bootstrapDigest, `${createHash('sha256').update(token).digest('hex')}\n`, 0o644);
 }
 
+/** Without its data, a single server founds an empty region, whose ACLs anybody could bootstrap. */
+function refoundIfEmpty({ layout, settings }: Installation, host: SetupHost): void {
+  if (!settings.isSingle || isPresent(layout.pendingToken) || readAgentData(layout, host).id !== undefined) return;
+  host.warn(`${layout.dataDir} has no state, so the region starts empty.`);
+  createFile(layout.pendingToken, readIfPresent(layout.token) ?? `${randomUUID()}\n`, 0o600);
+}
+
 function forbidFounding({ config }: Layout): void {
-  const [text, stats] = [readFileSync(config, 'utf8'), statSync(config)];
-  if (withoutFounding(text) !== text) replaceFile(config, withoutFounding(text), stats.mode & 0o777, stats);
+  rewriteFile(config, withoutFounding(readFileSync(config, 'utf8')));
 }

@@ -1,13 +1,13 @@
-import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
+import { fileInEffect } from '@steppe/certificates/internal';
 import { diskFiles, loadAgentConfig, type AgentConfig } from '@steppe/config';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import type { AgentApi } from '../cluster/agent-api.js';
-import type { NodeCredentials } from '../cluster/enroll.js';
 import { refusal } from '../errors.js';
 import {
   createDirectory,
@@ -16,13 +16,13 @@ import {
   isPresent,
   readIfPresent,
   replaceFile,
+  rewriteFile,
 } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { configurationOf } from '../plan/configuration.js';
 import { parseEndpoint } from '../plan/endpoint.js';
 import { KEY_FILES, type Layout } from '../plan/layout.js';
 import { localAddress, SETTINGS, type Settings } from '../plan/settings.js';
-import { issueLocally } from './founding-keys.js';
 
 /** An agent whose keys exist. Its other files can be written from this at any time. */
 export interface Installation {
@@ -43,8 +43,8 @@ const RECORD_FILE = v.pipe(
 
 /** The one step that sets a machine up: a run that ends before it has left nothing, and one that ends later can be finished. */
 export function createInstallation(installation: Installation, keys: Keys): Installation {
-  const { layout, settings, certificate } = installation;
-  const record = `${JSON.stringify({ version: RECORD_VERSION, settings, certificate }, undefined, 2)}\n`;
+  const { layout } = installation;
+  const record = encodeRecord(installation);
   const files = Object.entries({ ...keys, record }).map(([name, text]) => [KEY_FILES[name as keyof Keys], text]);
   createDirectory(layout.keysDir, Object.fromEntries(files) as Record<string, string>);
   return installation;
@@ -57,6 +57,16 @@ export function readInstallation(layout: Layout, host: SetupHost): Installation 
   for (const file of [layout.ca, layout.key]) reading(file, () => readFileSync(file));
   const edited = isPresent(layout.config) ? reading(layout.config, () => configuredSettings(layout, host)) : {};
   return { layout, settings: { ...settings, ...edited }, certificate };
+}
+
+/** The settings as the commands have last written them, without the user's edits. */
+export const readRecordedSettings = ({ record }: Layout): Settings =>
+  decodeRecord(readFileSync(record, 'utf8')).settings;
+
+export function updateRecord(installation: Installation): void {
+  const { layout, settings } = installation;
+  if (!isDeepStrictEqual(settings, readRecordedSettings(layout)))
+    rewriteFile(layout.record, encodeRecord(installation));
 }
 
 /** Writes the files that are missing. */
@@ -74,43 +84,19 @@ export function writeCertificate(layout: Layout, certificate: string): void {
   replaceFile(layout.certificate, certificate, 0o644, statSync(layout.dataDir));
 }
 
-/** A server has the key of the CA, so it needs neither a token nor a quorum. */
-export async function reissueCertificate({ layout, settings }: Installation, host: SetupHost): Promise<void> {
-  const read = (file: string): string => readFileSync(file, 'utf8');
-  const agent = { role: layout.role, settings, key: read(layout.key) };
-  const authority = { certificate: read(layout.ca), key: read(layout.caKey) };
-  writeCertificate(layout, await issueLocally(agent, authority, host.clock.now()));
-  host.print('Replaced the expired certificate.');
-}
-
 export function writeTrustedCas(layout: Layout, bundle: string): void {
   replaceFile(layout.trustedCas, bundle, 0o644, statSync(layout.dataDir));
 }
 
-/** Whether a CA has signed the agent's certificate. */
-export const isSignedBy = ({ layout, certificate }: Installation, ca: string): boolean =>
-  issuerIn(ca, readIfPresent(layout.certificate) ?? certificate) !== undefined;
-
+/** An agent that cannot write to its keys keeps those of a rotation in its data directory. */
 export const readTrustedCas = (layout: Layout): string =>
-  readIfPresent(layout.trustedCas) ?? readFileSync(layout.ca, 'utf8');
+  readIfPresent(fileInEffect(layout.trustedCas, layout.dataDir)) ?? readFileSync(layout.ca, 'utf8');
+
+export const readCaKey = ({ caKey, dataDir }: Layout): string => readFileSync(fileInEffect(caKey, dataDir), 'utf8');
 
 export function writeIntroductionToken({ introductionToken: file }: Layout, token: string): void {
   ensureDirectory(dirname(file), 0o700);
   replaceFile(file, `${token}\n`, 0o600, statSync(dirname(file)));
-}
-
-/** Whether the agent's certificate has expired, or cannot be read. */
-export function needsCertificate({ layout, certificate }: Installation, { clock }: SetupHost): boolean {
-  const [current] = certificatesIn(readIfPresent(layout.certificate) ?? certificate);
-  return current === undefined || Date.parse(current.validTo) <= clock.now();
-}
-
-/** `undefined` until the client agent has been started. */
-export function nodeCredentials(layout: Layout, host: SetupHost): NodeCredentials | undefined {
-  const config = isPresent(layout.config) ? configOf(layout, host) : undefined;
-  const directory = config?.client.stateDir || join(config?.dataDir ?? layout.dataDir, 'client');
-  const [id, secret] = ['client-id', 'secret-id'].map((name) => readIfPresent(join(directory, name))?.trim());
-  return id && secret ? { id, secret } : undefined;
 }
 
 /** The API of the agent on this machine. */
@@ -128,13 +114,16 @@ function reading<Result>(file: string, read: () => Result): Result {
   }
 }
 
+const encodeRecord = ({ settings, certificate }: Installation): string =>
+  `${JSON.stringify({ version: RECORD_VERSION, settings, certificate }, undefined, 2)}\n`;
+
 function decodeRecord(text: string): Omit<Installation, 'layout'> {
   return decodeValue(RECORD_FILE, text, {
     describe: ([, setting]) => (setting === undefined ? 'its format is unknown' : `${setting} is invalid`),
   });
 }
 
-const configOf = (layout: Layout, { interfaces }: SetupHost): AgentConfig =>
+export const configOf = (layout: Layout, { interfaces }: SetupHost): AgentConfig =>
   loadAgentConfig(
     { flags: { config: [layout.config] }, environment: {} },
     { files: diskFiles, interfaces, cpuCount: availableParallelism() },
@@ -154,6 +143,8 @@ function configuredSettings(layout: Layout, host: SetupHost): Partial<Settings> 
     ...(layout.role === 'client'
       ? { servers: config.client.servers, nodePool: config.client.nodePool || 'default' }
       : {
+          servers: [...server.retryJoin, ...server.serverJoin.retryJoin],
+          gossipKey: server.encrypt.reveal(),
           rpcPort: ports.rpc,
           serfPort: ports.serf,
           etcdPort: etcd.peerPort,

@@ -4,16 +4,9 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { layoutOf, type Layout } from '../plan/layout.js';
 import { readInstallation, readTrustedCas } from './installation.js';
 
-export const startOver = ({ config, keysDir, dataDir }: Layout): string =>
-  `To start over, stop its agent, and move away ${config}, ${keysDir} and ${dataDir}.`;
+export const LEAVE_FIRST = 'To use this machine for another cluster, see `steppe leave -help`.';
 
 export const pinsOf = (bundle: string): readonly string[] => certificatesIn(bundle).map((ca) => caPin(String(ca)));
-
-/** @param pins - of the CAs of the cluster that the machine is to be in */
-export function otherCluster(layout: Layout, pins: readonly string[]): readonly Problem[] {
-  if (pins.some((pin) => pinnedCa(readTrustedCas(layout), pin) !== undefined)) return [];
-  return [{ cause: `This machine is a ${layout.role} of another cluster.`, remedy: startOver(layout) }];
-}
 
 interface Newcomer {
   readonly layout: Layout;
@@ -26,8 +19,15 @@ interface Newcomer {
 export function otherRoleProblems({ layout, dir, httpPort, pins }: Newcomer, host: SetupHost): readonly Problem[] {
   const other = readInstallation(layoutOf(layout.role === 'server' ? 'client' : 'server', dir, host), host);
   if (other === undefined) return [];
-  const foreign = otherCluster(other.layout, pins);
-  if (foreign.length > 0 || other.settings.httpPort !== httpPort) return foreign;
+  if (!pins.some((pin) => pinnedCa(readTrustedCas(other.layout), pin) !== undefined)) {
+    return [
+      {
+        cause: `This machine is a ${other.layout.role} of a cluster with another CA.`,
+        remedy: `If the CA has changed, first repeat \`steppe join\` with a new token for that ${other.layout.role}. ${LEAVE_FIRST}`,
+      },
+    ];
+  }
+  if (other.settings.httpPort !== httpPort) return [];
   return [
     {
       cause: `This machine is already a ${other.layout.role}, with the port ${httpPort}.`,

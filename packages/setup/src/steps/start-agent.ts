@@ -4,12 +4,17 @@ import { errorMessage } from '@steppe/values';
 import { createReadStream, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { callAgent, printable } from '../cluster/agent-api.js';
+import { fetchJoinStatus } from '../cluster/join-status.js';
 import { failure } from '../errors.js';
 import { readBackgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
+import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { installUnits, isUnitActive, reloadUnit, startUnit, readUnitLog, unitOf } from '../machine/systemd.js';
+import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan/start-plan.js';
+import { readAgentData } from './agent-data.js';
+import { serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
 
 const READY_TIMEOUT_MS = 120_000;
@@ -26,7 +31,7 @@ const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Pro
   'reload unit': reloadUnit,
 };
 
-/** Starts the agent unless it runs, and waits until it is ready. @throws SETUP_FAILED with the cause from its log */
+/** Starts the agent unless it runs, and waits until its region sees it. @throws SETUP_FAILED with the cause from its log */
 export async function startAgent(installation: Installation, facts: StartFacts, host: SetupHost): Promise<void> {
   const { layout, settings } = installation;
   for (const step of startPlan(facts)) await STEPS[step](layout, host);
@@ -40,35 +45,73 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
       host.print(`The agent was not started. Repeat this command without -no-start, or run:\n  ${command}`);
     return;
   }
-  const goal = layout.role === 'server' ? 'knows the leader' : 'has registered';
-  host.print(`Waiting until the ${layout.role} ${goal} ...`);
-  await untilReady(installation, runner, host);
+  if (hasNoWayBack(installation, host)) {
+    host.warn(
+      'This server has no state, and knows no other server. Unless one finds it, run `steppe join` with the address of one. If none is left, restore a backup.',
+    );
+  }
+  host.print(`Waiting until the region sees the ${layout.role} ...`);
+  await untilReady(installation, { ...facts, runner }, host);
   host.print(`The ${layout.role} ${settings.name} is ready.`);
   if (runner === 'systemd')
     host.print(`  Log:  journalctl -u ${unitOf(layout)}\n  Stop: systemctl stop ${unitOf(layout)}`);
   if (runner === 'background') {
     host.print(`  Log:  ${layout.log}\n  Stop: kill $(cat ${shellWord(layout.pid)})`);
     host.print(
-      `  It does not start at boot. Repeat this command to start it again${layout.isSystem ? ', or add -systemd' : ''}.`,
+      `  It does not start at boot. To start it again: ${startCommand(layout, host)}${layout.isSystem ? ' [-systemd]' : ''}`,
     );
   }
 }
 
-async function untilReady(installation: Installation, runner: Runner, host: SetupHost): Promise<void> {
+function startCommand({ configDir, dataDir }: Layout, { findEtcd }: SetupHost): string {
+  const dir = dataDir.endsWith('-data') ? ` -dir=${shellWord(configDir)}` : '';
+  return `${findEtcd === undefined ? 'steppe-worker' : 'steppe'} start${dir}`;
+}
+
+function hasNoWayBack({ layout, settings }: Installation, host: SetupHost): boolean {
+  const isAlone = settings.isFirst && !settings.isSingle && settings.servers.length === 0;
+  return isAlone && !isPresent(layout.pendingToken) && readAgentData(layout, host).id === undefined;
+}
+
+/** Why an agent is not healthy, or its region does not see it. A client's health alone says nothing about the latter. */
+export async function findAgentProblem(
+  installation: Installation,
+  witness: Endpoint | undefined,
+  host: SetupHost,
+): Promise<string | undefined> {
+  const own = ownApi(installation);
+  const health = await callAgent(own, '/v1/agent/health').catch(errorMessage);
+  if (typeof health === 'string') return health;
+  if (health.status !== 200) return health.body;
+  const api = witness === undefined ? own : serverApi(installation, witness);
+  const status = await fetchJoinStatus(api, readAgentData(installation.layout, host).id);
+  if (status.kind !== 'unsupported')
+    return status.kind === 'answered' && status.problem === '' ? undefined : status.problem;
+  // With servers of an earlier release, it must suffice that the agent reaches one.
+  return callAgent(own, '/v1/status/leader').then(
+    (reply) => (reply.status === 200 ? undefined : reply.body),
+    errorMessage,
+  );
+}
+
+async function untilReady(
+  installation: Installation,
+  { runner, witness }: StartFacts & { readonly runner: Runner },
+  host: SetupHost,
+): Promise<void> {
   const { layout } = installation;
-  const api = ownApi(installation);
   const deadline = host.clock.monotonic() + READY_TIMEOUT_MS;
   const fail = async (what: string): Promise<Error> =>
     failure(`The agent ${what}\n${await logExcerpt(layout, runner, host)}\nRemove the cause, and repeat this command.`);
   for (;;) {
-    const trouble = await callAgent(api, '/v1/agent/health').then(
-      ({ status, body }) => (status === 200 ? undefined : body),
-      errorMessage,
-    );
+    const trouble = await findAgentProblem(installation, witness, host);
     if (trouble === undefined) return;
     if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
     if (host.clock.monotonic() > deadline) {
-      throw await fail(`is running, but not ready after ${READY_TIMEOUT_MS / 1_000} seconds: ${printable(trouble)}`);
+      const advice = 'If the servers have moved, or have new keys, run `steppe join` with a new token.';
+      throw await fail(
+        `is running, but not ready after ${READY_TIMEOUT_MS / 1_000} seconds: ${printable(trouble)}\n${advice}`,
+      );
     }
     await sleep(host.clock, POLL_MS);
   }

@@ -7,12 +7,13 @@ import type { Problem } from '../errors.js';
 import { findEtcdSupervisors } from '../machine/background.js';
 import { isPresent, isWritable } from '../machine/files.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
-import { listenError } from '../machine/ports.js';
+import { findAddressProblem, listenError } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { hasUnit, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
-import { changedFlags, invalidSettings, type Settings } from '../plan/settings.js';
+import { relocated } from '../plan/relocation.js';
+import { changedFlags, invalidAddresses, invalidSettings, isWildcard, type Settings } from '../plan/settings.js';
 import type { StartFacts } from '../plan/start-plan.js';
 import type { Installation } from './installation.js';
 import { findRunner } from './local-agents.js';
@@ -30,26 +31,31 @@ interface Subject {
   readonly earlier: Installation | undefined;
   /** Used on a first run. */
   readonly wanted: Settings;
+  /** The local address from which the machine reaches the server that it joins. */
+  readonly route?: string | undefined;
 }
 
 const USUAL_DIRECTORIES = new Set(['/usr/bin', '/usr/local/bin']);
+const ADDRESS_REMEDY =
+  'Pass one of its addresses as -address. Behind NAT, pass the outer one, and a local one as -bind.';
 const ETCD_REMEDY =
   'On Debian and Ubuntu: `apt-get install -y etcd-server`, then `systemctl disable --now etcd`, because only the program is needed.';
 
-export async function surveyMachine({ layout, flags, earlier, wanted }: Subject, host: SetupHost): Promise<Survey> {
+export async function surveyMachine(subject: Subject, host: SetupHost): Promise<Survey> {
+  const { layout, flags, earlier, wanted } = subject;
   const isRepeat = earlier !== undefined;
-  const settings = earlier?.settings ?? wanted;
+  const settings = isRepeat ? await relocate(earlier.settings, subject, host) : wanted;
   const running = isRepeat ? await findRunner(earlier, host) : undefined;
   const wantsSystemd = flags.systemd === true || (isRepeat && hasUnit(layout));
   const etcd = layout.role === 'server' && !settings.isSingle && !isRepeat ? await findEtcd(settings, host) : {};
   const programs = [etcd.program ?? settings.etcdProgram].filter(existsSync).map((path) => realpathSync(path));
   const problems = [
     ...(isRepeat
-      ? changedFlags(flags, settings, layout.config)
+      ? [...changedFlags(flags, settings, layout.config), ...invalidAddresses(flags)]
       : [...invalidSettings(settings), ...findForeignFiles(layout)]),
     ...unwritableDirectories(layout),
     ...(running === undefined && !wantsSystemd ? checkDirectoryTrust(layout.dataDir, host) : []),
-    ...(running === undefined ? await checkPorts(layout, settings) : []),
+    ...(await checkListening({ ...subject, settings, running })),
     ...(etcd.problem === undefined ? [] : [etcd.problem]),
     ...(wantsSystemd ? checkSystemd(layout, { isRepeat, programs }, host) : []),
     ...(wantsSystemd && running === 'other'
@@ -62,6 +68,11 @@ export async function surveyMachine({ layout, flags, earlier, wanted }: Subject,
   };
   const wantsStart = flags['no-start'] !== true;
   return { settings: isRepeat ? settings : { ...settings, ...found }, problems, running, wantsSystemd, wantsStart };
+}
+
+async function relocate(settings: Settings, { flags, route }: Subject, host: SetupHost): Promise<Settings> {
+  const canBind = (await findAddressProblem(settings.bind)) === undefined;
+  return relocated(settings, flags, { interfaces: host.interfaces(), canBind, route });
 }
 
 async function findEtcd({ isFirst }: Settings, host: SetupHost): Promise<{ program?: string; problem?: Problem }> {
@@ -92,21 +103,38 @@ const unwritableDirectories = ({ configDir, dataDir }: Layout): readonly Problem
       remedy: 'Use sudo, or choose another directory with -dir.',
     }));
 
-async function checkPorts(layout: Layout, settings: Settings): Promise<readonly Problem[]> {
+async function checkListening({
+  layout,
+  earlier,
+  settings,
+  running,
+}: Subject & Pick<Survey, 'settings' | 'running'>): Promise<readonly Problem[]> {
+  const { bind } = settings;
+  if (isIP(bind) === 0) return [];
+  const former = earlier?.settings.bind ?? '';
+  const problem = await findAddressProblem(bind);
+  if (problem !== undefined) {
+    const cause = bind === former ? `${problem}, which is the bind_addr in ${layout.config}.` : `${problem}.`;
+    return [{ cause, remedy: ADDRESS_REMEDY }];
+  }
+  const holdsPorts = running !== undefined && (bind === former || [bind, former].some(isWildcard));
+  return holdsPorts ? [] : checkPorts(layout, settings, earlier !== undefined);
+}
+
+async function checkPorts(layout: Layout, settings: Settings, isRepeat: boolean): Promise<readonly Problem[]> {
   const { bind: host, httpPort, rpcPort, serfPort, etcdPort, isSingle } = settings;
   // An etcd member keeps its port for a while after its agent has stopped.
   const needsEtcdPort = !isSingle && findEtcdSupervisors(layout).length === 0;
   const ofServer = { rpc: rpcPort, serf: serfPort, ...(needsEtcdPort && { etcd: etcdPort }) };
   const ports = Object.entries({ http: httpPort, ...(layout.role === 'server' && ofServer) });
   const problems: Problem[] = [];
-  for (const [name, port] of ports.filter(([, each]) => isIP(host) !== 0 && isPort(each))) {
-    const remedy = `Choose another port with -${name}-port.`;
+  for (const [name, port] of ports.filter(([, each]) => isPort(each))) {
+    const remedy = `Choose another port ${isRepeat ? `in ${layout.config}` : `with -${name}-port`}.`;
     const [first] = ports.find(([, other]) => other === port) ?? [];
     if (first !== name) problems.push({ cause: `Port ${port} is also that of -${first}-port.`, remedy });
     for (const protocol of name === 'serf' ? (['tcp', 'udp'] as const) : (['tcp'] as const)) {
       const code = await listenError({ host, port }, protocol);
       if (code === undefined) continue;
-      if (code !== 'EADDRINUSE' && code !== 'EACCES') return [foreignAddress(host, code)];
       const place = `${formatEndpoint({ host, port })} (${protocol.toUpperCase()})`;
       problems.push(
         code === 'EACCES'
@@ -117,8 +145,3 @@ async function checkPorts(layout: Layout, settings: Settings): Promise<readonly 
   }
   return problems;
 }
-
-const foreignAddress = (address: string, code: string): Problem => ({
-  cause: `This machine cannot listen on ${address} (${code}).`,
-  remedy: 'Pass one of its addresses as -address. Behind NAT, keep that flag and add -bind with a local address.',
-});

@@ -1,0 +1,44 @@
+import { refuseIfAny, type Problem } from '../errors.js';
+import { isPresent } from '../machine/files.js';
+import { withLock } from '../machine/lock.js';
+import { checkDirectoryTrust } from '../machine/ownership.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { layoutOf } from '../plan/layout.js';
+import { readAgentData } from '../steps/agent-data.js';
+import type { Installation } from '../steps/installation.js';
+import { requireInstallations } from '../steps/local-agents.js';
+import { resume } from '../steps/resume.js';
+import type { StartFlags } from './flags.js';
+
+/** `steppe start`. @throws SETUP_REFUSED, SETUP_FAILED */
+export async function startMachine(flags: StartFlags, host: SetupHost): Promise<void> {
+  const { configDir } = layoutOf('client', flags.dir, host);
+  refuseIfAny(checkDirectoryTrust(configDir, host));
+  await withLock(configDir, host.clock, async () => {
+    const found = requireInstallations(flags.dir, host);
+    // The worker cannot run a server, but can run the client beside one.
+    const agents = host.findEtcd === undefined ? found.slice(-1) : found;
+    refuseIfAny(agents.flatMap((agent) => findObstacle(agent, host) ?? []));
+    let server: Installation | undefined;
+    for (const agent of agents) server = await resume(agent, { flags, server }, host);
+  });
+}
+
+function findObstacle({ layout, settings }: Installation, host: SetupHost): Problem | undefined {
+  const hasRun = readAgentData(layout, host).id !== undefined;
+  if (layout.role === 'client') {
+    if (hasRun || isPresent(layout.introductionToken)) return undefined;
+    return {
+      cause: `${layout.dataDir} has no node.`,
+      remedy: 'Mount its disk. If the data is lost, repeat `steppe join` with a new token.',
+    };
+  }
+  if (host.findEtcd === undefined)
+    return { cause: 'This machine is a server, which steppe-worker cannot run.', remedy: 'Run `steppe start`.' };
+  if (isPresent(layout.pendingToken)) return { cause: '`steppe init` has not finished.', remedy: 'Repeat it.' };
+  if (hasRun || !settings.isSingle) return undefined;
+  return {
+    cause: `${layout.dataDir} has no state, and this is the only server of its region.`,
+    remedy: 'Mount its disk. If the data is lost, restore a backup, or repeat `steppe init` for an empty region.',
+  };
+}

@@ -1,0 +1,44 @@
+import type { Interfaces } from '@steppe/values';
+import { isIP } from 'node:net';
+import { isLoopback } from './endpoint.js';
+import { isWildcard, type Settings } from './settings.js';
+
+interface Network {
+  readonly interfaces: ReturnType<Interfaces>;
+  /** Whether the machine can listen on the configured address. */
+  readonly canBind: boolean;
+  /** The local address from which it reaches the given server. */
+  readonly route: string | undefined;
+}
+
+const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
+
+/** The settings with the addresses that the flags ask for, or with the successor of one that the machine has lost. */
+export function relocated(
+  settings: Settings,
+  flags: Partial<Pick<Settings, 'address' | 'bind'>>,
+  network: Network,
+): Settings {
+  const deviceOf = (address: string): string | undefined =>
+    network.interfaces.find((each) => each.address === address)?.interface;
+  const isAny = isWildcard(settings.bind);
+  // An outer address of NAT has never had a device.
+  const isLost = isAny ? settings.device !== '' && deviceOf(settings.address) === undefined : !network.canBind;
+  const successor = isLost ? successorOf(settings, network) : undefined;
+  const isDirect = settings.bind === settings.address;
+  const address = flags.address ?? (isDirect || isAny ? successor : undefined) ?? settings.address;
+  const bind = flags.bind ?? (isDirect ? address : ((isAny ? undefined : successor) ?? settings.bind));
+  const device = address === settings.address ? settings.device : (deviceOf(address) ?? '');
+  return { ...settings, address, bind, device };
+}
+
+/** Never guesses another interface: that of the cluster may only be down, and the other one public. */
+function successorOf({ device, address }: Settings, { interfaces, route }: Network): string | undefined {
+  if (route !== undefined && !isLoopback(route)) return route;
+  const candidates = interfaces.filter(
+    (each) => each.interface === device && isIP(each.address) === isIP(address) && !LINK_LOCAL.test(each.address),
+  );
+  return candidates.length === 1 ? candidates[0]?.address : undefined;
+}
+
+export const hasMoved = (from: Settings, to: Settings): boolean => from.address !== to.address || from.bind !== to.bind;

@@ -1,0 +1,166 @@
+import { renameDurablySync } from '@steppe/runtime/internal';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { serversOf } from '../cluster/enrollment-reply.js';
+import { updateConnection } from '../connection/save-connection.js';
+import { refuseIfAny, type Problem } from '../errors.js';
+import { readIfPresent, rewriteFile } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { formatEndpoint } from '../plan/endpoint.js';
+import { reconfigured } from '../plan/reconfiguration.js';
+import { hasMoved } from '../plan/relocation.js';
+import { localAddress, type Settings } from '../plan/settings.js';
+import type { StartFacts } from '../plan/start-plan.js';
+import { readAgentData, type AgentData } from './agent-data.js';
+import type { Contact } from './contact-region.js';
+import {
+  completeInstallation,
+  readRecordedSettings,
+  readTrustedCas,
+  updateRecord,
+  type Installation,
+} from './installation.js';
+import { stopAgent } from './local-agents.js';
+import { refreshCredentials } from './refresh-credentials.js';
+import { findAgentProblem } from './start-agent.js';
+import type { Survey } from './survey.js';
+
+interface Situation {
+  readonly earlier: Installation;
+  readonly survey: Survey;
+  readonly contact?: Contact | undefined;
+}
+
+/** What has to change for an agent to be in its region again. */
+interface Repair {
+  readonly settings: Settings;
+  /** Whether the agent runs, and its own region sees it. */
+  readonly isWorking: boolean;
+  /** Whether a server has the etcd data of a region that has since been rebuilt. */
+  readonly isSuperseded: boolean;
+  readonly hasStaleKeyring: boolean;
+  readonly needsRestart: boolean;
+}
+
+const KEYRING = 'serf.keyring';
+
+/**
+ * Brings the files of an agent in line with its machine and its region. An agent that needs a restart is stopped first,
+ * so that an interrupted run cannot leave it running with settings that its files no longer have.
+ * @returns the arguments of `startAgent`
+ * @throws SETUP_REFUSED, SETUP_FAILED
+ */
+export async function reconcile(
+  situation: Situation,
+  host: SetupHost,
+): Promise<{ readonly installation: Installation; readonly facts: StartFacts }> {
+  const { earlier, survey, contact } = situation;
+  const data = readAgentData(earlier.layout, host);
+  const repair = await planRepair(situation, data, host);
+  refuseIfAny(obstaclesTo(repair, survey));
+  if (repair.needsRestart) await stopAgent(earlier, host);
+  completeInstallation(earlier, host);
+  if (repair.isSuperseded) {
+    const aside = `${data.directory}.old-${new Date(host.clock.now()).toISOString().replaceAll(/[-:]|\..*/g, '')}`;
+    renameDurablySync(data.directory, aside);
+    host.warn(`The region has been rebuilt, so this server copies its state. Its earlier state is kept in ${aside}.`);
+  }
+  const installation = { ...earlier, settings: repair.settings };
+  writeSettings(situation, repair.settings, host);
+  if (repair.hasStaleKeyring) rmSync(join(data.directory, KEYRING), { force: true });
+  const hasNewCertificate = await refreshCredentials(installation, contact, host);
+  const running = repair.needsRestart ? undefined : survey.running;
+  return {
+    installation,
+    facts: { ...survey, running, hasNewCertificate, ...(contact && { witness: contact.server }) },
+  };
+}
+
+async function planRepair(situation: Situation, data: AgentData, host: SetupHost): Promise<Repair> {
+  const { earlier, survey, contact } = situation;
+  const isServer = earlier.layout.role === 'server';
+  const status = contact?.status;
+  const isMoved = hasMoved(earlier.settings, survey.settings);
+  const isWorking = await checkWorking(situation, host);
+  const isSuperseded = Boolean(
+    data.etcdClusterId && status?.etcdClusterId && data.etcdClusterId !== status.etcdClusterId,
+  );
+  const [primaryKey] = contact?.enrollment?.ofServer?.gossipKeys ?? [];
+  const keyring = readIfPresent(join(data.directory, KEYRING));
+  const hasStaleKeyring = primaryKey !== undefined && keyring?.includes(primaryKey) === false;
+  const peers = peersOf(situation);
+  // An agent learns the other servers from any one. A server needs one even if it works, for when it loses its data.
+  const needsPeers =
+    peers.length > 0 && !peers.some((peer) => earlier.settings.servers.includes(peer)) && (isServer || !isWorking);
+  const settings = {
+    ...survey.settings,
+    ...(needsPeers && { servers: peers }),
+    ...(primaryKey && { gossipKey: primaryKey }),
+    ...(status?.regionId && { regionId: status.regionId }),
+  };
+  // A restart also ends a client's pause between attempts, and applies edits that it has not read.
+  const isLostClient = !isServer && status !== undefined && survey.wantsStart && survey.running !== 'other';
+  const isStuck = survey.running !== undefined && !isWorking && (needsPeers || isLostClient);
+  const needsRestart = isMoved || isSuperseded || hasStaleKeyring || isStuck;
+  return { settings, isWorking, isSuperseded, hasStaleKeyring, needsRestart };
+}
+
+async function checkWorking({ earlier, survey, contact }: Situation, host: SetupHost): Promise<boolean> {
+  if (survey.running === undefined || contact === undefined) return false;
+  if (contact.status?.problem === '') return true;
+  if (contact.status !== undefined && earlier.layout.role === 'client') return false;
+  return (await findAgentProblem(earlier, undefined, host)) === undefined;
+}
+
+/** The other servers, as the agent's configuration lists them. */
+function peersOf({ earlier, survey, contact }: Situation): readonly string[] {
+  if (contact === undefined) return [];
+  const { role } = earlier.layout;
+  const listed = contact.status ?? contact.enrollment;
+  if (role === 'client') return listed === undefined ? [] : serversOf(role, listed);
+  const port = earlier.settings.serfPort;
+  const own = new Set([earlier, survey].map(({ settings }) => formatEndpoint({ host: settings.address, port })));
+  // Without a leader nobody tells the port, which is usually the same on all servers.
+  const all = listed === undefined ? [formatEndpoint({ ...contact.server, port })] : serversOf(role, listed);
+  return all.filter((peer) => !own.has(peer));
+}
+
+function obstaclesTo(repair: Repair, { running, wantsStart }: Survey): readonly Problem[] {
+  if (repair.isSuperseded && repair.isWorking) {
+    return [
+      {
+        cause: 'This server has a leader, and the given server belongs to a separate copy of its region.',
+        remedy: 'Check the address. If that copy replaces this one, stop the old servers, and repeat this command.',
+      },
+    ];
+  }
+  if (!repair.needsRestart || running === undefined || (running !== 'other' && wantsStart)) return [];
+  const remedy = running === 'other' ? 'It was started by other means, so stop it first.' : 'Leave out -no-start.';
+  return [{ cause: 'The agent is running, and needs a restart with other settings.', remedy }];
+}
+
+/** The record is last, because a repeated run finds the previous address and servers there. */
+function writeSettings({ earlier, contact }: Situation, to: Settings, host: SetupHost): void {
+  const { layout, settings: from } = earlier;
+  const recorded = readRecordedSettings(layout);
+  const trusted = readTrustedCas(layout);
+  const ca = contact?.issued?.ca ?? trusted;
+  const knownCas = [ca, trusted, readFileSync(layout.ca, 'utf8')].join('\n');
+  updateConnection({ formerAddresses: [recorded, from].map(urlOf), address: urlOf(to), knownCas, ca }, host);
+
+  const text = readFileSync(layout.config, 'utf8');
+  const obsoleteServers = (contact?.status ?? contact?.enrollment) === undefined ? [] : recorded.servers;
+  if (rewriteFile(layout.config, reconfigured(text, { role: layout.role, from, to, obsoleteServers })))
+    host.print(`Updated ${layout.config}.`);
+  if (from.address !== to.address) {
+    host.print(`The address of the ${layout.role} is now ${to.address}, instead of ${from.address}.`);
+    if (layout.role === 'client')
+      host.warn('Allocations keep their address. Replace those that have ports with `steppe alloc stop`.');
+  }
+  const { address, bind, device, gossipKey, regionId } = to;
+  const servers = to.servers === from.servers ? recorded.servers : to.servers;
+  updateRecord({ ...earlier, settings: { ...recorded, address, bind, device, gossipKey, regionId, servers } });
+}
+
+const urlOf = (settings: Settings): string =>
+  `https://${formatEndpoint({ host: localAddress(settings), port: settings.httpPort })}`;
