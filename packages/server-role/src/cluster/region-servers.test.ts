@@ -83,6 +83,18 @@ describe('the servers of a region', () => {
     ]);
   });
 
+  test('keep their last name and address, unless a successor has them', async () => {
+    const absent = (id: string): StoragePeer => ({
+      ...voter(`old-${id}`),
+      lastSeen: { name: `${id}.global`, address: addressOf(id) },
+    });
+    const { servers } = sceneOf({ members: [memberOf('a')], stored: ['a', 'b'].map(absent) });
+    expect(await servers.list()).toMatchObject([
+      { name: 'a.global (replaced)', address: '' },
+      { name: 'b.global', address: addressOf('b'), status: 'none' },
+    ]);
+  });
+
   test('have the names of their alive members, not earlier ones', async () => {
     const members = [memberOf('a', { name: 'old.global', status: 'failed' }), memberOf('a')];
     const { servers } = sceneOf({ members, announced: ['a'], canTransfer: false });
