@@ -31,6 +31,21 @@ export async function createCa(options: Lifetime & { readonly name: string }): P
   return { certificate, key };
 }
 
+/** Certifies a CA of {@link createCa} with another. With the result in their chain, its certificates are valid under both. */
+export async function crossSign(ca: CertificateAuthority, by: CertificateAuthority): Promise<string> {
+  const [{ certificate, key }, signer] = [openCa(ca), openCa(by)];
+  const { signCa } = await loadX509();
+  const template = {
+    serialNumber: newSerialNumber(),
+    subject: { commonName: certificate.subject.replace('CN=', '') },
+    validFrom: new Date(certificate.validFrom),
+    validTo: new Date(certificate.validTo),
+    key,
+    permittedDomains: [],
+  };
+  return signCa(template, { certificate: signer.certificate.raw, key: signer.key });
+}
+
 /** Finds the certificate of a CA's key; of several, the one that expires last. @throws CA_UNUSABLE */
 export function openCa(ca: CertificateAuthority): { readonly certificate: X509Certificate; readonly key: KeyObject } {
   let key: KeyObject;

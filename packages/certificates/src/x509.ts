@@ -56,30 +56,32 @@ interface LeafTemplate extends Template {
   readonly addresses: readonly string[];
 }
 
-/** A self-signed CA certificate, in PEM. */
-export function signCa(template: CaTemplate): Promise<string> {
+interface SigningCa {
+  /** In DER. */
+  readonly certificate: Uint8Array;
+  readonly key: KeyObject;
+}
+
+/** A CA certificate, in PEM. It is self-signed unless another CA is given. */
+export function signCa(template: CaTemplate, ca?: SigningCa): Promise<string> {
   const { subject, key, permittedDomains } = template;
-  return sign(template, { name: encodeName(subject), key }, [
+  const issuer = ca === undefined ? { name: encodeName(subject), key, id: keyId(key) } : issuerOf(ca);
+  return sign(template, issuer, [
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
     new BasicConstraintsExtension(true, undefined, true),
-    ...keyIdentifiers(key, keyId(key)),
+    ...keyIdentifiers(key, issuer.id),
     ...(permittedDomains.length === 0 ? [] : [nameConstraints(permittedDomains)]),
   ]);
 }
 
-/** A certificate for TLS server and client authentication, in PEM. @param ca - its certificate in DER, and its private key */
-export function signLeaf(
-  template: LeafTemplate,
-  ca: { readonly certificate: Uint8Array; readonly key: KeyObject },
-): Promise<string> {
-  const issuer = new X509Certificate(ca.certificate);
-  // Other programs derive the identifier of a key in other ways, and verifiers compare it.
-  const issuerId = issuer.getExtension(SubjectKeyIdentifierExtension)?.keyId ?? keyId(ca.key);
-  return sign(template, { name: issuer.subjectName, key: ca.key }, [
+/** A certificate for TLS server and client authentication, in PEM. */
+export function signLeaf(template: LeafTemplate, ca: SigningCa): Promise<string> {
+  const issuer = issuerOf(ca);
+  return sign(template, issuer, [
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment, true),
     new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
     new BasicConstraintsExtension(false, undefined, true),
-    ...keyIdentifiers(template.key, issuerId),
+    ...keyIdentifiers(template.key, issuer.id),
     new SubjectAlternativeNameExtension([
       ...template.dnsNames.map((value) => ({ type: 'dns', value }) as const),
       ...template.addresses.map((value) => ({ type: 'ip', value }) as const),
@@ -107,6 +109,16 @@ export function parseRequest(pem: string): { readonly key: KeyObject; readonly i
     key: createPublicKey({ key: Buffer.from(request.publicKey.rawData), format: 'der', type: 'spki' }),
     isSigned: () => request.verify().catch(() => false),
   };
+}
+
+function issuerOf({ certificate, key }: SigningCa): {
+  readonly name: Name;
+  readonly key: KeyObject;
+  readonly id: string;
+} {
+  const issuer = new X509Certificate(certificate);
+  // Other programs derive the identifier of a key in other ways, and verifiers compare it.
+  return { name: issuer.subjectName, key, id: issuer.getExtension(SubjectKeyIdentifierExtension)?.keyId ?? keyId(key) };
 }
 
 async function sign(

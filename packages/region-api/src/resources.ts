@@ -6,6 +6,7 @@ import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
 import { importModule } from './import/module.js';
 import { jobsModule } from './jobs/module.js';
+import { caModule } from './ca/module.js';
 import { joinModule } from './join/module.js';
 import { loginModule } from './login/module.js';
 import { membersModule } from './members/module.js';
@@ -36,6 +37,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   importModule,
   jobsModule,
   joinModule,
+  caModule,
   loginModule,
   membersModule,
   namespacesModule,

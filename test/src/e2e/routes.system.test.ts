@@ -140,6 +140,8 @@ const rows: readonly Row[] = [
   { path: '/v1/join/ca', status: 400, shows: 'only by HTTPS' },
   { method: 'PUT', path: '/v1/join/enroll', status: 400, shows: 'only by HTTPS' },
   { method: 'PUT', path: '/v1/join/renew', status: 400, shows: 'only by HTTPS' },
+  { path: '/v1/operator/ca/rotation', status: 400, shows: 'tls.rpc is off' },
+  { method: 'PUT', path: '/v1/operator/ca/rotation', body: '{}', status: 400, shows: 'replaces' },
   { method: 'PUT', path: '/v1/agent/tls/renew', status: 400, shows: 'tls.auto_renew is off' },
   { path: '/v1/operator/keyring/keys', type: JSON_TYPE, shows: [{ Algorithm: 'aes256-gcm', State: 'active' }] },
   { method: 'PUT', path: '/v1/operator/keyring/rotate', type: JSON_TYPE, shows: { Key: { State: 'active' } } },

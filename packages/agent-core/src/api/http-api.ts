@@ -1,3 +1,4 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import type {
   ErrorTable,
@@ -201,10 +202,10 @@ function validHeaders(headers: ReplyHeaders): ReplyHeaders {
 const totalConnections = (perAddress: number): number | undefined =>
   perAddress === 0 ? undefined : Math.max(10_000, 10 * perAddress);
 
-function tlsSettings({ tls }: AgentConfig): TlsSettings | undefined {
+function tlsSettings({ tls, dataDir }: AgentConfig): TlsSettings | undefined {
   if (!tls.http) return undefined;
   return {
-    caFile: tls.caFile,
+    caFile: fileInEffect(tls.caFile, dataDir),
     certFile: tls.certFile,
     keyFile: tls.keyFile,
     verifyClient: tls.verifyHttpsClient,

@@ -1,8 +1,17 @@
 import { issueCertificate, type CertificateAuthority, type CertificateOrder } from '@steppe/certificates';
-import { agentNames, caPin, certificatesIn, issuerIn, namesIn, openCa } from '@steppe/certificates/internal';
+import {
+  agentNames,
+  caPin,
+  certificatesIn,
+  fileInEffect,
+  issuerIn,
+  namesIn,
+  openCa,
+} from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
 import { errorMessage, SteppeError } from '@steppe/values';
+import type { X509Certificate } from 'node:crypto';
 import type { Reloadable } from '../reload/reloader.js';
 import { agentError } from '../routes/errors.js';
 import type { IssuedCertificate, JoinEndpoint } from '../rpc/certificate-methods.js';
@@ -61,7 +70,13 @@ export class CertificateIssuer implements Startable, Reloadable {
     const authority = given ?? (await this.authority());
     const lifetime = { nowMs: this.#clock.now(), lifetimeMs: this.#config().tls.certificateTtlMs };
     const certificate = await issueCertificate({ request, ...names, ...lifetime }, authority);
-    return { certificate, ca: authority.certificate };
+    return { certificate: certificate + (await this.readChain(authority)).join(''), ca: authority.certificate };
+  }
+
+  /** The certificates by which earlier CAs vouch for this one. They follow the server's own. @throws TLS_FILE_UNREADABLE */
+  async readChain(authority: CertificateAuthority): Promise<readonly X509Certificate[]> {
+    const [, ...chain] = certificatesIn(await readPem('tls.cert_file', this.#config().tls.certFile));
+    return chain[0]?.checkPrivateKey(openCa(authority).key) === true ? chain : [];
   }
 
   /** The names that this server needs now, and those that its certificate has. @throws TLS_FILE_UNREADABLE */
@@ -106,11 +121,12 @@ export const neededNames = ({ region, advertise }: AgentConfig): Names =>
 export const hostOf = (address: string): string =>
   /^\[(.*)\](?::\d+)?$/.exec(address)?.[1] ?? /^([^:]*):\d+$/.exec(address)?.[1] ?? address;
 
-const readBundle = async ({ tls }: AgentConfig): Promise<string> =>
-  certificatesIn(await readPem('tls.ca_file', tls.caFile)).join('');
+const readBundle = async ({ tls, dataDir }: AgentConfig): Promise<string> =>
+  certificatesIn(await readPem('tls.ca_file', fileInEffect(tls.caFile, dataDir))).join('');
 
 async function readAuthority(config: AgentConfig): Promise<CertificateAuthority> {
-  const { caKeyFile, caFile } = config.tls;
+  const caFile = fileInEffect(config.tls.caFile, config.dataDir);
+  const caKeyFile = fileInEffect(config.tls.caKeyFile, config.dataDir);
   if (caKeyFile === '') throw agentError('ISSUER_MISSING', 'this server has no tls.ca_key_file');
   const authority = { certificate: await readBundle(config), key: await readPem('tls.ca_key_file', caKeyFile) };
   try {

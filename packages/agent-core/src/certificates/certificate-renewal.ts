@@ -161,10 +161,10 @@ export class CertificateRenewal implements Startable, Reloadable {
   }
 }
 
-/** Writes a new certificate, and the CAs if they have changed. @throws an `Error` before it writes an unusable one */
+/** Writes a new certificate, and a client's CAs if they have changed. @throws an `Error` before it writes an unusable one */
 async function installCertificate(
   { certificate, ca }: IssuedCertificate,
-  { tls }: AgentConfig,
+  { tls, server }: AgentConfig,
   nowMs: number,
 ): Promise<void> {
   const [leaf] = certificatesIn(certificate);
@@ -177,8 +177,8 @@ async function installCertificate(
   await checkReplaceable('tls.cert_file', tls.certFile);
   const bundle = certificatesIn(ca).join('');
   // The CAs come first, so that a crash never leaves a certificate without its CA.
-  if (bundle !== certificatesIn(await readPem('tls.ca_file', tls.caFile)).join('')) {
+  if (!server.enabled && bundle !== certificatesIn(await readPem('tls.ca_file', tls.caFile)).join('')) {
     await replacePem('tls.ca_file', tls.caFile, bundle);
   }
-  await replacePem('tls.cert_file', tls.certFile, leaf.toString());
+  await replacePem('tls.cert_file', tls.certFile, certificatesIn(certificate).join(''));
 }

@@ -1,8 +1,9 @@
+import { fileInEffect, replacementOf } from '@steppe/certificates/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { constants, fchownSync } from 'node:fs';
-import { access, readFile, realpath, stat } from 'node:fs/promises';
+import { access, mkdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** @param setting - such as `tls.ca_file` @throws TLS_FILE_UNREADABLE */
@@ -31,6 +32,21 @@ export async function checkReplaceable(setting: string, path: string): Promise<v
 /** Replaces a file, or the target of a link, atomically and durably. Keeps its mode, and its owner if permitted. */
 export async function replacePem(setting: string, given: string, text: string): Promise<void> {
   await checkReplaceable(setting, given);
+  await overwrite(setting, given, text);
+}
+
+/** Replaces a server's `ca_file` or `ca_key_file`. Under systemd they are read-only, so the text goes to `dataDir`. */
+export async function replaceCaFile(setting: string, path: string, dataDir: string, text: string): Promise<void> {
+  try {
+    await overwrite(setting, fileInEffect(path, dataDir), text);
+  } catch {
+    const replacement = replacementOf(path, dataDir);
+    await mkdir(dirname(replacement), { recursive: true, mode: 0o700 });
+    await replaceFile(replacement, text);
+  }
+}
+
+async function overwrite(setting: string, given: string, text: string): Promise<void> {
   const path = await realpath(given);
   const { mode, uid, gid } = await stat(path);
   const temporary = join(dirname(path), `.${basename(path)}.${randomUUID()}`);

@@ -36,7 +36,7 @@ export type { IssuingCa } from '../certificates/certificate-issuer.js';
 export { CertificateIssuer, issuingCaOf } from '../certificates/certificate-issuer.js';
 export type { IssuedCertificate, JoinEndpoint, RenewalRequest } from '../rpc/certificate-methods.js';
 export { NodeRenewCertificate, StatusJoinEndpoint } from '../rpc/certificate-methods.js';
-export { readPem } from '../certificates/pem-files.js';
+export { checkReplaceable, readPem, replaceCaFile, replacePem } from '../certificates/pem-files.js';
 export { Reloader } from '../reload/reloader.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
 export { validateTls } from '../tls/validate-tls.js';

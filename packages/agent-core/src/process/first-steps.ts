@@ -1,3 +1,4 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { shellQuote } from '@steppe/runtime/internal';
 import { bracketHost, joinHostPort } from '@steppe/values/internal';
@@ -65,7 +66,9 @@ function variables({ host, port, serverName }: Endpoint, { identity }: Agent, co
   const bootstraps = identity.roles.server && ['', region].includes(server.authoritativeRegion);
   return [
     `export NOMAD_ADDR=${quoted(urlOf(tls.http, host, port))}`,
-    ...(tls.http && tls.caFile !== '' ? [`export NOMAD_CACERT=${quoted(resolve(tls.caFile))}`] : []),
+    ...(tls.http && tls.caFile !== ''
+      ? [`export NOMAD_CACERT=${quoted(resolve(fileInEffect(tls.caFile, config.dataDir)))}`]
+      : []),
     ...(serverName === undefined ? [] : [`export NOMAD_TLS_SERVER_NAME=${quoted(serverName)}`]),
     ...(tls.http && tls.verifyHttpsClient
       ? ['# NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY: the files of "steppe tls cert create -cli"']

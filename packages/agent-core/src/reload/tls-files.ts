@@ -1,10 +1,15 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 /** Digests of the files that the TLS settings name, by setting. They show whether a certificate has been renewed. */
-export function tlsFiles({ tls }: Pick<AgentConfig, 'tls'>): ReadonlyMap<string, string> {
-  const paths = { 'tls.ca_file': tls.caFile, 'tls.cert_file': tls.certFile, 'tls.key_file': tls.keyFile };
+export function tlsFiles({ tls, dataDir }: Pick<AgentConfig, 'tls' | 'dataDir'>): ReadonlyMap<string, string> {
+  const paths = {
+    'tls.ca_file': fileInEffect(tls.caFile, dataDir),
+    'tls.cert_file': tls.certFile,
+    'tls.key_file': tls.keyFile,
+  };
   return new Map(Object.entries(paths).map(([setting, path]) => [setting, path === '' ? '' : hashFile(path)]));
 }
 

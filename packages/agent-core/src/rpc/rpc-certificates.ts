@@ -1,3 +1,4 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import { opensslCiphers, type AgentConfig } from '@steppe/config';
 import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
@@ -26,10 +27,10 @@ export class RpcCertificates implements Reloadable {
   }
 }
 
-function read({ tls }: AgentConfig): RpcTls | undefined {
+function read({ tls, dataDir }: AgentConfig): RpcTls | undefined {
   if (!tls.rpc) return undefined;
   const files: RpcTls = {
-    ca: readSettingFile('tls.ca_file', tls.caFile),
+    ca: readSettingFile('tls.ca_file', fileInEffect(tls.caFile, dataDir)),
     cert: readSettingFile('tls.cert_file', tls.certFile),
     certFile: tls.certFile,
     key: readSettingFile('tls.key_file', tls.keyFile),

@@ -43,7 +43,10 @@ export function expiriesOf(block: LoadedBlock, isRenewed: boolean, nowMs: number
   });
   return [
     ...(leaf === undefined ? [] : [expiry(leaf, 'certificate')]),
-    ...intermediates.map((each) => expiry(each, 'intermediate CA')),
+    // Agents do not depend on the cross-signed CAs that rotations have left.
+    ...intermediates
+      .filter((each) => !isRenewed || chain.includes(each))
+      .map((each) => expiry(each, 'intermediate CA')),
     ...cas.map((each) => expiry(each, 'CA')),
   ];
 }

@@ -1,3 +1,4 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import { consulSettings, consulUrl, vaultSettings, type AgentConfig } from '@steppe/config';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { readCertificates, readPrivateKey, type FileContent, type NamedFile } from './pem-files.js';
@@ -31,7 +32,7 @@ export function tlsBlocks(config: AgentConfig): readonly TlsBlock[] {
   const usesConsul = consul !== undefined && consulUrl(consul)?.protocol === 'https:' && hasFiles(consul);
   const vault = client.enabled ? vaultSettings(config) : undefined;
   return [
-    ...(tls.http || tls.rpc ? [block('tls', tls)] : []),
+    ...(tls.http || tls.rpc ? [block('tls', { ...tls, caFile: fileInEffect(tls.caFile, config.dataDir) })] : []),
     ...(usesEtcd ? [block('server.state.etcd', etcd)] : []),
     ...(usesConsul ? [block('consul', consul)] : []),
     ...(vault !== undefined && hasFiles(vault) ? [block('vault', vault)] : []),

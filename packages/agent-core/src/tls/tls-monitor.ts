@@ -87,7 +87,7 @@ export class TlsMonitor implements Startable, Reloadable {
     return {
       auto_renew: String(certificate.isRenewed),
       ca_expires: ca === undefined ? '' : timestamp(ca.endMs),
-      ca_file: this.#config.tls.caFile,
+      ca_file: ca?.file.path ?? this.#config.tls.caFile,
       cert_expires: timestamp(certificate.endMs),
       cert_file: certificate.file.path,
     };

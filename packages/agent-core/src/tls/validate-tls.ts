@@ -1,3 +1,4 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { SteppeError } from '@steppe/values';
 import { existsSync } from 'node:fs';
@@ -39,12 +40,12 @@ export function validateTls(config: AgentConfig, nowMs: number): readonly string
 }
 
 /** A running agent leaves this check to its issuer. */
-function checkCaKey({ tls }: AgentConfig, { cas }: LoadedBlock): readonly TlsFinding[] {
+function checkCaKey({ tls, dataDir }: AgentConfig, { cas, caFile }: LoadedBlock): readonly TlsFinding[] {
   if (tls.caKeyFile === '') return [];
-  const file = { setting: 'tls.ca_key_file', path: tls.caKeyFile };
+  const file = { setting: 'tls.ca_key_file', path: fileInEffect(tls.caKeyFile, dataDir) };
   const { value: key, problem } = readPrivateKey(file);
   if (problem !== undefined) return [{ isError: true, message: problem }];
   const { value: trusted = [] } = cas;
   if (key === undefined || trusted.length === 0 || trusted.some((ca) => ca.checkPrivateKey(key))) return [];
-  return [{ isError: true, message: problemWith(file, `is not the key of a CA in tls.ca_file ${tls.caFile}`) }];
+  return [{ isError: true, message: problemWith(file, `is not the key of a CA in tls.ca_file ${caFile.path}`) }];
 }

@@ -665,6 +665,32 @@ export interface AutopilotConfigurationInput {
   ServerStabilizationTime?: number | string | null;
 }
 
+export interface CARotationProgress {
+  /** The trusted CAs, in PEM. */ CA: string;
+  Stage: 'trust' | 'issue' | 'retire' | 'done';
+}
+
+export interface CARotationRequest {
+  /** The lifetime of the new CA. Default: 3650. */ Days?: number;
+  /** Go on despite failed servers and federated regions. */
+  Force?: boolean;
+  /** The SHA-256 digest of the CA to replace. A repeated request thus starts no second rotation. */
+  Replaces: string;
+  Stage: 'trust' | 'issue' | 'retire' | 'done';
+}
+
+export interface CARotationStatus {
+  /** The servers that have failed. */ Absent: readonly string[];
+  /** The federated regions. */
+  Regions: readonly string[];
+  /** The SHA-256 digest of the CA to replace. A repeated request thus starts no second rotation. */
+  Replaces: string;
+  /** The servers that get the new key. */
+  Servers: readonly string[];
+  /** `done` unless a rotation is in progress. */
+  Stage: 'trust' | 'issue' | 'retire' | 'done';
+}
+
 export interface CNIConfig {
   Args: Readonly<Record<string, string>> | null;
 }
@@ -6193,6 +6219,25 @@ export interface Paths {
         stale?: boolean;
       };
       reply: OperatorHealthReply;
+    };
+  };
+  '/v1/operator/ca/rotation': {
+    /** Check that the servers can rotate their CA, and read how far they are. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: CARotationStatus;
+    };
+    /** Move the servers by at most one stage of a rotation. Renew all clients after each stage. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: CARotationRequest;
+      reply: CARotationProgress;
     };
   };
   '/v1/operator/import': {

@@ -1,6 +1,6 @@
 export type { AgentRole } from '../agent-names.js';
 export { agentNames, isHost, namesIn } from '../agent-names.js';
-export { newSerialNumber, openCa } from '../authority.js';
+export { crossSign, newSerialNumber, openCa } from '../authority.js';
 export { caPin, certificatesIn, issuerIn, pinnedCa } from '../bundle.js';
 export { fileInEffect, replacementOf } from '../file-in-effect.js';
 export type { JoinTokenParts } from '../join-token.js';

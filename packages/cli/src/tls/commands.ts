@@ -3,7 +3,7 @@ import type { CommandGroup } from '../shared/command-group.js';
 export const TLS_GROUP: CommandGroup = {
   synopses: {
     tls: 'create certificates for the agents of a cluster',
-    'tls ca': 'create and show certificate authorities',
+    'tls ca': 'create, show and rotate certificate authorities',
     'tls cert': 'create, show and renew certificates',
   },
   commands: [
@@ -16,6 +16,11 @@ export const TLS_GROUP: CommandGroup = {
       name: 'tls ca info',
       synopsis: 'show a CA certificate',
       load: async () => (await import('./tls-ca.js')).tlsCaInfo,
+    },
+    {
+      name: 'tls ca rotate',
+      synopsis: 'replace the CA of a running region',
+      load: async () => (await import('./tls-rotate.js')).tlsCaRotate,
     },
     {
       name: 'tls cert create',

@@ -1,4 +1,5 @@
 import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
+import { PeerTrust } from '@steppe/rpc/internal';
 import { jsonLine, sleep, type Clock, type LogFields } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { rmSync } from 'node:fs';
@@ -62,7 +63,9 @@ export class Tunnels {
   /** Open connections, with the cluster that they were opened for. */
   readonly #open = new Map<Socket, string>();
   readonly #handshakes: PendingHandshakes;
+  readonly #trust = new PeerTrust();
   #settings: TunnelSettings | undefined;
+  #formerCas = '';
   /** Cached until the settings change. */
   #context: SecureContext | undefined;
   #listener: TlsServer | undefined;
@@ -77,9 +80,12 @@ export class Tunnels {
     const before = this.#settings;
     this.#settings = settings;
     this.#context = undefined;
+    if (before?.tls.ca !== settings.tls.ca) this.#formerCas = before?.tls.ca ?? '';
     if (before?.host !== settings.host || before.port !== settings.port || this.#listener === undefined) {
       await this.#listen(settings);
     } else this.#listener.setSecureContext(contextOptions(settings.tls));
+    // Without certificates from a CA, connections outlast a rotation of the cluster key.
+    if (settings.tls.isNameNeeded) await this.#trust.update(settings.tls.ca);
     if (before?.cluster !== settings.cluster) {
       for (const [socket, cluster] of this.#open) if (cluster !== settings.cluster) socket.destroy();
     }
@@ -158,6 +164,8 @@ export class Tunnels {
     try {
       const wrong = refusedCertificate(socket.getPeerCertificate(), settings);
       if (wrong !== undefined) throw wrong;
+      // The handshake may have begun before the last change of the CAs.
+      this.#trust.add(socket, this.#formerCas + settings.tls.ca);
       const hello = decodeJson(HELLO, await readFirstLine(socket, STEP_MS, clock), { subject: 'the handshake' });
       const refusal = refused(hello, settings);
       const welcome: Welcome = refusal === undefined ? {} : { refusal };
@@ -223,6 +231,7 @@ export class Tunnels {
     const { self, region, cluster } = settings;
     const secureContext = (this.#context ??= createSecureContext(contextOptions(settings.tls)));
     const socket = await dialSupervisor(address, settings, { clock, timeoutMs: STEP_MS, secureContext });
+    this.#trust.add(socket, settings.tls.ca);
     if (channel !== 'questions') this.#track(socket, cluster);
     try {
       const hello: Hello = { from: self, to: id, region, channel, cluster };

@@ -7,6 +7,7 @@ import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
 import { IMPORT_API } from '../import/contract.js';
 import { JOBS_API } from '../jobs/contract.js';
+import { CA_API } from '../ca/contract.js';
 import { JOIN_API } from '../join/contract.js';
 import { LOGIN_API } from '../login/contract.js';
 import { MEMBERS_API } from '../members/contract.js';
@@ -35,6 +36,7 @@ export const RESOURCE_CONTRACTS = [
   IMPORT_API,
   JOBS_API,
   JOIN_API,
+  CA_API,
   LOGIN_API,
   MEMBERS_API,
   NAMESPACES_API,

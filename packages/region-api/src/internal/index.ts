@@ -3,6 +3,9 @@
  * @packageDocumentation
  */
 export { ACL_ERRORS } from '../acl/errors.js';
+export { CaRotation } from '../ca/ca-rotation.js';
+export type { CaReport, Rotation } from '../ca/server-ca.js';
+export { ROTATION, ServerCa } from '../ca/server-ca.js';
 export { ServerChanges } from '../servers/server-changes.js';
 export { LocalClusterView } from '../shared/local-cluster-view.js';
 export { Enrollment } from '../join/enrollment.js';

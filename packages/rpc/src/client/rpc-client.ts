@@ -8,9 +8,10 @@ import {
   type Startable,
 } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
+import { X509Certificate } from 'node:crypto';
 import { rpcError, type RpcError } from '../errors.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
-import type { RpcSecurity } from '../handshake/security.js';
+import type { RpcSecurity, RpcTls } from '../handshake/security.js';
 import type { RpcMethod, RpcStream } from '../method/rpc-method.js';
 import { DEFAULT_SESSION_OPTIONS, type ResolvedSessionOptions, type RpcSessionOptions } from '../options.js';
 import { CallMeter } from '../session/call-meter.js';
@@ -87,6 +88,8 @@ const MAX_TARGETS = 1_000;
 interface Target {
   readonly backoff: Backoff;
   session: CallSession | undefined;
+  /** The CAs with which the session was opened; see `authoritiesOf`. */
+  authorities?: string;
   /** The pending dial, which all waiting calls share. */
   dialling: Promise<CallSession> | undefined;
   /** Error of the last dial, and the monotonic time in milliseconds until which calls fail because of it. */
@@ -163,6 +166,12 @@ export class Http2RpcClient implements RpcClient, Startable {
     const { session, failure } = target;
     const isBackingOff = failure !== undefined && this.#deps.clock.monotonic() < failure.untilMs;
     if (session?.isOpen === true) {
+      // After a change of the CA, the server will close this session, so calls move to a new one before that.
+      const isOutdated = target.authorities !== authoritiesOf(this.#deps.security.tls?.());
+      if (isOutdated && !isBackingOff) {
+        const replacement = this.#dial(target, address, region).catch(() => session);
+        return this.#waitFor(replacement, address, method, timeoutMs, signal);
+      }
       // The old session stays in use until its replacement is open.
       if (session.isExhausted && !isBackingOff) this.#dial(target, address, region).catch(() => undefined);
       return session;
@@ -195,6 +204,7 @@ export class Http2RpcClient implements RpcClient, Startable {
   async #open(target: Target, address: string, region: string | undefined): Promise<CallSession> {
     const { clock } = this.#deps;
     try {
+      const authorities = authoritiesOf(this.#deps.security.tls?.());
       const { socket, peer } = await this.#dialler.dial({
         address,
         direction: 'forward',
@@ -216,6 +226,7 @@ export class Http2RpcClient implements RpcClient, Startable {
       target.failure = undefined;
       target.session?.retire();
       target.session = session;
+      target.authorities = authorities;
       this.#sessions.add(session);
       if (this.#isStopped) session.close();
       return session;
@@ -247,5 +258,24 @@ export class Http2RpcClient implements RpcClient, Startable {
     for (const [key, { dialling, session }] of this.#targets) {
       if (dialling === undefined && session === undefined) this.#targets.delete(key);
     }
+  }
+}
+
+const AUTHORITIES = new WeakMap<RpcTls, string>();
+
+/** The issuer of this agent's certificate and the CAs that it trusts. An ordinary renewal changes neither. */
+function authoritiesOf(tls: RpcTls | undefined): string {
+  if (tls === undefined) return '';
+  const authorities = AUTHORITIES.get(tls) ?? issuerOf(tls) + String(tls.ca);
+  AUTHORITIES.set(tls, authorities);
+  return authorities;
+}
+
+function issuerOf({ cert }: RpcTls): string {
+  try {
+    return new X509Certificate(cert).issuer;
+  } catch {
+    // The dial reports an unusable certificate.
+    return '';
   }
 }

@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { deriveClientKey } from '../handshake/client-key.js';
+export { PeerTrust } from '../handshake/peer-trust.js';

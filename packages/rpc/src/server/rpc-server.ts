@@ -8,6 +8,7 @@ import { PeerRefusedUs } from '../handshake/handshake-channel.js';
 import { greetDialler, type AcceptedPeer } from '../handshake/listener-handshake.js';
 import type { NodeKeys } from '../handshake/node-proof.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
+import { PeerTrust } from '../handshake/peer-trust.js';
 import { Refusal } from '../handshake/refusal.js';
 import { securityNow, type RpcSecurity } from '../handshake/security.js';
 import { acceptTls, tlsReason } from '../handshake/tls.js';
@@ -89,6 +90,7 @@ export class RpcServer implements Startable {
   /** For all other records that peers cause. */
   readonly #peerLogger: Logger;
   readonly #sessions = new Set<{ close(): void }>();
+  readonly #trust = new PeerTrust();
   #server: TcpServer | undefined;
 
   constructor(options: RpcServerOptions, deps: RpcServerDeps) {
@@ -146,6 +148,12 @@ export class RpcServer implements Startable {
     await closed;
   }
 
+  /** Closes the connections of peers whose CA is no longer trusted. Call it after each change of the CAs. */
+  async closeUntrusted(): Promise<void> {
+    const tls = this.#deps.security.tls?.();
+    if (tls !== undefined) await this.#trust.update(String(tls.ca));
+  }
+
   #createClientQuotas(): ClientQuotas {
     const { calls, bytes } = LISTENER_LIMITS;
     const { maxSessionsPerAddress } = this.#options;
@@ -185,6 +193,7 @@ export class RpcServer implements Startable {
       const { self, nodeKeys } = this.#deps;
       const accepted = await greetDialler(socket, { self: self(), security, nodeKeys, canStandBy: true });
       this.#clusterKeyClients.check(accepted);
+      if (security.tls !== undefined) this.#trust.add(socket, String(security.tls.ca));
       if (this.#server === undefined) socket.destroy();
       else if (!socket.destroyed) this.#open(socket, accepted);
     } catch (error) {

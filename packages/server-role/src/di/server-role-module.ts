@@ -1,6 +1,7 @@
 import { combineModules } from '@steppe/agent-core/internal';
 import { RESOURCE_MODULES } from '@steppe/region-api/di';
 import { authenticationModule } from './authentication-module.js';
+import { caRotationModule } from './ca-rotation-module.js';
 import { clusterModule } from './cluster-module.js';
 import { enrollmentModule } from './enrollment-module.js';
 import { forwardingModule } from './forwarding-module.js';
@@ -22,6 +23,7 @@ export const serverRoleModule = combineModules([
   forwardingModule,
   rpcEndpointsModule,
   enrollmentModule,
+  caRotationModule,
   authenticationModule,
   replicationModule,
   leaderSchedulingModule,

@@ -12,7 +12,7 @@ const OVERDUE_SHARE = 1 / 4;
 const REMEDIES = {
   certificate:
     'Create a new one with `steppe tls cert create`, replace the certificate and its key, and reload the agent with SIGHUP.',
-  CA: 'Create a new CA with `steppe tls ca create`, add it to ca_file on all agents, and then replace their certificates.',
+  CA: 'Run `steppe tls ca rotate`. With hand-made certificates, create a new CA with `steppe tls ca create`, add it to ca_file on all agents, and then replace their certificates.',
   renewal:
     'Its renewal is overdue. Run `steppe tls cert renew` with the -node-id or -server-id of that agent: it says what fails.',
   restart:

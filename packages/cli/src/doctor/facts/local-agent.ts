@@ -1,5 +1,6 @@
 import { ConnectionFailed } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
+import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { joinHostPort } from '@steppe/values/internal';
 import { readHealth, type CheckResult } from './agent-facts.js';
@@ -21,7 +22,7 @@ export function localConnection(config: AgentConfig): Partial<ConnectionOptions>
   if (!tls.http) return { address };
   return {
     address,
-    caCert: tls.caFile,
+    caCert: fileInEffect(tls.caFile, config.dataDir),
     tlsServerName: `${roleOf(config)}.${region}.nomad`,
     ...(tls.verifyHttpsClient && { clientCert: tls.certFile, clientKey: tls.keyFile }),
   };

@@ -1,5 +1,5 @@
 import { validateTls } from '@steppe/agent-core/internal';
-import { certificatesIn } from '@steppe/certificates/internal';
+import { certificatesIn, fileInEffect } from '@steppe/certificates/internal';
 import { diskFiles, type AgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/values';
 import type { X509Certificate } from 'node:crypto';
@@ -24,9 +24,10 @@ export interface Expiring {
 
 export function readTlsFiles(config: AgentConfig, nowMs: number): Fact<TlsFiles> {
   const { tls } = config;
+  const caFile = fileInEffect(tls.caFile, config.dataDir);
   try {
     const [own, ...chain] = readCertificates(tls.certFile);
-    const authorities = tls.rpc || tls.caFile !== '' ? readCertificates(tls.caFile) : [];
+    const authorities = tls.rpc || caFile !== '' ? readCertificates(caFile) : [];
     // A key that this user may not read is not the agent's fault.
     for (const path of [tls.keyFile, tls.caKeyFile]) if (path !== '') diskFiles.readFile(path);
     const issuer = authorities
@@ -36,7 +37,7 @@ export function readTlsFiles(config: AgentConfig, nowMs: number): Fact<TlsFiles>
       { kind: 'certificate', file: tls.certFile, ...periodOf(own), renewsItself: tls.autoRenew },
       ...(issuer === undefined
         ? []
-        : [{ kind: 'CA', file: tls.caFile, ...periodOf(issuer), renewsItself: false } satisfies Expiring]),
+        : [{ kind: 'CA', file: caFile, ...periodOf(issuer), renewsItself: false } satisfies Expiring]),
     ];
     // Certificates that are expired or not yet valid are reported separately.
     const isInPeriod = certificates.every(({ startsMs = 0, expiresMs }) => startsMs <= nowMs && nowMs < expiresMs);

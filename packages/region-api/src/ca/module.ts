@@ -1,0 +1,31 @@
+import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
+import { json } from '@steppe/http';
+import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import type { HandlersOf } from '../resource.js';
+import { CaRotation } from './ca-rotation.js';
+import { CA_API, STEP_BODY } from './contract.js';
+import { ServerCa } from './server-ca.js';
+
+export const caModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(ServerCa),
+    { reloader: Reloader, issuer: CertificateIssuer, clock: Clock, logger: namedLogger('agent.tls') },
+    (deps) => new ServerCa(deps),
+  );
+  provide(
+    bind(CA_API.handlers),
+    { rotation: CaRotation, issuer: CertificateIssuer },
+    ({ rotation, issuer }): HandlersOf<typeof CA_API> => ({
+      readRotation: async () => {
+        const { absent, regions, replaces, servers, stage } = await rotation.survey();
+        const names = servers.map(({ server }) => server.name).toSorted();
+        return json({ Absent: absent, Regions: regions, Replaces: replaces, Servers: names, Stage: stage });
+      },
+      advanceRotation: async (request) => {
+        const stage = await rotation.advance(await STEP_BODY.read(request));
+        return json({ CA: await issuer.readBundle(), Stage: stage });
+      },
+    }),
+  );
+});
