@@ -1,3 +1,4 @@
+import { fileInEffect } from '@steppe/certificates/internal';
 import { shellWord } from '@steppe/command-line';
 import { renameDurablySync } from '@steppe/runtime/internal';
 import { rmSync } from 'node:fs';
@@ -87,7 +88,7 @@ function connectionVariables(installation: Installation): string {
   const api = ownApi(installation);
   return `
 To use the command line with this cluster:
-  export NOMAD_ADDR=${shellWord(`https://${formatEndpoint(api)}`)} NOMAD_CACERT=${shellWord(layout.ca)}
+  export NOMAD_ADDR=${shellWord(`https://${formatEndpoint(api)}`)} NOMAD_CACERT=${shellWord(fileInEffect(layout.ca, layout.dataDir))}
   export NOMAD_TLS_SERVER_NAME=${shellWord(api.trust.name)}
   export NOMAD_TOKEN=$(cat ${shellWord(layout.token)})`;
 }
