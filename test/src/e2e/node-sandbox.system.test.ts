@@ -98,6 +98,7 @@ describeWithNamespaces('the sandbox of the node driver', () => {
         isInPath: String(require('node:child_process').execSync('node -p process.execPath')).trim() === process.execPath,
         volume: readFileSync('/data/file', 'utf8'),
         hasSmallHeap: require('node:v8').getHeapStatistics().heap_size_limit < 450 * 2 ** 20,
+        childHasSameHeap: Number(require('node:child_process').execSync('node -p "v8.getHeapStatistics().heap_size_limit"')) === require('node:v8').getHeapStatistics().heap_size_limit,
       }));`;
     const { log } = await run('view', code, {
       group: { Volumes: { data: { Type: 'host', Source: 'data' } } },
@@ -113,6 +114,7 @@ describeWithNamespaces('the sandbox of the node driver', () => {
       isInPath: true,
       volume: 'of the volume',
       hasSmallHeap: true,
+      childHasSameHeap: true,
     });
   });
 
@@ -134,7 +136,7 @@ describeWithNamespaces('the sandbox of the node driver', () => {
     ['process', { config: { isolation: 'process' } }, 'allowed_isolation'],
     ['thread', { config: { isolation: 'thread' } }, 'allowed_isolation'],
     ['root', { task: { User: '0' } }, 'running as user "0" is disallowed'],
-    ['outside', { config: { module: join(home, 'bin/private.cjs') } }, 'config.module is not in the sandbox'],
+    ['outside', { config: { module: join(home, 'bin/private.cjs') } }, 'config.module was not found in the sandbox'],
     ['blocked', { config: { heartbeat: '1s' } }, 'heartbeat'],
   ])('a task fails with its cause: %s', async (name, changes, cause) => {
     expect((await run(name, 'for (;;);', changes)).events).toContain(cause);

@@ -343,7 +343,9 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
 
   test('kills a task whose event loop is blocked', async () => {
     const task = await run('export default () => { for (;;); }', { heartbeat: '300ms' });
-    expect(await task.exit).toMatchObject({ reason: 'no heartbeat for 300 ms' });
+    expect(await task.exit).toMatchObject({
+      reason: expect.stringContaining('no heartbeat for 300 ms: raise config.heartbeat'),
+    });
   });
 
   test.each(['720h', '9600h'])('does not kill a task with a heartbeat of %s at once', async (heartbeat) => {

@@ -1,5 +1,7 @@
+import { errorMonitor, getEventListeners, type EventEmitter } from 'node:events';
 import type { Server as HttpServer } from 'node:http';
 import { Server } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
 import type { TaskContext } from './module-task.js';
 
@@ -13,6 +15,7 @@ interface App {
 const IDLE_CHECK_MS = 50;
 const STOP_SIGNALS: readonly NodeJS.Signals[] = isMainThread ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGQUIT'];
 
+const openServers = new Set<Server>();
 let hasListened = false;
 let beforeListen: ((server: Server, address: unknown) => void) | undefined;
 
@@ -25,10 +28,23 @@ export function watchServers(): void {
   Server.prototype.listen = new Proxy(Server.prototype.listen, {
     apply: (listen, server: Server, args: unknown[]): unknown => {
       hasListened = true;
+      trackServer(server);
       beforeListen?.(server, args[0]);
       return Reflect.apply(listen, server, args);
     },
   });
+}
+
+function trackServer(server: Server): void {
+  if (openServers.has(server)) return;
+  openServers.add(server);
+  const emitter: EventEmitter = server;
+  const forget = (): void => {
+    if (server.listening) return;
+    openServers.delete(server);
+    emitter.off('close', forget).off(errorMonitor, forget);
+  };
+  emitter.on('close', forget).on(errorMonitor, forget);
 }
 
 /** Reads a property of any value, also of a function. */
@@ -49,8 +65,10 @@ export async function callFunction(main: TaskFunction, { endsTask }: { readonly 
   } catch (error) {
     if (!signal.aborted || ![error, propertyOf(error, 'cause')].includes(signal.reason)) throw error;
   }
-  if (endsTask || signal.aborted) exitAfterOutput();
-  else for (const name of STOP_SIGNALS) process.off(name, abort);
+  // A server that the function has just closed emits `close` on the next tick.
+  await nextTurn();
+  if (signal.aborted || (endsTask && openServers.size === 0)) exitAfterOutput();
+  else if (getEventListeners(signal, 'abort').length === 0) for (const name of STOP_SIGNALS) process.off(name, abort);
 }
 
 function contextOf(signal: AbortSignal): TaskContext {

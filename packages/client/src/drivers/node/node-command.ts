@@ -20,13 +20,18 @@ export function nodeCommand(
   { preload, isLimited }: { readonly preload: string; readonly isLimited: boolean },
 ): Pick<TaskCommand, 'args' | 'env' | 'heartbeatMs'> {
   const { execArgv, env } = preloadOf(task, preload, start.env);
-  const flags = [`--max-old-space-size=${heapMb(start.resources, isLimited)}`, '--enable-source-maps'];
+  const flags = [...heapFlags(start.resources, isLimited), '--enable-source-maps'];
   return { args: [...flags, ...execArgv, task.module, ...task.args], env, heartbeatMs: task.heartbeatMs };
 }
 
 /** The garbage collector should react before the kernel kills the task. */
-function heapMb({ memoryMb, memoryMaxMb }: TaskResources, isLimited: boolean): number {
+export function heapFlags({ memoryMb, memoryMaxMb }: TaskResources, isLimited: boolean): readonly string[] {
   const memory = memoryMaxMb > 0 ? memoryMaxMb : memoryMb;
+  if (!isLimited) return [`--max-old-space-size=${memory}`];
   const limit = Math.max(memory, LEAST_MEMORY_MB);
-  return isLimited ? Math.max(limit - RUNTIME_MB, Math.floor(limit / 2)) : memory;
+  return [
+    `--max-old-space-size=${Math.max(limit - RUNTIME_MB, Math.floor(limit / 2))}`,
+    // The young generation has three such spaces, which by default take up to 192 MiB.
+    `--max-semi-space-size=${Math.min(RUNTIME_MB / 3, 2 ** Math.floor(Math.log2(limit / 32)))}`,
+  ];
 }

@@ -7,7 +7,7 @@ import { findInRoot, type TaskRoot } from '../exec/find-in-root.js';
 import { SandboxDriver } from '../exec/sandbox-driver.js';
 import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
 import type { ModuleTask } from './module-task.js';
-import { nodeCommand, withLeastMemory } from './node-command.js';
+import { heapFlags, nodeCommand, withLeastMemory } from './node-command.js';
 import { NODE_BIN_DIR, NodeInstallation, pathInSandbox } from './node-installation.js';
 
 /** What `node FILE` tries after the name. */
@@ -32,7 +32,7 @@ export class NodeSandbox extends SandboxDriver {
       const options = { preload: pathInSandbox(preload), isLimited: true };
       return {
         command: posix.join(NODE_BIN_DIR, 'node'),
-        ...nodeCommand({ ...task, module }, withNodeInPath(start), options),
+        ...nodeCommand({ ...task, module }, withHeapOptions(withNodeInPath(start)), options),
       };
     });
   }
@@ -56,6 +56,12 @@ const withNodeInPath = (task: TaskStart): TaskStart => ({
   env: { ...task.env, PATH: `${NODE_BIN_DIR}:${task.env['PATH'] || SYSTEM_PATH}` },
 });
 
+/** Child processes cannot see the cgroup, and would size their heaps for the whole machine. The job's own options win. */
+function withHeapOptions(task: TaskStart): TaskStart {
+  const options = [...heapFlags(task.resources, true), task.env['NODE_OPTIONS'] ?? ''];
+  return { ...task, env: { ...task.env, NODE_OPTIONS: options.join(' ').trim() } };
+}
+
 /** @throws DRIVER_CONFIG_INVALID */
 function findModule(config: DriverConfig, root: TaskRoot): string {
   const name = posix.resolve('/', config.text('module'));
@@ -63,5 +69,8 @@ function findModule(config: DriverConfig, root: TaskRoot): string {
     const path = findInRoot(`${name}${suffix}`, root)?.path;
     if (path !== undefined) return path.slice(0, path.length - suffix.length) || '/';
   }
-  throw config.invalid('module', 'is not in the sandbox, which has local/, alloc/, secrets/ and the volumes');
+  throw config.invalid(
+    'module',
+    'was not found in the sandbox, which has only local/, alloc/, secrets/ and the volumes',
+  );
 }

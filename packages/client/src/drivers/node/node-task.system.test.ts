@@ -160,6 +160,8 @@ const PROCESS_PROGRAMS = Object.entries({
 
 const FUNCTIONS = Object.entries({
   'open-timer.mjs': 'export default () => { setInterval(() => {}, 1000); console.log("ran"); };',
+  'closed-server.cjs':
+    'module.exports = () => { require("net").createServer().listen(0).close(); setInterval(() => {}, 1000); console.log("ran"); };',
   'top-level-timer.mjs': `setInterval(() => {}, 1000); export default ${MAIN}`,
   'after-await.mjs': `await new Promise((resolve) => setTimeout(resolve, 20)); export default ${MAIN}`,
   'detected.js': `export default ${MAIN}`,
@@ -218,6 +220,18 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
       'export default () => { for (let i = 0; i < 1000; i++) console.log("x".repeat(999)); process.exitCode = 3; };';
     const { exitCode, stdout } = await run('main.mjs', source);
     expect([exitCode, stdout.length]).toEqual([3, 1_000_000]);
+  });
+
+  test.each([
+    ['signal.addEventListener("abort", () => server.close())', 0],
+    ['', 143],
+  ])('a server outlives the function that has started it, until it is stopped: %s', async (handler, exitCode) => {
+    const source = `import { createServer } from 'node:net';
+      export default ({ signal }) => {
+        const server = createServer().listen(0, 'localhost', () => setTimeout(() => console.log('ready'), 50));
+        ${handler}
+      };`;
+    expect(await run('main.mjs', source)).toMatchObject({ exitCode, stdout: 'ready\n' });
   });
 
   test('a function that its signal interrupts succeeds', async () => {

@@ -28,5 +28,7 @@ test('a task that is killed before its thread runs has started and ended', async
   );
   await clock.advance(1_000);
   const task = await starting;
-  expect(await task.exit).toMatchObject({ reason: 'no heartbeat for 300 ms' });
+  expect(await task.exit).toMatchObject({
+    reason: expect.stringContaining('no heartbeat for 300 ms: raise config.heartbeat'),
+  });
 });

@@ -1,7 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { Worker } from 'node:worker_threads';
 import { clientError } from '../../errors.js';
-import { Watchdog } from '../supervisor/watchdog.js';
+import { overdueReason, Watchdog } from '../supervisor/watchdog.js';
 import { RotatingFile } from '../supervisor/rotating-file.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
 import { preloadOf, type ModuleTask } from './module-task.js';
@@ -63,7 +63,7 @@ class ThreadTask implements RunningTask {
       stderr?.write(Buffer.from(`${error.stack ?? error.message}\n`));
     });
     const watchdog = new Watchdog(heartbeatMs, clock, () => {
-      this.#reason = `no heartbeat for ${heartbeatMs} ms`;
+      this.#reason = overdueReason(heartbeatMs);
       void worker.terminate();
     });
     worker.on('message', () => watchdog.beat());

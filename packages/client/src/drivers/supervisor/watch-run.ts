@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { explainRefusedForks, pidsCgroup } from '../../cgroups/refused-forks.js';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
-import { Watchdog } from './watchdog.js';
+import { overdueReason, Watchdog } from './watchdog.js';
 import { killGroup } from './process-group.js';
 import { RotatingFile } from './rotating-file.js';
 import type { RunRecord } from './supervised-command.js';
@@ -32,7 +32,7 @@ export async function watchRun(
   const { pid, heartbeatMs } = record;
   let reason = '';
   const watchdog = new Watchdog(heartbeatMs, clock, () => {
-    reason = `no heartbeat for ${heartbeatMs} ms`;
+    reason = overdueReason(heartbeatMs);
     killGroup(pid, 'SIGKILL');
   });
   const streams = [

@@ -3,6 +3,9 @@ import type { Clock, Timer } from '@steppe/runtime';
 /** Time to read heartbeats that arrived while this process was blocked. */
 const GRACE_MS = 50;
 
+export const overdueReason = (heartbeatMs: number): string =>
+  `no heartbeat for ${heartbeatMs} ms: raise config.heartbeat if the program may block its event loop for longer`;
+
 /** Calls back when a heartbeat is overdue. */
 export class Watchdog {
   readonly #ms: number;
