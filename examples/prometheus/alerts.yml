@@ -17,6 +17,13 @@ groups:
         annotations:
           summary: The region loses its quorum if one more server fails.
 
+      - alert: SteppeSnapshotsOverdue
+        expr: nomad_state_backup_age_seconds > 2 * nomad_state_backup_interval_seconds
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has saved no snapshot for {{ $value | humanizeDuration }}.'
+
       - alert: SteppeUnreadableState
         expr: nomad_state_unreadable_rows > 0
         labels: { severity: warning }
@@ -74,6 +81,20 @@ groups:
 
   - name: steppe-jobs
     rules:
+      - alert: SteppeJobDown
+        expr: max by (namespace, exported_job) (nomad_nomad_job_health{status=~"failing|blocked"})
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.exported_job }} is failing or blocked.'
+
+      - alert: SteppeJobDegraded
+        expr: max by (namespace, exported_job) (nomad_nomad_job_health{status="degraded"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.exported_job }} is degraded.'
+
       - alert: SteppeEvaluationsBlocked
         expr: max(nomad_nomad_blocked_evals_total_blocked) > 0
         for: 10m

@@ -7,6 +7,9 @@ export const REGION_METRICS = {
   snapshotIndex: 'state.snapshotIndex',
   /** Servers that share the region's state. */
   peers: 'raft.peers',
+  /** Time for which changes may be missing from the automatic snapshots, and the time between those. */
+  backupAge: 'state.backup_age_seconds',
+  backupInterval: 'state.backup_interval_seconds',
 
   // Only on the leader.
 
@@ -18,6 +21,8 @@ export const REGION_METRICS = {
 
   /** Jobs by status: there is one for `pending`, `running` and `dead`. */
   jobStatus: 'nomad.job_status',
+  /** 1 for the current health of a job; labels `job`, `namespace` and `status`. */
+  jobHealth: 'nomad.job_health',
   /** Allocations of a group by status, such as `.running`; labels `job`, `namespace` and `task_group`. */
   jobSummary: 'nomad.job_summary',
   /** Resources that blocked evaluations wait for: MHz and MiB; labels `job` and `namespace`. */

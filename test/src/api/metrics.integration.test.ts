@@ -29,6 +29,7 @@ const EXPECTED: readonly (readonly [names: string, type: string, labels: readonl
   ['nomad_heartbeat_active', 'gauge', [HOST]],
   ['nomad_autopilot_{failure_tolerance,healthy}', 'gauge', [HOST]],
   ['nomad_job_status_{dead,pending,running}', 'gauge', [HOST]],
+  ['nomad_job_health', 'gauge', [...JOB, 'status']],
   ['nomad_job_summary_{complete,failed,lost,queued,running,starting,unknown}', 'gauge', GROUP],
   ['nomad_blocked_evals_{total_blocked,total_escaped,total_quota_limit}', 'gauge', [HOST]],
   ['nomad_blocked_evals_{cpu,memory}', 'gauge', FULL_NODES],

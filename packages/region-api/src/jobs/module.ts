@@ -10,8 +10,8 @@ import {
   PeriodicLauncher,
   StateReads,
 } from '@steppe/region';
-import { JobAdmissions, JobHealthCache, SEARCH_CONTEXTS } from '@steppe/region/internal';
-import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { JobAdmissions, JobHealthCache, JobHealthMetrics, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { Clock, many, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -87,6 +87,11 @@ export const jobsModule = new ContainerModule(({ bind }) => {
   bind(Startable).toService(PeriodicLauncher);
   provide(bind(JobHealthCache), { state: StateStore, clock: Clock }, (deps) => new JobHealthCache(deps));
   bind(Startable).toService(JobHealthCache);
+  provide(
+    bind(MetricSource),
+    { state: StateStore, leadership: Leadership, health: JobHealthCache, clock: Clock },
+    (deps) => new JobHealthMetrics(deps),
+  );
   provide(
     bind(JOBS_API.handlers),
     {

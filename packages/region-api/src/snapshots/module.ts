@@ -2,7 +2,7 @@ import { StatsSection } from '@steppe/agent-core/di';
 import { serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { StateBackups } from '@steppe/region';
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
@@ -29,6 +29,7 @@ export const snapshotsModule = new ContainerModule(({ bind }) => {
     },
   );
   bind(Startable).toService(StateBackups);
+  bind(MetricSource).toService(StateBackups);
   provide(bind(StatsSection), { config: AgentConfig, backups: StateBackups }, ({ config, backups }) => ({
     name: 'state',
     read: () => ({ ...backups.stats(), encrypted: `${config.server.state.secretFile !== ''}` }),

@@ -113,3 +113,16 @@ test('starts despite a broken link, and removes what a crash has left', async ()
   await due(2);
   expect(files()).toHaveLength(2);
 });
+
+test('the age in the metrics grows while snapshots fail', async () => {
+  await write('one');
+  writeFileSync(directory, 'a file');
+  await backups.start();
+  await clock.advance(3 * HOUR);
+  const gauges = new Map<string, number>();
+  backups.collect({ setGauge: (name, value) => void gauges.set(name, value) });
+  expect(Object.fromEntries(gauges)).toEqual({
+    'state.backup_age_seconds': 10_800,
+    'state.backup_interval_seconds': 3_600,
+  });
+});

@@ -1,10 +1,11 @@
-import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
 import { replaceFile, syncDirectory, WakeableSleep } from '@steppe/runtime/internal';
 import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { REGION_METRICS } from '../metrics.js';
 
 export interface StateBackupsOptions {
   /** Where the snapshots are kept; created if missing. */
@@ -28,7 +29,7 @@ const UNFINISHED = '.unfinished';
 const MIN_DELAY_MS = 60_000;
 
 /** Saves a snapshot of the state at regular intervals, if the state has changed. Every server keeps its own. */
-export class StateBackups implements Startable {
+export class StateBackups implements Startable, MetricSource {
   readonly name = 'state-backups';
   readonly phase: Phase = 'work';
   readonly #options: StateBackupsOptions;
@@ -62,19 +63,29 @@ export class StateBackups implements Startable {
   stats(): Readonly<Record<string, string>> {
     const { intervalMs } = this.#options;
     if (intervalMs <= 0) return { backup_interval: '0s' };
-    const ageSeconds = Math.floor((this.#deps.clock.monotonic() - this.#currentAt) / 1_000);
     return {
       backup_interval: formatDurationMs(intervalMs),
       backup_exists: `${this.#hasSnapshot}`,
-      backup_age: formatDurationMs(ageSeconds * 1_000),
+      backup_age: formatDurationMs(this.#ageSeconds * 1_000),
       ...(this.#failure !== undefined && { backup_error: this.#failure }),
     };
+  }
+
+  collect(metrics: Pick<Metrics, 'setGauge'>): void {
+    const { intervalMs } = this.#options;
+    if (intervalMs <= 0) return;
+    metrics.setGauge(REGION_METRICS.backupAge, this.#ageSeconds);
+    metrics.setGauge(REGION_METRICS.backupInterval, intervalMs / 1_000);
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the agent is stopping'));
     this.#pause.wake();
     await this.#running;
+  }
+
+  get #ageSeconds(): number {
+    return Math.floor((this.#deps.clock.monotonic() - this.#currentAt) / 1_000);
   }
 
   async #run(firstMs: number): Promise<void> {

@@ -18,6 +18,7 @@ export type { AllocationProblem } from '../jobs/health/allocation-problem.js';
 export { awaitHealth } from '../jobs/health/await-health.js';
 export type { JobHealth } from '../jobs/health/health.js';
 export { JobHealthCache } from '../jobs/health/job-health-cache.js';
+export { JobHealthMetrics } from '../jobs/health/job-health-metrics.js';
 export { JobTallyCache } from '../jobs/job-tally-cache.js';
 export { NodeOperations } from '../jobs/node-operations.js';
 export { encodeNextLaunch } from '../launches/launch-times.js';

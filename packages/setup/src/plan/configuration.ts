@@ -45,6 +45,7 @@ bind_addr  = ${quote(bind)}
     isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
     ...(isServer ? [] : DRIVER_BLOCKS),
     tlsBlock(settings, layout),
+    `telemetry {\n  prometheus_metrics   = true\n  publish_node_metrics = true\n}\n`,
     `acl {\n  enabled = ${settings.hasAcls}\n}\n`,
   ].join('\n');
 }

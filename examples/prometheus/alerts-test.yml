@@ -1,0 +1,55 @@
+# Run with `promtool test rules alerts-test.yml`.
+rule_files: [alerts.yml]
+
+tests:
+  - name: a job alerts across a change of its status and of the leader, but not for a short failure
+    interval: 1m
+    input_series:
+      - series: nomad_nomad_job_health{instance="a", namespace="default", exported_job="db", status="failing"}
+        values: 1x2 stale
+      - series: nomad_nomad_job_health{instance="b", namespace="default", exported_job="db", status="blocked"}
+        values: _x3 1x20
+      - series: nomad_nomad_job_health{instance="b", namespace="default", exported_job="web", status="failing"}
+        values: 1x2 stale
+      - series: nomad_nomad_job_health{instance="b", namespace="default", exported_job="web", status="degraded"}
+        values: _x3 1x20
+    alert_rule_test:
+      - alertname: SteppeJobDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: default, exported_job: db }
+            exp_annotations: { summary: default/db is failing or blocked. }
+      - { alertname: SteppeJobDegraded, eval_time: 10m }
+      - alertname: SteppeJobDegraded
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: default, exported_job: web }
+            exp_annotations: { summary: default/web is degraded. }
+
+  - name: the quorum is at risk once its margin is gone, except with a single server
+    interval: 1m
+    input_series:
+      - { series: 'nomad_nomad_autopilot_failure_tolerance{instance="a"}', values: 1x9 0x9 }
+      - { series: 'nomad_raft_peers{instance="a"}', values: 3x20 }
+      - { series: 'nomad_nomad_autopilot_failure_tolerance{instance="single"}', values: 0x20 }
+      - { series: 'nomad_raft_peers{instance="single"}', values: 1x20 }
+    alert_rule_test:
+      - { alertname: SteppeQuorumAtRisk, eval_time: 9m }
+      - alertname: SteppeQuorumAtRisk
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations: { summary: The region loses its quorum if one more server fails. }
+
+  - name: snapshots are overdue after two intervals
+    interval: 1m
+    input_series:
+      - { series: 'nomad_state_backup_age_seconds{instance="a"}', values: 0+60x180 }
+      - { series: 'nomad_state_backup_interval_seconds{instance="a"}', values: 3600x180 }
+    alert_rule_test:
+      - { alertname: SteppeSnapshotsOverdue, eval_time: 2h }
+      - alertname: SteppeSnapshotsOverdue
+        eval_time: 3h
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: a has saved no snapshot for 3h 0m 0s. }
