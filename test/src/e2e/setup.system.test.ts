@@ -60,6 +60,9 @@ skipUnless(
     );
     await run('steppe acl token self');
     expect(await run('cat /var/lib/steppe/agent.log')).not.toContain('Bootstrap mode');
+    expect(await run('steppe monitor export -on-disk=true')).toContain('[INFO]');
+    expect(await run('steppe operator metrics -format=prometheus')).toContain('nomad_state_backup_age_seconds');
+    expect(await refused('steppe acl token create -type=management -ttl=720h')).toContain('token_max_expiration_ttl');
     await run('setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann steppe acl token self');
     await run(
       'stat -c "%U %a" ~ann/.config/steppe/connection.json /etc/steppe/server-keys/management.token',

@@ -8,6 +8,7 @@ import { LiveHeap } from '@steppe/runtime/internal';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { OpenFileCounter } from '../health/open-files.js';
 import { ProcessLimits } from '../health/process-limits.js';
+import { findBackgroundLog } from '../lifecycle/background-log.js';
 import { LogOutput } from '../lifecycle/log-output.js';
 import { LogLevelReload } from '../reload/log-level-reload.js';
 import { RuntimeStats } from '../stats/runtime-stats.js';
@@ -20,10 +21,14 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
     json: config.logJson,
     includeLocation: config.logIncludeLocation,
   }));
-  provide(bind(LogSourceOptions), { host: AgentHost, output: LogOutput }, ({ host, output }) => ({
-    platform: host.platform,
-    currentPath: () => output.filePath,
-  }));
+  provide(
+    bind(LogSourceOptions),
+    { config: AgentConfig, host: AgentHost, output: LogOutput },
+    ({ config, host, output }) => ({
+      platform: host.platform,
+      currentPath: () => output.filePath ?? findBackgroundLog(config.dataDir),
+    }),
+  );
   provide(
     bind(LogOutput),
     { config: AgentConfig, host: AgentHost, bound: BoundSinks, clock: Clock, metrics: Metrics },

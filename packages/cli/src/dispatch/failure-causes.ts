@@ -10,7 +10,7 @@ const STREAMS = /^\/v1\/(?:event\/stream|agent\/monitor)/;
 const ACL_CODES = /^(?:PERMISSION_DENIED|TOKEN_REFUSED|ACL_\w+|)$/;
 const MAX_DENIAL_BYTES = 200;
 
-/** Refusals of jobs that servers word as Nomad does, which names no remedy. */
+/** Refusals that servers word as Nomad does, which names no remedy. */
 const HINTS: readonly (readonly [refusal: RegExp, hint: string])[] = [
   [
     /Vault "default" not enabled but used in the job/,
@@ -23,6 +23,14 @@ const HINTS: readonly (readonly [refusal: RegExp, hint: string])[] = [
   [
     /multiple Vault namespaces requires/,
     'All tasks use the Vault namespace of their client’s configuration: remove `namespace` from the vault block, and -vault-namespace.',
+  ],
+  [
+    /expiration time cannot be more than/,
+    'For a longer TTL, raise acl.token_max_expiration_ttl on all servers, and restart them.',
+  ],
+  [
+    /expiration time cannot be less than/,
+    'For a shorter TTL, lower acl.token_min_expiration_ttl on all servers, and restart them.',
   ],
 ];
 

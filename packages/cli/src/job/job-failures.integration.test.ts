@@ -55,7 +55,7 @@ const CRASH_TEXT = [
   'Task "main" of group "app": Exit Code: 3',
   '  500 allocations, such as 00000000 on node "alder", version 1 of job "web"',
   '  stdout | no database',
-  '  stdout | \\u001b[2J\\rStatus = ok',
+  '  stdout | \\rStatus = ok',
   '',
 ].join('\n');
 const CRASHES = Array.from({ length: 500 }, (_, at) => withEvents(CRASH, at));
@@ -101,17 +101,22 @@ test.each([
   ['replaced', { JobVersion: 0, DesiredStatus: 'stop', ClientStatus: 'complete' }],
   ['updated in place', {}],
 ])('job status explains a reverted release whose allocation was %s', async (_, changes) => {
-  const check = { check_name: 'up', check_service: 'web', check_result: 'HTTP 503', job_version: '0' };
+  const check = {
+    check_name: 'service: "web" check',
+    check_service: 'web',
+    check_result: 'HTTP 503',
+    job_version: '0',
+  };
   const StatusDescription = 'Failed due to unhealthy allocations - rolling back to job version 0';
   const { run } = await start([withEvents([eventOf('Started'), eventOf('Check Failing', '', check)], 0, changes)], {
     'GET /v1/job/web/deployments': [deploymentOf({ JobVersion: 0, Status: 'failed', StatusDescription })],
     [`GET /v1/client/allocation/${idOf(0)}/checks`]: {
-      a: { Check: 'up', Service: 'web', Status: 'failure', Output: 'no cache' },
+      a: { Check: check.check_name, Service: 'web', Status: 'failure', Output: '\u001B[90mno\u001B[0m cache' },
     },
   });
   const { out } = await run('job status', ['web']);
   expect(out).toContain(`\nLast Release Failed\nVersion 0 failed in deployment d1a7c0de: ${StatusDescription}\n`);
-  expect(out).toMatch(/Check "up" of service "web" is not passing: HTTP 503\n.*\n {2}check \| no cache\n/);
+  expect(out).toMatch(/The check of service "web" is not passing: HTTP 503\n.*\n {2}check \| no cache\n/);
   expect(out).not.toContain('\nFailures\n');
 });
 

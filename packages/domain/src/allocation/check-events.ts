@@ -38,5 +38,9 @@ export function openCheckEvents(events: readonly TaskEvent[], jobVersion: number
   return [...open.values()];
 }
 
-export const failingCheckText = ({ name, service, result }: FailingCheck): string =>
-  `Check ${JSON.stringify(name)} of service ${JSON.stringify(service)} is not passing${result === '' ? '' : `: ${result}`}`;
+/** Omits a generated name, which only repeats that of the service. */
+export const checkSubject = ({ name, service }: FailingCheck): string =>
+  `${/^service: ".*" check$/.test(name) ? 'The check' : `Check ${JSON.stringify(name)}`} of service ${JSON.stringify(service)}`;
+
+export const failingCheckText = (check: FailingCheck): string =>
+  `${checkSubject(check)} is not passing${check.result === '' ? '' : `: ${check.result}`}`;

@@ -103,6 +103,7 @@ export {
   CHECK_PASSING,
   checkDetails,
   checkOf,
+  checkSubject,
   failingCheckText,
   openCheckEvents,
 } from '../allocation/check-events.js';

@@ -26,7 +26,7 @@ test('reads the definition of a volume', () => {
     requestedCapacityMinBytes: 1_073_741_824,
     parameters: { mode: '0755' },
     requestedCapabilities: [{ accessMode: 'single-node-writer', attachmentMode: 'file-system' }],
-    constraints: [{ left: '${attr.kernel.name}', right: 'linux' }],
+    constraints: [{ left: '${attr.kernel.name}', right: 'linux', operand: '=' }],
   });
 });
 

@@ -29,7 +29,10 @@ const VOLUME_RULE: BlockRule = {
     constraint: {
       json: 'Constraints',
       isList: true,
-      block: { keys: { attribute: text('LTarget'), value: text('RTarget'), operator: text('Operand') } },
+      block: {
+        keys: { attribute: text('LTarget'), value: text('RTarget'), operator: text('Operand') },
+        finish: (block: JsonBlock): JsonBlock => ({ Operand: '=', ...block }),
+      },
     },
   },
   finish: (block: JsonBlock): JsonBlock => {

@@ -223,7 +223,8 @@ const pluginAttribute = (plugin: string): string => `plugins.host_volume.${plugi
 
 /** Selects the node for a new volume. @throws VOLUME_REFUSED with the counts of filtered nodes */
 function nodeForVolume(reader: StateReader, volume: DynamicVolume): Pick<DynamicVolume, 'nodeId' | 'nodePool'> {
-  const { name, nodeId, nodePool, constraints, pluginId } = volume;
+  const { name, nodeId, nodePool, pluginId } = volume;
+  const constraints = volume.constraints.map((each) => ({ ...each, operand: each.operand || '=' }));
   const cache = new ConditionCache();
   const count = { existing: 0, infeasible: 0 };
   for (const node of reader.rows(NODES)) {

@@ -3,6 +3,7 @@ import {
   CHECK_FAILING,
   CHECK_PASSING,
   checkOf,
+  checkSubject,
   failingCheckText,
   openCheckEvents,
   type FailingCheck,
@@ -32,8 +33,7 @@ export class CheckNotices {
     if (check.state === 'pending') return;
     if (isAcceptable(check)) {
       this.forget(check);
-      const { name, service } = failingCheck(check);
-      const text = `Check ${JSON.stringify(name)} of service ${JSON.stringify(service)} passes again`;
+      const text = `${checkSubject(failingCheck(check))} passes again`;
       if (this.#isNoted(check)) this.#note(check, CHECK_PASSING, text);
     } else if (!this.#timers.has(check) && !this.#isNoted(check)) {
       const timer = this.#clock.setTimer(NOTICE_AFTER_MS, () => {

@@ -11,7 +11,7 @@ import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specO
 const REASONS = {
   'no room': /(cannot|could not) be placed|No (client )?node/,
   'late node': /could not be placed|No node has run it/,
-  'failed task': /Task "main"|has failed|keep failing|not healthy|nhealthy/,
+  'failed task': /Task "main"|has failed|(?:keep|kept) failing|not healthy|nhealthy/,
   'disconnected node': /disconnected|node is down/,
   'interrupted work': /drain|lost|node is down|interrupted/,
   'failed deployment': /failed to deploy/,

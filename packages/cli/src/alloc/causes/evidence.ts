@@ -1,6 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import type { FailingCheck } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
+import { stripVTControlCharacters } from 'node:util';
 import { oneLine } from '../../format/control-characters.js';
 import { inNamespace } from '../../shared/in-namespace.js';
 import type { ListedAlloc } from './failure.js';
@@ -19,7 +20,10 @@ export interface Inquiry {
 const shortened = (line: string): string =>
   oneLine(line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}...` : line);
 
-const linesOf = (text: string): readonly string[] => text.split(/\r?\n/).filter((line) => line.trim() !== '');
+const linesOf = (text: string): readonly string[] =>
+  stripVTControlCharacters(text.slice(0, TAIL_BYTES))
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== '');
 
 /** The prefix keeps a task from imitating the command's own output. */
 const quoted = (source: string, lines: readonly string[]): readonly string[] =>

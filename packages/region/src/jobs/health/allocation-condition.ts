@@ -33,13 +33,14 @@ const upSinceMs = new WeakMap<Allocation, number>();
 export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boolean): Condition {
   if (nowMs >= (upSinceMs.get(allocation) ?? Infinity)) return UP;
   const loop = restartLoop(allocation, nowMs);
-  if (loop !== undefined) return loop;
+  if (loop?.state === 'down') return loop;
   // The verdict of a deployment stays, but says nothing about the present once the tasks have started.
   const isLate = allocation.deploymentStatus?.healthy === false && hasStarted(allocation);
   const cause = allocationCause(isLate ? { ...allocation, deploymentStatus: undefined } : allocation, nowMs);
   const quiet = (): Condition => {
     const condition = quietCondition(allocation, nowMs);
-    return condition === UP && isLate && allocation.deploymentId !== '' ? LATE : condition;
+    if (condition !== UP) return condition;
+    return loop ?? (isLate && allocation.deploymentId !== '' ? LATE : UP);
   };
   if (cause === undefined) {
     const condition = quiet();
@@ -72,17 +73,10 @@ const hasStarted = ({ clientStatus, taskStates }: Allocation): boolean =>
   );
 
 /** The condition of an allocation whose own tasks show no problem. */
-function quietCondition(
-  { clientStatus, createTimeMs, modifyTimeMs, rescheduleTracker }: Allocation,
-  nowMs: number,
-): Condition {
-  const loop =
-    rescheduleTracker &&
-    loopOf(
-      rescheduleTracker.events.map(({ rescheduleTimeMs }) => rescheduleTimeMs),
-      nowMs,
-    );
-  if (loop !== undefined) return { ...loop, state: 'down', reason: 'Its allocations keep failing and being replaced' };
+function quietCondition(allocation: Allocation, nowMs: number): Condition {
+  const loop = rescheduleLoop(allocation, nowMs);
+  if (loop !== undefined) return loop;
+  const { clientStatus, createTimeMs, modifyTimeMs } = allocation;
   if (clientStatus !== 'pending') return UP;
   // A restart makes an old allocation pending again.
   const sinceMs = Math.max(createTimeMs, modifyTimeMs);
@@ -91,8 +85,26 @@ function quietCondition(
     : { state: 'down', reason: `An allocation has been pending for over ${START_MS / 60_000} minutes`, sinceMs };
 }
 
+function rescheduleLoop(
+  { clientStatus, deploymentStatus, rescheduleTracker }: Allocation,
+  nowMs: number,
+): Condition | undefined {
+  const times = rescheduleTracker?.events.map(({ rescheduleTimeMs }) => rescheduleTimeMs) ?? [];
+  const loop = loopOf(times, nowMs, {
+    isRunning: clientStatus === 'running',
+    isHealthy: deploymentStatus?.healthy === true,
+  });
+  if (loop === undefined) return undefined;
+  const reason =
+    loop.state === 'down'
+      ? 'Its allocations keep failing and being replaced'
+      : 'Its allocations kept failing, and the last replacement runs';
+  return { ...loop, reason };
+}
+
 /** Finds a task that keeps crashing, even if it runs at this moment. */
 function restartLoop(allocation: Allocation, nowMs: number): Condition | undefined {
+  let recovered: Condition | undefined;
   for (const [task, state] of Object.entries(allocation.taskStates)) {
     if (state.restarts < 2 || state.state === 'dead') continue;
     const times = crashTimes(state);
@@ -101,13 +113,17 @@ function restartLoop(allocation: Allocation, nowMs: number): Condition | undefin
     const loop = loopOf(
       times.map((timeMs) => timeMs - aheadMs),
       nowMs,
+      // The verdict of a deployment may be older than the crashes.
+      { isRunning: state.state === 'running', isHealthy: false },
     );
     if (loop === undefined) continue;
     const alone = { ...allocation, taskStates: { [task]: state }, deploymentStatus: undefined };
     const why = allocationCause(alone, state.startedAtMs)?.reason;
-    return { ...loop, state: 'down', task, reason: `Keeps restarting${why === undefined ? '' : `: ${why}`}` };
+    const suffix = why === undefined ? '' : `: ${why}`;
+    if (loop.state === 'down') return { ...loop, task, reason: `Keeps restarting${suffix}` };
+    recovered = { ...loop, task, reason: `Kept restarting, and runs again${suffix}` };
   }
-  return undefined;
+  return recovered;
 }
 
 /** Times of the restarts that no user, template or reboot has asked for. */
@@ -122,9 +138,17 @@ function crashTimes({ events }: TaskState): readonly number[] {
   return times;
 }
 
-function loopOf(failureTimes: readonly number[], nowMs: number): Pick<Condition, 'sinceMs' | 'untilMs'> | undefined {
+/** A loop is only `shaky` once the last attempt is healthy, or has clearly outlasted the one before. */
+function loopOf(
+  failureTimes: readonly number[],
+  nowMs: number,
+  { isRunning, isHealthy }: { readonly isRunning: boolean; readonly isHealthy: boolean },
+): Omit<Condition, 'reason'> | undefined {
   const [last, before] = [failureTimes.at(-1), failureTimes.at(-2)];
   if (last === undefined || before === undefined || last - before > LOOP_GAP_MS) return undefined;
   const untilMs = last + Math.max(SETTLE_MS, 2 * (last - before));
-  return nowMs < untilMs ? { sinceMs: before, untilMs } : undefined;
+  if (nowMs >= untilMs) return undefined;
+  const recoveredMs = last + Math.max(RECOVERY_MS, 2 * (last - before));
+  if (isRunning && (isHealthy || nowMs >= recoveredMs)) return { state: 'shaky', sinceMs: before, untilMs };
+  return { state: 'down', sinceMs: before, untilMs: isRunning ? recoveredMs : untilMs };
 }

@@ -24,11 +24,13 @@ export function allocationProblem(allocation: Allocation): AllocationProblem | u
   const { rescheduleTracker: _, ...alone } = allocation;
   const isJudged = deploymentId !== '' && deploymentStatus?.healthy === undefined;
   const conditionAt = (atMs: number): Condition => conditionOf(alone, atMs, isJudged);
-  const { state, reason, task, untilMs } = conditionAt(modifyTimeMs);
+  const { state, reason, task, untilMs: nextMs } = conditionAt(modifyTimeMs);
   if (reason === '') return undefined;
   if (task === undefined) {
     return { status: 'unhealthy', task: cause?.task ?? '', reason, logsHelp: cause?.logsHelp ?? false };
   }
+  // A restart loop wears off in two steps.
+  const untilMs = nextMs && (conditionAt(nextMs).state === 'shaky' ? conditionAt(nextMs).untilMs : nextMs);
   return {
     status: statusOf(state, cause),
     task,

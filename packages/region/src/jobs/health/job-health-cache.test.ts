@@ -6,6 +6,7 @@ import { deleteJob } from '../../scheduling/job-rows.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
 import { awaitHealth } from './await-health.js';
 import { JobHealthCache } from './job-health-cache.js';
+import { JobHealthMetrics } from './job-health-metrics.js';
 
 const WEB = { namespace: 'default', id: 'web' };
 const slicer = { run: <T>(steps: Steps<T>): T => runSync(steps) };
@@ -101,8 +102,8 @@ test('a blocking list wakes when a crash loop wears off', async () => {
     for (const each of region.live())
       tx.put(ALLOCATIONS, { ...each, rescheduleTracker: { events, lastReschedule: 'ok' } });
   });
-  expect(health()?.status).toBe('failing');
-  const query = waitFor('failing');
+  expect(health()?.status).toBe('degraded');
+  const query = waitFor('degraded');
   await region.settle(6_000);
   expect([query.isAnswered, cache.healthOf(WEB)?.status]).toEqual([true, 'healthy']);
 });
@@ -127,4 +128,19 @@ test('forgets a deleted namespace, without lowering the index of a list', async 
   const known: string[] = [];
   expect(cache.listIndex((namespace) => known.push(namespace) > 0, [])).toBe(index);
   expect(known).toEqual([]);
+});
+
+test('the metrics have one series for a job, with its current status', async () => {
+  const { state, leadership, clock } = region;
+  async function collect() {
+    const series: unknown[] = [];
+    const source = new JobHealthMetrics({ state, leadership, clock, health: cache });
+    await source.collect({ setGauge: (_name, value, labels) => void series.push({ value, ...labels }) });
+    return series;
+  }
+  await region.run();
+  await region.settle();
+  expect(await collect()).toEqual([{ value: 1, job: 'web', namespace: 'default', status: 'blocked' }]);
+  await runHealthy();
+  expect(await collect()).toMatchObject([{ status: 'healthy' }]);
 });

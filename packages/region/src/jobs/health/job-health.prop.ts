@@ -83,6 +83,18 @@ const EXCEEDED = 'allocation exceeded max_run_duration';
 
 const STOPPED_CANARY = { deploymentId: 'reverted', desiredStatus: 'stop', jobModifyIndex: -1 } as const;
 
+const REPLACED_OFTEN: Partial<Allocation> = {
+  rescheduleTracker: {
+    lastReschedule: 'ok',
+    events: [2, 1].map((ago) => ({
+      rescheduleTimeMs: NOW - ago * MINUTE,
+      previousAllocId: '',
+      previousNodeId: '',
+      delayMs: 0,
+    })),
+  },
+};
+
 const KINDS = {
   crashedCanary: { ...withEvents('dead', [exit(NOW)]), ...STOPPED_CANARY, clientStatus: 'failed' },
   neverPassingCanary: { ...unhealthy(FAILING, LATE), ...STOPPED_CANARY, clientStatus: 'complete' },
@@ -97,21 +109,16 @@ const KINDS = {
   timedOut: { clientStatus: 'complete', ...withEvents('dead', [STARTED, event('Killing', NOW, EXCEEDED)]) },
   timedOutEarly: { clientStatus: 'complete', clientDescription: EXCEEDED },
   up: {},
-  looping: restarted([3, 2]),
+  looping: restarted([4, 2]),
+  recovering: restarted([2.5, 2]),
   recovered: restarted([7, 6]),
   restartedOnce: restarted([0.5]),
   restartedByUser: restarted([3, 2], 'User requested task to restart'),
-  restartedByCheck: restarted([3, 2], 'healthcheck: check "up" unhealthy'),
-  replacedOften: {
-    rescheduleTracker: {
-      lastReschedule: 'ok',
-      events: [2, 1].map((ago) => ({
-        rescheduleTimeMs: NOW - ago * MINUTE,
-        previousAllocId: '',
-        previousNodeId: '',
-        delayMs: 0,
-      })),
-    },
+  restartedByCheck: restarted([4, 2], 'healthcheck: check "up" unhealthy'),
+  replacedOften: REPLACED_OFTEN,
+  healthyReplacement: {
+    ...REPLACED_OFTEN,
+    deploymentStatus: { healthy: true, timestampMs: NOW, canary: false, modifyIndex: 0 },
   },
   starting: { clientStatus: 'pending', createTimeMs: NOW },
   stuck: { clientStatus: 'pending' },
@@ -160,6 +167,8 @@ test.each<[string, string, readonly Kind[], Partial<JobFacts>?]>([
   ['healthy', 'running', ['up', 'restartedByUser']],
   ['degraded', 'Task "main" of group "front": Keeps restarting: Exit Code: 3', ['up', 'looping']],
   ['degraded', 'Exit Code: 3', ['restartedOnce', 'restartedOnce']],
+  ['degraded', 'Kept restarting, and runs again: Exit Code: 3', ['recovering', 'recovering']],
+  ['degraded', 'kept failing, and the last replacement runs', ['healthyReplacement', 'healthyReplacement']],
   ['failing', 'Keeps restarting', ['restartedByCheck', 'looping']],
   ['failing', 'keep failing and being replaced', ['replacedOften', 'replacedOften']],
   ['failing', 'Exit Code: 3', ['failed', 'failed']],
