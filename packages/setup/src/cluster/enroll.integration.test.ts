@@ -70,7 +70,7 @@ test('a server without a quorum is reported while it is awaited', async () => {
   });
   expect(refusal).toMatchObject({
     remedy: expect.stringContaining('start the servers'),
-    isFinal: false,
+    isNameTaken: false,
     warnings: [expect.stringContaining('may have no quorum')],
   });
 });

@@ -43,7 +43,7 @@ export interface Admission extends Enrollment {
 }
 
 interface ServerRefusal extends Problem {
-  readonly isFinal: boolean;
+  readonly isNameTaken: boolean;
 }
 
 type Host = Pick<SetupHost, 'clock' | 'warn'>;
@@ -76,7 +76,7 @@ export async function enroll(server: Endpoint, applicant: Applicant, host: Host)
     const problem: ServerRefusal = {
       cause: `The server has refused this machine: ${printable(reply.body)}`,
       remedy: remedyOf(reply, applicant),
-      isFinal: reply.status === 409,
+      isNameTaken: reply.status === 409,
     };
     throw refusal(problem);
   }
@@ -90,8 +90,8 @@ export async function enroll(server: Endpoint, applicant: Applicant, host: Host)
   }
 }
 
-/** Whether a problem of {@link enroll} also stops a machine that has a certificate from an earlier run. */
-export const isFinal = (problem: Problem): boolean => 'isFinal' in problem && problem.isFinal === true;
+/** Whether a problem of {@link enroll} is that another agent has the name. */
+export const isNameTaken = (problem: Problem): boolean => 'isNameTaken' in problem && problem.isNameTaken === true;
 
 /** Without a quorum, a server takes long to answer even with an error, so the user is told early. */
 async function sendEnrollment(api: AgentApi, body: object, { clock, warn }: Host): Promise<AgentReply> {

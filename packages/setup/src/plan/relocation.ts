@@ -13,22 +13,26 @@ interface Network {
 
 const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
+/** Empty if the machine lacks the address. */
+export const deviceOf = (address: string, interfaces: Network['interfaces']): string =>
+  interfaces.find((each) => each.address === address)?.interface ?? '';
+
 /** The settings with the addresses that the flags ask for, or with the successor of one that the machine has lost. */
 export function relocated(
   settings: Settings,
   flags: Partial<Pick<Settings, 'address' | 'bind'>>,
   network: Network,
 ): Settings {
-  const deviceOf = (address: string): string | undefined =>
-    network.interfaces.find((each) => each.address === address)?.interface;
   const isAny = isWildcard(settings.bind);
   // An outer address of NAT has never had a device.
-  const isLost = isAny ? settings.device !== '' && deviceOf(settings.address) === undefined : !network.canBind;
+  const isLost = isAny
+    ? settings.device !== '' && deviceOf(settings.address, network.interfaces) === ''
+    : !network.canBind;
   const successor = isLost ? successorOf(settings, network) : undefined;
   const isDirect = settings.bind === settings.address;
   const address = flags.address ?? (isDirect || isAny ? successor : undefined) ?? settings.address;
   const bind = flags.bind ?? (isDirect ? address : ((isAny ? undefined : successor) ?? settings.bind));
-  const device = address === settings.address ? settings.device : (deviceOf(address) ?? '');
+  const device = address === settings.address ? settings.device : deviceOf(address, network.interfaces);
   return { ...settings, address, bind, device };
 }
 

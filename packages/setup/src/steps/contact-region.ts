@@ -1,7 +1,8 @@
 import type { JoinTokenParts } from '@steppe/certificates/internal';
+import { sleep } from '@steppe/runtime';
 import { readFileSync } from 'node:fs';
 import { callAgent, printable, type AgentApi } from '../cluster/agent-api.js';
-import { enroll, isFinal, renewCertificate, type Admission, type Issued } from '../cluster/enroll.js';
+import { enroll, isNameTaken, renewCertificate, type Admission, type Issued } from '../cluster/enroll.js';
 import type { Enrollment } from '../cluster/enrollment-reply.js';
 import { fetchJoinStatus, type JoinStatus, type StatusReply } from '../cluster/join-status.js';
 import { problemsOf, refusal, type Problem } from '../errors.js';
@@ -30,6 +31,10 @@ interface Request {
   readonly trustsRegion: boolean;
 }
 
+type Outcome = Admission | readonly Problem[];
+
+const NAME_WAIT = { attempts: 20, pauseMs: 3_000 };
+
 /**
  * Asks a server about a machine that has joined before. Sends it no secret of the machine unless its CA is trusted.
  * @returns `undefined` if the server does not answer
@@ -51,13 +56,25 @@ export async function contactRegion(
   const hasTrustedCa = reply.kind !== 'unverified';
   const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
   const earlier = { node, config: layout.config, ...(hasTrustedCa && { trust: api.trust }) };
-  const enrollment = await enroll(server, { ...applicant, ...earlier }, host).catch(problemsOf);
+  const apply = (): Promise<Outcome> => enroll(server, { ...applicant, ...earlier }, host).catch(problemsOf);
+  const isWiped = layout.role === 'client' && node === undefined && !isPresent(layout.introductionToken);
+  const enrollment = await (isWiped ? untilNameIsFree(apply, host) : apply());
   if (!('certificate' in enrollment)) return continueRefused(machine, { server, reply, problems: enrollment }, host);
 
   const status = answerIn(reply) ?? answerIn(await fetchJoinStatus(enrollment.api, id));
   const doubt = findDoubt(machine, { ...request, enrollment, status, hasTrustedCa }, host);
   if (doubt !== undefined) throw refusal(doubt);
   return { server, status, enrollment, issued: enrollment };
+}
+
+/** The node that a wiped client was keeps its name until it has missed its heartbeats. */
+async function untilNameIsFree(apply: () => Promise<Outcome>, { clock, print }: SetupHost): Promise<Outcome> {
+  for (let attempt = 1; ; attempt += 1) {
+    const outcome = await apply();
+    if ('certificate' in outcome || !outcome.some(isNameTaken) || attempt === NAME_WAIT.attempts) return outcome;
+    if (attempt === 1) print('Waiting until the previous node with this name is down ...');
+    await sleep(clock, NAME_WAIT.pauseMs);
+  }
 }
 
 /** A server of a machine's region, as far as the machine's CAs tell. */
@@ -77,7 +94,8 @@ async function continueRefused(
   const { layout } = machine;
   const status = answerIn(reply);
   const isStranger = reply.kind === 'unverified' && (await letsMachinesJoin(server));
-  if (isStranger || problems.some(isFinal) || hasSameId(machine, status, host) === false) throw refusal(...problems);
+  if (isStranger || problems.some(isNameTaken) || hasSameId(machine, status, host) === false)
+    throw refusal(...problems);
   const canRenew = layout.role === 'client' && (reply.kind === 'answered' || reply.kind === 'unsupported');
   const holder = { node: readAgentData(layout, host).node, key: readFileSync(layout.key, 'utf8') };
   const issued = canRenew ? await renewCertificate(serverApi(machine, server), holder) : undefined;

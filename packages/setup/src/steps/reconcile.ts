@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { serversOf } from '../cluster/enrollment-reply.js';
 import { updateConnection } from '../connection/save-connection.js';
 import { refuseIfAny, type Problem } from '../errors.js';
+import { findEtcdSupervisors } from '../machine/background.js';
 import { readIfPresent, rewriteFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
@@ -101,7 +102,9 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   // A restart also ends a client's pause between attempts, and applies edits that it has not read.
   const isLostClient = !isServer && status !== undefined && survey.wantsStart && survey.running !== 'other';
   const isStuck = survey.running !== undefined && !isWorking && (needsPeers || isLostClient);
-  const needsRestart = isMoved || isSuperseded || hasStaleKeyring || isStuck;
+  const hasProcesses = survey.running !== undefined || findEtcdSupervisors(earlier.layout).length > 0;
+  const hasOutlivedData = hasProcesses && data.id === undefined;
+  const needsRestart = [isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(true);
   return { settings, isWorking, isSuperseded, hasStaleKeyring, needsRestart };
 }
 

@@ -69,7 +69,7 @@ function refreshClient(client: Installation, contact: Contact | undefined, host:
   if (enrollment?.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
   if (issued === undefined) return undefined;
   // The servers may refuse a certificate for reasons that it does not show.
-  const suspect = status?.problem ? 'certificate' : undefined;
+  const suspect = enrollment !== undefined && status?.problem ? 'certificate' : undefined;
   const fault = hasMissedCa(client, issued) ? OF_PREVIOUS_CA : (findFault(client, host, issued) ?? suspect);
   if (fault === undefined) return undefined;
   writeTrustedCas(layout, issued.ca);

@@ -1,15 +1,20 @@
+import { readFileSync } from 'node:fs';
+import { renewCertificate } from '../cluster/enroll.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
 import type { StartFlags } from '../commands/flags.js';
 import { refuseIfAny } from '../errors.js';
+import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
+import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
 import { hasMoved } from '../plan/relocation.js';
+import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { readAgentData } from './agent-data.js';
 import { answerIn, serverApi, type Contact } from './contact-region.js';
 import { ownApi, readInstallation, type Installation } from './installation.js';
 import { reconcile } from './reconcile.js';
 import { startAgent } from './start-agent.js';
-import { surveyMachine } from './survey.js';
+import { surveyMachine, type Survey } from './survey.js';
 
 interface Request {
   readonly flags: StartFlags;
@@ -25,7 +30,8 @@ export async function resume(
 ): Promise<Installation> {
   const survey = await surveyMachine({ layout: earlier.layout, flags, earlier, wanted: earlier.settings }, host);
   refuseIfAny(survey.problems);
-  const contact = server && (await contactLocalServer(earlier, server, host));
+  const [asked] = await findServers(earlier, survey, server);
+  const contact = asked && (await contactAsNode(earlier, asked, host));
   const { installation, facts } = await reconcile({ earlier, survey, contact }, host);
   await startAgent(installation, facts, host);
   return installation;
@@ -42,7 +48,25 @@ export async function moveLocalClient(
   await resume(client, { flags: { address: to.settings.address, bind: to.settings.bind }, server: to }, host);
 }
 
-async function contactLocalServer(client: Installation, local: Installation, host: SetupHost): Promise<Contact> {
-  const server = serverApi(client, ownApi(local));
-  return { server, status: answerIn(await fetchJoinStatus(server, readAgentData(client.layout, host).id)) };
+/** The servers that a client asks: the one beside it, or after a move those that can put the new address into its certificate. */
+async function findServers(
+  { layout, settings }: Installation,
+  survey: Survey,
+  local: Installation | undefined,
+): Promise<readonly Endpoint[]> {
+  if (local !== undefined) return [ownApi(local)];
+  if (layout.role === 'server' || !hasMoved(settings, survey.settings)) return [];
+  const port = DEFAULT_SETTINGS.httpPort;
+  const apis = settings.servers.flatMap((text) => parseEndpoint(text, port) ?? []).map(({ host }) => ({ host, port }));
+  const attempts = await Promise.all(apis.map(tryConnection));
+  return apis.filter((_, at) => attempts[at]?.error === undefined);
+}
+
+async function contactAsNode(client: Installation, server: Endpoint, host: SetupHost): Promise<Contact | undefined> {
+  const api = serverApi(client, server);
+  const { id, node } = readAgentData(client.layout, host);
+  const status = answerIn(await fetchJoinStatus(api, id));
+  if (status === undefined) return undefined;
+  const issued = await renewCertificate(api, { node, key: readFileSync(client.layout.key, 'utf8') });
+  return { server, status, ...(typeof issued === 'object' && { issued }) };
 }

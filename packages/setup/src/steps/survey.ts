@@ -12,7 +12,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { hasUnit, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
-import { relocated } from '../plan/relocation.js';
+import { deviceOf, relocated } from '../plan/relocation.js';
 import { changedFlags, invalidAddresses, invalidSettings, isWildcard, type Settings } from '../plan/settings.js';
 import type { StartFacts } from '../plan/start-plan.js';
 import type { Installation } from './installation.js';
@@ -63,7 +63,7 @@ export async function surveyMachine(subject: Subject, host: SetupHost): Promise<
       : []),
   ];
   const found = {
-    device: host.interfaces().find(({ address }) => address === settings.address)?.interface ?? '',
+    device: deviceOf(settings.address, host.interfaces()),
     etcdProgram: etcd.program === undefined || USUAL_DIRECTORIES.has(dirname(etcd.program)) ? '' : etcd.program,
   };
   const wantsStart = flags['no-start'] !== true;

@@ -1,5 +1,6 @@
-import { diskFiles, machineInterfaces, readSources, type AgentConfig } from '@steppe/config';
+import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
 import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
+import { findAddressProblem } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -88,7 +89,7 @@ export async function collectMachineFacts(
       role: roleOf(config),
       dataDir: config.dataDir,
       setup: inspectSetup(paths, config),
-      lostAddress: isLocal(config.bindAddr) ? undefined : config.bindAddr,
+      lostAddress: await findLostAddress(config),
       tls: config.tls.http || config.tls.rpc ? readTlsFiles(config, Date.now()) : undefined,
       secretFiles: secretPaths(config).map((path) => ({ path, mode: readMode(path) })),
       etcdProblem,
@@ -119,11 +120,9 @@ function inspectSetup([file = '']: readonly string[], config: AgentConfig): Setu
   };
 }
 
-/** Names, wildcards and loopback addresses count as local. */
-const isLocal = (address: string): boolean =>
-  isIP(address) === 0 ||
-  /^(0\.0\.0\.0$|::1?$|127\.)/.test(address) ||
-  machineInterfaces().some((each) => each.address === address);
+async function findLostAddress({ bindAddr }: AgentConfig): Promise<string | undefined> {
+  return isIP(bindAddr) !== 0 && (await findAddressProblem(bindAddr)) !== undefined ? bindAddr : undefined;
+}
 
 const needsEtcd = ({ server: { enabled, bootstrapExpect, state } }: AgentConfig): boolean =>
   enabled && (state.engine === 'etcd' ? state.etcd.addresses.length === 0 : state.engine === '' && bootstrapExpect > 1);
