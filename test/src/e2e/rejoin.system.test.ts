@@ -92,7 +92,8 @@ skipUnless(
     expect(await reader.on('cedar', TASK_PID)).toBe(taskPid);
   });
 
-  test('a voter moves although the quorum needs it', async () => {
+  test('a voter under systemd moves although the quorum needs it', async () => {
+    await reader.on('alder', 'env steppe start -systemd', 'The server alder is ready.');
     await reader.on('birch', 'steppe operator raft list-peers | grep "alder.*true"');
     await readdress('alder', '10.0.0.51');
     await reader.on('alder', 'steppe join 10.0.0.12 SERVER_TOKEN', 'The server alder is ready.');

@@ -58,7 +58,7 @@ export async function reconcile(
   const { earlier, survey, contact } = situation;
   const data = readAgentData(earlier.layout, host);
   const repair = await planRepair(situation, data, host);
-  refuseIfAny(obstaclesTo(repair, survey));
+  refuseIfAny(obstaclesTo(repair, situation));
   if (repair.needsRestart) await stopAgent(earlier, host);
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
@@ -128,7 +128,8 @@ function peersOf({ earlier, survey, contact }: Situation): readonly string[] {
   return all.filter((peer) => !own.has(peer));
 }
 
-function obstaclesTo(repair: Repair, { running, wantsStart }: Survey): readonly Problem[] {
+function obstaclesTo(repair: Repair, { survey, contact }: Situation): readonly Problem[] {
+  const { running, wantsStart } = survey;
   if (repair.isSuperseded && repair.isWorking) {
     return [
       {
@@ -136,6 +137,10 @@ function obstaclesTo(repair: Repair, { running, wantsStart }: Survey): readonly 
         remedy: 'Check the address. If that copy replaces this one, stop the old servers, and repeat this command.',
       },
     ];
+  }
+  if (repair.isSuperseded && contact?.enrollment === undefined) {
+    const cause = 'The given server has another state than this one, and has not accepted the token.';
+    return [{ cause, remedy: 'If the region was rebuilt there, create a new token on it.' }];
   }
   if (!repair.needsRestart || running === undefined || (running !== 'other' && wantsStart)) return [];
   const remedy = running === 'other' ? 'It was started by other means, so stop it first.' : 'Leave out -no-start.';
