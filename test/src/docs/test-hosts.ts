@@ -134,6 +134,7 @@ function sharedFiles(): string {
   const copies = {
     bin: 'test/src/docs/stand-ins',
     examples: 'examples',
+    'node_modules/@lmdb': 'apps/server/node_modules/@lmdb',
     packaging: 'packaging',
     server: 'apps/server/dist/bundle',
     worker: 'apps/worker/dist/bundle',

@@ -5,6 +5,7 @@ import { given, type Check, type Facts, type Finding, type Outcome } from './che
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
 import { isDiagnosed, repeatsOutage } from './health-findings.js';
+import { UNJOINED } from './quorum.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
 import { silenceFinding, SILENCE_KINDS } from './silent-agent.js';
 
@@ -158,6 +159,7 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
       const isReported = (message: string): boolean =>
         valueOf(region.health)?.some((other) => other.message === message) === true;
       return health
+        .filter(({ message }) => !message.includes(UNJOINED))
         .filter(
           (result) => !repeatsOutage(region, result) && !isDiagnosed(region, result) && !isReported(result.message),
         )

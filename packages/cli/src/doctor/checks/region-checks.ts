@@ -3,10 +3,11 @@ import { valueOf } from '../facts/fact.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
-import { expectedOf, isAlive, needQuorum, NO_QUORUM, REGION } from './quorum.js';
+import { expectedOf, isAlive, needQuorum, NO_QUORUM, REGION, UNJOINED } from './quorum.js';
 
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';
+const NO_STATE = 'It has no state, and has found no server that has one. The region may be healthy';
 const MATCH_TLS =
   "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. Run this command on the agent's machine to check its certificate.";
 
@@ -41,6 +42,15 @@ const connectionFindings = ({ region: { address, health }, machine }: Facts): re
         },
       ];
 
+/** The connection may lead past the server on this machine, to a healthy one. */
+const unjoinedFindings = ({ agents }: Facts['machine']): readonly LeaderDiagnosis[] =>
+  agents.flatMap(({ health, paths }): readonly LeaderDiagnosis[] => {
+    const results = valueOf(health) ?? [];
+    return 'silence' in results || !results.some(({ message }) => message.includes(UNJOINED))
+      ? []
+      : [{ kind: 'unjoined', severity: 'critical', subject: `the agent of ${paths.join(', ')}`, cause: NO_STATE }];
+  });
+
 function leaderFindings({ region, machine }: Facts): readonly (LeaderDiagnosis | Gap)[] {
   const { address, health, leader } = region;
   if ('missing' in health) return [{ subject: '', reason: 'no agent answers' }];
@@ -50,9 +60,7 @@ function leaderFindings({ region, machine }: Facts): readonly (LeaderDiagnosis |
   if ('missing' in leader) return ofAgent('no-server', `It reaches no server of the region: ${leader.missing}`);
   if (leader.value.address !== '') return [];
   const trouble = health.value.map(({ message }) => message).join('\n');
-  if (trouble.includes('no cluster to join')) {
-    return ofAgent('unjoined', 'It has no state, and has found no server that has one. The region may be healthy');
-  }
+  if (trouble.includes(UNJOINED)) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
   if (trouble.includes('on this server only'))
     return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
   const { kind, cause } = outageOf(region, trouble);
@@ -97,5 +105,8 @@ function outageOf({ servers: members, voters }: RegionFacts, trouble: string): O
 
 export const REGION_CHECKS: readonly Check[] = [
   { id: 'region.connection', judge: connectionFindings },
-  withRemedies('region.leader', LEADER_REMEDIES, leaderFindings),
+  withRemedies('region.leader', LEADER_REMEDIES, (facts) => [
+    ...unjoinedFindings(facts.machine),
+    ...leaderFindings(facts),
+  ]),
 ];
