@@ -45,6 +45,22 @@ const expectIntact = async (count: number): Promise<void> =>
   expect(await verifyAuditLog(path)).toEqual({ records: count, hash: expect.any(String) });
 
 describe('AuditLog', () => {
+  test('a flood of reads does not hide the read of another secret', async () => {
+    const log = new AuditLog({ path }, { clock: new SimClock(1_000) });
+    const reader = callerOfToken({ ...ANONYMOUS_TOKEN, accessorId: 'reader' }, DENY_ALL_ACL);
+    const [flooded, other] = ['a'.repeat(1_000), 'b'.repeat(1_000)];
+    for (const name of [...Array.from({ length: 3_500 }, () => flooded), other]) {
+      const audited = log.begin(callOf('GET', `/v1/var/${name}`), { path: '/v1/var/:path+', revealsSecrets: true });
+      audited?.by(reader);
+      audited?.end(200);
+    }
+    await log.stop();
+    expect(records().slice(-2)).toMatchObject([
+      { Path: `/v1/var/${other}` },
+      { Omitted: { 'repeated /v1/var/:path+': expect.any(Number) } },
+    ]);
+  });
+
   test('records the caller, the request and the decision, without query and secret', async () => {
     await write(200, 403);
     expect(lines().map((line) => JSON.parse(line) as object)).toMatchObject([

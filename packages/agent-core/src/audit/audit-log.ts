@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, existsSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 import { callerLabel } from '@steppe/acl';
 import { encodeTimestamp } from '@steppe/domain';
-import { authenticatedLabel, type ApiCall, type AuditedRequest } from '@steppe/http/internal';
+import { authenticatedLabel, type AuditedCall, type AuditedRequest, type AuditedRoute } from '@steppe/http/internal';
 import { logFilePath, RotatingLogFile } from '@steppe/log-stream';
 import type { Clock, Phase, Startable, Timer } from '@steppe/runtime';
 import { SteppeError } from '@steppe/values';
@@ -22,6 +22,8 @@ const NO_REQUEST = {
   method: '',
   path: '',
   caller: '',
+  address: '',
+  namespace: '',
   decision: 'omitted',
   status: 0,
 } as const;
@@ -31,8 +33,6 @@ const MAX_LINE_BYTES = 16 * 1_024 * 1_024;
 const BLOCK_BYTES = 64 * 1_024;
 const RECORD_START = '{"Seq":';
 
-type AuditedCall = Pick<ApiCall, 'id' | 'method' | 'url' | 'hops'>;
-
 interface RecoveredChain {
   readonly end: ChainEnd;
   /** Size of the half-written record that was removed. */
@@ -40,8 +40,8 @@ interface RecoveredChain {
 }
 
 /**
- * Records mutating requests with their caller and decision, as lines of JSON. The hash of each line covers the
- * previous one, so that changed or removed records are detected. Requests do not wait for the disk.
+ * Records writes and reads of secrets with their caller and decision, as lines of JSON. The hash of each line covers
+ * the previous one, so that changed or removed records are detected. Requests do not wait for the disk.
  */
 export class AuditLog implements Startable {
   readonly name = 'audit-log';
@@ -75,16 +75,18 @@ export class AuditLog implements Startable {
     await this.#file?.close();
   }
 
-  /**
-   * Starts the record of a request; `undefined` for read-only requests, and if the log is disabled.
-   * @param mutates - records the request regardless of its method
-   */
+  /** Starts the record of a request; `undefined` for reads without secrets, and if the log is disabled. */
   begin(
     call: AuditedCall,
-    { mutates = false, path: route = '' }: { readonly mutates?: boolean; readonly path?: string } = {},
+    { mutates = false, revealsSecrets = false, path: route = '' }: Partial<AuditedRoute> = {},
   ): AuditedRequest | undefined {
     if (this.#file === undefined) return undefined;
-    if (!mutates && READING.has(call.method)) return undefined;
+    const isRead = !mutates && READING.has(call.method);
+    if (isRead && !revealsSecrets) return undefined;
+    // A socket has no address once the caller has closed it.
+    const address = call.connection?.remoteAddress ?? call.forwardedFor ?? '';
+    let namespace = '';
+    let machine: AuditEntry['machine'];
     let caller = '';
     let isAuthenticated = false;
     let login: AuditEntry['login'];
@@ -99,17 +101,31 @@ export class AuditLog implements Startable {
         caller = `token:${accessorId}`;
         isAuthenticated = true;
       },
-      end: (status) => this.#write(call, { caller, status, ...(login && { login }) }, { isAuthenticated, route }),
+      noteEnrollment: ({ joinTokenId, ...noted }) => {
+        machine = noted;
+        caller = `join-token:${joinTokenId}`;
+        isAuthenticated = true;
+      },
+      noteNamespace: (noted) => {
+        namespace = noted;
+      },
+      end: (status) =>
+        this.#write(call, { caller, address, namespace, status, login, machine }, { isAuthenticated, isRead, route }),
     };
   }
 
-  #write(call: AuditedCall, result: Pick<AuditEntry, 'caller' | 'status' | 'login'>, origin: RequestOrigin): void {
+  #write(
+    call: AuditedCall,
+    result: Pick<AuditEntry, 'caller' | 'address' | 'namespace' | 'status' | 'login' | 'machine'>,
+    origin: RequestOrigin,
+  ): void {
     // Refused logins have various statuses.
     const isDenied = result.login === undefined ? [401, 403].includes(result.status) : result.status >= 400;
     const entry: AuditEntry = {
       time: encodeTimestamp(this.#clock.now()),
       requestId: call.id,
       hops: call.hops,
+      forwardedBy: call.forwardedBy,
       method: call.method,
       path: call.url.replace(/\?.*/s, ''),
       decision: isDenied ? 'denied' : 'authorised',

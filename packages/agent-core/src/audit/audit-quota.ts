@@ -1,5 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { TokenBucket } from '@steppe/runtime/internal';
+import { LRUCache } from '@steppe/values/internal';
+import { unescape } from 'node:querystring';
 import type { AuditEntry } from './audit-record.js';
 
 const MIB = 1_024 * 1_024;
@@ -19,8 +21,11 @@ const QUERIES: ReadonlySet<string> = new Set([
 ]);
 /** Every token may call it. */
 const ONE_TIME_TOKEN = '/v1/acl/token/onetime';
+const HOUR_MS = 3_600_000;
+const MAX_REMEMBERED_READS = 20_000;
 
 export interface RequestOrigin {
+  readonly isRead: boolean;
   readonly isAuthenticated: boolean;
   /** The path of the route as it is declared, so there are few of them. */
   readonly route: string;
@@ -31,6 +36,8 @@ export class AuditQuota {
   readonly #clock: Clock;
   readonly #buckets = new Map<string, TokenBucket>();
   readonly #omitted = new Map<string, number>();
+  /** The hour of the last read of each secret by each caller. */
+  #reads: LRUCache<string, number> | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -38,7 +45,8 @@ export class AuditQuota {
 
   /** @returns false, and counts the record as omitted, if its quota is used up */
   admit(entry: AuditEntry, origin: RequestOrigin, bytes: number): boolean {
-    const name = quotaName(entry, origin);
+    const name =
+      quotaName(entry, origin) ?? (origin.isRead && this.#noteRead(entry) ? `repeated ${origin.route}` : undefined);
     if (name === undefined) return true;
     const bucket = this.#buckets.get(name) ?? new TokenBucket(RATE, this.#clock);
     this.#buckets.set(name, bucket);
@@ -53,9 +61,22 @@ export class AuditQuota {
     this.#omitted.clear();
     return omitted;
   }
+
+  /**
+   * Only repeated reads have a quota, so that no flood hides who has read what.
+   * @returns whether the same read has a record in this hour
+   */
+  #noteRead({ caller, address, forwardedBy, namespace, path }: AuditEntry): boolean {
+    const key = JSON.stringify([caller, forwardedBy ?? address, namespace, unescape(path)]);
+    const hour = Math.floor(this.#clock.now() / HOUR_MS);
+    this.#reads ??= new LRUCache({ max: MAX_REMEMBERED_READS });
+    const isRepeated = this.#reads.get(key) === hour;
+    this.#reads.set(key, hour);
+    return isRepeated;
+  }
 }
 
-/** `undefined` for records that are never omitted. */
+/** `undefined` for successful requests that needed a permission. */
 function quotaName({ status, decision }: AuditEntry, { isAuthenticated, route }: RequestOrigin): string | undefined {
   if (!isAuthenticated) return status >= 400 ? 'anonymous' : `anonymous ${route}`;
   if (decision === 'denied') return 'denied';

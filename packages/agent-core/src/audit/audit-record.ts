@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 
 const MAX_FIELD_LENGTH = 1_024;
 
-/** A mutating request and its result, without body, query and secret. */
+/** A request and its result, without body, query and secret. */
 export interface AuditEntry {
   /** RFC 3339. */
   readonly time: string;
@@ -12,12 +12,19 @@ export interface AuditEntry {
   readonly hops: number;
   readonly method: string;
   readonly path: string;
-  /** `token:<accessor>` or `client:<node>`; empty if the caller is unknown. */
+  /** Such as `token:<accessor>` or `join-token:<id>`; empty if the caller is unknown. */
   readonly caller: string;
+  /** The caller's IP address; for a forwarded request, as the agent at `forwardedBy` claims. */
+  readonly address: string;
+  readonly forwardedBy?: string | undefined;
+  /** Empty if the request concerns none. */
+  readonly namespace: string;
   readonly decision: 'authorised' | 'denied' | 'omitted';
   readonly status: number;
   /** For a login, whose new token is the caller. The subject is empty unless it was verified. */
-  readonly login?: { readonly authMethod: string; readonly subject: string };
+  readonly login?: { readonly authMethod: string; readonly subject: string } | undefined;
+  /** For an enrollment. */
+  readonly machine?: { readonly role: string; readonly name: string } | undefined;
   /** Numbers of requests without a record, by quota. */
   readonly omitted?: Readonly<Record<string, number>>;
   /** Size of a half-written record that was removed at the start. */
@@ -48,10 +55,14 @@ export function chainRecord(entry: AuditEntry, before: ChainEnd): { readonly lin
     Hops: entry.hops,
     Method: entry.method,
     Path: truncate(entry.path),
+    Namespace: truncate(entry.namespace),
     Caller: truncate(entry.caller),
+    Address: entry.address,
+    ...(entry.forwardedBy !== undefined && { ForwardedBy: entry.forwardedBy }),
     Decision: entry.decision,
     Status: entry.status,
     ...(entry.login && { AuthMethod: truncate(entry.login.authMethod), Subject: truncate(entry.login.subject) }),
+    ...(entry.machine && { Role: entry.machine.role, Name: truncate(entry.machine.name) }),
     ...(entry.omitted && { Omitted: entry.omitted }),
     ...(entry.discardedBytes !== undefined && { DiscardedBytes: entry.discardedBytes }),
     Prev: before.hash,

@@ -63,7 +63,7 @@ export class ApiRelay {
    */
   async forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply> {
     if (call.hops >= MAX_HOPS) throw apiError('TOO_MANY_HOPS');
-    const from = to.kind !== 'node' && hasBody(call) && (call.connection?.remoteAddress ?? call.forwardedFor);
+    const from = to.kind !== 'node' && (call.connection?.remoteAddress ?? call.forwardedFor);
     const headers = { ...carriedHeaders(call), ...(typeof from === 'string' && { [FORWARDED_FOR]: from }) };
     const request: RelayRequest = {
       id: call.id,

@@ -47,7 +47,10 @@ export class RelayedRequestHandler implements RpcContribution {
     if (context.peer.role === 'client') this.#requireForwardable(request);
     const scope = new AbortScope({ signals: [context.signal] });
     try {
-      yield* this.#respond(request, callOf(request, { body: context.body, signal: scope.signal }, readToken));
+      yield* this.#respond(
+        request,
+        callOf(request, { body: context.body, signal: scope.signal, peer: context.peer }, readToken),
+      );
     } finally {
       // Aborts all remaining work for the request.
       scope.abort(new Error('the request has ended'));
@@ -115,7 +118,7 @@ async function* noBody(): AsyncGenerator<Uint8Array> {
 
 function callOf(
   { id, method, url, authToken, headers, hops }: RelayRequest,
-  { signal, body: chunks }: Pick<RpcCallContext, 'signal' | 'body'>,
+  { signal, body: chunks, peer }: Pick<RpcCallContext, 'signal' | 'body'> & Partial<Pick<RpcCallContext, 'peer'>>,
   readToken: TokenReader,
 ): ReceivedCall {
   return {
@@ -126,6 +129,7 @@ function callOf(
     header: (name) => headers?.[name] ?? '',
     hops,
     forwardedFor: headers?.[FORWARDED_FOR]?.slice(0, MAX_ADDRESS_LENGTH),
+    forwardedBy: peer?.remoteAddress,
     signal,
     chunks: () => chunks,
   };

@@ -22,6 +22,8 @@ export class PprofRoutes implements HttpRouteContribution {
       defineRoute({
         path: '/v1/agent/pprof/*',
         methods: 'any',
+        // A heap snapshot has every secret of the agent.
+        revealsSecrets: true,
         summary: 'Runtime profiles: cmdline, profile, trace, and named ones such as heap.',
         describes: {
           path: { '*': oneOf('cmdline', 'profile', 'trace', ...profiler.names) },

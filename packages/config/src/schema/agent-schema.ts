@@ -467,7 +467,7 @@ export const AGENT_SCHEMA = {
     ),
   ),
   audit: noEffect(free({ shown: { Enabled: null, Filters: null, Sinks: null } })),
-  /** Steppe only: an audit log of all write requests. */
+  /** Steppe only: an audit log of writes and of reads of secrets. */
   audit_log: block({ enabled: bool(), path: string() }, { wire: false }),
   /** Steppe only: which instances the API returns for a service. */
   service_discovery: block(SERVICE_DISCOVERY_SETTINGS, { wire: false, isOptional: true }),

@@ -4,6 +4,7 @@ import type { AclRule, Requirement, RequestTarget } from './acl-rule.js';
 import type { ApiCall } from '../request/api-call.js';
 import type { CallerAccess } from '../request/api-request.js';
 import { callerSignal } from '../request/caller-signal.js';
+import type { AuditedRequest } from '../pipeline/ports.js';
 import { whenReady } from '../pipeline/when-ready.js';
 
 interface AccessContext {
@@ -13,6 +14,7 @@ interface AccessContext {
   readonly target: RequestTarget;
   /** `undefined` if the caller has not been resolved. */
   readonly caller: ResolvedCaller | undefined;
+  readonly audited?: AuditedRequest | undefined;
 }
 
 const VALID_TOKEN: AclRule = { requires: [], tokenErrors: 'plain' };
@@ -71,7 +73,9 @@ export class RouteAccess implements CallerAccess {
   }
 
   async demand(requirement: Requirement): Promise<void> {
-    const { call, target } = this.#context;
+    const { call, target, audited } = this.#context;
+    // The body or the object of a request can have another namespace than its URL.
+    if (typeof requirement === 'object' && 'namespace' in requirement) audited?.noteNamespace?.(requirement.namespace);
     await this.#gate.authorize(requirement, call, target);
     this.#authorized.push(requirement);
     this.#isCheckPending = false;
@@ -99,7 +103,14 @@ export class RouteAccess implements CallerAccess {
   }
 
   #resolveCaller(): ResolvedCaller | Promise<ResolvedCaller> {
-    return this.#caller ?? whenReady(this.#gate.caller(this.#context.call), (caller) => (this.#caller ??= caller));
+    return (
+      this.#caller ??
+      whenReady(this.#gate.caller(this.#context.call), (caller) => {
+        this.#context.audited?.by(caller);
+        this.#caller ??= caller;
+        return this.#caller;
+      })
+    );
   }
 }
 

@@ -26,7 +26,7 @@ export { assertUsable, loadTlsOptions } from '../listener/tls-settings.js';
 export { HTTP_METRICS } from '../metrics.js';
 export { buildApiDocument } from '../openapi/api-document.js';
 export { ApiDispatcher } from '../pipeline/api-dispatcher.js';
-export type { AuditedRequest, RequestAdmission } from '../pipeline/ports.js';
+export type { AuditedCall, AuditedRequest, AuditedRoute, RequestAdmission } from '../pipeline/ports.js';
 export { RequestPipeline } from '../pipeline/request-pipeline.js';
 export type { EncodedReply } from '../reply/encode-reply.js';
 export { encodeReply } from '../reply/encode-reply.js';

@@ -1,6 +1,6 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import type { Reply } from '../reply/reply.js';
-import type { AuditedLogin } from '../request/api-request.js';
+import type { AuditedEnrollment, AuditedLogin } from '../request/api-request.js';
 import type { ApiCall } from '../request/api-call.js';
 import type { Destination } from '../routing/destination.js';
 import type { AnyHttpRoute } from '../routing/route.js';
@@ -10,15 +10,21 @@ export interface AuditedRequest {
   /** Sets the caller once it is known. */
   readonly by: (caller: ResolvedCaller) => void;
   readonly noteLogin?: (login: AuditedLogin) => void;
+  readonly noteEnrollment?: (enrollment: AuditedEnrollment) => void;
+  /** The last call applies. */
+  readonly noteNamespace?: (namespace: string) => void;
   end(status: number): void;
 }
 
+export type AuditedCall = Pick<
+  ApiCall,
+  'id' | 'method' | 'url' | 'hops' | 'connection' | 'forwardedFor' | 'forwardedBy'
+>;
+export type AuditedRoute = Pick<AnyHttpRoute, 'path' | 'mutates' | 'revealsSecrets'>;
+
 export interface RequestAuditor {
   /** @returns `undefined` if the request is not audited */
-  begin(
-    call: Pick<ApiCall, 'id' | 'method' | 'url' | 'hops'>,
-    route: { readonly mutates: boolean; readonly path: string },
-  ): AuditedRequest | undefined;
+  begin(call: AuditedCall, route: AuditedRoute): AuditedRequest | undefined;
 }
 
 /** Forwards a request to another agent. */

@@ -8,7 +8,7 @@ import { BoundedCall, type BoundedCallDeps } from '../request/bounded-call.js';
 import type { Destination } from '../routing/destination.js';
 import type { TargetQuery, TargetResolver } from '../routing/target-resolver.js';
 import type { AclGate } from '../access/acl-gate.js';
-import type { AclRule, RequestTarget } from '../access/acl-rule.js';
+import { namespaceOf, type AclRule, type RequestTarget } from '../access/acl-rule.js';
 import { THIS_AGENT, type AgentName, type AnsweredBy, type AnsweredByRole } from '../routing/answered-by.js';
 import type { ErrorRow, ErrorTable, StatusError } from '../errors/error-table.js';
 import { apiError } from '../errors/api-error.js';
@@ -104,7 +104,9 @@ export class RequestPipeline {
   handle(received: ReceivedCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
     const route = routeFor(match, received.method);
     const call = new BoundedCall(received, route?.webSocket === true, this.#bounds);
-    const audited = this.#deps.audit.begin(call, { mutates: route?.mutates === true, path: match.entry.path });
+    const audited = this.#deps.audit.begin(call, route ?? match.entry);
+    if (audited !== undefined && route?.describes?.query?.['namespace'] !== undefined)
+      audited.noteNamespace?.(namespaceOf(query));
     const finish = (reply: Reply): Reply => {
       call.release();
       return audited === undefined ? reply : endAudit(audited, reply);
@@ -120,8 +122,7 @@ export class RequestPipeline {
 
   /** The reply to a request that is rejected before its caller is known. */
   reject(call: ReceivedCall, match: PathMatch, error: StatusError): Reply {
-    const mutates = routeFor(match, call.method)?.mutates === true;
-    const audited = this.#deps.audit.begin(call, { mutates, path: match.entry.path });
+    const audited = this.#deps.audit.begin(call, routeFor(match, call.method) ?? match.entry);
     this.#deps.gate.logDenial(call, '', error.message);
     const reply = this.fail(error);
     return audited === undefined ? reply : endAudit(audited, reply);
@@ -181,8 +182,17 @@ export class RequestPipeline {
       bounded?.chargeTo(caller);
       const parameters = route.validateFirst === true ? early : route.parameters?.(query, target.path);
       const { path } = target;
-      const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller });
-      const values = { contract: route, path, query, common, parameters, agentId: '', noteLogin: audited?.noteLogin };
+      const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller, audited });
+      const values = {
+        contract: route,
+        path,
+        query,
+        common,
+        parameters,
+        agentId: '',
+        noteLogin: audited?.noteLogin,
+        noteEnrollment: audited?.noteEnrollment,
+      };
       const request = new ApiRequest<never>(call, values, access);
       return { route, request, call, access };
     });

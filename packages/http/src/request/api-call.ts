@@ -23,6 +23,11 @@ export interface CallerConnection {
   readonly isTls: boolean;
 }
 
+export const connectionOf = ({ socket }: Pick<IncomingMessage, 'socket'>): CallerConnection => ({
+  remoteAddress: socket.remoteAddress ?? '',
+  isTls: 'encrypted' in socket,
+});
+
 /** A request as received, from a client or forwarded by another agent. */
 export interface ApiCall {
   /** Identifies the request in the logs of all agents that process it. */
@@ -38,8 +43,10 @@ export interface ApiCall {
   readonly hops: number;
   /** Absent unless the request came directly by HTTP. */
   readonly connection?: CallerConnection | undefined;
-  /** Of a forwarded write: the IP address of its caller, as the forwarding agent claims. */
+  /** Of a request forwarded to a server: the IP address of its caller, as the forwarding agent claims. */
   readonly forwardedFor?: string | undefined;
+  /** Of a forwarded request: the IP address of the agent that it came from. */
+  readonly forwardedBy?: string | undefined;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: AbortSignal;
   /** Reads the complete body; can be called more than once. The first call may set the limit. @throws BODY_TOO_LARGE */
@@ -92,8 +99,7 @@ export class HttpCall implements ReceivedCall {
   }
 
   get connection(): CallerConnection {
-    const { socket } = this.#incoming;
-    return { remoteAddress: socket.remoteAddress ?? '', isTls: 'encrypted' in socket };
+    return connectionOf(this.#incoming);
   }
 
   get signal(): AbortSignal {

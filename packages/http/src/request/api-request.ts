@@ -24,6 +24,7 @@ interface RequestValues {
   /** The id that this agent was selected by. */
   readonly agentId: string;
   readonly noteLogin?: ((login: AuditedLogin) => void) | undefined;
+  readonly noteEnrollment?: ((enrollment: AuditedEnrollment) => void) | undefined;
 }
 
 /** Gives a request access to its caller's identity and permissions. */
@@ -47,6 +48,13 @@ export interface AuditedLogin {
   readonly accessorId?: string;
 }
 
+/** A machine that has presented a genuine join token, for the audit log. */
+export interface AuditedEnrollment {
+  readonly joinTokenId: string;
+  readonly role: string;
+  readonly name: string;
+}
+
 /** A request as handlers receive it. */
 export class ApiRequest<Parameters = unknown> {
   readonly path: PathParameters;
@@ -57,6 +65,8 @@ export class ApiRequest<Parameters = unknown> {
   readonly parameters: Parameters;
   /** Adds a login to the audit record, which then counts a failure as a denial. The last call applies. */
   readonly noteLogin?: ((login: AuditedLogin) => void) | undefined;
+  /** Makes a join token the caller in the audit record. */
+  readonly noteEnrollment?: ((enrollment: AuditedEnrollment) => void) | undefined;
   /** Lets the permissions and bodies of built-in routes verify that the route declares them. */
   readonly contract?: HandlerContract | undefined;
   readonly #call: ApiCall;
@@ -71,6 +81,7 @@ export class ApiRequest<Parameters = unknown> {
     this.common = values.common;
     this.parameters = values.parameters as Parameters;
     this.noteLogin = values.noteLogin;
+    this.noteEnrollment = values.noteEnrollment;
     this.#agentId = values.agentId;
     this.#call = call;
     this.#access = access;
@@ -107,7 +118,7 @@ export class ApiRequest<Parameters = unknown> {
   }
 
   /**
-   * The IP address of the caller, also for forwarded writes; empty if it is unknown. Client agents can forge it, so it
+   * The IP address of the caller, also for forwarded requests; empty if it is unknown. Client agents can forge it, so it
    * must not grant anything.
    */
   get callerAddress(): string {

@@ -31,6 +31,7 @@ export class BoundedCall implements ApiCall {
   readonly url: string;
   readonly hops: number;
   readonly forwardedFor: string | undefined;
+  readonly forwardedBy: string | undefined;
   readonly #received: ReceivedCall;
   readonly #deps: BoundedCallDeps;
   readonly #isInteractive: boolean;
@@ -45,6 +46,7 @@ export class BoundedCall implements ApiCall {
     this.url = received.url;
     this.hops = received.hops;
     this.forwardedFor = received.forwardedFor;
+    this.forwardedBy = received.forwardedBy;
     this.#received = received;
     this.#isInteractive = isInteractive;
     this.#deps = deps;

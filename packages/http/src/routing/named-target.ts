@@ -100,6 +100,8 @@ export const callTo = (call: ApiCall, url: string): ApiCall => ({
   url,
   token: call.token,
   hops: call.hops,
+  connection: call.connection,
+  forwardedFor: call.forwardedFor,
   signal: call.signal,
   header: (name) => call.header(name),
   body: (limits) => call.body(limits),

@@ -41,6 +41,8 @@ export interface RouteContract<Parameters = unknown> {
   readonly cors?: boolean;
   /** Whether replies may contain secrets, so that pages of other origins need an ACL token to read them. Default false. */
   readonly confidential?: boolean;
+  /** Whether replies to `GET` hand out secrets, so that the audit log records these reads. Default false. */
+  readonly revealsSecrets?: boolean;
   /**
    * Whether the route exchanges messages over a WebSocket: the messages of the client are the lines of its body, and each
    * line of the reply is a message. Default false.

@@ -7,7 +7,7 @@ import type { WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
 import type { BrowserRequest, OriginGuard } from '../access/origin-guard.js';
 import { encodeReply } from '../reply/encode-reply.js';
-import type { ReceivedCall } from '../request/api-call.js';
+import { connectionOf, type ReceivedCall } from '../request/api-call.js';
 import { presentedToken } from '../request/presented-token.js';
 import { Query } from '../request/query.js';
 import { routeFor, type PathMatch, type RouteTable } from '../routing/route-table.js';
@@ -72,6 +72,7 @@ export class WebSocketCalls {
   async #serve(upgrade: UpgradeRequest, match: PathMatch, client: WebSocket, socket: Duplex): Promise<void> {
     const { headers, url } = upgrade;
     const { pipeline, origins } = this.#deps;
+    const connection = connectionOf(upgrade);
     const end = new AbortController();
     this.#open.add(end);
     const input = new WebSocketInput(client, socket, this.#deps.clock);
@@ -82,7 +83,7 @@ export class WebSocketCalls {
     try {
       const query = new Query(url.slice(pathOf(url).length + 1));
       const token = query.get('ws_handshake') === 'true' ? await this.#handshake(messages) : presentedToken(headers);
-      const call = callOf(url, { token, messages, signal: end.signal });
+      const call = { ...callOf(url, { token, messages, signal: end.signal }), connection };
       const route = routeFor(match, call.method);
       const rejection = route && origins.check(upgrade, route, call);
       const reply =

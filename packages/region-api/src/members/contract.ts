@@ -113,6 +113,7 @@ export const MEMBERS_API = defineResource({
       // Nomad: every method is accepted.
       methods: 'any',
       summary: 'List, install, use or remove a gossip encryption key, or rotate to a new one.',
+      revealsSecrets: true,
       body: KEY_BODY,
       describes: {
         methods: ['GET', 'PUT'],

@@ -38,6 +38,7 @@ export const SNAPSHOTS_API = defineResource({
       commonParameters: true,
       answeredBy: LEADER_OF_REGION,
       acl: SAVE_SNAPSHOT,
+      revealsSecrets: true,
     }),
     restore: defineContract({
       path: '/v1/operator/snapshot',

@@ -55,7 +55,7 @@ export const LOCK_BODY = decodedBody(
 );
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION, cors: true, confidential: true } as const;
-const ONE = { ...COMMON, path: '/v1/var/:path+' } as const;
+const ONE = { ...COMMON, path: '/v1/var/:path+', revealsSecrets: true } as const;
 
 /** `/v1/vars` and `/v1/var/…`: encrypted key-value items for jobs and users. */
 export const VARIABLES_API = defineResource({

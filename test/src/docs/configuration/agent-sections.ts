@@ -66,7 +66,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       'log_stream.max_total': 'Maximum number of concurrent log streams on the agent.',
       'event_stream.max_per_token': 'Maximum number of concurrent event streams per ACL token.',
       'event_stream.max_total': 'Maximum number of concurrent event streams on the agent.',
-      'audit_log.enabled': 'Records every write request in an audit log.',
+      'audit_log.enabled': 'Records writes and reads of secrets in an audit log.',
       'audit_log.path': 'File of the audit log; required if it is enabled.',
     },
   },

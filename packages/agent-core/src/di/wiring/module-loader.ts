@@ -37,7 +37,7 @@ const POINTS: ReadonlyMap<ServiceIdentifier, Members> = new Map<ServiceIdentifie
   [SecretProvider, { method: 'read', optional: ['version'] }],
   [TemplateFunction, { method: 'call', optional: ['ttlMs'] }],
 ]);
-const ROUTE: Members = { optional: ['acl', 'answeredBy', 'confidential', 'describes', 'mutates'] };
+const ROUTE: Members = { optional: ['acl', 'answeredBy', 'confidential', 'describes', 'mutates', 'revealsSecrets'] };
 
 const TOKEN_NAMES: ReadonlySet<string> = new Set(
   [...POINTS.keys(), HttpRouteContribution].map((token) => /\b(\w+)\)$/.exec(String(token))?.[1] ?? ''),

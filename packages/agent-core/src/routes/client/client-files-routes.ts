@@ -60,6 +60,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
       defineRoute({
         ...common,
         path: '/v1/client/fs/logs/:id',
+        revealsSecrets: true,
         summary: 'Read or follow the output of a task.',
         describes: {
           query: {
@@ -84,6 +85,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
       defineRoute({
         ...common,
         path: '/v1/client/fs/stream/:id',
+        revealsSecrets: true,
         summary: 'Read and follow a file of an allocation.',
         describes: {
           query: { ...PATH, follow: { ...FLAG, description: 'Default: `true`.' }, ...PLAIN, ...RANGE },
@@ -112,6 +114,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
       defineRoute({
         ...common,
         path: '/v1/client/fs/cat/:id',
+        revealsSecrets: true,
         summary: 'Read a file of an allocation.',
         describes: { query: PATH, reply: CONTENT },
         acl: checkedLater(READ_FS),
@@ -126,6 +129,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
       defineRoute({
         ...common,
         path: '/v1/client/fs/readat/:id',
+        revealsSecrets: true,
         summary: 'Read part of a file of an allocation.',
         describes: {
           query: {
