@@ -7,7 +7,7 @@ import {
 } from '@steppe/certificates';
 import { agentNames } from '@steppe/certificates/internal';
 import { createTempDirectory, eventually, ownLoopbackHost } from '@steppe/testing';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -38,6 +38,8 @@ interface CallOptions {
   readonly token?: string;
   readonly from?: string;
   readonly ca?: string;
+  /** The files of a client certificate. Default: the agent's own, if it demands one. */
+  readonly as?: Machine['file'];
 }
 
 interface Answer {
@@ -96,7 +98,16 @@ async function startMachine(
   const agent = await (role === 'server'
     ? embedAgent(cluster, [SERVER_ROLE, tls, settings], { ...options, host })
     : embedWorker(cluster, `${tls} ${settings}`, { ...options, host }));
-  return { ...agent, file, call: (path, given) => call(host, role, path, { ca: ca.certificate, ...given }) };
+  return {
+    ...agent,
+    file,
+    call: (path, given) =>
+      call(host, role, path, {
+        ca: ca.certificate,
+        ...(settings.includes('verify_https_client') && { as: file }),
+        ...given,
+      }),
+  };
 }
 
 /** Writes the files of an agent to a new directory in `parent`. Its certificate lasts ten hours. */
@@ -119,9 +130,10 @@ export async function writeTlsFiles(
 }
 
 async function call(host: string, role: string, path: string, options: CallOptions): Promise<Answer> {
-  const { body, method = body === undefined ? 'GET' : 'PUT', token = '', from, ca } = options;
+  const { body, method = body === undefined ? 'GET' : 'PUT', token = '', from, ca, as } = options;
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const tls = { ca, servername: `${role}.global.nomad`, agent: false };
+    const own = as && { cert: readFileSync(as('cert')), key: readFileSync(as('key')) };
+    const tls = { ca, ...own, servername: `${role}.global.nomad`, agent: false };
     const headers = { 'X-Nomad-Token': token };
     request({ host, port: 4_646, path, method, headers, localAddress: from, ...tls }, resolve)
       .on('error', reject)

@@ -342,6 +342,7 @@ const rows: readonly Row[] = [
   })),
   { path: '/v1/node/none/allocations', type: JSON_TYPE, shows: [] },
   { method: 'PUT', path: '/v1/node/none/evaluate', status: 404, type: TEXT, shows: 'node not found' },
+  { method: 'PUT', path: '/v1/node/none/evict', status: 404, type: TEXT, shows: 'node not found' },
   { method: 'PUT', path: '/v1/node/none/purge', status: 404, type: TEXT, shows: 'node not found' },
   { path: '/v1/namespaces', type: JSON_TYPE, shows: [{ Name: 'default' }] },
   { method: 'PUT', path: '/v1/namespace', body: '{"Name":"dev"}', shows: '' },

@@ -31,6 +31,7 @@ skipUnless(
   let worker: BuiltAgent;
   let viaFollower: LoginApi;
   let viaWorker: LoginApi;
+  let root: string;
   let sso: string;
   let ci: string;
 
@@ -42,7 +43,7 @@ skipUnless(
     const start = (name: string, host: string): Promise<BuiltAgent> =>
       cluster.addServer({ name, host, seeds: hosts, server, config: settings(name) }).start();
     leader = await start('first', hosts[0]);
-    const root = await new ApiClient(leader.url).bootstrapAcl();
+    root = await new ApiClient(leader.url).bootstrapAcl();
     [follower, worker] = await Promise.all([
       start('second', hosts[1]),
       cluster.addWorker({ name: 'worker', servers: hosts, config: settings('worker') }).start(),
@@ -85,6 +86,20 @@ skipUnless(
       for (const secret of [SecretID, callback.Code, provider.clientSecret, 'eyJ'])
         expect(written).not.toContain(secret);
     }
+  });
+
+  test('deleting a method ends its logins on all servers, even more than one transaction holds', async () => {
+    const keys = { JWKSURL: `${provider.issuer}/jwks`, JWKSCACert: TLS.ca, BoundAudiences: ['steppe'] };
+    const [method, presented] = [await viaFollower.addMethod('JWT', keys), await jwt()];
+    const logIn = async (): Promise<string> =>
+      (JSON.parse((await viaFollower.logIn(method, presented)).text) as { SecretID: string }).SecretID;
+    const token = await logIn();
+    for (let i = 0; i < 125; i += 1) await Promise.all(Array.from({ length: 4 }, logIn));
+    await follower.json('/v1/agent/self', { token });
+    await follower.json(`/v1/acl/auth-method/${method}`, { method: 'DELETE', token: root });
+    expect(JSON.stringify(await leader.json('/v1/acl/tokens', { token: root }))).not.toContain(`"JWT-${method}"`);
+    for (const server of [leader, follower])
+      await eventually(() => expect(server.json('/v1/agent/self', { token })).rejects.toThrow('403'));
   });
 
   test('logins continue after the provider has rotated its keys and restarted', async () => {

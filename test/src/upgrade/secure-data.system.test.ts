@@ -139,6 +139,20 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     await eventually(async () => expect(await allocations()).toMatchObject([{ ClientStatus: 'running' }]));
   });
 
+  test('a login of the release ends with its method', async () => {
+    await region.run('server', ['acl', 'auth-method', 'delete', 'ci']);
+    await expect(region.run('worker', ['acl', 'token', 'self'])).rejects.toThrow(/403|Permission denied/);
+  });
+
+  test('a node that the release has admitted loses its certificate and its join token by an eviction', async () => {
+    const report = await region.run('server', ['node', 'evict', 'worker']);
+    expect(report).toContain('refuse its secret, its certificate');
+    expect(report).toContain('vault-role');
+    await expect(region.join('renamed', issued.joinToken, '-no-start', '-http-port=4657')).rejects.toThrow(
+      'was revoked',
+    );
+  });
+
   test('the region keeps its identity, and the audit log its chain', async () => {
     await region.stop();
     expect(stored.rows(REGION_IDENTITY)).toHaveLength(1);

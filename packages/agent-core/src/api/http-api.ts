@@ -31,6 +31,7 @@ import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Express } from 'express';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
+import type { TLSSocket } from 'node:tls';
 import type { AuditLog } from '../audit/audit-log.js';
 import type { AgentIdentity } from '../identity/agent-identity.js';
 import { OperationMeter } from '../metrics/operation-meter.js';
@@ -55,6 +56,7 @@ export interface HttpApiDeps {
   readonly errorTables: readonly ErrorTable[];
   readonly audit: AuditLog;
   readonly admission?: RequestAdmission | undefined;
+  readonly certificateCheck?: ((socket: TLSSocket) => void) | undefined;
   readonly mounted: MountedRoutes;
   readonly targets: TargetResolver;
   readonly relay: ApiRelay;
@@ -138,6 +140,7 @@ export class HttpApi implements Startable, Reloadable {
       {
         handler,
         onUpgrade: this.upgradeHandlerAt(''),
+        onClientCertificate: deps.certificateCheck,
         onParseError: parseErrors.respond,
         onStop,
         clock,

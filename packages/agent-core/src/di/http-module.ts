@@ -16,6 +16,7 @@ import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { AGENT_ERRORS } from '../routes/errors.js';
 import {
   AgentIdentity,
+  ClientCertificateCheck,
   DefaultHttpErrorMapper,
   ErrorTable,
   ExpressApp,
@@ -81,6 +82,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       relayHandler: RelayedRequestHandler,
       audit: AuditLog,
       admission: optional(RequestAdmission),
+      certificateCheck: optional(ClientCertificateCheck),
       mounted: MountedRoutes,
       listener: optional(HttpListenerSwitch),
       clock: Clock,

@@ -1,4 +1,5 @@
 import { token } from '@steppe/runtime/di';
+import type { TLSSocket } from 'node:tls';
 import type * as http from '@steppe/http';
 import type { RequestAdmission as RequestAdmissionType } from '@steppe/http/internal';
 import type { Express } from 'express';
@@ -78,3 +79,6 @@ export const TokenSubstitution = token<TokenSubstitutionType>('@steppe/agent/Tok
 /** Delays and rejects requests while a server is starting. Only bound with the server role. */
 export type RequestAdmission = RequestAdmissionType;
 export const RequestAdmission = token<RequestAdmissionType>('@steppe/agent/RequestAdmission');
+
+/** Closes an HTTPS connection whose client certificate is revoked. Only servers have it. */
+export const ClientCertificateCheck = token<(socket: TLSSocket) => void>('@steppe/agent-core/ClientCertificateCheck');

@@ -7,7 +7,7 @@ export { additionsOf, checkOptions, invalidOptions } from '../di/app-options.js'
 export { wireAgent } from '../di/wiring/wire-agent.js';
 export { AgentClock } from '../clock/agent-clock.js';
 export { combineModules } from '../di/combine-modules.js';
-export { LocalMember, RequestAdmission, TokenSubstitution } from '../di/tokens.js';
+export { ClientCertificateCheck, LocalMember, RequestAdmission, TokenSubstitution } from '../di/tokens.js';
 export { isAuthoritative } from '../identity/agent-identity.js';
 export { serverDir } from '../identity/create-identity.js';
 export { FatalErrors } from '../lifecycle/fatal-errors.js';

@@ -53,6 +53,9 @@ const option = v.exactOptional(v.boolean());
 /** Only nodes that describe their identity get one. */
 const heldIdentity = v.exactOptional(HELD_IDENTITY);
 
+/** Identifies the node's certificate. The server that the node is connected to sets it for the leader. */
+const certificateKey = v.exactOptional(name);
+
 const REGISTER_REQUEST = request(
   fields({
     node: NODE_REGISTRATION,
@@ -61,12 +64,14 @@ const REGISTER_REQUEST = request(
     heldIdentity,
     /** Whether the node's agent is also a server. Ignored unless the caller is one. */
     isOfServer: option,
+    certificateKey,
   }),
 );
 const STATUS_REQUEST = nodeRequest({
   status: name,
   description: v.exactOptional(truncatedText(MAX_DESCRIPTION_LENGTH)),
   heldIdentity,
+  certificateKey,
 });
 const ALLOCATIONS_REQUEST = nodeRequest({
   ids: list(name, MAX_NODE_ITEMS),

@@ -23,6 +23,8 @@ export const joinTokenCreate = defineCommand({
       value: 'node pool',
       usage: 'node pool that the clients join, instead of the default pool',
     },
+    'node-class': { kind: 'string', usage: 'class that the clients must have; default any' },
+    datacenter: { kind: 'string', usage: 'datacenter that the clients must be in; default any' },
     description: { kind: 'string', usage: 'what the token is for' },
   },
   takes: '',
@@ -33,13 +35,18 @@ export const joinTokenCreate = defineCommand({
     if (ttl !== undefined) positiveDuration('-ttl', ttl);
     // The secret cannot be read again, so a conflict of the flags must come first.
     if (flags.json === true) formatted(flags, null);
+    const { 'node-class': nodeClass, datacenter } = flags;
+    const fixed = { ...(nodeClass && { NodeClass: nodeClass }), ...(datacenter && { Datacenter: datacenter }) };
     const token = await send('creating join token', () =>
       createCommandClient({ flags, io }).post(
         '/v1/join-tokens',
         {},
-        { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description },
+        { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description, ...fixed },
       ),
     );
+    if (token.NodeClass !== fixed.NodeClass || token.Datacenter !== fixed.Datacenter) {
+      throw new Error('Error creating join token: the leader is too old to fix a class or a datacenter');
+    }
     const command = `steppe join ${shellWord(token.Address)} ${shellWord(token.Token)}`;
     const output = formatted(flags, { ...token, Command: command });
     if (output === undefined) {
@@ -52,21 +59,32 @@ export const joinTokenCreate = defineCommand({
   },
 });
 
+const MAX_NAMES = 5;
+
+const abbreviate = (names: readonly string[]): string =>
+  names.slice(0, MAX_NAMES).join(',') + (names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '');
+
 export const joinTokenList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '',
-  help: 'Lists the join tokens, until a week after they expire. Only a management token sees those for servers.',
+  help: 'Lists the join tokens and the nodes that they admitted, until a week after they expire. Only a management token sees those for servers.',
   run: async ({ flags, io }) => {
     const tokens = await send('listing join tokens', () => createCommandClient({ flags, io }).get('/v1/join-tokens'));
     const rows = tokens.map((each) => [
       each.ID,
       each.Role,
       each.NodePool,
+      each.NodeClass ?? '',
+      each.Datacenter ?? '',
       each.Status,
       formatTime(each.ExpirationTime),
+      abbreviate(each.Nodes ?? []),
       each.Description,
     ]);
-    const table = formatColumns([['ID', 'Role', 'Node Pool', 'Status', 'Expires', 'Description'], ...rows]);
+    const table = formatColumns([
+      ['ID', 'Role', 'Node Pool', 'Class', 'DC', 'Status', 'Expires', 'Nodes', 'Description'],
+      ...rows,
+    ]);
     io.writeOut(formatted(flags, tokens) ?? `${tokens.length === 0 ? 'No join tokens found' : table}\n`);
     return 0;
   },

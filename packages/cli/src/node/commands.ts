@@ -32,6 +32,11 @@ export const NODE_GROUP: CommandGroup = {
       load: async () => (await import('./node-eligibility.js')).nodeEligibility,
     },
     {
+      name: 'node evict',
+      synopsis: "end a machine's access, and list the secrets it could read",
+      load: async () => (await import('./node-evict.js')).nodeEvict,
+    },
+    {
       name: 'node identity get',
       synopsis: 'show the claims of the identity of a node',
       load: async () => (await import('./node-identity.js')).nodeIdentityGet,

@@ -20,6 +20,7 @@ export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: DisplayO
     ['Node Pool', node.NodePool],
     ['Class', orNone(node.NodeClass)],
     ['DC', node.Datacenter],
+    ...(node.JoinTokenID ? ([['Join Token', node.JoinTokenID]] as const) : []),
     ['Drain', `${node.Drain}`],
     ['Eligibility', node.SchedulingEligibility],
     ['Status', node.Unheard === true ? 'unheard' : node.Status],

@@ -241,6 +241,17 @@ const DRAIN_RECORD = fields({
 /** The latest drain of a node, finished or not. */
 export interface DrainRecord extends Infer<typeof DRAIN_RECORD> {}
 
+/** What the introduction tokens of a node have established. */
+export const NODE_ADMISSION = fields({
+  /** The join token that admitted the node; empty if an operator created its introduction token. */
+  joinTokenId: v.string(),
+  /** Other join tokens that the machine has used. */
+  otherJoinTokenIds: list<string>(v.string()),
+  /** Empty unless its join token fixes them. */
+  nodeClass: v.string(),
+  datacenter: v.string(),
+});
+
 export const NODE = fields({
   ...DESCRIPTION.entries,
   status: v.picklist(NODE_STATUSES),
@@ -259,6 +270,8 @@ export const NODE = fields({
   identitySigningKeyId: v.exactOptional(v.string()),
   /** The name in the introduction token that admitted the node, which may have been renamed since. */
   introducedAs: v.exactOptional(v.string()),
+  /** Absent if the node has shown no token, or only to an earlier release. */
+  admission: v.exactOptional(NODE_ADMISSION),
   events: list<NodeEvent>(EVENT),
 });
 /** A registered node: its own description and what the servers add to it. */

@@ -3,7 +3,7 @@
  * that commands and libraries start without loading Valibot.
  * @packageDocumentation
  */
-export { NODE, NODE_REGISTRATION, NODE_RESOURCES, nodeId } from '../node/node.js';
+export { NODE, NODE_ADMISSION, NODE_REGISTRATION, NODE_RESOURCES, nodeId } from '../node/node.js';
 export {
   ALLOCATIONS_QUERY,
   DISK_QUERY,

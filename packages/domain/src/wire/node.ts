@@ -126,6 +126,7 @@ export const NODE_JSON = computed<Node>('Node')({
   HTTPAddr: field(TEXT, (node) => node.httpAddress),
   HostNetworks: field(orNull(mapOf(HOST_NETWORK)), (node) => unlessEmpty(node.hostNetworks ?? {})),
   IdentitySigningKeyID: field(TEXT, (node) => node.identitySigningKeyId ?? ''),
+  JoinTokenID: optionalField(TEXT, (node) => node.admission?.joinTokenId || undefined),
   LastAllocUpdateIndex: field(INTEGER, (node) => node.lastAllocUpdateIndex ?? 0),
   LastMissedHeartbeatIndex: field(INTEGER, (node) => node.lastMissedHeartbeatIndex ?? 0),
   Links: field(TEXT_MAP, () => ({})),

@@ -44,6 +44,8 @@ export interface HttpListenerDeps {
   readonly onUpgrade?: UpgradeHandler;
   /** Responds to requests that the HTTP parser rejects. */
   readonly onParseError: (error: Error, socket: Duplex) => void;
+  /** Gets each connection with a verified client certificate, and closes it if that is revoked. */
+  readonly onClientCertificate?: ((socket: TLSSocket) => void) | undefined;
   /** Ends live streams so that their connections can close. */
   readonly onStop: () => void;
   readonly clock: Clock;
@@ -235,6 +237,8 @@ export class HttpListener implements Startable {
     server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
       this.#guard.setExclusive(socket, true),
     );
+    if (tls?.requestCert === true)
+      server.on('secureConnection', (socket: TLSSocket) => this.#deps.onClientCertificate?.(socket));
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#handshakes.get(rawSocket(socket as Socket))?.cancel();
       if (hasTooManyHeaders(request)) return void socket.destroy();

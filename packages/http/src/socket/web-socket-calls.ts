@@ -2,6 +2,7 @@ import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
@@ -23,7 +24,7 @@ export interface WebSocketCallsDeps {
   readonly clock: Clock;
 }
 
-type UpgradeRequest = BrowserRequest & { readonly url: string };
+type UpgradeRequest = BrowserRequest & Pick<IncomingMessage, 'socket'> & { readonly url: string };
 
 /** Maximum size of a client message and of a close reason, in bytes. */
 const MAX_MESSAGE = 1024 * 1024;

@@ -11,7 +11,15 @@ import { agentNames, parseJoinToken, regionProof } from '@steppe/certificates/in
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, secretDigest } from '@steppe/domain';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
-import { admittedPool, type IntroductionTokens, type JoinTokens } from '@steppe/region/internal';
+import type { ApiRequest } from '@steppe/http';
+import {
+  admittedPool,
+  certificateKey,
+  isEvicted,
+  lastPurgeMs,
+  type IntroductionTokens,
+  type JoinTokens,
+} from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { NODE_SECRETS, NODES, type StateReader, type StateStore } from '@steppe/state';
 import { FORMER_NODES, type JoinToken } from '@steppe/state/internal';
@@ -45,7 +53,7 @@ interface Enrolled extends IssuedCertificate {
   /** For a node that the region knows. */
   readonly proof?: string;
   /** For a client. */
-  readonly introduction?: { readonly token: Secret; readonly nodePool: string };
+  readonly introduction?: { readonly token: Secret } & Pick<JoinToken, 'nodePool' | 'nodeClass' | 'datacenter'>;
 }
 
 /** Decides who gets a certificate, and with which names. */
@@ -64,12 +72,13 @@ export class Enrollment {
   }
 
   /** Stores nothing, so it can be repeated. @throws the errors of `JOIN_ERRORS`, ISSUER_MISSING */
-  async enroll(asked: EnrollmentRequest, from: string): Promise<Enrolled> {
+  async enroll(asked: EnrollmentRequest, from: string, audit?: ApiRequest['noteEnrollment']): Promise<Enrolled> {
     const { tokens, issuer, logger } = this.#deps;
     const { id, secret } = parseJoinToken(asked.token.reveal());
     const state = await this.#readConfirmedState();
     const token = tokens.find(state, id, new Secret(secret));
     if (token === undefined) throw joinError('JOIN_TOKEN_UNKNOWN');
+    audit?.({ joinTokenId: id, role: asked.role, name: asked.name });
     const fields = { role: asked.role, name: asked.name, from, join_token_id: id };
     // It is read once, so that a rotation cannot come between the check and the use.
     const authority = await issuer.authority();
@@ -93,7 +102,7 @@ export class Enrollment {
     const applicant = { node: { id: nodeId, name: '', nodePool: '' }, digest: secretDigest(new Secret(secretId)) };
     // A node that was off until its certificate expired has usually been garbage-collected too.
     if (admittedPool(state, applicant, this.#deps.clock.now()) === undefined) throw joinError('RENEWAL_REFUSED');
-    const issued = await this.#issueClientCertificate(request, from, await this.#deps.issuer.authority());
+    const issued = await this.#issueClientCertificate(nodeId, request, from, await this.#deps.issuer.authority());
     this.#deps.logger.info('renewed the certificate of a node', { node_id: nodeId, from });
     return issued;
   }
@@ -113,7 +122,10 @@ export class Enrollment {
     if (status === 'revoked') return joinError('JOIN_TOKEN_REVOKED', inSeconds(token.revokedAtMs));
     if (status === 'expired') return joinError('JOIN_TOKEN_EXPIRED', inSeconds(token.expiresAtMs), role);
     if (token.role !== role) return joinError('JOIN_TOKEN_WRONG_ROLE', token.role, role);
-    if (role === 'client') return nodeNameRefusal(state, name, nodeId);
+    if (role === 'client')
+      return token.createdAtMs > lastPurgeMs(state, { id: nodeId, name })
+        ? nodeNameRefusal(state, name, nodeId)
+        : joinError('JOIN_TOKEN_BEFORE_PURGE');
     // Without ACLs, anybody could have restored a snapshot with a token of their own.
     if (!this.#deps.config().acl.enabled) return joinError('JOIN_TOKEN_NEEDS_ACLS');
     const namesake = this.servers().find(({ member, region }) => member.name === `${name}.${region}`)?.member;
@@ -138,20 +150,21 @@ export class Enrollment {
   }
 
   async #enrollNewNode(
-    { name, request }: EnrollmentRequest,
+    { name, nodeId, request }: EnrollmentRequest,
     joinToken: JoinToken,
     from: string,
     authority: CertificateAuthority,
   ): Promise<Enrolled> {
-    const issued = await this.#issueClientCertificate(request, from, authority);
+    const issued = await this.#issueClientCertificate(nodeId, request, from, authority);
     const { introductions, clock } = this.#deps;
-    const { id: joinTokenId, nodePool, expiresAtMs } = joinToken;
+    const { id: joinTokenId, nodePool, nodeClass = '', datacenter = '', expiresAtMs } = joinToken;
     const ttlMs = Math.min(Math.max(expiresAtMs - clock.now(), INTRODUCTION_TTL_MS.min), INTRODUCTION_TTL_MS.max);
     const token = await introductions.mint({ nodeName: name, nodePool, ttlMs, joinTokenId });
-    return { ...issued, introduction: { token, nodePool } };
+    return { ...issued, introduction: { token, nodePool, nodeClass, datacenter } };
   }
 
   async #issueClientCertificate(
+    nodeId: string,
     request: string,
     from: string,
     authority: CertificateAuthority,
@@ -162,7 +175,14 @@ export class Enrollment {
       // These include the address of a load balancer, through which the client may have come.
       ...(await issuer.readOwnNames()).addresses,
     ];
-    return issuer.issue(request, agentNames('client', config().region, clientAddresses(from, ofServers)), authority);
+    const issued = await issuer.issue(
+      request,
+      agentNames('client', config().region, clientAddresses(from, ofServers)),
+      authority,
+    );
+    if (isEvicted(this.#deps.state.snapshot(), nodeId, certificateKey(issued.certificate)))
+      throw joinError('NODE_EVICTED');
+    return issued;
   }
 }
 

@@ -29,6 +29,14 @@ export const JOIN_ERRORS = {
     text: (has: string, asked: string) =>
       `the join token has the wrong role: it is for a ${has}, not for a ${asked}; ${another(asked)}`,
   },
+  JOIN_TOKEN_BEFORE_PURGE: {
+    status: 403,
+    text: `the join token is older than the purge of a node with this ID or name; ${another('client')}`,
+  },
+  NODE_EVICTED: {
+    status: 403,
+    text: 'this machine was evicted, and can only return as a new node: save its volumes, run "steppe leave -uninstall -delete-data", and join again',
+  },
   SERVER_NAME_TAKEN: {
     status: 409,
     text: (name: string, address: string) => `a live server at ${address} already has the name "${name}"`,

@@ -7,6 +7,7 @@ import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import type { JoinTokens } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import { NODES } from '@steppe/state';
 import { JOIN_TOKENS, type JoinToken } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
@@ -45,11 +46,13 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   }
 
   async listTokens(request: ApiRequest): Promise<Reply> {
-    const read = await readRows(this.#deps.reads, request, [{ table: JOIN_TOKENS }]);
+    const read = await readRows(this.#deps.reads, request, [{ table: JOIN_TOKENS }, { table: NODES }]);
     const tokens = this.#deps.tokens.list(read.value, await resolveManagedRoles(request));
     const ca = await this.#deps.issuer.authority().then(issuingCaOf, () => undefined);
+    const admitted = new Map(tokens.map(({ id }): [string, string[]] => [id, []]));
+    for (const { name, admission } of read.value.rows(NODES)) admitted.get(admission?.joinTokenId ?? '')?.push(name);
     return json(
-      tokens.map((token) => this.#encode(token, ca)),
+      tokens.map((token) => this.#encode(token, ca, admitted.get(token.id)?.toSorted())),
       readHeaders(read),
     );
   }
@@ -106,7 +109,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     const { enrollment, endpoints, config } = this.#deps;
     const from = tlsCaller(request);
     const asked = await ENROLLMENT_BODY.read(request);
-    const { certificate, ca, secrets, introduction, proof } = await enrollment.enroll(asked, from);
+    const { certificate, ca, secrets, introduction, proof } = await enrollment.enroll(asked, from, request.noteEnrollment);
     const { acl, region, datacenter, server, tls } = config();
     const reply = {
       ACLEnabled: acl.enabled,
@@ -118,6 +121,11 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       Servers: enrollment.servers().map(encodeServer),
       ...(introduction && { IntroductionToken: introduction.token.reveal(), NodePool: introduction.nodePool }),
       ...(proof && { RegionProof: proof }),
+      ...(introduction?.nodeClass && { NodeClass: introduction.nodeClass }),
+      ...(introduction?.datacenter && {
+        Datacenter: introduction.datacenter,
+        FixedDatacenter: introduction.datacenter,
+      }),
       ...(secrets && {
         CAKey: secrets.caKey.reveal(),
         CertificateTTL: formatDurationMs(tls.certificateTtlMs),
@@ -136,11 +144,11 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     return json({ CA: ca, Certificate: certificate });
   }
 
-  #encode(token: Omit<JoinToken, 'createIndex' | 'modifyIndex'>, ca?: IssuingCa) {
+  #encode(token: Omit<JoinToken, 'createIndex' | 'modifyIndex'>, ca?: IssuingCa, nodes?: readonly string[]) {
     const { tokens } = this.#deps;
     const status = tokens.statusOf(token);
     const isOutdated = status === 'active' && ca !== undefined && tokens.predates(token, ca);
-    return encodeJoinToken({ ...token, status: isOutdated ? 'revoked' : status });
+    return encodeJoinToken({ ...token, nodes, status: isOutdated ? 'revoked' : status });
   }
 }
 

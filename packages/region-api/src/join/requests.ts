@@ -48,13 +48,22 @@ async function readFields(request: ApiRequest): Promise<Fields> {
 function decodeTokenRequest(fields: Fields): {
   readonly role: AgentRole;
   readonly nodePool: string;
+  readonly nodeClass: string;
+  readonly datacenter: string;
   readonly description: string;
   readonly ttlMs: number;
 } {
   const role = roleOf(fields);
   const description = line(fields, 'Description', '');
   const ttlMs = parseTtl(text(fields, 'TTL', '') || DEFAULT_TTL[role]);
-  return { role, nodePool: poolOf(fields, role), description, ttlMs };
+  return {
+    role,
+    nodePool: poolOf(fields, role),
+    nodeClass: fixedName(fields, 'NodeClass', role),
+    datacenter: fixedName(fields, 'Datacenter', role),
+    description,
+    ttlMs,
+  };
 }
 
 function decodeEnrollment(fields: Fields): EnrollmentRequest {
@@ -103,6 +112,13 @@ function poolOf(fields: Fields, role: AgentRole): string {
   if (role === 'server' && pool !== '') throw invalid('NodePool applies only to tokens for clients');
   if (role === 'server' || (/^[\w-]{1,128}$/.test(pool) && pool !== ALL_NODE_POOL)) return pool;
   throw invalid(`NodePool must have up to 128 letters, digits, dashes and underscores, and not be "${ALL_NODE_POOL}"`);
+}
+
+function fixedName(fields: Fields, name: string, role: AgentRole): string {
+  const value = text(fields, name, '');
+  if (role === 'server' && value !== '') throw invalid(`${name} applies only to tokens for clients`);
+  if (/^[\w.-]{0,128}$/.test(value)) return value;
+  throw invalid(`${name} must have up to 128 letters, digits, dots, dashes and underscores`);
 }
 
 function hostsOf(fields: Fields): readonly string[] {

@@ -1,4 +1,4 @@
-import { computed, described, encoderOf, field, sharedFields } from '@steppe/domain/internal';
+import { computed, described, encoderOf, field, optionalField, sharedFields } from '@steppe/domain/internal';
 import type { ServerMember } from '@steppe/gossip';
 import { FLAG, listOf, named, objectOf, oneOf, orNull, TEXT, TIME } from '@steppe/http/schema';
 import type { JoinTokens } from '@steppe/region/internal';
@@ -8,6 +8,7 @@ import { joinHostPort } from '@steppe/values/internal';
 
 const ROLE = oneOf('server', 'client');
 const POOL = described(TEXT, 'The pool that its clients are admitted to; empty for servers.');
+const FIXED = described(TEXT, 'The value that the clients of the join token must have; absent for any.');
 const CSR = described(TEXT, 'A certificate request in PEM. Only its public key is used.');
 const CA = described(TEXT, 'The trusted CAs, in PEM.');
 
@@ -15,16 +16,24 @@ type ShownToken = Unindexed<JoinToken> & { readonly status: ReturnType<JoinToken
 
 const TOKEN = sharedFields<ShownToken>()({
   CreateTime: field(TIME, (token) => token.createdAtMs),
+  Datacenter: optionalField(FIXED, (token) => token.datacenter || undefined),
   Description: field(TEXT, (token) => token.description),
   ExpirationTime: field(TIME, (token) => token.expiresAtMs),
   ID: field(TEXT, (token) => token.id),
+  NodeClass: optionalField(FIXED, (token) => token.nodeClass || undefined),
   NodePool: field(POOL, (token) => token.nodePool),
   RevokeTime: field(orNull(TIME), (token) => (token.revokedAtMs > 0 ? token.revokedAtMs : null)),
   Role: field(ROLE, (token) => token.role),
   Status: field(oneOf('active', 'expired', 'revoked'), (token) => token.status),
 });
 
-export const JOIN_TOKEN = computed<ShownToken>('JoinToken')(TOKEN);
+export const JOIN_TOKEN = computed<ShownToken & { readonly nodes: readonly string[] | undefined }>('JoinToken')({
+  ...TOKEN,
+  Nodes: optionalField(
+    listOf(described(TEXT, 'In lists: the name of a registered node that the token has admitted.')),
+    (token) => token.nodes,
+  ),
+});
 export const encodeJoinToken = encoderOf(JOIN_TOKEN);
 
 export const JOIN_TOKEN_REQUEST = named(
@@ -32,7 +41,9 @@ export const JOIN_TOKEN_REQUEST = named(
   objectOf(
     { Role: ROLE },
     {
+      Datacenter: FIXED,
       Description: TEXT,
+      NodeClass: FIXED,
       NodePool: described(TEXT, 'Only for clients. Default: `default`.'),
       TTL: described(TEXT, 'A duration such as `30m`. Default: 1h for servers, 24h for clients.'),
     },
@@ -103,9 +114,11 @@ export const ENROLLMENT = named(
     {
       CAKey: TEXT,
       CertificateTTL: TEXT,
+      FixedDatacenter: FIXED,
       GossipKeys: listOf(TEXT),
       IntroductionToken: described(TEXT, 'Admits a client with this name to the pool of the join token.'),
       IntroductionEnforcement: TEXT,
+      NodeClass: FIXED,
       NodePool: TEXT,
       RegionProof: described(TEXT, 'Shows a client that joins again that the region knows the secret of its node.'),
       SingleServer: FLAG,

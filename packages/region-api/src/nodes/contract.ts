@@ -1,13 +1,22 @@
-import { apiError, defineContract, defineRoute, LEADER_OF_REGION, NODE_READ, NODE_WRITE } from '@steppe/http';
+import {
+  apiError,
+  defineContract,
+  defineRoute,
+  LEADER_OF_REGION,
+  NODE_READ,
+  NODE_WRITE,
+  ONLY_LEADER_OF_REGION,
+} from '@steppe/http';
 import { withFilters } from '@steppe/http/internal';
 import { FLAG, listOf } from '@steppe/http/schema';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import { ALLOCATION } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
+import { EACH_VARIABLE } from '../variables/contract.js';
 import { NODE_ERRORS } from './errors.js';
 import { nodeStubOptions } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
-import { INTRODUCTION_TOKEN, NODE, NODE_CHANGED, NODE_COUNT, NODE_STUB } from './schemas.js';
+import { INTRODUCTION_TOKEN, NODE, NODE_CHANGED, NODE_COUNT, NODE_EVICTION, NODE_STUB } from './schemas.js';
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const INTRODUCTION_PATH = '/v1/acl/identity/client-introduction-token';
@@ -83,6 +92,15 @@ export const NODES_API = defineResource({
       summary: 'Purge a node.',
       describes: { reply: NODE_CHANGED },
       acl: NODE_WRITE,
+    }),
+    evict: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id/evict',
+      methods: ['PUT', 'POST'],
+      summary: 'End the access of a node, given by ID, prefix or name, and list the secrets that it could read.',
+      describes: { reply: NODE_EVICTION },
+      answeredBy: ONLY_LEADER_OF_REGION,
+      acl: withFilters(NODE_WRITE, READ_ALLOCATION, EACH_VARIABLE),
     }),
     createIntroductionToken: defineContract({
       ...COMMON,

@@ -1,8 +1,9 @@
+import type { AgentConfig } from '@steppe/config';
 import { encodeNode, type Node } from '@steppe/domain';
 import { hasDiskPressure, isUnheard } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import { regionError, type NodeAvailability, type NodeChange, type StateReads } from '@steppe/region';
-import type { IntroductionTokens, NodeIdentities, NodeOperations } from '@steppe/region/internal';
+import type { IntroductionTokens, NodeEvictions, NodeIdentities, NodeOperations } from '@steppe/region/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
@@ -17,16 +18,19 @@ import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
+import { LIST_VARIABLE } from '../variables/contract.js';
 import type { NODES_API } from './contract.js';
 import { nodeStub, type NodeStubOptions } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
-import { encodeNodeChange } from './schemas.js';
+import { encodeNodeChange, encodeNodeEviction } from './schemas.js';
 
 interface NodeHandlersDeps {
   readonly view: ClusterView;
   readonly reads: StateReads;
   readonly availability: NodeAvailability;
   readonly operations: NodeOperations;
+  readonly evictions: NodeEvictions;
+  readonly config: AgentConfig;
   readonly introductions: IntroductionTokens;
   readonly identities: NodeIdentities;
 }
@@ -92,6 +96,25 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
 
   async purge(request: ApiRequest): Promise<Reply> {
     return nodeChanged(await this.#deps.operations.purge(idOf(request).toLowerCase()));
+  }
+
+  async evict(request: ApiRequest): Promise<Reply> {
+    const { evictions, config } = this.#deps;
+    const acl = await request.permissions();
+    const mayRead = READ_ALLOCATION.predicate(request, acl);
+    const mayList = LIST_VARIABLE.predicate(request, acl);
+    const { index, value } = await evictions.evict(idOf(request));
+    const exposures = value.exposures.filter(({ kind, namespace, name }) =>
+      kind === 'variable' ? mayList({ namespace, path: name }) : namespace === '' || mayRead(namespace),
+    );
+    const shown = {
+      ...value,
+      exposures,
+      hiddenExposures: value.exposures.length - exposures.length,
+      hasAcls: config.acl.enabled,
+      isStrict: config.server.clientIntroduction.enforcement.toLowerCase() === 'strict',
+    };
+    return json(encodeNodeEviction(shown), { 'X-Nomad-Index': `${index}` });
   }
 
   async createIntroductionToken(request: ApiRequest): Promise<Reply> {

@@ -1,6 +1,13 @@
 import { AgentConfig } from '@steppe/config/di';
 import { NodeAvailability, NodeDrainer, StateReads } from '@steppe/region';
-import { IntroductionTokens, NodeIdentities, NodeJwts, NodeOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import {
+  IntroductionTokens,
+  NodeEvictions,
+  NodeIdentities,
+  NodeJwts,
+  NodeOperations,
+  SEARCH_CONTEXTS,
+} from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -9,6 +16,11 @@ import { NODES_API } from './contract.js';
 import { NodeHandlers } from './handlers.js';
 
 export const nodesModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(NodeEvictions),
+    { state: StateStore, clock: Clock, random: Random, logger: namedLogger('nomad') },
+    (deps) => new NodeEvictions(deps),
+  );
   provide(
     bind(NodeOperations),
     { state: StateStore, clock: Clock, random: Random },
@@ -53,6 +65,8 @@ export const nodesModule = new ContainerModule(({ bind }) => {
       reads: StateReads,
       availability: NodeAvailability,
       operations: NodeOperations,
+      evictions: NodeEvictions,
+      config: AgentConfig,
       introductions: IntroductionTokens,
       identities: NodeIdentities,
     },

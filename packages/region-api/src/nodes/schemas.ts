@@ -1,4 +1,4 @@
-import { computed, encoderOf, field, NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
+import { computed, described, encoderOf, field, NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
 import {
   FLAG,
   INTEGER,
@@ -9,9 +9,12 @@ import {
   oneOf,
   orNull,
   TEXT,
+  TIME,
   type JsonSchema,
 } from '@steppe/http/schema';
 import type { NodeChange } from '@steppe/region';
+import type { EvictionReport } from '@steppe/region/internal';
+import { EXPOSURE_KINDS, type Exposure } from '@steppe/state/internal';
 
 export const NODE_STUB: JsonSchema = NODE_STUB_JSON;
 export const NODE: JsonSchema = NODE_JSON;
@@ -36,6 +39,37 @@ export const NODE_CHANGED = computed<NodeChange>('NodeChange')({
   NodeModifyIndex: field(INTEGER, ({ index }) => index),
 });
 export const encodeNodeChange = encoderOf(NODE_CHANGED);
+
+const EXPOSURE = computed<Exposure>('NodeExposure')({
+  Kind: field(oneOf(...EXPOSURE_KINDS), ({ kind }) => kind),
+  Name: field(TEXT, ({ name }) => name),
+  Namespace: field(TEXT, ({ namespace }) => namespace),
+});
+
+interface ShownEviction extends EvictionReport {
+  readonly hiddenExposures: number;
+  readonly hasAcls: boolean;
+  readonly isStrict: boolean;
+}
+
+export const NODE_EVICTION = computed<ShownEviction>('NodeEviction')({
+  ACLEnabled: field(FLAG, (each) => each.hasAcls),
+  AdmissionKnown: field(
+    described(FLAG, 'If not, all join tokens that could have admitted the node are revoked.'),
+    (each) => each.isAdmissionKnown,
+  ),
+  Certificate: field(oneOf('revoked', 'shared', 'server', 'unknown'), (each) => each.certificate),
+  CertificateSharedWith: field(listOf(TEXT), (each) => each.sharedWith),
+  EvictTime: field(TIME, (each) => each.evictedAtMs),
+  Exposures: field(listOf(EXPOSURE), (each) => each.exposures),
+  HiddenExposures: field(described(INTEGER, 'Those that the caller may not see.'), (each) => each.hiddenExposures),
+  Name: field(TEXT, (each) => each.name),
+  NodeID: field(TEXT, (each) => each.nodeId),
+  OmittedExposures: field(described(INTEGER, 'Those beyond the size limit.'), (each) => each.omittedExposures),
+  RevokedJoinTokens: field(listOf(TEXT), (each) => each.revokedJoinTokenIds),
+  StrictIntroductions: field(FLAG, (each) => each.isStrict),
+});
+export const encodeNodeEviction = encoderOf(NODE_EVICTION);
 
 export const ELIGIBILITY_REQUEST = named(
   'NodeEligibilityRequest',

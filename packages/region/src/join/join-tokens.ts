@@ -12,7 +12,8 @@ const MAX_COLLECTED = 32;
 type Role = JoinToken['role'];
 type StoredToken = Omit<JoinToken, 'createIndex' | 'modifyIndex'>;
 
-interface NewJoinToken extends Pick<JoinToken, 'id' | 'role' | 'nodePool' | 'description' | 'caPin'> {
+interface NewJoinToken
+  extends Pick<JoinToken, 'id' | 'role' | 'nodePool' | 'nodeClass' | 'datacenter' | 'description' | 'caPin'> {
   readonly secret: Secret;
   readonly ttlMs: number;
 }

@@ -69,7 +69,7 @@ export interface NodeRegistryDeps {
 
 interface RegisterOptions {
   /** Runs in the transaction, before it writes. Throws to refuse the node; returns what is stored about its admission. */
-  readonly admit?: (reader: StateReader) => Pick<Node, 'identitySigningKeyId' | 'introducedAs'>;
+  readonly admit?: (reader: StateReader) => Pick<Node, 'identitySigningKeyId' | 'introducedAs' | 'admission'>;
 }
 
 const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disconnected'];

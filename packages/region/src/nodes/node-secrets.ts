@@ -1,5 +1,6 @@
 import { isSameDigest, secretDigest, type Node, type NodeCredentials } from '@steppe/domain';
 import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
+import { FORMER_NODES } from '@steppe/state/internal';
 import { SteppeError, type Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 
@@ -7,8 +8,10 @@ const mismatch = (message: string): SteppeError => new SteppeError({ code: 'NODE
 
 /** Binds a node id to the secret of its first registration. */
 export function bindSecret(tx: StateTransaction, nodeId: string, secret: Secret): void {
-  if (tx.get(NODE_SECRETS, nodeId) === undefined) tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret) });
-  else if (!hasNodeSecret(tx, nodeId, secret)) {
+  if (tx.get(NODE_SECRETS, nodeId) === undefined) {
+    const certificateKeys = tx.get(FORMER_NODES, nodeId)?.certificateKeys;
+    tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret), ...(certificateKeys && { certificateKeys }) });
+  } else if (!hasNodeSecret(tx, nodeId, secret)) {
     throw mismatch('node secret ID does not match. Not registering node.');
   }
 }

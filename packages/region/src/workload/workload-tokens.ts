@@ -13,6 +13,7 @@ import { DEFAULT_VAULT_IDENTITY, interpolateClaim, type ClaimVariables } from '@
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { ALLOCATIONS, NODES, SIGNING_KEYS, type StateReader, type StateStore } from '@steppe/state';
+import { NODE_EVICTIONS } from '@steppe/state/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { requireKey } from './active-key.js';
@@ -95,9 +96,11 @@ export class WorkloadTokens implements WorkloadVerifier {
     if ([namespace, jobId, id, task].some((claim) => typeof claim !== 'string')) {
       throw signedTokenInvalid('invalid claims: not a workload identity');
     }
-    const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, String(id));
+    const snapshot = this.#deps.state.snapshot();
+    const allocation = snapshot.get(ALLOCATIONS, String(id));
     if (allocation === undefined) throw signedTokenInvalid('allocation does not exist');
     if (isClientTerminal(allocation)) throw signedTokenInvalid('allocation is terminal');
+    if (snapshot.get(NODE_EVICTIONS, allocation.nodeId) !== undefined) throw signedTokenInvalid('node was evicted');
     return {
       allocationId: allocation.id,
       namespace: allocation.namespace,

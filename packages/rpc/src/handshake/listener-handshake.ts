@@ -16,6 +16,7 @@ export interface ListenerHandshake {
   readonly security: ConnectionSecurity;
   /** Without it, no node can prove its identity, so there are no reverse sessions. */
   readonly nodeKeys?: NodeKeys | undefined;
+  readonly checkPeer?: ((peer: RpcPeerIdentity, socket: Socket) => string | undefined) | undefined;
   /** Whether to offer standby for reverse links. */
   readonly canStandBy?: boolean;
 }
@@ -47,7 +48,7 @@ export async function greetDialler(socket: Socket, handshake: ListenerHandshake)
 async function greet(
   channel: HandshakeChannel,
   socket: Socket,
-  { self, security, nodeKeys, canStandBy }: ListenerHandshake,
+  { self, security, nodeKeys, checkPeer, canStandBy }: ListenerHandshake,
 ): Promise<AcceptedPeer> {
   const { authentication, tls, keys, insecure } = security;
   await channel.readPreface();
@@ -64,6 +65,9 @@ async function greet(
   checkIdentity(hello, self);
   const transcript = transcriptOf(theirs.bytes, ours);
   if (authentication === 'cluster-key') await challengeDialler(channel, hello, keys, transcript);
+  const peer = peerOf(hello, socket);
+  const refusal = checkPeer?.(peer, socket);
+  if (refusal !== undefined) throw new Refusal('node', refusal);
   if (direction === 'reverse') {
     const { node } = objectOrEmpty((await channel.read()).value);
     const gone = new AbortController();
@@ -74,7 +78,7 @@ async function greet(
     socket.off('close', onClose);
   }
   const isOnStandby = direction === 'reverse' && canStandBy === true && hello.canStandBy === true;
-  return { peer: peerOf(hello, socket), direction, hasClientKey, isOnStandby };
+  return { peer, direction, hasClientKey, isOnStandby };
 }
 
 /** Servers of all regions may connect, but clients must belong to the region of the server. */

@@ -7,7 +7,7 @@ import { rpcError, type RefusalReason } from '../errors.js';
 import { PeerRefusedUs } from '../handshake/handshake-channel.js';
 import { greetDialler, type AcceptedPeer } from '../handshake/listener-handshake.js';
 import type { NodeKeys } from '../handshake/node-proof.js';
-import type { RpcIdentity } from '../handshake/peer-identity.js';
+import type { RpcIdentity, RpcPeerIdentity } from '../handshake/peer-identity.js';
 import { PeerTrust } from '../handshake/peer-trust.js';
 import { Refusal } from '../handshake/refusal.js';
 import { securityNow, type RpcSecurity } from '../handshake/security.js';
@@ -47,6 +47,8 @@ export interface RpcServerOptions extends RpcSessionOptions {
   readonly withoutSchema?: 'refuse' | 'warn';
   /** Asked before each call is handled. Default: all calls are admitted. */
   readonly admit?: CallAdmission;
+  /** Asked once a peer's certificate or key is verified. Returns a reason to refuse it; may also close the socket later. */
+  readonly checkPeer?: (peer: RpcPeerIdentity, socket: Socket) => string | undefined;
   /** Called with the port once it is bound. */
   readonly onListening?: (port: number) => void;
 }
@@ -191,7 +193,8 @@ export class RpcServer implements Startable {
       const socket = security.tls === undefined ? raw : await acceptTls(raw, security.tls);
       if (socket !== raw) socket.on('error', () => socket.destroy());
       const { self, nodeKeys } = this.#deps;
-      const accepted = await greetDialler(socket, { self: self(), security, nodeKeys, canStandBy: true });
+      const { checkPeer } = this.#options;
+      const accepted = await greetDialler(socket, { self: self(), security, nodeKeys, checkPeer, canStandBy: true });
       this.#clusterKeyClients.check(accepted);
       if (security.tls !== undefined) this.#trust.add(socket, String(security.tls.ca));
       if (this.#server === undefined) socket.destroy();

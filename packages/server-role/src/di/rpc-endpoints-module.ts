@@ -1,24 +1,28 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
-import { AgentClock, OperationMeter } from '@steppe/agent-core/internal';
+import { AgentClock, ClientCertificateCheck, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { DiskHandovers, NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
-import { Clock, Metrics, provide } from '@steppe/runtime/di';
+import { Clock, Metrics, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { DiskEndpoints } from '../rpc/disk-endpoints.js';
+import { EvictionGuard } from '../rpc/eviction-guard.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
 import { ServerStartup } from '../state/server-startup.js';
 
 /** The RPC listener, and the methods that nodes and servers call. */
 export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
+  provide(bind(EvictionGuard), { state: StateStore }, (deps) => new EvictionGuard(deps));
+  bind(Startable).toService(EvictionGuard);
+  provide(bind(ClientCertificateCheck), { guard: EvictionGuard }, ({ guard }) => guard.checkHttpsClient);
   provide(
     bind(RpcServerOptions),
-    { config: AgentConfig, addresses: AgentAddresses, startup: ServerStartup },
-    ({ config, addresses, startup }) => ({
+    { config: AgentConfig, addresses: AgentAddresses, startup: ServerStartup, guard: EvictionGuard },
+    ({ config, addresses, startup, guard }) => ({
       host: config.addresses.rpc,
       port: config.ports.rpc,
       maxSessionsPerAddress: config.limits.rpcMaxConnsPerClient,
@@ -28,6 +32,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       // Other programs may contribute methods that they defined before schemas existed.
       withoutSchema: 'warn' as const,
       admit: startup.admitCall,
+      checkPeer: guard.checkPeer,
       onListening: (port: number) => addresses.rpcBound(port),
     }),
   );
@@ -51,40 +56,15 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       leadership: Leadership,
       rpc: RpcClient,
       connections: NodeConnections,
+      guard: EvictionGuard,
       ownClock: AgentClock,
       clock: Clock,
     },
-    ({
-      identity,
-      nodes,
-      admission,
-      allocations,
-      reports,
-      volumes,
-      usage,
-      restartSlots,
-      state,
-      leadership,
-      rpc,
-      connections,
-      ownClock,
-      clock,
-    }) =>
+    ({ identity, state, ...deps }) =>
       new ClusterEndpoints({
-        ownClock,
+        ...deps,
         serverId: identity.serverId ?? '',
-        nodes,
-        admission,
-        allocations,
-        reports,
-        volumes,
-        usage,
-        restartSlots,
-        drains: new SelfDrains({ state, clock }),
-        leadership,
-        rpc,
-        connections,
-        clock,
+        drains: new SelfDrains({ state, clock: deps.clock }),
       }),
   );
   provide(

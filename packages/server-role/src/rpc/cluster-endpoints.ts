@@ -36,6 +36,7 @@ import type { Leadership } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { LeaderRetry } from '../cluster/leader-retry.js';
 import { drainEndpoints } from './drain-endpoints.js';
+import type { EvictionGuard } from './eviction-guard.js';
 import type { NodeConnections } from './node-connections.js';
 import { restartEndpoints } from './restart-endpoints.js';
 import { usageEndpoints } from './usage-endpoints.js';
@@ -51,6 +52,7 @@ export interface ClusterEndpointsDeps {
   readonly drains?: SelfDrains;
   readonly restartSlots?: RestartSlots;
   readonly usage?: RegionUsage;
+  readonly guard?: Pick<EvictionGuard, 'keyOf'>;
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
@@ -107,6 +109,17 @@ export class ClusterEndpoints implements RpcContribution {
     const register = onLeader(NodeRegister, ({ node, secretId, ...request }) =>
       admission.register(node, new Secret(secretId), request).then(stamp),
     );
+    const updateStatus = onLeader(
+      NodeUpdateStatus,
+      async ({ nodeId, secretId, status, description, heldIdentity, certificateKey }) => {
+        const reply = await nodes.updateStatus(nodeId, new Secret(secretId), status, description);
+        if (certificateKey) await admission.noteCertificate(nodeId, certificateKey);
+        return stamp(heldIdentity === undefined ? reply : await admission.withIdentity(reply, nodeId, heldIdentity));
+      },
+    );
+    // A node that could name its own key could have that of another machine revoked.
+    const withKey = <Request>(request: Request, { peer }: RpcCallContext): Request =>
+      peer.role === 'server' ? request : { ...request, certificateKey: deps.guard?.keyOf(peer) ?? '' };
     this.endpoints = [
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
       rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
@@ -114,15 +127,12 @@ export class ClusterEndpoints implements RpcContribution {
       })),
       // Checked before the call is forwarded, because the leader then sees only a server.
       rpcEndpoint(NodeRegister, (request, context) =>
-        register({ ...request, isOfServer: request.isOfServer === true && context.peer.role === 'server' }, context),
+        register(
+          { ...withKey(request, context), isOfServer: request.isOfServer === true && context.peer.role === 'server' },
+          context,
+        ),
       ),
-      rpcEndpoint(
-        NodeUpdateStatus,
-        onLeader(NodeUpdateStatus, async ({ nodeId, secretId, status, description, heldIdentity }) => {
-          const reply = await nodes.updateStatus(nodeId, new Secret(secretId), status, description);
-          return stamp(heldIdentity === undefined ? reply : await admission.withIdentity(reply, nodeId, heldIdentity));
-        }),
-      ),
+      rpcEndpoint(NodeUpdateStatus, (request, context) => updateStatus(withKey(request, context), context)),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
         // The first list determines which allocations a node keeps, so it must come from the leader and not from a
         // server that may lag behind.

@@ -10,6 +10,7 @@ import { IMPORT_RECORDS } from './imports.js';
 import { JOB_CHILDREN, PERIODIC_LAUNCHES } from './launches.js';
 import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
 import { JOIN_TOKENS } from './join-tokens.js';
+import { NODE_EVICTIONS } from './node-evictions.js';
 import { NODE_SECRETS, NODES } from './nodes.js';
 import { REGION_IDENTITY } from './region-identity.js';
 import { RESTART_SLOTS } from './restart-slots.js';
@@ -25,6 +26,7 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   NODES,
   NODE_SECRETS,
   FORMER_NODES,
+  NODE_EVICTIONS,
   NODE_POOLS,
   NAMESPACES,
   JOBS,

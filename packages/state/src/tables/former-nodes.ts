@@ -1,5 +1,5 @@
 import { SCHEDULING_ELIGIBILITIES } from '@steppe/domain/internal';
-import { fields, type Infer } from '@steppe/domain/schema/internal';
+import { fields, list, NODE_ADMISSION, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
@@ -12,6 +12,10 @@ const FORMER_NODE_ROW = fields({
   nodePool: v.string(),
   /** Digest of the secret with which it may return; empty after a purge. */
   digest: v.string(),
+  /** Digest of the secret that owns the ID after a purge; absent if an earlier release has purged the node. */
+  purgedDigest: v.exactOptional(v.string()),
+  admission: v.exactOptional(NODE_ADMISSION),
+  certificateKeys: v.exactOptional(list<string>(v.string())),
   /** Unix milliseconds. */
   leftAtMs: v.number(),
   /** Its last purge, which it may have returned from since; 0 if there was none. */

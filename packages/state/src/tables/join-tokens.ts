@@ -12,6 +12,9 @@ const JOIN_TOKEN_ROW = fields({
   nodePool: v.string(),
   /** The pin of the CA that issued certificates when it was created. Earlier releases stored none. */
   caPin: v.exactOptional(v.string()),
+  /** The class and the datacenter that its clients must have; empty or absent for any. */
+  nodeClass: v.exactOptional(v.string()),
+  datacenter: v.exactOptional(v.string()),
   description: v.string(),
   createdAtMs: v.number(),
   expiresAtMs: v.number(),

@@ -1,6 +1,6 @@
 import type { Node } from '@steppe/domain';
 import { isUnheard } from '@steppe/domain/internal';
-import { fields, NODE, type Infer } from '@steppe/domain/schema/internal';
+import { fields, list, NODE, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable, type RowIndexes } from '../table/table.js';
@@ -9,6 +9,8 @@ const NODE_SECRET_ROW = fields({
   nodeId: v.string(),
   /** See `secretDigest`; the secret itself is not stored. */
   digest: v.string(),
+  /** Digests of the keys of the certificates that the node has connected with, the latest last. */
+  certificateKeys: v.exactOptional(list<string>(v.string())),
 });
 /** Proves that a node is the one that first registered under its ID. */
 export interface NodeSecret extends Infer<typeof NODE_SECRET_ROW>, RowIndexes {}

@@ -1,16 +1,19 @@
-import { isSameDigest, type NodeRegistration } from '@steppe/domain';
+import { isSameDigest, type Node, type NodeRegistration } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import { NODE_SECRETS, NODES, type StateReader } from '@steppe/state';
-import { FORMER_NODES, JOIN_TOKENS } from '@steppe/state/internal';
+import { FORMER_NODES, JOIN_TOKENS, NODE_EVICTIONS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { FORMER_NODE_RETENTION_MS, lastPurgeMs } from './former-nodes.js';
 import type { JwtFault, NodeClaims } from './node-jwts.js';
 
+type Placement = Partial<Pick<NodeRegistration, 'nodeClass' | 'datacenter'>>;
+
 /** A node that registers, and what its JWTs have proved. */
 export interface Applicant {
-  readonly node: Pick<NodeRegistration, 'id' | 'name' | 'nodePool'>;
+  readonly node: Pick<NodeRegistration, 'id' | 'name' | 'nodePool'> & Placement;
   /** Of its secret. */
   readonly digest: string;
+  readonly isOfServer?: boolean;
   readonly token?: NodeClaims | JwtFault | undefined;
   readonly identity?: NodeClaims | JwtFault | undefined;
 }
@@ -42,13 +45,59 @@ export function admittedPool(reader: StateReader, { node, digest }: Applicant, n
   return isSameDigest(former.digest, digest) ? former.nodePool : undefined;
 }
 
-/** @returns `undefined` if the node may register in the pool that it names */
+/** Why a node cannot have its ID, at any level of enforcement. Volumes and allocations belong to the ID. */
+export function idRefusal(
+  reader: StateReader,
+  { node, digest, token, isOfServer }: Applicant,
+  nowMs: number,
+): string | undefined {
+  if (reader.get(NODE_EVICTIONS, node.id) !== undefined)
+    return 'the node was evicted, and its machine can only return with an empty state directory';
+  const former = reader.get(FORMER_NODES, node.id);
+  if (former === undefined || nowMs - former.leftAtMs > FORMER_NODE_RETENTION_MS) return undefined;
+  if (isOfServer === true || reader.get(NODE_SECRETS, node.id) !== undefined) return undefined;
+  const owner = former.digest || former.purgedDigest;
+  if (owner ? isSameDigest(owner, digest) : node.name === former.name && node.nodePool === former.nodePool)
+    return undefined;
+  // The holder of a join token chooses the name, so only an operator's token can hand the ID over.
+  const isHandedOver =
+    typeof token === 'object' &&
+    token.joinTokenId === undefined &&
+    token.node === former.name &&
+    token.nodePool === former.nodePool &&
+    token.issuedAtMs > former.leftAtMs;
+  return isHandedOver
+    ? undefined
+    : `its ID belongs to a former node with another secret; it needs another ID, or a token from "steppe node intro create" for that node's name and pool`;
+}
+
+/** What to store about the tokens of a node that is being registered. */
+export function nextAdmission(reader: StateReader, applicant: Applicant, nowMs: number): Node['admission'] {
+  const { node, token } = applicant;
+  const stored = storedAdmission(reader, node.id);
+  if (typeof token !== 'object') return stored;
+  const { joinTokenId = '' } = token;
+  const { nodeClass = '', datacenter = '' } = reader.get(JOIN_TOKENS, joinTokenId) ?? {};
+  const isAdmitted =
+    admittedPool(reader, applicant, nowMs) === node.nodePool && placementViolation(stored, node) === undefined;
+  const terms = stored !== undefined && isAdmitted ? stored : { joinTokenId, nodeClass, datacenter };
+  const used = new Set([stored?.joinTokenId ?? '', ...(stored?.otherJoinTokenIds ?? []), joinTokenId]);
+  used.delete(terms.joinTokenId);
+  return { ...terms, otherJoinTokenIds: [...used].filter((id) => reader.get(JOIN_TOKENS, id) !== undefined) };
+}
+
+const storedAdmission = (reader: StateReader, id: string): Node['admission'] =>
+  (reader.get(NODES, id) ?? reader.get(FORMER_NODES, id))?.admission;
+
+/** @returns `undefined` if the node may register with the pool, class and datacenter that it names */
 export function violationOf(reader: StateReader, applicant: Applicant, nowMs: number): Violation | undefined {
   const { node } = applicant;
   const pool = admittedPool(reader, applicant, nowMs);
-  if (pool === node.nodePool || hasNewerIdentity(reader, applicant)) return undefined;
+  const moved = placementViolation(storedAdmission(reader, node.id), node);
+  if (moved === undefined && (pool === node.nodePool || hasNewerIdentity(reader, applicant))) return undefined;
   const violation = tokenViolation(reader, applicant);
   if (violation === undefined) return undefined;
+  if (pool === node.nodePool) return moved;
   const isPurged = reader.get(FORMER_NODES, node.id)?.digest === '';
   const stranger = isPurged ? 'the node was purged' : 'the node is new to the region';
   const situation = pool === undefined ? stranger : `the node was admitted to the pool ${goQuote(pool)}`;
@@ -69,18 +118,44 @@ function tokenViolation(reader: StateReader, { node, token }: Applicant): Violat
   if (typeof token === 'string') return FAULTS[token];
   if (token.node !== '' && token.node !== node.name) return mismatch('name', token.node, node.name);
   if (token.nodePool !== node.nodePool) return mismatch('pool', token.nodePool, node.nodePool);
-  if (token.issuedAtMs > lastPurgeMs(reader, node)) return joinTokenViolation(reader, token);
+  const { issuedAtMs, nodePool } = token;
+  if (
+    token.node === '' &&
+    reader.rows(NODE_EVICTIONS).some((each) => each.nodePool === nodePool && each.evictedAtMs >= issuedAtMs)
+  ) {
+    return {
+      kind: 'invalid',
+      cause: 'its introduction token has no name, and is older than an eviction from its pool',
+    };
+  }
+  if (issuedAtMs > lastPurgeMs(reader, node)) return joinTokenViolation(reader, node, token);
   return { kind: 'outdated', cause: 'its introduction token is older than the purge of a node with its ID or name' };
 }
 
-function joinTokenViolation(reader: StateReader, { joinTokenId }: NodeClaims): Violation | undefined {
+function joinTokenViolation(
+  reader: StateReader,
+  node: Applicant['node'],
+  { joinTokenId }: NodeClaims,
+): Violation | undefined {
   if (joinTokenId === undefined) return undefined;
   const joinToken = reader.get(JOIN_TOKENS, joinTokenId);
   // A join token is kept for longer than its introductions last, so only a restore loses it. Nobody could revoke it then.
   if (joinToken === undefined) return { kind: 'outdated', cause: `its join token ${joinTokenId} is unknown` };
-  return joinToken.revokedAtMs > 0
-    ? { kind: 'invalid', cause: `its join token ${joinTokenId} was revoked` }
-    : undefined;
+  if (joinToken.revokedAtMs > 0) return { kind: 'invalid', cause: `its join token ${joinTokenId} was revoked` };
+  if (joinToken.createdAtMs > lastPurgeMs(reader, node)) return placementViolation(joinToken, node);
+  return {
+    kind: 'outdated',
+    cause: `its join token ${joinTokenId} is older than the purge of a node with its ID or name`,
+  };
+}
+
+function placementViolation(
+  fixed: Placement | undefined,
+  { nodeClass = '', datacenter = '' }: Placement,
+): Violation | undefined {
+  if (fixed?.nodeClass && fixed.nodeClass !== nodeClass) return mismatch('class', fixed.nodeClass, nodeClass);
+  if (fixed?.datacenter && fixed.datacenter !== datacenter) return mismatch('datacenter', fixed.datacenter, datacenter);
+  return undefined;
 }
 
 const mismatch = (what: string, claimed: string, actual: string): Violation => ({

@@ -12,7 +12,8 @@ interface Removal {
 
 /** Deletes a node, and records whether it may return. */
 export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }: Removal): void {
-  const { id: nodeId, name, nodePool, schedulingEligibility } = node;
+  const { id: nodeId, name, nodePool, schedulingEligibility, admission } = node;
+  const { digest = '', certificateKeys = [] } = tx.get(NODE_SECRETS, nodeId) ?? {};
   const earlier = tx.get(FORMER_NODES, nodeId);
   tx.put(FORMER_NODES, {
     nodeId,
@@ -20,7 +21,9 @@ export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }:
     nodePool,
     schedulingEligibility,
     introducedAs: node.introducedAs ?? earlier?.introducedAs ?? '',
-    digest: isPurge ? '' : (tx.get(NODE_SECRETS, nodeId)?.digest ?? ''),
+    ...(isPurge ? { digest: '', purgedDigest: digest } : { digest }),
+    ...(admission && { admission }),
+    certificateKeys,
     leftAtMs: nowMs,
     purgedAtMs: isPurge ? nowMs : (earlier?.purgedAtMs ?? 0),
   });
@@ -33,7 +36,7 @@ export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }:
 export function purgeCollectedNode(tx: StateTransaction, nodeId: string, nowMs: number): boolean {
   const former = tx.get(FORMER_NODES, nodeId);
   if (former === undefined || former.digest === '') return false;
-  tx.put(FORMER_NODES, { ...former, digest: '', leftAtMs: nowMs, purgedAtMs: nowMs });
+  tx.put(FORMER_NODES, { ...former, digest: '', purgedDigest: former.digest, leftAtMs: nowMs, purgedAtMs: nowMs });
   return true;
 }
 

@@ -9,6 +9,7 @@ import { decodeJwt, decodeProtectedHeader } from 'jose';
 import { JoinTokens } from '../../join/join-tokens.js';
 import { NodeOperations } from '../../jobs/node-operations.js';
 import { NODE_SECRET, RegionFixture } from '../../testing/region-fixture.js';
+import { NodeEvictions } from '../eviction/node-evictions.js';
 import { IntroductionTokens } from './introduction-tokens.js';
 import { NodeAdmission, type NodeAdmissionOptions } from './node-admission.js';
 import { NodeIdentities } from './node-identities.js';
@@ -43,6 +44,15 @@ async function startRegion(enforcement: NodeAdmissionOptions['enforcement']) {
     joinTokens: new JoinTokens(deps),
     skip: (ms: number) => void (skippedMs += ms),
     mint: async (nodeName = '', nodePool = '') => (await tokens.mint({ nodeName, nodePool, ttlMs: DAY })).reveal(),
+    /** Creates a join token. @returns a function that enrolls a name with it */
+    createJoinToken: async (id: string, fixed: { nodePool?: string; nodeClass?: string; datacenter?: string } = {}) => {
+      const token = { id, role: 'client', nodePool: 'default', description: '', ...fixed } as const;
+      await new JoinTokens(deps).create({ ...token, secret: new Secret('secret'), ttlMs: DAY });
+      return async (nodeName = 'birch') => ({
+        token: (await tokens.mint({ nodeName, ttlMs: DAY, joinTokenId: id })).reveal(),
+      });
+    },
+    evict: async (id: string) => (await new NodeEvictions(deps).evict(id)).value,
     purge: (id: string) => new NodeOperations(deps).purge(id),
     register: async (introduction: NodeIntroduction, changes: Partial<NodeRegistration> = {}, secret = NODE_SECRET) => {
       const node = { ...model, id: 'n1', name: 'birch', ...changes };
@@ -70,7 +80,92 @@ test.each(['strict', 'warn'] as const)('under %s, a revoked join token admits no
   await register({ token });
 });
 
+describe.each(['strict', 'warn', 'none'] as const)('under %s, the ID', (enforcement) => {
+  test.each(['collected', 'purged'])(
+    "of a %s node needs its secret, or an operator's token for its name",
+    async (was) => {
+      const { createJoinToken, mint, purge, register, skip } = await startRegion(enforcement);
+      const older = await mint('birch');
+      await register({ token: older });
+      await (was === 'collected' ? collect('n1') : purge('n1'));
+      skip(1);
+      const enroll = await createJoinToken('j1');
+      for (const introduction of [{}, { token: older }, { token: await mint() }, await enroll()]) {
+        await expect(register(introduction, {}, new Secret('other'))).rejects.toThrow('belongs to a former node');
+      }
+      await register({ token: await mint('birch') }, {}, new Secret('other'));
+    },
+  );
+
+  test('of an evicted node never returns', async () => {
+    const { evict, mint, register, skip } = await startRegion(enforcement);
+    await register({ token: await mint() });
+    await evict('n1');
+    skip(100 * DAY);
+    await expect(register({ token: await mint('birch') })).rejects.toThrow('the node was evicted');
+  });
+});
+
+test('without a record of its token, an eviction revokes the older join tokens of the pool', async () => {
+  const { createJoinToken, evict, register, skip } = await startRegion('warn');
+  await createJoinToken('older');
+  await createJoinToken('elsewhere', { nodePool: 'gpu' });
+  await register({});
+  skip(MINUTE);
+  await createJoinToken('newer');
+  expect(await evict('n1')).toMatchObject({ revokedJoinTokenIds: ['older'], isAdmissionKnown: false });
+});
+
 describe('under strict', () => {
+  test.each(['registered', 'collected', 'purged'])(
+    'the eviction of a %s node ends all tokens that it has used',
+    async (was) => {
+      const { createJoinToken, evict, mint, purge, register } = await startRegion('strict');
+      const [first, second, unused] = [
+        await createJoinToken('j1'),
+        await createJoinToken('j2'),
+        await createJoinToken('j3'),
+      ];
+      const unnamed = { token: await mint() };
+      await register(await first());
+      await register(await second());
+      if (was !== 'registered') await (was === 'collected' ? collect('n1') : purge('n1'));
+      expect((await evict('birch')).revokedJoinTokenIds).toEqual(['j1', 'j2']);
+      const oak = { id: 'n2', name: 'oak' };
+      await expect(register(await second('oak'), oak)).rejects.toThrow('was revoked');
+      await expect(register(unnamed, oak)).rejects.toThrow('older than an eviction');
+      await register(await unused('oak'), oak);
+    },
+  );
+
+  test('a purged node needs a join token from after the purge', async () => {
+    const { createJoinToken, purge, register, skip } = await startRegion('strict');
+    const older = await createJoinToken('j1');
+    await register(await older());
+    await purge('n1');
+    skip(1);
+    await expect(register(await older())).rejects.toThrow('j1 is older than the purge');
+    await register(await (await createJoinToken('j2'))());
+    expect(fixture.node('n1')?.admission?.joinTokenId).toBe('j2');
+  });
+
+  test('a node keeps the class and datacenter of its join token, until another token admits it', async () => {
+    const { createJoinToken, identities, mint, register, skip } = await startRegion('strict');
+    const fixed = { nodeClass: 'edge', datacenter: 'west' };
+    const enroll = await createJoinToken('j1', fixed);
+    await expect(register(await enroll(), { ...fixed, datacenter: 'east' })).rejects.toThrow('datacenter "west"');
+    await register(await enroll(), fixed);
+    skip(20 * DAY);
+    const identity = (await identities.renew('n1', undefined)) ?? '';
+    const moved = { ...fixed, nodeClass: 'core' };
+    await expect(register({ identity }, moved)).rejects.toThrow('class "edge"');
+    await collect('n1');
+    await register({}, fixed);
+    await expect(register({}, moved)).rejects.toThrow('class "edge"');
+    await register({ token: await mint() }, moved);
+    await register({}, moved);
+  });
+
   test('a join token that the state lacks admits no node', async () => {
     const { tokens, register } = await startRegion('strict');
     const token = (await tokens.mint({ nodeName: 'birch', ttlMs: DAY, joinTokenId: 'j1' })).reveal();

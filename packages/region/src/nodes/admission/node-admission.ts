@@ -3,12 +3,20 @@ import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
-import type { Secret } from '@steppe/values';
+import { errorMessage, type Secret } from '@steppe/values';
 import { regionError } from '../../errors.js';
 import { ADMISSION_METRICS } from '../../metrics.js';
 import { activeKey } from '../../workload/active-key.js';
+import { recordCertificateKey, SERVER_CERTIFICATE } from '../eviction/certificate-keys.js';
 import type { NodeRegistry } from '../node-registry.js';
-import { admittedPool, violationOf, type Applicant, type Violation } from './admission-rules.js';
+import {
+  admittedPool,
+  idRefusal,
+  nextAdmission,
+  violationOf,
+  type Applicant,
+  type Violation,
+} from './admission-rules.js';
 import type { NodeIdentities } from './node-identities.js';
 import type { NodeJwts } from './node-jwts.js';
 
@@ -34,6 +42,8 @@ export interface AdmissionRequest {
   readonly heldIdentity?: HeldIdentity;
   /** Whether the node is part of a server's agent. The caller must have authenticated that. */
   readonly isOfServer?: boolean;
+  /** From the server that the node is connected to; see `certificateKey`. */
+  readonly certificateKey?: string;
 }
 
 const MESSAGES: Readonly<Record<Violation['kind'], string>> = {
@@ -55,22 +65,41 @@ export class NodeAdmission {
 
   /** @throws NODE_INTRODUCTION_REFUSED, and what `NodeRegistry.register` throws */
   async register(node: NodeRegistration, secret: Secret, request: AdmissionRequest): Promise<HeartbeatReply> {
-    const { nodes, state, leadership } = this.#deps;
+    const { nodes, state, leadership, clock } = this.#deps;
     // The state of a follower may lack the node, or the key of its token.
     if (!leadership.isLeader) throw regionError('NO_LEADER');
     const { introduction = {}, heldIdentity, isOfServer = false } = request;
     const isExempt = isOfServer || this.#enforcement === 'none';
-    const applicant = isExempt ? undefined : await this.#verify({ node, digest: secretDigest(secret) }, introduction);
-    if (applicant !== undefined) this.#enforce(state.snapshot(), applicant, { warns: true });
-    const admit = (tx: StateReader): Pick<Node, 'identitySigningKeyId' | 'introducedAs'> => {
+    const applicant = await this.#verify({ node, digest: secretDigest(secret), isOfServer }, introduction);
+    this.#checkId(state.snapshot(), applicant);
+    if (!isExempt) this.#enforce(state.snapshot(), applicant, { warns: true });
+    const admit = (tx: StateReader): Pick<Node, 'identitySigningKeyId' | 'introducedAs' | 'admission'> => {
       // A purge may have been written meanwhile.
-      if (applicant !== undefined) this.#enforce(tx, applicant, { warns: false });
+      this.#checkId(tx, applicant);
+      if (!isExempt) this.#enforce(tx, applicant, { warns: false });
       const key = heldIdentity && activeKey(tx);
-      const isNamed = typeof applicant?.token === 'object' && applicant.token.node === node.name;
-      return { ...(key && { identitySigningKeyId: key.id }), ...(isNamed && { introducedAs: node.name }) };
+      const isNamed = typeof applicant.token === 'object' && applicant.token.node === node.name;
+      const admission = nextAdmission(tx, applicant, clock.now());
+      return {
+        ...(key && { identitySigningKeyId: key.id }),
+        ...(isNamed && { introducedAs: node.name }),
+        ...(admission && { admission }),
+      };
     };
     const reply = await nodes.register(node, secret, { admit });
+    await this.noteCertificate(node.id, isOfServer ? SERVER_CERTIFICATE : request.certificateKey);
     return heldIdentity === undefined ? reply : this.withIdentity(reply, node.id, undefined);
+  }
+
+  /** Records the certificate of an authenticated node for its eviction. Never rejects: the next heartbeat tries again. */
+  async noteCertificate(nodeId: string, key = ''): Promise<void> {
+    if (key === '') return;
+    await recordCertificateKey(this.#deps.state, nodeId, key).catch((error: unknown) => {
+      this.#deps.logger.warn('failed to record the certificate of a node', {
+        node_id: nodeId,
+        error: errorMessage(error),
+      });
+    });
   }
 
   /** Adds a new identity to the reply to an authenticated node, unless the one that it holds is still fresh. */
@@ -81,12 +110,20 @@ export class NodeAdmission {
 
   async #verify(applicant: Applicant, { token, identity }: NodeIntroduction): Promise<Applicant> {
     const { state, jwts, clock } = this.#deps;
-    if (admittedPool(state.snapshot(), applicant, clock.now()) === applicant.node.nodePool) return applicant;
+    const isAdmitted = admittedPool(state.snapshot(), applicant, clock.now()) === applicant.node.nodePool;
     return {
       ...applicant,
       token: token === undefined ? undefined : await jwts.verify('introduction', token),
-      identity: identity === undefined ? undefined : await jwts.verify('identity', identity),
+      identity: identity === undefined || isAdmitted ? undefined : await jwts.verify('identity', identity),
     };
+  }
+
+  #checkId(reader: StateReader, applicant: Applicant): void {
+    const reason = idRefusal(reader, applicant, this.#deps.clock.now());
+    if (reason === undefined) return;
+    const { id, name } = applicant.node;
+    this.#deps.logger.error('node registration with the ID of a former node', { node_id: id, node_name: name, reason });
+    throw regionError('NODE_INTRODUCTION_REFUSED', reason);
   }
 
   /** @param options - `warns`: whether to report a violation that is tolerated */

@@ -1,0 +1,84 @@
+import type { NodeEviction, NodeExposure } from '@steppe/api';
+import { goQuote } from '@steppe/values';
+import { formatColumns } from '../format/columns.js';
+import { formatTime } from '../format/time.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { requireArgument } from '../shared/require-argument.js';
+import { sendSteppeOnly } from '../shared/steppe-only.js';
+
+const REMEDIES: Readonly<Record<NodeExposure['Kind'], string>> = {
+  variable: 'change its values',
+  'vault-role': 'revoke its tokens, and change what it can read',
+  secret: 'change it',
+  identity: 'this audience accepts its tokens until they expire',
+  'acl-policy': 'check what else it grants',
+  consul: 'replace it, and change what it can read',
+  volume: 'its data stays on the machine',
+  job: 'change secrets in its specification',
+};
+
+export const nodeEvict = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '<node id or prefix>',
+  help: "Ends a machine's access for good: its node ID and secret, its certificate, the tokens of its tasks and the join token that admitted it. Reschedules its work without stopping its tasks, and lists the secrets that it could read. Also takes a name, and a node that was purged or collected. Repeat it to see the list again.",
+  run: async ({ flags, args, io }) => {
+    const id = requireArgument(args, '<node>');
+    // An eviction cannot be undone, so a conflict of the flags must come first.
+    if (flags.json === true) formatted(flags, null);
+    const eviction = await withErrorPrefix('Error evicting node: ', () =>
+      sendSteppeOnly('evictions', () => createCommandClient({ flags, io }).put('/v1/node/{id}/evict', { id })),
+    );
+    io.writeOut(formatted(flags, eviction) ?? `${[...summary(eviction), '', ...exposureLines(eviction)].join('\n')}\n`);
+    for (const warning of warnings(eviction)) io.writeError(`Warning: ${warning}\n`);
+    return 0;
+  },
+});
+
+function* summary(eviction: NodeEviction): Generator<string> {
+  const { Name, NodeID, EvictTime, Certificate, RevokedJoinTokens, AdmissionKnown } = eviction;
+  yield `Node ${goQuote(Name)} (${NodeID}) was evicted at ${formatTime(EvictTime)}.`;
+  yield `The servers refuse its secret${Certificate === 'revoked' ? ', its certificate' : ''} and the tokens of its tasks.`;
+  yield 'Its work is rescheduled, but its tasks may run until you stop the machine.';
+  if (RevokedJoinTokens.length === 0) return;
+  yield `Revoked join tokens: ${RevokedJoinTokens.join(', ')}. Their other nodes stay; check them with \`steppe join-token list\`.`;
+  if (!AdmissionKnown) yield 'There is no record of the token that admitted it, so these are all that could have.';
+}
+
+function* exposureLines({ Exposures, HiddenExposures, OmittedExposures }: NodeEviction): Generator<string> {
+  const rows = Exposures.map(({ Kind, Namespace, Name }) => [Kind, Namespace, Name, REMEDIES[Kind]]);
+  yield 'Secrets that it could read:';
+  if (rows.length > 0) yield formatColumns([['Kind', 'Namespace', 'Name', 'Advice'], ...rows]);
+  else if (HiddenExposures === 0) yield 'None are known.';
+  if (HiddenExposures > 0)
+    yield `Entries that your token may not see: ${HiddenExposures}. Repeat the command with a management token.`;
+  if (OmittedExposures > 0)
+    yield `Entries beyond the size limit: ${OmittedExposures}. Assume that it could read all secrets.`;
+  yield `
+The list cannot include:
+- credentials in its files, such as a dns.token or a saved connection (end these with \`steppe acl token delete\`), and those for Consul and registries
+- ACL tokens that users have sent to its HTTP address
+- secrets of garbage-collected allocations, deleted variables and earlier policies`;
+}
+
+function* warnings({
+  Certificate,
+  CertificateSharedWith,
+  StrictIntroductions,
+  ACLEnabled,
+}: NodeEviction): Generator<string> {
+  if (Certificate === 'shared') {
+    yield `its certificate stays valid, because these nodes use the same key: ${CertificateSharedWith.join(', ')}. Give them new keys and certificates, restart them, and repeat this command.`;
+  }
+  if (Certificate === 'unknown') {
+    yield 'no certificate of this node is on record, so none is revoked. If it has one, run `steppe tls ca rotate`; if it has the client key, change the cluster key.';
+  }
+  if (Certificate === 'server') {
+    yield 'it has the credentials of a server, which stay valid and can read all secrets. Remove that server, and change the CA and the cluster key.';
+  }
+  if (Certificate !== 'revoked' && !StrictIntroductions) {
+    yield 'until then it can register as a new node, because server.client_introduction.enforcement is not "strict".';
+  }
+  if (!ACLEnabled) yield 'ACLs are disabled, so whoever reaches the API can read all variables and admit nodes.';
+}

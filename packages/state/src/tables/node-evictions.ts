@@ -1,0 +1,52 @@
+import { fields, list, type Infer } from '@steppe/domain/schema/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
+
+export const EXPOSURE_KINDS = [
+  'variable',
+  'vault-role',
+  'secret',
+  'identity',
+  'acl-policy',
+  'consul',
+  'volume',
+  'job',
+] as const;
+
+const EXPOSURE = fields({
+  kind: v.picklist(EXPOSURE_KINDS),
+  /** Empty for what belongs to the node. */
+  namespace: v.string(),
+  name: v.string(),
+});
+/** A secret that a node could read, or something that holds or grants secrets. */
+export interface Exposure extends Infer<typeof EXPOSURE> {}
+
+const NODE_EVICTION_ROW = fields({
+  nodeId: v.string(),
+  name: v.string(),
+  nodePool: v.string(),
+  evictedAtMs: v.number(),
+  /** As in its `NodeSecret`. */
+  certificateKeys: list<string>(v.string()),
+  /** Those that no other node used. */
+  revokedKeys: list<string>(v.string()),
+  revokedJoinTokenIds: list<string>(v.string()),
+  /** If not, all join tokens that could have admitted it are revoked. */
+  isAdmissionKnown: v.boolean(),
+  exposures: list<Exposure>(EXPOSURE),
+  /** The number of exposures beyond the limit. */
+  omittedExposures: v.number(),
+});
+/** Never deleted, because certificates from another issuer can last for any time. */
+export interface NodeEviction extends Infer<typeof NODE_EVICTION_ROW>, RowIndexes {}
+
+/** By the ID of the node. */
+export const NODE_EVICTIONS = defineTable<NodeEviction>({
+  name: 'node_evictions',
+  isBuiltIn: true,
+  key: ({ nodeId }) => nodeId,
+  codec: checkedJsonCodec(NODE_EVICTION_ROW, ['nodeId', 'evictedAtMs', 'revokedKeys']),
+  indexes: { revokedKey: { values: ({ revokedKeys }) => revokedKeys } },
+});
