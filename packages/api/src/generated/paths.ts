@@ -1066,10 +1066,14 @@ export interface Enrollment {
   Certificate: string;
   CertificateTTL?: string;
   Datacenter: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  FixedDatacenter?: string;
   GossipKeys?: readonly string[];
   IntroductionEnforcement?: string;
   /** Admits a client with this name to the pool of the join token. */
   IntroductionToken?: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  NodeClass?: string;
   NodePool?: string;
   Region: string;
   Role: 'server' | 'client';
@@ -2055,18 +2059,26 @@ export interface JoinResponse {
 
 export interface JoinToken {
   CreateTime: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  Datacenter?: string;
   Description: string;
   ExpirationTime: string;
   ID: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  NodeClass?: string;
   /** The pool that its clients are admitted to; empty for servers. */
   NodePool: string;
+  Nodes?: readonly string[];
   RevokeTime: string | null;
   Role: 'server' | 'client';
   Status: 'active' | 'expired' | 'revoked';
 }
 
 export interface JoinTokenRequest {
+  /** The value that the clients of the join token must have; absent for any. */ Datacenter?: string;
   Description?: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  NodeClass?: string;
   /** Only for clients. Default: `default`. */
   NodePool?: string;
   Role: 'server' | 'client';
@@ -2268,9 +2280,13 @@ export interface NetworkResourceInput {
 export interface NewJoinToken {
   /** The HTTP address of a server through which machines can join. */ Address: string;
   CreateTime: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  Datacenter?: string;
   Description: string;
   ExpirationTime: string;
   ID: string;
+  /** The value that the clients of the join token must have; absent for any. */
+  NodeClass?: string;
   /** The pool that its clients are admitted to; empty for servers. */
   NodePool: string;
   RevokeTime: string | null;
@@ -2300,6 +2316,7 @@ export interface Node {
   HostVolumes: Readonly<Record<string, ClientHostVolume>> | null;
   ID: string;
   IdentitySigningKeyID: string;
+  JoinTokenID?: string;
   LastAllocUpdateIndex: number;
   LastDrain: DrainMetadata | null;
   LastMissedHeartbeatIndex: number;
@@ -2359,6 +2376,30 @@ export interface NodeEvent {
   Message: string;
   Subsystem: string;
   Timestamp: string;
+}
+
+export interface NodeEviction {
+  ACLEnabled: boolean;
+  /** If not, all join tokens that could have admitted the node are revoked. */
+  AdmissionKnown: boolean;
+  Certificate: 'revoked' | 'shared' | 'server' | 'unknown';
+  CertificateSharedWith: readonly string[];
+  EvictTime: string;
+  Exposures: readonly NodeExposure[];
+  /** Those that the caller may not see. */
+  HiddenExposures: number;
+  Name: string;
+  NodeID: string;
+  /** Those beyond the size limit. */
+  OmittedExposures: number;
+  RevokedJoinTokens: readonly string[];
+  StrictIntroductions: boolean;
+}
+
+export interface NodeExposure {
+  Kind: 'variable' | 'vault-role' | 'secret' | 'identity' | 'acl-policy' | 'consul' | 'volume' | 'job';
+  Name: string;
+  Namespace: string;
 }
 
 export interface NodeIdentityRenewRequest {
@@ -6103,6 +6144,17 @@ export interface Paths {
         region?: string;
       };
       reply: NodeChange;
+    };
+  };
+  '/v1/node/{id}/evict': {
+    /** End the access of a node, given by ID, prefix or name, and list the secrets that it could read. */
+    put: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: NodeEviction;
     };
   };
   '/v1/node/{id}/purge': {
