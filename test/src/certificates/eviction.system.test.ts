@@ -65,7 +65,7 @@ skipUnless(
     await follower.call('/v1/var/db', { token, from });
     const paths = ['/v1/operator/snapshot', '/v1/agent/keyring/list', '/v1/acl/token/self'];
     for (const path of paths) await leader.call(path, { token, from });
-    await leader.call('/v1/var/other', { body: { Namespace: 'team', Items: { a: 'b' } } });
+    await leader.call('/v1/var/other', { token, body: { Namespace: 'team', Items: { a: 'b' } } });
     const read = { Method: 'GET', Caller: expect.stringMatching(/^token:[\da-f]{8}/), Address: from };
     await eventually(() => {
       const records = readFileSync(auditFile, 'utf8')
@@ -75,7 +75,7 @@ skipUnless(
       for (const expected of [
         ...paths.map((Path) => ({ ...read, Path })),
         { ...read, Path: '/v1/var/db', Namespace: 'default', ForwardedBy: expect.any(String) },
-        { Path: '/v1/var/other', Namespace: 'team', Decision: 'denied' },
+        { Path: '/v1/var/other', Namespace: 'team' },
         { Caller: `join-token:${joinToken['ID']}`, Role: 'client', Name: 'birch' },
       ]) {
         expect(records).toContainEqual(expect.objectContaining(expected));

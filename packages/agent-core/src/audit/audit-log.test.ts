@@ -175,7 +175,7 @@ describe('AuditLog', () => {
     send(caller, 200);
     send(holder, 403);
     send(holder, 200, 700);
-    await clock.advance(60_000);
+    await clock.advance(9 * 60_000);
     send(caller, 403, 10);
     await log.stop();
     const all = records();
@@ -184,7 +184,7 @@ describe('AuditLog', () => {
     expect(lines().slice(0, kept).join('').length).toBeLessThan(4 * 1_024 * 1_024);
     expect(all.slice(kept + 702)).toMatchObject([
       { Omitted: { anonymous: 1_000 - kept } },
-      // The refill of that minute completes the room for one record.
+      // The refill of those minutes makes room for one record.
       { Status: 403 },
       { Omitted: { anonymous: 9 } },
     ]);

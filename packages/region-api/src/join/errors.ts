@@ -35,7 +35,7 @@ export const JOIN_ERRORS = {
   },
   NODE_EVICTED: {
     status: 403,
-    text: 'this machine was evicted, and can only return as a new node: save its volumes, run "steppe leave -uninstall -delete-data", and join again',
+    text: 'this machine was evicted, and can only return as a new node',
   },
   SERVER_NAME_TAKEN: {
     status: 409,

@@ -96,7 +96,12 @@ function newApi(): ApiDispatcher {
     { routes: routesOf(STATUS_ROUTES, statusHandlers(deps)) },
     { routes: routesOf(ALLOCATIONS_API.routes(config), new AllocationHandlers(deps)) },
     { routes: routesOf(EVALUATIONS_API.routes(config), new EvaluationHandlers(deps)) },
-    { routes: routesOf(NODES_API.routes(config), new NodeHandlers(nodeDeps)) },
+    {
+      routes: routesOf(
+        NODES_API.routes(config),
+        new NodeHandlers({ ...nodeDeps, config, evictions: undefined as never }),
+      ),
+    },
   ]);
   const here = { kind: 'here', agentId: 'a' } as const;
   const pipeline = new RequestPipeline(

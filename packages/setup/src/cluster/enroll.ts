@@ -143,7 +143,9 @@ export async function callPatiently(
   }
 }
 
-function remedyOf({ status }: AgentReply, { token: { role }, config }: Applicant): string {
+function remedyOf({ status, body }: AgentReply, { token: { role }, config }: Applicant): string {
+  if (status === 403 && body.includes('was evicted'))
+    return 'Copy the data that you need from its volumes, run `steppe leave -uninstall -delete-data`, and join again.';
   if (status === 403) return `Create a new token on a server: steppe join-token create -role=${role}`;
   if (status === 409) {
     const rename = config === undefined ? 'Choose another name with -name' : `Set another name in ${config}`;

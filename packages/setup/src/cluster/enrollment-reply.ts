@@ -15,6 +15,8 @@ export interface Enrollment {
   readonly introductionToken: string | undefined;
   /** The pool that the introduction is for. */
   readonly nodePool: string;
+  /** Empty unless the join token fixes them. */
+  readonly fixed: { readonly nodeClass: string; readonly datacenter: string };
   readonly ofServer?: {
     /** The primary one is first. */
     readonly gossipKeys: readonly string[];
@@ -54,6 +56,8 @@ export const SERVERS = v.pipe(
 export const serversOf = (role: AgentRole, { servers }: Pick<Enrollment, 'servers'>): readonly string[] =>
   servers.map(({ rpc, gossip }) => formatEndpoint(role === 'server' ? gossip : rpc));
 
+const FIXED = v.nullish(matching(/^[\w.-]{0,128}$/), '');
+
 const REPLY = v.object({
   Role: v.string(),
   Region: v.string(),
@@ -62,6 +66,8 @@ const REPLY = v.object({
   Servers: SERVERS,
   ACLEnabled: v.boolean(),
   Datacenter: matching(/^[^\p{C}"\\${}*]{1,128}$/u),
+  FixedDatacenter: FIXED,
+  NodeClass: FIXED,
   IntroductionToken: v.nullish(matching(/^[\w.-]*$/), ''),
 });
 
@@ -91,6 +97,7 @@ export function decodeEnrollment(fields: object, expected: Expected): Enrollment
     certificate: reply.Certificate,
     ca,
     datacenter: reply.Datacenter,
+    fixed: { nodeClass: reply.NodeClass, datacenter: reply.FixedDatacenter },
     hasAcls: reply.ACLEnabled,
     servers: reply.Servers,
     introductionToken: reply.IntroductionToken || undefined,

@@ -94,13 +94,14 @@ ${state.join('\n')}  }
 `;
 }
 
-function clientBlock({ servers, device, nodePool }: Settings): string {
+function clientBlock({ servers, device, nodePool, nodeClass }: Settings): string {
   const pool = `\n  # From the join token. Another pool needs a new introduction.\n  node_pool = ${quote(nodePool)}\n`;
+  const fixedClass = nodeClass ? `\n  # From the join token.\n  node_class = ${quote(nodeClass)}\n` : '';
   const network = `\n  # Tasks get their ports on this interface.\n  network_interface = ${quote(device)}\n`;
   return `client {
   enabled = true
   servers = ${quote(servers)}
-${nodePool === 'default' ? '' : pool}${device === '' ? '' : network}
+${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network}
   options {
     # Tasks inherit only these variables from the agent.
     "env.allowlist" = "PATH,HOME,LANG,LANGUAGE,LC_*,TZ,JAVA_HOME,*_PROXY,*_proxy,SSL_CERT_*,NODE_EXTRA_CA_CERTS"

@@ -29,6 +29,7 @@ export const SETTINGS = v.object({
   servers: TEXTS,
   /** Of a client; its join token decides. */
   nodePool: v.nullish(v.string(), 'default'),
+  nodeClass: v.optional(v.string()),
   gossipKey: v.nullish(v.string(), ''),
   certificateTtl: v.nullish(v.string(), '2160h'),
   enforcement: v.nullish(v.string(), 'strict'),

@@ -63,6 +63,10 @@ async function enlistFirstTime({ layout, flags, server, token }: Request, host: 
     },
   );
   if (enrollment.ofServer?.isSingleServer === true) throw refusal(...problems, SINGLE_SERVER);
+  const { fixed } = enrollment;
+  if (fixed.datacenter !== '' && fixed.datacenter !== (flags.datacenter ?? fixed.datacenter)) {
+    problems.push({ cause: `The token is for the datacenter ${fixed.datacenter}.`, remedy: 'Leave out -datacenter.' });
+  }
   refuseIfAny([...problems, ...(await findUnreachablePorts(layout.role, enrollment, host.warn))]);
 
   const { certificate, ca, region, hasAcls, nodePool, ofServer } = enrollment;
@@ -72,6 +76,7 @@ async function enlistFirstTime({ layout, flags, server, token }: Request, host: 
     regionId: answerIn(await fetchJoinStatus(enrollment.api, undefined))?.regionId ?? '',
     hasAcls,
     nodePool,
+    nodeClass: fixed.nodeClass || undefined,
     datacenter: flags.datacenter ?? enrollment.datacenter,
     servers: serversOf(layout.role, enrollment),
     ...(ofServer && {
@@ -113,7 +118,7 @@ async function enlistAgain(
   const ipAddresses = [...settings.ipAddresses, survey.settings.address, readRecordedSettings(layout).address];
   const applicant = { ...earlier, settings: { ...settings, ipAddresses } };
   const contact = await contactRegion(applicant, { server, token, trustsRegion: flags['trust-region'] === true }, host);
-  refuseIfAny([...otherPool(earlier, contact?.enrollment), ...singleServerProblems(earlier, contact)]);
+  refuseIfAny([...tokenMismatches(earlier, contact?.enrollment), ...singleServerProblems(earlier, contact)]);
 
   host.print(`This machine has already joined, as the ${layout.role} ${settings.name}.`);
   const { installation, facts } = await reconcile({ earlier, survey, contact }, host);
@@ -130,12 +135,17 @@ function singleServerProblems({ layout, settings }: Installation, contact: Conta
   return [{ cause, remedy: `\`steppe start\` starts it. ${LEAVE_FIRST}` }];
 }
 
-function otherPool({ layout, settings }: Installation, enrollment: Enrollment | undefined): readonly Problem[] {
-  if (enrollment?.introductionToken === undefined || enrollment.nodePool === settings.nodePool) return [];
-  return [
-    {
-      cause: `The token is for the node pool ${enrollment.nodePool}, and this machine has ${printable(settings.nodePool)}.`,
-      remedy: `Set node_pool in ${layout.config} and stop the agent, or create a token with another -node-pool.`,
-    },
-  ];
+function tokenMismatches({ layout, settings }: Installation, enrollment: Enrollment | undefined): readonly Problem[] {
+  if (enrollment?.introductionToken === undefined) return [];
+  const values = [
+    ['node_pool', enrollment.nodePool, settings.nodePool],
+    ['node_class', enrollment.fixed.nodeClass, settings.nodeClass],
+    ['datacenter', enrollment.fixed.datacenter, settings.datacenter],
+  ] as const;
+  return values
+    .filter(([, wanted, actual]) => wanted !== '' && wanted !== actual)
+    .map(([key, wanted, actual = 'none']) => ({
+      cause: `The token is for the ${key.replace('_', ' ')} ${wanted}, and this machine has ${printable(actual)}.`,
+      remedy: `Set ${key} in ${layout.config} and stop the agent, or create a token with another -${key.replace('_', '-')}.`,
+    }));
 }

@@ -145,7 +145,11 @@ function configuredSettings(layout: Layout, host: SetupHost): Partial<Settings> 
     bind: config.addresses.http.split(/\s/)[0] ?? '',
     httpPort: ports.http,
     ...(layout.role === 'client'
-      ? { servers: config.client.servers, nodePool: config.client.nodePool || 'default' }
+      ? {
+          servers: config.client.servers,
+          nodePool: config.client.nodePool || 'default',
+          nodeClass: config.client.nodeClass || undefined,
+        }
       : {
           servers: [...server.retryJoin, ...server.serverJoin.retryJoin],
           gossipKey: server.encrypt.reveal(),
