@@ -11,6 +11,8 @@ const onEach = (names: readonly string[], command: string): Promise<unknown> =>
 
 const stabilize = (time: string): Promise<string> =>
   s1(`steppe operator autopilot set-config -server-stabilization-time=${time}`);
+/** Unlike `steppe start`, this does not wait for a healthy server. */
+const SPAWN = 'setsid steppe agent -config=/etc/steppe/server.hcl >agent.log 2>&1 & echo $! >/var/lib/steppe/agent.pid';
 const ETCD_RULES = ['sport', 'dport'].map((side) => `ipproto tcp ${side} 4649 prohibit`);
 const CLOSE_ETCD_PORT = ETCD_RULES.map((rule) => `ip rule add ${rule}`).join('; ');
 const OPEN_ETCD_PORT = ETCD_RULES.map((rule) => `ip rule del ${rule}`).join('; ');
@@ -21,16 +23,17 @@ cluster.describe('the remedies for servers that run etcd', () => {
     await stabilize('1s');
   });
 
-  test('an etcd that is nearly full', () =>
+  test('an etcd that is full', () =>
     cluster.cure('servers.storage/quota', {
       stage: async () => {
         await s1(
           'for i in 1 2 3 4; do steppe var put ballast/$i data=$(head -c 45000 /dev/urandom | base64 -w0) >/dev/null; done',
         );
-        await s1(`${edit('s/^    etcd {/&\\n quota = "400KiB"/')}; ${RESTART} || true`);
+        await s1(`${edit('s/^    etcd {/&\\n quota = "256KiB"/')}; ${KILL}; ${SPAWN}`);
       },
+      alongside: ['region.leader/no-storage'],
       follow: async ({ run }) => {
-        await s1(`${edit('s/400KiB/1GiB/')}; ${RESTART}`);
+        await s1(`${edit('s/256KiB/1GiB/')}; ${RESTART}`);
         await run('s1', 'system gc');
       },
     }));
@@ -110,7 +113,7 @@ cluster.describe('the remedies for servers that run etcd', () => {
         await cluster.on(
           's3',
           `rm -r /var/lib/steppe/server; ${edit('/server_join {/,/}/d')}
-          setsid steppe agent -config=/etc/steppe/server.hcl >agent.log 2>&1 & echo $! >/var/lib/steppe/agent.pid`,
+          ${SPAWN}`,
         );
       },
       follow: (advice) => joinAsAdvised(cluster, advice, 's3'),

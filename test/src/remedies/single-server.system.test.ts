@@ -19,6 +19,7 @@ const JOB = `job "web" {
     }
   }
 }`;
+const UNHEARD_NODES = `nodes?filter=${encodeURIComponent('StatusDescription contains "Not heard from"')}`;
 const BY_HAND = `setsid steppe agent -server -bootstrap-expect=2 -data-dir=/var/lib/other -retry-join=10.0.0.12 \
   -encrypt=cg8StVXbQJ0gPvMd9o7yrg== >other.log 2>&1 &`;
 
@@ -129,14 +130,14 @@ cluster.describe('the remedies for a region with one server', () => {
       alongside: ['jobs.degraded'],
       follow: async ({ run }) => {
         await eventually(async () => expect(await s1('steppe node status')).toContain('unheard'));
-        expect(await readApi('nodes?filter=Unheard==true')).toMatchObject([{ Status: 'ready', Unheard: true }]);
+        expect(await readApi(UNHEARD_NODES)).toMatchObject([{ Status: 'ready', Unheard: true }]);
         expect(await readApi('jobs/health')).toMatchObject([
           { Status: 'degraded', Reason: expect.stringContaining('not heard') },
         ]);
         await run('c1', 'steppe start');
       },
     });
-    expect(await readApi('nodes?filter=Unheard==true')).toEqual([]);
+    expect(await readApi(UNHEARD_NODES)).toEqual([]);
   });
 
   test('servers that wait for each other', async () => {

@@ -2,6 +2,7 @@ import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import type { Finding } from './check.js';
+import { explainsOutage } from './quorum.js';
 
 const LOG = 'steppe monitor -tail=100 -follow=false';
 
@@ -18,10 +19,7 @@ export const healthFinding = (
 
 /** Whether a result only repeats that the region has no leader, or that no server is reached. */
 export const repeatsOutage = ({ leader }: RegionFacts, { message }: CheckResult): boolean =>
-  (valueOf(leader)?.address === '' &&
-    /^no (cluster )?leader(:|$)|: (no cluster to join|waiting for servers to bootstrap|the etcd cluster has no quorum)/i.test(
-      message,
-    )) ||
+  (valueOf(leader)?.address === '' && (/^no (cluster )?leader(:|$)/i.test(message) || explainsOutage(message))) ||
   (!valueOf(leader)?.address && message.startsWith('the heartbeat is overdue'));
 
 /** Whether an agent's diagnostics have this result, so that another check reports it. */

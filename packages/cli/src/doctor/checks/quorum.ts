@@ -5,6 +5,11 @@ export const REGION = 'the region';
 export const NO_QUORUM = 'has no quorum';
 /** In the health of a server that has no state, and knows no other server. */
 export const UNJOINED = 'no cluster to join';
+export const GATHERING = 'waiting for servers to bootstrap';
+
+/** Whether `region.leader` has the remedy for a health message. */
+export const explainsOutage = (message: string): boolean =>
+  [NO_QUORUM, UNJOINED, GATHERING].some((text) => message.includes(text));
 
 export const isAlive = ({ Status }: AgentMember): boolean => Status === 'alive';
 export const expectedOf = (servers: readonly AgentMember[]): number =>

@@ -3,7 +3,7 @@ import { valueOf } from '../facts/fact.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
-import { expectedOf, isAlive, needQuorum, NO_QUORUM, REGION, UNJOINED } from './quorum.js';
+import { expectedOf, GATHERING, isAlive, needQuorum, NO_QUORUM, REGION, UNJOINED } from './quorum.js';
 
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';
@@ -21,7 +21,7 @@ const LEADER_REMEDIES = {
   'lost-quorum':
     'Run `steppe start` on the missing servers. Only if they are off and gone for good, run `steppe operator raft recover DATA_DIR` on a surviving server.',
   'no-storage':
-    'Run this command again in a minute. If nothing changes, check that the servers reach etcd (their own members use port 4649), and read their logs.',
+    'Follow the remedy of servers.storage, if there is one, or run this command again in a minute. If nothing changes, check that the servers reach etcd (their own members use port 4649), and read their logs.',
 };
 type LeaderDiagnosis = Diagnosis<keyof typeof LEADER_REMEDIES>;
 type Outage = Pick<LeaderDiagnosis, 'kind' | 'cause'>;
@@ -83,7 +83,7 @@ function outageOf({ servers: members, voters }: RegionFacts, trouble: string): O
     kind: 'lost-quorum',
     cause: 'Usually, a majority of the voters is down, or cannot be reached on port 4649',
   };
-  if (trouble.includes('waiting for servers to bootstrap')) return gathering;
+  if (trouble.includes(GATHERING)) return gathering;
   if (servers === undefined) return uncounted;
   // Gossip omits voters that were forced to leave, or that it has not seen since a restart.
   const isCounted = needQuorum(servers) && voters !== undefined && voters.length > 0;

@@ -17,7 +17,7 @@ import {
   type Facts,
   type Gap,
 } from './check.js';
-import { expectedOf, isAlive, needQuorum, NO_QUORUM, REGION } from './quorum.js';
+import { expectedOf, explainsOutage, isAlive, needQuorum, REGION } from './quorum.js';
 
 type Outcomes<Remedies> = readonly (Diagnosis<keyof Remedies & string> | Gap)[];
 
@@ -140,7 +140,7 @@ const storageFindings = ({ region }: Facts): Outcomes<typeof STORAGE_REMEDIES> =
       .filter(({ name }) => name === 'storage')
       .flatMap(
         ({ isFailed, message: cause }): Outcomes<typeof STORAGE_REMEDIES> =>
-          valueOf(region.leader)?.address === '' && cause.includes(NO_QUORUM)
+          valueOf(region.leader)?.address === '' && explainsOutage(cause)
             ? [{ subject: '', reason: 'the region has no leader' }]
             : [
                 {
