@@ -3,6 +3,8 @@ import {
   createProcessHost,
   JOIN_COMMAND,
   joinCluster,
+  LEAVE_COMMAND,
+  leaveCluster,
   START_COMMAND,
   startMachine,
   type SetupHost,
@@ -18,6 +20,11 @@ interface MachineCommand<Flags extends FlagTable> {
 /** Each takes the words from its name on, and returns the exit code. */
 export const MACHINE_COMMANDS = {
   join: (argv) => run(argv, JOIN_COMMAND, joinCluster),
+  leave: (argv) =>
+    run(argv, LEAVE_COMMAND, async (flags, _, host) => {
+      const { readMountpoints, uninstallNode } = await import('./node-cleanup.js');
+      await leaveCluster(flags, { ...host, readMountpoints, uninstallNode });
+    }),
   start: (argv) => run(argv, START_COMMAND, (flags, _, host) => startMachine(flags, host)),
 } satisfies Record<string, (argv: readonly string[]) => Promise<number>>;
 

@@ -7,7 +7,7 @@ import { CLIENT_AGENT_FLAGS } from '@steppe/config';
 for (const out of [process.stdout, process.stderr]) out.on('error', () => undefined);
 
 const command = process.argv[2];
-if (command === 'join' || command === 'start') {
+if (command === 'join' || command === 'start' || command === 'leave') {
   process.exit(await (await import('./machine-commands.js')).MACHINE_COMMANDS[command](process.argv.slice(2)));
 }
 if (command === 'doctor') {
@@ -18,7 +18,7 @@ process.exit(
   await runProgram(
     {
       name: 'steppe-worker',
-      help: 'Runs a client agent in the foreground until a signal ends it. `steppe-worker join -help` shows how to add this machine to a cluster, `steppe-worker start` starts its agent again, and `steppe-worker doctor` checks it.',
+      help: 'Runs a client agent in the foreground until a signal ends it. `steppe-worker join -help` shows how to add this machine to a cluster, `steppe-worker start` starts its agent again, `steppe-worker leave` takes it out, and `steppe-worker doctor` checks it.',
       flags: CLIENT_AGENT_FLAGS,
       // The agent is loaded on demand, so that help and completion are quick.
       version: async () => (await import('@steppe/agent-core')).versionText(),

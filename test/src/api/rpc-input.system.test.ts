@@ -123,6 +123,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     },
     'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
     'Node.GetDrain': proof,
+    'Node.Rejoin': proof,
     'Node.ReportUsage': {
       ...proof,
       host: { cpuMhz: 1, memoryBytes: 1 },

@@ -56,7 +56,7 @@ export class ShutdownDrain {
     const scope = new AbortScope({ clock, timeoutMs, signals: [canceled], reason: expired });
     const { signal } = scope;
     try {
-      await this.#drain(signal);
+      await drainSelf({ deadlineMs: force ? -1 : deadlineMs, ignoreSystemJobs }, signal, this.#deps);
       logger.info('node drained; it stays ineligible until "node eligibility -enable"');
       return true;
     } catch (error) {
@@ -67,47 +67,56 @@ export class ShutdownDrain {
       scope.release();
     }
   }
+}
 
-  async #drain(signal: AbortSignal): Promise<void> {
-    const { client, clock } = this.#deps;
-    const { deadlineMs, force, ignoreSystemJobs } = this.#options;
-    const proof: NodeProof = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal() };
-    await this.#call(NodeDrainSelf, { ...proof, deadlineMs: force ? -1 : deadlineMs, ignoreSystemJobs }, signal);
-    let status: DrainStatus = 'draining';
-    while (status === 'draining') {
-      await sleep(clock, POLL_MS, { signal });
-      ({ status } = await this.#call(NodeGetDrain, proof, signal));
-    }
-    if (status !== 'complete') throw new Error('the drain was canceled');
+export const proofOf = (client: ShutdownDrainDeps['client']): NodeProof => ({
+  nodeId: client.nodeId,
+  secretId: client.nodeSecret.reveal(),
+});
+
+/** Asks the servers to drain this node, and waits until they have. */
+export async function drainSelf(
+  spec: { readonly deadlineMs: number; readonly ignoreSystemJobs: boolean; readonly isLeaving?: boolean },
+  signal: AbortSignal,
+  deps: ShutdownDrainDeps,
+): Promise<void> {
+  const { client, clock } = deps;
+  const proof = proofOf(client);
+  await callServers(NodeDrainSelf, { ...proof, ...spec }, signal, deps);
+  let status: DrainStatus = 'draining';
+  while (status === 'draining') {
+    await sleep(clock, POLL_MS, { signal });
+    ({ status } = await callServers(NodeGetDrain, proof, signal, deps));
   }
+  if (status !== 'complete') throw new Error('the drain was canceled');
+}
 
-  /** Tries the servers in turn, until one responds or none has for {@link UNREACHABLE_MS}. */
-  async #call<Request, Reply>(
-    method: RpcMethod<Request, Reply>,
-    request: Request,
-    signal: AbortSignal,
-  ): Promise<Reply> {
-    const { client, rpc, clock } = this.#deps;
-    const giveUpAtMs = clock.monotonic() + UNREACHABLE_MS;
-    for (;;) {
-      const errors: unknown[] = [];
-      for (const server of client.servers()) {
-        try {
-          return await rpc.call(server, method, request, { signal, timeoutMs: CALL_TIMEOUT_MS });
-        } catch (error) {
-          if (signal.aborted || isPermanent(error)) throw error;
-          errors.push(error);
-        }
+/** Tries the servers in turn, until one responds or none has for {@link UNREACHABLE_MS}. */
+export async function callServers<Request, Reply>(
+  method: RpcMethod<Request, Reply>,
+  request: Request,
+  signal: AbortSignal,
+  { client, rpc, clock }: ShutdownDrainDeps,
+): Promise<Reply> {
+  const giveUpAtMs = clock.monotonic() + UNREACHABLE_MS;
+  for (;;) {
+    const errors: unknown[] = [];
+    for (const server of client.servers()) {
+      try {
+        return await rpc.call(server, method, request, { signal, timeoutMs: CALL_TIMEOUT_MS });
+      } catch (error) {
+        if (signal.aborted || isPermanent(error)) throw error;
+        errors.push(error);
       }
-      if (errors.length > 0 && errors.every((error) => isSteppeError(error, 'RPC_METHOD_UNKNOWN'))) {
-        throw new Error('the servers are too old for drain_on_shutdown: upgrade them, or use "node drain"');
-      }
-      if (clock.monotonic() >= giveUpAtMs) {
-        const cause = errors.length === 0 ? 'no servers are known' : errorMessage(errors.at(-1));
-        throw new Error(`no server has responded for ${formatDurationMs(UNREACHABLE_MS)}: ${cause}`);
-      }
-      await sleep(clock, POLL_MS, { signal });
     }
+    if (errors.length > 0 && errors.every((error) => isSteppeError(error, 'RPC_METHOD_UNKNOWN'))) {
+      throw new Error('the servers are too old for drain_on_shutdown: upgrade them, or use "node drain"');
+    }
+    if (clock.monotonic() >= giveUpAtMs) {
+      const cause = errors.length === 0 ? 'no servers are known' : errorMessage(errors.at(-1));
+      throw new Error(`no server has responded for ${formatDurationMs(UNREACHABLE_MS)}: ${cause}`);
+    }
+    await sleep(clock, POLL_MS, { signal });
   }
 }
 

@@ -20,6 +20,9 @@ import { ClientStats } from '../client/client-stats.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
 import { UsageReporter } from '../client/usage-reporter.js';
+import { clientDir } from '../identity/create-identity.js';
+import { ClientDeparture } from '../leave/client-departure.js';
+import { LeaveRequests } from '../leave/leave-requests.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { AgentIdentity, HealthCheck, Reloadable, StatsSection } from './tokens.js';
 
@@ -58,6 +61,17 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
       const settings = drainSettings(drainOnShutdown);
       const deps = { client, rpc, clock, logger };
       return settings && new ShutdownDrain({ ...settings, maxKillTimeoutMs }, deps);
+    },
+  );
+  provide(
+    bind(Startable),
+    { config: AgentConfig, client: ClientRuntime, rpc: RpcClient, clock: Clock, logger: namedLogger('client') },
+    ({ config, ...deps }) => {
+      const directory = clientDir(config);
+      return new LeaveRequests(directory, {
+        departure: new ClientDeparture(directory ?? '', deps),
+        logger: deps.logger,
+      });
     },
   );
   provide(bind(Reloadable), { fingerprinters: many(Fingerprinter) }, ({ fingerprinters }) => ({

@@ -29,7 +29,10 @@ export {
   StatusPing,
 } from '../rpc/cluster-methods.js';
 export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc/disk-methods.js';
-export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
+export { NodeDrainSelf, NodeGetDrain, NodeRejoin } from '../rpc/drain-methods.js';
+export { LeaveRequests } from '../leave/leave-requests.js';
+export type { Departure } from '../leave/leave-requests.js';
+export { readMountpoints, uninstallNode } from '@steppe/client/internal';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export type { NodeProof } from '../rpc/node-request.js';
 export type { IssuingCa } from '../certificates/certificate-issuer.js';

@@ -11,6 +11,8 @@ const DRAIN_REQUEST = nodeRequest({
   /** 0 for no deadline, -1 to stop everything at once. */
   deadlineMs: integer(-1, MAX_DRAIN_DEADLINE_MS),
   ignoreSystemJobs: v.boolean(),
+  /** Whether the drain is for `steppe leave`. */
+  isLeaving: v.optional(v.boolean()),
 });
 
 const callers = ['server', 'client'] as const;
@@ -26,3 +28,6 @@ export const NodeGetDrain = defineRpcMethod<NodeProof, { readonly status: DrainS
   callers,
   schema: nodeRequest({}),
 });
+
+/** Undoes the calling node's own `steppe leave`, and nothing that an operator has decided. Idempotent. */
+export const NodeRejoin = defineRpcMethod<NodeProof, null>('Node.Rejoin', { callers, schema: nodeRequest({}) });

@@ -32,6 +32,11 @@ export const SETUP_GROUP: CommandGroup = {
       load: async () => (await import('./init-and-join.js')).join,
     },
     {
+      name: 'leave',
+      synopsis: 'take this machine out of its cluster',
+      load: async () => (await import('./leave.js')).leave,
+    },
+    {
       name: 'setup vault',
       synopsis: 'let tasks log in to Vault with their workload identities',
       load: async () => (await import('./vault/setup-vault.js')).setupVault,

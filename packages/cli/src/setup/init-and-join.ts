@@ -12,7 +12,7 @@ import {
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 
-const hostOf = ({ environment, writeOut, writeError, input }: CliIo): SetupHost =>
+export const hostOf = ({ environment, writeOut, writeError, input }: CliIo): SetupHost =>
   createProcessHost({
     environment,
     writeOut,

@@ -42,6 +42,9 @@ export function prepareCgroups({
   }
 }
 
+export const hasParent = ({ version, root, parent }: CgroupHierarchy): boolean =>
+  existsSync(version === 1 ? join(root, 'memory', parent) : join(root, `${parent}.slice`));
+
 const explainMissingCgroups = (root: string): string =>
   existsSync(join(root, 'cpu')) ? missingController('memory', root) : `this system has no cgroups in ${root}`;
 

@@ -2,7 +2,7 @@ import { coresText } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { TaskStart } from '../drivers/task-driver.js';
-import { prepareCgroups } from './cgroup-hierarchy.js';
+import { hasParent, prepareCgroups } from './cgroup-hierarchy.js';
 import { cgroupPlan, type CgroupHierarchy, type CgroupPlan, type TaskLimits } from './cgroup-plan.js';
 import { clientError } from '../errors.js';
 import { applyPidsLimits, type PidsLimits } from './pids-limits.js';
@@ -93,7 +93,8 @@ export class TaskCgroups {
   }
 
   #find() {
-    if (this.#place !== undefined) return this.#place;
+    // Uninstalling another agent of this machine removes a parent that has no tasks.
+    if (this.#place !== undefined && ('problem' in this.#place || hasParent(this.#place.place))) return this.#place;
     try {
       const { root, parent, pidsLimits } = this.#options;
       const place = prepareCgroups({ root, parent: nameOf(parent), logger: this.#logger });

@@ -13,6 +13,7 @@ export type { NodeSessionDeps } from '../runtime/node-session.js';
 export { NodeSession } from '../runtime/node-session.js';
 export { createServerParts } from '../runtime/parts/server-parts.js';
 export { HostVolumeManager } from '../volumes/host-volume-manager.js';
+export { readMountpoints, uninstallNode } from '../uninstall/uninstall-node.js';
 export { UsageSampler } from '../usage/usage-sampler.js';
 export { TaskNameServer } from '../di/task-name-server.js';
 export { DnsGateway } from '../networks/dns-gateway.js';

@@ -235,9 +235,11 @@ export class NamespaceNetworks implements GroupNetworks {
   }
 
   #createTable(bridge: string): NatTable {
-    return new NatTable(bridge === 'nomad-b' ? OWNER : `${OWNER}-${bridge}`, this.#run);
+    return new NatTable(natTableOf(bridge), this.#run);
   }
 }
+
+export const natTableOf = (bridge: string): string => (bridge === 'nomad-b' ? OWNER : `${OWNER}-${bridge}`);
 
 /** Names of interfaces have at most 15 characters. */
 const deviceOf = (allocId: string): string => `v${allocId.slice(0, 8)}`;

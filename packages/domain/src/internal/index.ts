@@ -120,3 +120,5 @@ export { IDENTITY_WIRE } from '../job/identity.js';
 export { decodeNomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth } from '../service/service-health.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
+export { LEAVE_FILES, LEAVE_REPLY, LEAVE_REQUEST } from '../member/leave-request.js';
+export type { LeaveOutcome, LeaveRequest } from '../member/leave-request.js';

@@ -4,6 +4,7 @@ import { isReady } from '@steppe/scheduler';
 import { NODES, type Indexed, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
+import { returnsEligible, withoutReturn } from './departed-nodes.js';
 import { systemEvaluationsOfNode } from './node-evaluations.js';
 import { putNode, type NodeEventInput } from './node-events.js';
 
@@ -41,18 +42,18 @@ export class NodeAvailability {
 
   /** @throws NODE_NOT_FOUND, NODE_DRAINING, and what a transaction throws */
   setEligibility(nodeId: string, schedulingEligibility: SchedulingEligibility): Promise<NodeChange> {
-    return this.#change(nodeId, (node) => {
+    return changeAvailability(this.#deps, nodeId, (node) => {
       if (schedulingEligibility === 'eligible' && node.drain !== undefined) throw regionError('NODE_DRAINING');
       const message = `Node marked as ${schedulingEligibility} for scheduling`;
-      return node.schedulingEligibility === schedulingEligibility
+      return node.schedulingEligibility === schedulingEligibility && !returnsEligible(node)
         ? undefined
-        : { node: { ...node, schedulingEligibility }, message, subsystem: 'Cluster' };
+        : { node: { ...withoutReturn(node), schedulingEligibility }, message, subsystem: 'Cluster' };
     });
   }
 
   /** Makes a node ineligible after too many rejected plans. @throws NODE_NOT_FOUND, and what a transaction throws */
   keepOut(nodeId: string): Promise<NodeChange> {
-    return this.#change(nodeId, (node) =>
+    return changeAvailability(this.#deps, nodeId, (node) =>
       node.schedulingEligibility === 'ineligible'
         ? undefined
         : {
@@ -66,7 +67,7 @@ export class NodeAvailability {
   /** Starts, changes or cancels a drain. @throws NODE_NOT_FOUND, and what a transaction throws */
   setDrain(nodeId: string, { spec, ...request }: DrainRequest): Promise<NodeChange> {
     const nowMs = this.#deps.clock.now();
-    return this.#change(nodeId, (node) =>
+    return changeAvailability(this.#deps, nodeId, (node) =>
       spec === undefined ? ended(node, 'canceled', { ...request, nowMs }) : draining(node, spec, { ...request, nowMs }),
     );
   }
@@ -74,23 +75,27 @@ export class NodeAvailability {
   /** Completes the drain of an empty node, which stays ineligible. */
   completeDrain(nodeId: string): Promise<NodeChange> {
     const nowMs = this.#deps.clock.now();
-    return this.#change(nodeId, (node) => ended(node, 'complete', { markEligible: false, nowMs }));
+    return changeAvailability(this.#deps, nodeId, (node) => ended(node, 'complete', { markEligible: false, nowMs }));
   }
+}
 
-  #change(nodeId: string, change: (node: Node) => Change | undefined): Promise<NodeChange> {
-    const { state, clock, random } = this.#deps;
-    return transactWithEvaluations(state, (tx) => {
-      const node = tx.get(NODES, nodeId);
-      if (node === undefined) throw regionError('NODE_NOT_FOUND');
-      const changed = change(node);
-      if (changed === undefined) return [];
-      const { node: next, ...happening } = changed;
-      const nowMs = clock.now();
-      putNode(next, happening, { tx, nowMs });
-      if (node.schedulingEligibility === next.schedulingEligibility || !isReady(next)) return [];
-      return systemEvaluationsOfNode(tx, next, { trigger: 'node-update', nowMs, random });
-    });
-  }
+/** Stores a change, with evaluations for the system jobs of a node that has become eligible. */
+export function changeAvailability(
+  { state, clock, random }: NodeAvailabilityDeps,
+  nodeId: string,
+  change: (node: Node) => Change | undefined,
+): Promise<NodeChange> {
+  return transactWithEvaluations(state, (tx) => {
+    const node = tx.get(NODES, nodeId);
+    if (node === undefined) throw regionError('NODE_NOT_FOUND');
+    const changed = change(node);
+    if (changed === undefined) return [];
+    const { node: next, ...happening } = changed;
+    const nowMs = clock.now();
+    putNode(next, happening, { tx, nowMs });
+    if (node.schedulingEligibility === next.schedulingEligibility || !isReady(next)) return [];
+    return systemEvaluationsOfNode(tx, next, { trigger: 'node-update', nowMs, random });
+  });
 }
 
 interface Change {
@@ -124,8 +129,8 @@ interface Ending extends Partial<Pick<DrainRecord, 'meta'>> {
 }
 
 /** The node after its drain; `undefined` if nothing changes. */
-function ended(node: Node, status: 'canceled' | 'complete', ending: Ending): Change | undefined {
-  const { drain, lastDrain, ...rest } = node;
+export function ended(node: Node, status: 'canceled' | 'complete', ending: Ending): Change | undefined {
+  const { drain, lastDrain, ...rest } = status === 'canceled' ? withoutReturn(node) : node;
   const { markEligible, nowMs, ...by } = ending;
   const schedulingEligibility = markEligible ? 'eligible' : node.schedulingEligibility;
   if (drain === undefined) {
@@ -133,7 +138,7 @@ function ended(node: Node, status: 'canceled' | 'complete', ending: Ending): Cha
     return schedulingEligibility === node.schedulingEligibility
       ? undefined
       : {
-          node: { ...node, schedulingEligibility },
+          node: { ...withoutReturn(node), schedulingEligibility },
           message: 'Node marked as eligible for scheduling',
           subsystem: 'Cluster',
         };

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { TASK_STATE_WIRE, type Allocation } from '@steppe/domain';
 import { Secret } from '@steppe/values';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
+import { NodeAvailability } from './node-availability.js';
 import { SelfDrains } from './self-drains.js';
 
 const SECOND = 1_000_000_000;
@@ -230,6 +231,25 @@ describe('a drain', () => {
 describe('a node that drains itself', () => {
   const self = { id: 'n1', secret: NODE_SECRET };
   const spec = { deadlineMs: 60_000, ignoreSystemJobs: true };
+
+  test.each([
+    ['nothing else', 'eligible'],
+    ['an earlier order', 'ineligible'],
+    ['a later order', 'ineligible'],
+    ['a later drain', 'ineligible'],
+  ])('returns from a leave and %s as %s', async (other, eligibility) => {
+    await runService({});
+    const [drains, operator] = [new SelfDrains(region), new NodeAvailability(region)];
+    if (other === 'an earlier order') await operator.setEligibility('n1', 'ineligible');
+    await drains.start(self, spec, { isLeaving: true });
+    await operator.completeDrain('n1');
+    if (other === 'a later order') await operator.setEligibility('n1', 'ineligible');
+    if (other === 'a later drain') await drain('n1', 60_000);
+    await drains.start(self, spec, { isLeaving: true });
+    await expect(drains.rejoin({ id: 'n1', secret: new Secret('other') })).rejects.toThrow('does not match');
+    await drains.rejoin(self);
+    expect(region.node('n1')?.schedulingEligibility).toBe(eligibility);
+  });
 
   test('needs its own secret', async () => {
     await runService({});

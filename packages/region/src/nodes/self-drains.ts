@@ -1,42 +1,48 @@
 import type { DrainStatus, DrainStrategy, Node, NodeCredentials } from '@steppe/domain';
 import { drainDeadlineMs } from '@steppe/domain/internal';
-import type { Clock } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
-import { draining, type DrainSpec } from './node-availability.js';
+import { departureMeta, returnsEligible } from './departed-nodes.js';
+import { changeAvailability, draining, ended, type NodeAvailabilityDeps, type DrainSpec } from './node-availability.js';
 import { putNode } from './node-events.js';
 import { ownNode } from './node-secrets.js';
 
 /** Drains that nodes request for themselves before they shut down. */
 export class SelfDrains {
-  readonly #state: StateStore;
-  readonly #clock: Clock;
+  readonly #deps: NodeAvailabilityDeps;
 
-  constructor({ state, clock }: { readonly state: StateStore; readonly clock: Clock }) {
-    this.#state = state;
-    this.#clock = clock;
+  constructor(deps: NodeAvailabilityDeps) {
+    this.#deps = deps;
   }
 
   /**
    * Starts a drain, or tightens the one in progress. A node can never relax a drain that an operator started.
    * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH, and what a transaction throws
    */
-  async start(credentials: NodeCredentials, spec: DrainSpec): Promise<void> {
-    await this.#state.transact((tx) => {
+  async start(credentials: NodeCredentials, spec: DrainSpec, { isLeaving = false } = {}): Promise<void> {
+    await this.#deps.state.transact((tx) => {
       const node = ownNode(tx, credentials);
-      const nowMs = this.#clock.now();
+      const nowMs = this.#deps.clock.now();
+      // `drain_on_shutdown` may follow a leave.
+      const meta = isLeaving || returnsEligible(node) ? departureMeta(node) : { message: 'shutting down' };
       const change =
-        node.drain === undefined
-          ? draining(node, spec, { meta: { message: 'shutting down' }, nowMs })
-          : tightened(node, node.drain, spec, nowMs);
+        node.drain === undefined ? draining(node, spec, { meta, nowMs }) : tightened(node, node.drain, spec, nowMs);
       if (change === undefined) return;
       const { node: next, ...event } = change;
       putNode(next, event, { tx, nowMs });
     });
   }
 
+  /** Makes a node eligible again if only its own leave has made it ineligible. @throws as {@link start} */
+  async rejoin(credentials: NodeCredentials): Promise<void> {
+    const { state, clock } = this.#deps;
+    const { id } = ownNode(state.snapshot(), credentials);
+    await changeAvailability(this.#deps, id, (node) =>
+      returnsEligible(node) ? ended(node, 'canceled', { markEligible: true, nowMs: clock.now() }) : undefined,
+    );
+  }
+
   /** The status of the node's last drain. @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH */
   status(credentials: NodeCredentials): DrainStatus {
-    const { drain, lastDrain } = ownNode(this.#state.snapshot(), credentials);
+    const { drain, lastDrain } = ownNode(this.#deps.state.snapshot(), credentials);
     return drain === undefined ? (lastDrain?.status ?? 'canceled') : 'draining';
   }
 }

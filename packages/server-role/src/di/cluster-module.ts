@@ -1,6 +1,6 @@
 import { HEALTHY } from '@steppe/agent-core';
 import { AgentIdentity, HealthCheck, StatsSection } from '@steppe/agent-core/di';
-import { AgentClock, StatusPing } from '@steppe/agent-core/internal';
+import { AgentClock, LeaveRequests, serverDir, StatusPing } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
 import { HealthWatch, StateReads } from '@steppe/region';
@@ -12,6 +12,7 @@ import { Clock, MetricSource, namedLogger, provide, Startable } from '@steppe/ru
 import { Leadership, ServerState, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { RegionServers } from '../cluster/region-servers.js';
+import { ServerDeparture } from '../cluster/server-departure.js';
 import { ServerStats, StateStats } from '../cluster/server-stats.js';
 import { fetchServerReport, ServerReports } from '../rpc/server-reports.js';
 
@@ -46,6 +47,26 @@ export const clusterModule = new ContainerModule(({ bind }) => {
     (deps) => new ServerReports(deps),
   );
   bind(RpcContribution).toService(ServerReports);
+  provide(
+    bind(ServerDeparture),
+    {
+      identity: AgentIdentity,
+      servers: RegionServers,
+      membership: Membership,
+      leadership: Leadership,
+      state: StateStore,
+      storage: ServerState,
+      rpc: RpcClient,
+      clock: Clock,
+    },
+    (deps) => new ServerDeparture(deps),
+  );
+  bind(RpcContribution).toService(ServerDeparture);
+  provide(
+    bind(Startable),
+    { config: AgentConfig, departure: ServerDeparture, logger: namedLogger('nomad') },
+    ({ config, ...deps }) => new LeaveRequests(serverDir(config), deps),
+  );
   provide(
     bind(ServerChanges),
     { servers: RegionServers, leadership: Leadership, storage: ServerState, rpc: RpcClient },

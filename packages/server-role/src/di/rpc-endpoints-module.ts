@@ -4,7 +4,7 @@ import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { DiskHandovers, NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
-import { Clock, Metrics, provide, Startable } from '@steppe/runtime/di';
+import { Clock, Metrics, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
@@ -58,13 +58,14 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       connections: NodeConnections,
       guard: EvictionGuard,
       ownClock: AgentClock,
+      random: Random,
       clock: Clock,
     },
-    ({ identity, state, ...deps }) =>
+    ({ identity, state, random, ...deps }) =>
       new ClusterEndpoints({
         ...deps,
         serverId: identity.serverId ?? '',
-        drains: new SelfDrains({ state, clock: deps.clock }),
+        drains: new SelfDrains({ state, random, clock: deps.clock }),
       }),
   );
   provide(

@@ -1,4 +1,4 @@
-import { NodeDrainSelf, NodeGetDrain, type NodeProof } from '@steppe/agent-core/internal';
+import { NodeDrainSelf, NodeGetDrain, NodeRejoin, type NodeProof } from '@steppe/agent-core/internal';
 import type { NodeCredentials } from '@steppe/domain';
 import type { SelfDrains } from '@steppe/region/internal';
 import { rpcEndpoint, type RpcCallContext, type RpcEndpoint, type RpcMethod } from '@steppe/rpc';
@@ -16,8 +16,15 @@ export type OnLeader = <Request, Reply>(
 export const drainEndpoints = (drains: SelfDrains, onLeader: OnLeader): readonly RpcEndpoint[] => [
   rpcEndpoint(
     NodeDrainSelf,
-    onLeader(NodeDrainSelf, async ({ deadlineMs, ignoreSystemJobs, ...proof }) => {
-      await drains.start(credentials(proof), { deadlineMs, ignoreSystemJobs });
+    onLeader(NodeDrainSelf, async ({ deadlineMs, ignoreSystemJobs, isLeaving = false, ...proof }) => {
+      await drains.start(credentials(proof), { deadlineMs, ignoreSystemJobs }, { isLeaving });
+      return null;
+    }),
+  ),
+  rpcEndpoint(
+    NodeRejoin,
+    onLeader(NodeRejoin, async (proof) => {
+      await drains.rejoin(credentials(proof));
       return null;
     }),
   ),

@@ -2,7 +2,7 @@ import { caPin, certificatesIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
 import type { X509Certificate } from 'node:crypto';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { replaceFile } from '../machine/files.js';
@@ -52,6 +52,19 @@ export function updateConnection({ formerAddresses, address, knownCas, ca }: Cha
     if (lacksCa || moved !== text) host.print(`Updated the connection in ${file}.`);
     return true;
   });
+}
+
+/** Deletes the connections to an agent that is gone, unless they have a token. @returns the files of those */
+export function forgetConnection(address: string, host: SetupHost): readonly string[] {
+  const kept: string[] = [];
+  saveForUsers(host, (environment) => {
+    const [file, saved] = [connectionFile(environment), savedConnection(environment)];
+    if (file === undefined || saved?.address !== address) return false;
+    if (saved.token === '') rmSync(file);
+    else kept.push(file);
+    return true;
+  });
+  return kept;
 }
 
 function saveForUsers(host: SetupHost, write: (environment: Environment) => boolean): boolean {

@@ -12,5 +12,6 @@ export { importConnection, saveLogin } from '../connection/replace-connection.js
 export type { PortableConnection } from '../connection/replace-connection.js';
 export { parseServers } from '../connection/saved-connection.js';
 export { findAddressProblem } from '../machine/ports.js';
+export { LEAVE_COMMAND, leaveCluster } from '../leave/leave.js';
 export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';

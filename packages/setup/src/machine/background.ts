@@ -8,7 +8,7 @@ import { failure, systemCode } from '../errors.js';
 import { agentEnvironment } from '../plan/agent-environment.js';
 import type { Layout } from '../plan/layout.js';
 import { readIfPresent } from './files.js';
-import { findEtcdSupervisorsIn, startOf, writesTo } from './processes.js';
+import { findProcessesIn, startOf, writesTo } from './processes.js';
 import type { SetupHost } from './setup-host.js';
 
 const STOP_TIMEOUT_MS = 60_000;
@@ -22,8 +22,16 @@ export function readBackgroundPid({ pid: file, dataDir }: Layout): number | unde
   return Number.isInteger(pid) && pid > 1 && writesTo(pid, join(realpathSync(dataDir), 'agent.log')) ? pid : undefined;
 }
 
-export const findEtcdSupervisors = ({ dataDir }: Layout): readonly number[] =>
-  existsSync(dataDir) ? findEtcdSupervisorsIn(realpathSync(dataDir)) : [];
+const findHelpers = ({ dataDir }: Layout, title: string): readonly number[] =>
+  existsSync(dataDir) ? findProcessesIn(realpathSync(dataDir), title) : [];
+
+export const findEtcdSupervisors = (layout: Layout): readonly number[] => findHelpers(layout, 'steppe-etcd-keeper');
+
+/** They outlive the agent and its last task for a while. */
+export async function stopClientHelpers(layout: Layout, host: SetupHost): Promise<void> {
+  const helpers = ['steppe-name-server', 'steppe-task-supervisor'].flatMap((title) => findHelpers(layout, title));
+  await Promise.all(helpers.map((pid) => stopProcess(pid, host, 'SIGKILL')));
+}
 
 /** Starts an agent that outlives this process and its terminal. */
 export async function startBackground(layout: Layout, host: SetupHost): Promise<void> {
@@ -67,9 +75,9 @@ export async function stopBackground(layout: Layout, host: SetupHost): Promise<v
   rmSync(layout.pid, { force: true });
 }
 
-async function stopProcess(pid: number, { clock }: SetupHost): Promise<void> {
+async function stopProcess(pid: number, { clock }: SetupHost, name: NodeJS.Signals = 'SIGINT'): Promise<void> {
   const deadline = clock.monotonic() + STOP_TIMEOUT_MS;
-  signal(pid, 'SIGINT');
+  signal(pid, name);
   while (startOf(pid) !== undefined) {
     if (clock.monotonic() > deadline) throw failure(`Process ${pid} does not stop. End it, and repeat this command.`);
     await sleep(clock, POLL_MS);

@@ -25,11 +25,11 @@ export function writesTo(pid: number, realPath: string): boolean {
   return !hasProc() || attempt(() => readlinkSync(`/proc/${pid}/fd/1`))?.startsWith(realPath) === true;
 }
 
-/** The supervisors of etcd members that keep their data in a directory. */
-export function findEtcdSupervisorsIn(realPath: string): readonly number[] {
+/** The processes with a title that work below a directory. */
+export function findProcessesIn(realPath: string, title: string): readonly number[] {
   return (hasProc() ? readdirSync('/proc') : [])
     .filter((name) => /^\d+$/.test(name))
     .filter((pid) => attempt(() => readlinkSync(`/proc/${pid}/cwd`))?.startsWith(`${realPath}/`))
-    .filter((pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.startsWith('steppe-etcd-keeper'))
+    .filter((pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.startsWith(title))
     .map(Number);
 }

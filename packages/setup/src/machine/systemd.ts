@@ -1,5 +1,5 @@
 import { findExposure } from '@steppe/runtime/internal';
-import { chmodSync, chownSync, existsSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { failure, type Problem } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
@@ -67,6 +67,28 @@ export async function startUnit(layout: Layout, host: SetupHost): Promise<void> 
 
 export async function stopUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'stop', unitOf(layout));
+}
+
+const installedUnits = ({ role, isSystem }: Layout): readonly string[] =>
+  UNITS[role].filter((unit) => isSystem && isPresent(installedFile(unit)));
+
+/** Stops the units, and keeps them from starting at boot. */
+export async function disableUnits(layout: Layout, host: SetupHost): Promise<void> {
+  if (hasUnit(layout)) await mustRun(host, 'systemctl', 'disable', unitOf(layout));
+  for (const unit of installedUnits(layout)) await mustRun(host, 'systemctl', 'stop', unit);
+}
+
+/** Removes the units that `init` or `join` has installed. @returns what was kept */
+export async function removeUnits(layout: Layout, host: SetupHost): Promise<readonly string[]> {
+  const own = installedUnits(layout).filter(isOurs).map(installedFile);
+  for (const file of own) {
+    rmSync(file);
+    host.print(`Removed ${file}.`);
+  }
+  if (own.length > 0) await mustRun(host, 'systemctl', 'daemon-reload');
+  const foreign = [...installedUnits(layout).map(installedFile), ...own.map((file) => `${file}.d`).filter(isPresent)];
+  const user = own.length > 0 && layout.role === 'server' ? [`the user ${USER}`] : [];
+  return [...foreign.map((path) => `${path}: installed by hand`), ...user];
 }
 
 export async function reloadUnit(layout: Layout, host: SetupHost): Promise<void> {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { serversOf } from '../cluster/enrollment-reply.js';
 import { updateConnection } from '../connection/save-connection.js';
 import { refuseIfAny, type Problem } from '../errors.js';
+import { hasBegunToLeave } from '../leave/ask-agent.js';
 import { findEtcdSupervisors } from '../machine/background.js';
 import { readIfPresent, rewriteFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -104,7 +105,8 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   const isStuck = survey.running !== undefined && !isWorking && (needsPeers || isLostClient);
   const hasProcesses = survey.running !== undefined || findEtcdSupervisors(earlier.layout).length > 0;
   const hasOutlivedData = hasProcesses && data.id === undefined;
-  const needsRestart = [isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(true);
+  const isLeaving = survey.running !== undefined && hasBegunToLeave(data.directory);
+  const needsRestart = [isLeaving, isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(true);
   return { settings, isWorking, isSuperseded, hasStaleKeyring, needsRestart };
 }
 

@@ -1,6 +1,7 @@
 import type { Node } from '@steppe/domain';
 import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
 import { FORMER_NODES } from '@steppe/state/internal';
+import { returnsEligible } from '../departed-nodes.js';
 
 /** How long a collected node may return. No token or identity counts for longer, so purges can then be forgotten too. */
 export const FORMER_NODE_RETENTION_MS = 90 * 86_400_000;
@@ -19,7 +20,7 @@ export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }:
     nodeId,
     name,
     nodePool,
-    schedulingEligibility,
+    schedulingEligibility: returnsEligible(node) ? 'eligible' : schedulingEligibility,
     introducedAs: node.introducedAs ?? earlier?.introducedAs ?? '',
     ...(isPurge ? { digest: '', purgedDigest: digest } : { digest }),
     ...(admission && { admission }),

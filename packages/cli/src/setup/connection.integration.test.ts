@@ -1,0 +1,82 @@
+import { expect, test } from '@jest/globals';
+import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
+import { agentNames, type AgentRole } from '@steppe/certificates/internal';
+import type { AgentConfig } from '@steppe/config';
+import { SystemClock } from '@steppe/runtime';
+import { savedConnection } from '@steppe/setup';
+import { importConnection } from '@steppe/setup/internal';
+import { createTempDirectory, MockServer } from '@steppe/testing';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { createCommandClient } from '../shared/command.js';
+import { devWarning } from './dev-warning.js';
+
+const lifetime = { nowMs: new SystemClock().now(), lifetimeMs: 3_600_000 };
+const ca = await createCa({ name: 'test', ...lifetime });
+const CREDENTIALS = { ca: ca.certificate, tlsServerName: 'server.global.nomad', token: 'secret' };
+
+/** Records all requests but probes. One that `crashes` does so after it has received the first. */
+async function startAgent(role: AgentRole, { crashes = false, peers = '' } = {}) {
+  const key = createKey();
+  const order = { request: await createCertificateRequest(key), ...agentNames(role, 'global', []), ...lifetime };
+  const requests: unknown[] = [];
+  const server: MockServer = await MockServer.start(
+    (request, response) => {
+      const isProbe = request.url === '/v1/status/leader?stale';
+      if (!isProbe) requests.push(request.method);
+      if (crashes && !isProbe) void server.close();
+      else response.setHeader('X-Steppe-Servers', `${server.url} ${peers}`).end('"leader"');
+    },
+    { tls: { key, cert: await issueCertificate(order, ca) } },
+  );
+  return { url: server.url, requests };
+}
+
+function connect(address: string) {
+  const environment = { XDG_CONFIG_HOME: createTempDirectory() };
+  importConnection({ ...CREDENTIALS, address }, environment);
+  return { environment, client: createCommandClient({ flags: {}, io: { environment } }) };
+}
+
+test('a read continues at another server, which replaces one that has left', async () => {
+  const second = await startAgent('server');
+  const { client, environment } = connect((await startAgent('server', { crashes: true, peers: second.url })).url);
+  await client.get('/v1/jobs');
+  expect(second.requests).toEqual(['GET']);
+  expect(savedConnection(environment)).toMatchObject({ address: second.url, servers: [second.url], token: 'secret' });
+});
+
+test('a write that may have been applied is not repeated', async () => {
+  const second = await startAgent('server');
+  const { client } = connect((await startAgent('server', { crashes: true, peers: second.url })).url);
+  await expect(client.put('/v1/system/gc')).rejects.toMatchObject({ advice: expect.stringContaining('not repeated') });
+  expect(second.requests).toEqual([]);
+});
+
+test('a client agent at the former address of a server gets no request', async () => {
+  const other = await startAgent('client');
+  const { client } = connect((await startAgent('server', { crashes: true, peers: other.url })).url);
+  await expect(client.get('/v1/jobs')).rejects.toMatchObject({ advice: expect.stringContaining('connection.json') });
+  expect(other.requests).toEqual([]);
+});
+
+test('an import keeps the previous connection with its CA, once', () => {
+  const { environment } = connect('https://127.0.0.1:1');
+  const next = { ...CREDENTIALS, address: 'https://127.0.0.1:2', ca: 'other' };
+  const { file, backup = '' } = importConnection(next, environment);
+  expect(importConnection(next, environment)).toEqual({ file });
+  copyFileSync(backup, file);
+  expect(readFileSync(savedConnection(environment)?.caCert ?? '', 'utf8')).toBe(ca.certificate);
+});
+
+test('a development agent warns unless commands reach it', () => {
+  const { environment } = connect('https://127.0.0.1:1');
+  const config = {
+    devMode: true,
+    advertise: { http: '127.0.0.1:4646' },
+    ports: { http: 4646 },
+    tls: { http: false },
+  } as AgentConfig;
+  expect(devWarning(config, environment)).toMatch(/connection\.json.*export NOMAD_ADDR=http:\/\/127.0.0.1:4646$/);
+  expect(devWarning(config, { ...environment, NOMAD_ADDR: 'http://localhost:4646/' })).toBeUndefined();
+  expect(devWarning(config, {})).toBeUndefined();
+});

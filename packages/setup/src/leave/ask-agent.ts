@@ -1,0 +1,61 @@
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { LEAVE_FILES, LEAVE_REPLY, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/internal';
+import { sleep } from '@steppe/runtime';
+import { randomUUID } from 'node:crypto';
+import { rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { readAgentData } from '../steps/agent-data.js';
+import type { Installation } from '../steps/installation.js';
+import { findRunner } from '../steps/local-agents.js';
+
+const ACCEPT_TIMEOUT_MS = 15_000;
+const POLL_MS = 250;
+const LAST_SERVER = { id: 'stopped', status: 'last' };
+
+const readReply = (directory: string): (LeaveOutcome & { readonly id: string }) | undefined =>
+  tryDecodeJson(LEAVE_REPLY, readIfPresent(join(directory, LEAVE_FILES.reply)) ?? '');
+
+/** Whether the agent may have begun to leave since its start, which only a restart undoes. */
+export const hasBegunToLeave = (directory: string): boolean =>
+  ['pending', 'left', 'failed'].includes(readReply(directory)?.status ?? '');
+
+/** Asks the agent to leave, and waits for the outcome. */
+export async function askAgent(
+  agent: Installation,
+  request: Omit<LeaveRequest, 'id'>,
+  host: SetupHost,
+): Promise<LeaveOutcome> {
+  const { directory } = readAgentData(agent.layout, host);
+  const stopped = { status: 'failed', reason: 'its agent is not running, and `steppe start` starts it' } as const;
+  if ((await findRunner(agent, host)) === undefined) {
+    const earlier = readReply(directory);
+    return earlier?.status === 'left' || earlier?.id === LAST_SERVER.id ? earlier : stopped;
+  }
+  if (!isPresent(directory)) return { status: 'failed', reason: `${directory} is missing` };
+  const id = randomUUID();
+  const file = join(directory, LEAVE_FILES.request);
+  replaceFile(file, JSON.stringify({ id, ...request }), 0o600, statSync(directory));
+  const deadline = host.clock.monotonic() + ACCEPT_TIMEOUT_MS;
+  for (;;) {
+    await sleep(host.clock, POLL_MS);
+    const reply = readReply(directory);
+    if (reply?.id === id && reply.status !== 'pending') return reply;
+    if ((await findRunner(agent, host)) === undefined) return stopped;
+    if (reply?.id !== id && host.clock.monotonic() > deadline) {
+      rmSync(file, { force: true });
+      return {
+        status: 'failed',
+        reason: 'its agent does not answer. One of an earlier release must be restarted with this one',
+      };
+    }
+  }
+}
+
+/** Lets a repeated command continue although the agent is stopped. Its next start removes the record. */
+export function recordLastServer({ layout }: Installation, host: SetupHost): void {
+  const { directory } = readAgentData(layout, host);
+  if (!isPresent(directory)) return;
+  replaceFile(join(directory, LEAVE_FILES.reply), JSON.stringify(LAST_SERVER), 0o600, statSync(directory));
+}

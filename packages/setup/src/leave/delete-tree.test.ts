@@ -1,0 +1,18 @@
+import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { deleteTree } from './delete-tree.js';
+
+test('enters neither mounts nor links, and empties a root that is a mount', () => {
+  const top = createTempDirectory();
+  const [root, mount] = [join(top, 'data'), join(top, 'data/a/disk')];
+  for (const path of ['data/a/disk/rows', 'data/a/disk2/x', 'data/b', 'outside/rows'])
+    mkdirSync(join(top, path), { recursive: true });
+  symlinkSync(join(top, 'outside'), join(root, 'a/link'));
+  const list = (): string => readdirSync(top, { recursive: true, encoding: 'utf8' }).toSorted().join(' ');
+  expect(deleteTree(root, ['/', mount])).toEqual([mount]);
+  expect(list()).toBe('data data/a data/a/disk data/a/disk/rows outside outside/rows');
+  deleteTree(root, [root]);
+  expect(list()).toBe('data outside outside/rows');
+});

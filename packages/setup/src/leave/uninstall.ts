@@ -1,0 +1,97 @@
+import type { AgentConfig } from '@steppe/config';
+import { LEAVE_FILES } from '@steppe/domain/internal';
+import type { Clock } from '@steppe/runtime';
+import { existsSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { forgetConnection } from '../connection/save-connection.js';
+import { isPresent } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { removeUnits } from '../machine/systemd.js';
+import { formatEndpoint } from '../plan/endpoint.js';
+import { readAgentData } from '../steps/agent-data.js';
+import { configOf, ownApi, type Installation } from '../steps/installation.js';
+import { deleteTree } from './delete-tree.js';
+
+/** The program provides these from the client's code, which knows what a node creates. */
+export interface NodeCleanup {
+  readonly readMountpoints: () => Promise<readonly string[]>;
+  readonly uninstallNode: (
+    node: {
+      readonly id: string;
+      readonly allocDirs: readonly string[];
+      readonly cgroupParent: string;
+      readonly bridge: { readonly name: string; readonly subnet: string };
+    },
+    clock: Clock,
+  ) => Promise<readonly string[]>;
+}
+
+const readConfig = ({ layout }: Installation, host: SetupHost): AgentConfig | undefined =>
+  isPresent(layout.config) ? configOf(layout, host) : undefined;
+
+const realPaths = (paths: readonly string[]): readonly string[] =>
+  paths.filter((path) => existsSync(path)).map((path) => realpathSync(path));
+
+/** Removes what a stopped agent has added to the system, except its files. @returns what was kept */
+export async function uninstall(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
+  const { layout } = agent;
+  const units = await removeUnits(layout, host);
+  const config = readConfig(agent, host);
+  if (layout.role === 'server' || config === undefined) return units;
+  const { client, dataDir } = config;
+  const { id = '', directory } = readAgentData(layout, host);
+  const kept = await host.uninstallNode(
+    {
+      id,
+      allocDirs: [client.allocDir, join(dataDir, 'alloc'), join(directory, 'alloc')],
+      cgroupParent: client.cgroupParent,
+      bridge: { name: client.bridgeNetworkName, subnet: client.bridgeNetworkSubnet },
+    },
+    host.clock,
+  );
+  host.print('Removed the mounts, networks, firewall rules and cgroups of its tasks.');
+  return [...units, ...kept];
+}
+
+/** Describes the files of an agent. */
+export function listData(agent: Installation, host: SetupHost): readonly string[] {
+  const { layout } = agent;
+  const config = readConfig(agent, host);
+  const volumes = join(layout.dataDir, 'host_volumes');
+  return [
+    `${layout.config}, ${layout.keysDir}: the configuration and the keys`,
+    `${layout.dataDir}: the state of the ${layout.role}`,
+    ...(existsSync(volumes) ? readdirSync(volumes).map((name) => `${join(volumes, name)}: a volume`) : []),
+    ...describeConfigured(agent, config),
+  ];
+}
+
+/** Deletes the files that `init` or `join` has laid out. Other configured directories may be shared. @returns what was kept */
+export async function deleteData(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
+  const { layout } = agent;
+  const config = readConfig(agent, host);
+  const mounts = await host.readMountpoints();
+  const connections = forgetConnection(`https://${formatEndpoint(ownApi(agent))}`, host);
+  const remove = (directory: string, ...except: readonly string[]): readonly string[] =>
+    realPaths([directory]).flatMap((root) => deleteTree(root, [...mounts, ...realPaths(except)]));
+  // What an interrupted run needs in order to continue goes last.
+  remove(layout.dataDir, join(readAgentData(layout, host).directory, LEAVE_FILES.reply));
+  remove(layout.keysDir, layout.record, layout.ca, layout.key);
+  for (const file of [layout.config, layout.record]) rmSync(file, { force: true });
+  const mounted = [...remove(layout.keysDir), ...remove(layout.dataDir)];
+  host.print(`Deleted ${layout.config}, the keys in ${layout.keysDir} and the data in ${layout.dataDir}.`);
+  return [
+    ...mounted.map((path) => `${path}: a mount, with all its files`),
+    ...describeConfigured(agent, config),
+    ...connections.map((file) => `${file}: the saved connection, with its token`),
+  ];
+}
+
+function describeConfigured({ layout }: Installation, config: AgentConfig | undefined): readonly string[] {
+  if (config === undefined) return [];
+  const { dataDir, server, client } = config;
+  const volumes = client.hostVolume.map(({ path }) => path);
+  return [dataDir, server.dataDir, client.stateDir, client.allocDir, client.hostVolumesDir, ...volumes]
+    .filter((path) => path !== layout.dataDir && existsSync(path))
+    .map((path) => `${path}: a directory or volume that you have configured`);
+}
