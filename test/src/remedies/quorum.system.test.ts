@@ -9,6 +9,8 @@ const s1 = (command: string): Promise<string> => cluster.on('s1', command);
 const onEach = (names: readonly string[], command: string): Promise<unknown> =>
   Promise.all(names.map((name) => cluster.on(name, command)));
 
+const awaitThreeVoters = (): Promise<void> =>
+  eventually(async () => expect(await s1('steppe operator autopilot health')).toContain('FailureTolerance: 1'));
 const stabilize = (time: string): Promise<string> =>
   s1(`steppe operator autopilot set-config -server-stabilization-time=${time}`);
 /** Unlike `steppe start`, this does not wait for a healthy server. */
@@ -29,7 +31,7 @@ cluster.describe('the remedies for servers that run etcd', () => {
         await s1(
           'for i in 1 2 3 4; do steppe var put ballast/$i data=$(head -c 45000 /dev/urandom | base64 -w0) >/dev/null; done',
         );
-        await s1(`${edit('s/^    etcd {/&\\n quota = "256KiB"/')}; ${KILL}; ${SPAWN}`);
+        await s1(`${edit('s/^    etcd {/&\\n quota = "256KiB"\\n compact_after = "10s"/')}; ${KILL}; ${SPAWN}`);
       },
       alongside: ['region.leader/no-storage'],
       follow: async ({ run }) => {
@@ -103,28 +105,36 @@ cluster.describe('the remedies for servers that run etcd', () => {
       follow: (advice) => joinAsAdvised(cluster, advice, 's3'),
     }));
 
+  test('a server that is gone for good', () =>
+    cluster.cure('servers.health/stopped', {
+      stage: async () => {
+        await awaitThreeVoters();
+        await cluster.cutPower('s3');
+      },
+      remaining: ['servers.count/even'],
+      follow: ({ run }) => run('s1', 'force-leave'),
+    }));
+
   test('a cleared server that knows no other is not sent to recover the region', () =>
     cluster.cure('region.leader/unjoined', {
       seenFrom: 's3',
       stage: async () => {
-        await cluster.cutPower('s3');
-        await eventually(async () => expect(await s1('steppe server members')).toContain('failed'));
-        await s1('steppe server force-leave -prune s3.global');
         await cluster.on(
           's3',
           `rm -r /var/lib/steppe/server; ${edit('/server_join {/,/}/d')}
           ${SPAWN}`,
         );
       },
-      follow: (advice) => joinAsAdvised(cluster, advice, 's3'),
+      follow: async (advice) => {
+        await cluster.on('s3', KILL);
+        await joinAsAdvised(cluster, advice, 's3');
+      },
     }));
 
   test('a server that does not return from a power cut keeps its name', () =>
     cluster.cure('servers.health/absent', {
       stage: async () => {
-        await eventually(async () =>
-          expect(await s1('steppe operator autopilot health')).toContain('FailureTolerance: 1'),
-        );
+        await awaitThreeVoters();
         await cluster.cutPower(...SERVERS);
         await onEach(['s1', 's2'], 'steppe start');
       },
@@ -147,6 +157,15 @@ cluster.describe('the remedies for servers that run etcd', () => {
       follow: async ({ Cause, run }) => {
         expect(Cause).toContain('1 of 2 voters are alive, and 2 are needed. Failed: s2.global');
         await run('s1', 'raft recover');
+      },
+    }));
+
+  test('two servers, of which one leaves', () =>
+    cluster.cure('servers.count/even', {
+      stage: () => cluster.join('s2', 'server'),
+      follow: async ({ run }) => {
+        await run('s2', 'steppe leave');
+        await cluster.cutPower('s2');
       },
     }));
 });

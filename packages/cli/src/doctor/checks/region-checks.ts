@@ -15,7 +15,7 @@ const LEADER_REMEDIES = {
   'no-server':
     'Run `steppe start` on the servers. If they have moved, run `steppe join ADDRESS TOKEN` here. Otherwise check -region, client.servers, and that their RPC port, 4647, is open.',
   unjoined:
-    'If other servers run, get a token there with `steppe join-token create -role=server`, and run `steppe join ADDRESS TOKEN` on this one, or set its retry_join. If none has its data, restore a backup.',
+    'If other servers run, get a token there with `steppe join-token create -role=server`, stop this agent, and run `steppe join ADDRESS TOKEN` on its machine. If it was configured by hand, set its retry_join instead. If none has its data, restore a backup.',
   gathering:
     'Start the others. If they run, check retry_join, server.encrypt, and that port 4648 is open for TCP and UDP.',
   'lost-quorum':

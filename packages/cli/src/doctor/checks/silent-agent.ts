@@ -6,7 +6,7 @@ export const SILENCE_KINDS = ['lost-data', 'moved', 'stopped', 'hung'] as const;
 
 /** Why the agent on this machine does not answer, with commands that this machine has. */
 export function silenceFinding(
-  { role, paths, dataDir, setup, lostAddress }: InstalledAgent,
+  { role, paths, dataDir, setup, lostAddress, etcdProblem }: InstalledAgent,
   silence: string,
   program: MachineFacts['program'],
 ): Omit<Finding, 'subject'> {
@@ -24,12 +24,13 @@ export function silenceFinding(
       : `with \`${program} start${dir}\``;
   if (setup?.hasLostData === true) {
     const rejoin = `get a token with \`steppe join-token create -role=${role}\` on a running server, and run \`${program} join${dir} ADDRESS TOKEN\` here`;
-    const restore =
-      role === 'server' ? ` If no server has its data, run \`steppe init${dir} -restore=FILE\` with a backup.` : '';
+    const isSingle = etcdProblem === undefined;
+    const restore = `restore a backup with \`steppe init${dir}${isSingle ? ' -single' : ''} -replace -restore=FILE\`, and any other flags of its setup`;
+    const ofServer = isSingle ? restore : `${rejoin}. If no server has its data, ${restore}`;
     return finding(
       'lost-data',
       `Its data directory ${dataDir} is missing or empty`,
-      `If its disk is not mounted, mount it. Otherwise ${rejoin}.${restore}`,
+      `If its disk is not mounted, mount it. Otherwise ${role === 'server' ? ofServer : rejoin}.`,
     );
   }
   if (lostAddress !== undefined) {
