@@ -679,6 +679,9 @@ importers:
       '@steppe/profiling':
         specifier: workspace:*
         version: link:../profiling
+      '@steppe/region':
+        specifier: workspace:*
+        version: link:../region
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../rpc

@@ -41,6 +41,19 @@ tests:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations: { summary: The region loses its quorum if one more server fails. }
 
+  - name: a backup is overdue before the first one, and after a day
+    interval: 5m
+    input_series:
+      - { series: 'nomad_nomad_backup_age_seconds{instance="a"}', values: 1800000000x23 0+300x400 }
+    alert_rule_test:
+      - alertname: SteppeBackupOverdue
+        eval_time: 90m
+        exp_alerts: &backup-overdue
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: The region has no verified backup from the last day. }
+      - { alertname: SteppeBackupOverdue, eval_time: 27h }
+      - { alertname: SteppeBackupOverdue, eval_time: 29h, exp_alerts: *backup-overdue }
+
   - name: snapshots are overdue after two intervals
     interval: 1m
     input_series:

@@ -24,6 +24,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has saved no snapshot for {{ $value | humanizeDuration }}.'
 
+      # Without any backup, the age counts from 1970.
+      - alert: SteppeBackupOverdue
+        expr: max(nomad_nomad_backup_age_seconds) > 25 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The region has no verified backup from the last day.
+
       - alert: SteppeUnreadableState
         expr: nomad_state_unreadable_rows > 0
         labels: { severity: warning }

@@ -1,6 +1,7 @@
 import { aclModule } from './acl/module.js';
 import { allocationsModule } from './allocations/module.js';
 import { authMethodsModule } from './auth-methods/module.js';
+import { backupsModule } from './backups/module.js';
 import { deploymentsModule } from './deployments/module.js';
 import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
@@ -13,6 +14,7 @@ import { membersModule } from './members/module.js';
 import { namespacesModule } from './namespaces/module.js';
 import { nodePoolsModule } from './node-pools/module.js';
 import { nodesModule } from './nodes/module.js';
+import { recentEventsModule } from './recent-events/module.js';
 import { rootKeysModule } from './root-keys/module.js';
 import { scalingModule } from './scaling/module.js';
 import { schedulersModule } from './schedulers/module.js';
@@ -31,6 +33,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   aclModule,
   allocationsModule,
   authMethodsModule,
+  backupsModule,
   deploymentsModule,
   evaluationsModule,
   eventsModule,
@@ -43,6 +46,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   namespacesModule,
   nodePoolsModule,
   nodesModule,
+  recentEventsModule,
   rootKeysModule,
   scalingModule,
   schedulersModule,

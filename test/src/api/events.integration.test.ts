@@ -177,3 +177,21 @@ test('is not available if events are disabled; schedulers start with the configu
   });
   await quiet.stop();
 });
+
+test('recent events show what the token may read', async () => {
+  await agent.put('/v1/jobs', { Job: sampleJob('hidden', { Namespace: 'team' }) }, 'root');
+  await agent.put('/v1/jobs', { Job: sampleJob('gone') }, 'root');
+  await agent.request('/v1/job/gone?purge=true', { method: 'DELETE', token: 'root' });
+  const scopes = async (namespace: string, token: string): Promise<ReadonlySet<string>> => {
+    const reply = await agent.request(`/v1/event/recent?namespace=${namespace}`, { token });
+    const events = reply.json() as readonly { Topic: string; Namespace: string }[];
+    return new Set(events.map(({ Topic, Namespace }) => Namespace || Topic));
+  };
+  expect(await scopes('*', 'reader')).toEqual(new Set(['default']));
+  expect(await scopes('*', 'nodes')).toEqual(new Set(['Server']));
+  expect(await scopes('team', 'both')).toEqual(new Set(['team', 'Server']));
+  expect(await agent.get('/v1/event/recent?limit=1', 'reader')).toMatchObject([{ ID: 'gone', Message: 'Job purged' }]);
+  expect((await agent.request('/v1/event/recent?namespace=team', { token: 'reader' })).status).toBe(403);
+  expect((await agent.request('/v1/event/recent?namespace=*')).status).toBe(403);
+  expect((await agent.request('/v1/event/recent?limit=0', { token: 'both' })).status).toBe(400);
+});

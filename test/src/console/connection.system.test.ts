@@ -61,7 +61,7 @@ async function loaded(page: Page): Promise<void> {
 /** The requests of some pages that hold a connection at the moment. */
 function heldBy(context: BrowserContext): ReadonlySet<Request> {
   const held = new Set<Request>();
-  context.on('request', (request) => void (/[?&]wait=|event\/stream/.test(request.url()) && held.add(request)));
+  context.on('request', (request) => void (/[?&]wait=/.test(request.url()) && held.add(request)));
   context.on('requestfinished', (request) => void held.delete(request));
   context.on('requestfailed', (request) => void held.delete(request));
   return held;
@@ -120,11 +120,11 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
 
   test('leaves its connections to other tabs while nobody sees it', () =>
     browser.visit(`${agent.url}/ui/nothing`, async (page) => {
-      await Promise.all([page.waitForRequest(/event\/stream/), page.goto(`${agent.url}/ui/`)]);
-      const left = page.waitForEvent('requestfailed', (request) => request.url().includes('/v1/event/stream'));
+      await Promise.all([page.waitForRequest(/[?&]wait=/), page.goto(`${agent.url}/ui/`)]);
+      const left = page.waitForEvent('requestfailed', (request) => request.url().includes('wait='));
       await page.evaluate(seen(false));
       await left;
-      const back = page.waitForRequest(/event\/stream/);
+      const back = page.waitForRequest(/[?&]wait=/);
       await page.evaluate(seen(true));
       await back;
     }));
@@ -203,7 +203,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('many visible tabs', () => {
         await tab.getByRole('heading', { level: 1 }).waitFor();
         return tab;
       };
-      // Each overview has a stream of events, which never ends by itself.
+      // Each overview has blocking queries, which it repeats for as long as it is open.
       for (let count = 0; count < TABS; count += 1) await open('');
       const list = await open('jobs');
       await list.getByRole('link', { name: 'first', exact: true }).waitFor();

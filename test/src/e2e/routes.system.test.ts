@@ -405,6 +405,9 @@ const rows: readonly Row[] = [
     type: TEXT,
     shows: 'the snapshot cannot be used: ',
   },
+  { method: 'PUT', path: '/v1/operator/backup/keys', status: 400, shows: 'hands out its keys only with' },
+  { method: 'PUT', path: '/v1/operator/backup/verified?created=x', status: 400, shows: 'Unix milliseconds' },
+  { path: '/v1/event/recent', type: JSON_TYPE, shows: 'Server joined' },
   { path: '/v1/operator/state/unreadable', type: JSON_TYPE, shows: '[]' },
   {
     method: 'DELETE',

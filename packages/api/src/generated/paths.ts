@@ -665,6 +665,18 @@ export interface AutopilotConfigurationInput {
   ServerStabilizationTime?: number | string | null;
 }
 
+export interface BackupKeys {
+  CA: string;
+  CAKey: string;
+  CertificateTTL: string;
+  Datacenter: string;
+  GossipKeys: readonly string[];
+  IntroductionEnforcement: string;
+  Region: string;
+  SingleServer: boolean;
+  StateSecret: string;
+}
+
 export interface CARotationProgress {
   /** The trusted CAs, in PEM. */ CA: string;
   Stage: 'trust' | 'issue' | 'retire' | 'done';
@@ -1076,6 +1088,8 @@ export interface Enrollment {
   NodeClass?: string;
   NodePool?: string;
   Region: string;
+  /** Shows a client that joins again that the region knows the secret of its node. */
+  RegionProof?: string;
   Role: 'server' | 'client';
   Servers: readonly EnrollmentServer[];
   SingleServer?: boolean;
@@ -2057,6 +2071,14 @@ export interface JoinResponse {
   warning: string;
 }
 
+export interface JoinStatus {
+  /** Empty unless the servers run etcd themselves. */ EtcdClusterID: string;
+  /** Empty for a ready and connected node, and for a healthy server. */
+  Problem: string;
+  RegionID: string;
+  Servers: readonly ServerAddresses[];
+}
+
 export interface JoinToken {
   CreateTime: string;
   /** The value that the clients of the join token must have; absent for any. */
@@ -2711,6 +2733,16 @@ export interface RaftServer {
   Voter: boolean;
 }
 
+export interface RecentEvent {
+  /** Of the job, node or server. */ ID: string;
+  Level: 'info' | 'success' | 'warning' | 'error';
+  Message: string;
+  Name: string;
+  Namespace: string;
+  Time: string;
+  Topic: 'Job' | 'Node' | 'Server';
+}
+
 export interface ReleaseRequest {
   Jobs: readonly { ID: string; Namespace: string }[];
 }
@@ -2970,6 +3002,11 @@ export interface SecretInput {
   Name?: string | null;
   Path?: string | null;
   Provider?: string | null;
+}
+
+export interface ServerAddresses {
+  GossipAddress: string;
+  RPCAddress: string;
 }
 
 export interface ServerHealth {
@@ -5241,6 +5278,21 @@ export interface Paths {
       reply: EvalCountResponse;
     };
   };
+  '/v1/event/recent': {
+    /** List the recent events of jobs, nodes and servers, the newest first. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Maximum number of events. Default: all. */
+        limit?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: readonly RecentEvent[];
+    };
+  };
   '/v1/event/stream': {
     /** Stream changes of jobs, evaluations, allocations, nodes, node pools, host volumes, variables and ACL objects. */
     get: {
@@ -5908,6 +5960,19 @@ export interface Paths {
     /** Exchange the secret of a registered node for a certificate, after the last one has expired. */
     put: { parameters: {}; body: CertificateRenewalRequest; reply: CertificateRenewal };
   };
+  '/v1/join/status/{id}': {
+    /** Read the region's ID and servers, and whether it sees the node or server with this full ID. */
+    get: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: JoinStatus;
+    };
+  };
   '/v1/metrics': {
     /** Read the metrics of this agent. */ get: { parameters: { format?: 'prometheus' }; reply: MetricsSummary };
   };
@@ -6271,6 +6336,20 @@ export interface Paths {
         stale?: boolean;
       };
       reply: OperatorHealthReply;
+    };
+  };
+  '/v1/operator/backup/keys': {
+    /** Export the keys and settings with which new servers can take over this server's region. */
+    put: { parameters: {}; reply: BackupKeys };
+  };
+  '/v1/operator/backup/verified': {
+    /** Record that a backup has been made and verified. */
+    put: {
+      parameters: {
+        /** When it was made, in Unix milliseconds. Default: now. */ created?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
     };
   };
   '/v1/operator/ca/rotation': {

@@ -7,6 +7,11 @@ export const SETUP_GROUP: CommandGroup = {
   },
   commands: [
     {
+      name: 'backup',
+      synopsis: 'write or verify an encrypted backup of the region',
+      load: async () => (await import('../backup/backup.js')).backup,
+    },
+    {
       name: 'connection export',
       synopsis: 'write a connection for a colleague or a workstation',
       load: async () => (await import('./connection.js')).connectionExport,

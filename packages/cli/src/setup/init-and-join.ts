@@ -26,7 +26,10 @@ export const init = defineCommand({
   takes: '',
   help: 'Sets up and starts the first server of a cluster with TLS and ACLs, and prints the commands that add other machines. Can be repeated. For an example job, see `steppe job init`.',
   run: async ({ flags, io }) => {
-    await initCluster(flags, hostOf(io));
+    const { restore: file, 'passphrase-file': passphraseFile } = flags;
+    const backup =
+      file === undefined ? undefined : await (await import('../backup/backup.js')).openBackup(file, passphraseFile, io);
+    await initCluster(flags, hostOf(io), backup);
     return 0;
   },
 });

@@ -1,9 +1,14 @@
 import type { CommandGroup } from '../shared/command-group.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 
-/** Commands that accept the ID of an object of any of the given kinds. */
+/** Commands about the whole region. Two of them accept the ID of an object of any of the given kinds. */
 export const statusGroup = (kinds: readonly ObjectKind[]): CommandGroup => ({
   commands: [
+    {
+      name: 'events',
+      synopsis: 'list the recent events of jobs, nodes and servers',
+      load: async () => (await import('./events.js')).events,
+    },
     {
       name: 'status',
       synopsis: 'list jobs, or show the object with an ID',

@@ -2,6 +2,7 @@
 import { ACL_API } from '../acl/contract.js';
 import { ALLOCATIONS_API } from '../allocations/contract.js';
 import { AUTH_METHODS_API } from '../auth-methods/contract.js';
+import { BACKUPS_API } from '../backups/contract.js';
 import { DEPLOYMENTS_API } from '../deployments/contract.js';
 import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
@@ -14,6 +15,7 @@ import { MEMBERS_API } from '../members/contract.js';
 import { NAMESPACES_API } from '../namespaces/contract.js';
 import { NODE_POOLS_API } from '../node-pools/contract.js';
 import { NODES_API } from '../nodes/contract.js';
+import { RECENT_EVENTS_API } from '../recent-events/contract.js';
 import { ROOT_KEYS_API } from '../root-keys/contract.js';
 import { SCALING_API } from '../scaling/contract.js';
 import { SCHEDULERS_API } from '../schedulers/contract.js';
@@ -30,6 +32,7 @@ export const RESOURCE_CONTRACTS = [
   ACL_API,
   ALLOCATIONS_API,
   AUTH_METHODS_API,
+  BACKUPS_API,
   DEPLOYMENTS_API,
   EVALUATIONS_API,
   EVENTS_API,
@@ -42,6 +45,7 @@ export const RESOURCE_CONTRACTS = [
   NAMESPACES_API,
   NODE_POOLS_API,
   NODES_API,
+  RECENT_EVENTS_API,
   ROOT_KEYS_API,
   SCALING_API,
   SCHEDULERS_API,

@@ -12,7 +12,7 @@ export const SNAPSHOT_BODY = new RequestBody({
   read: async (request) => request.bodyStream({ maxBytes: MAX_SNAPSHOT_BYTES }),
 });
 
-const SAVE_SNAPSHOT: AclRule = {
+export const SAVE_SNAPSHOT: AclRule = {
   requires: [{ check: 'OperatorOp', capability: 'snapshot-save' }],
   tokenErrors: 'plain',
 };

@@ -12,6 +12,7 @@ import { replicationModule } from './replication-module.js';
 import { rpcEndpointsModule } from './rpc-endpoints-module.js';
 import { schedulerWorkersModule } from './scheduler-workers-module.js';
 import { schedulingHealthModule } from './scheduling-health-module.js';
+import { serverEventsModule } from './server-events-module.js';
 import { storageModule } from './storage-module.js';
 
 /** Services of the server role, and the handlers of all resources. */
@@ -29,5 +30,6 @@ export const serverRoleModule = combineModules([
   leaderSchedulingModule,
   schedulerWorkersModule,
   schedulingHealthModule,
+  serverEventsModule,
   ...RESOURCE_MODULES,
 ]);

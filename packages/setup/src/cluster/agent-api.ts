@@ -26,7 +26,11 @@ const MAX_REPLY_BYTES = 262_144;
 export async function callAgent(
   { host, port, trust }: AgentApi,
   path: string,
-  { body, token }: { readonly body?: object; readonly token?: string } = {},
+  {
+    body,
+    token,
+    timeoutMs = TIMEOUT_MS,
+  }: { readonly body?: object; readonly token?: string; readonly timeoutMs?: number } = {},
 ): Promise<AgentReply> {
   const request: HttpRequest = {
     host,
@@ -34,7 +38,7 @@ export async function callAgent(
     path,
     method: body === undefined ? 'GET' : 'POST',
     headers: token === undefined ? {} : { 'X-Nomad-Token': token },
-    body: body === undefined ? undefined : JSON.stringify(body),
+    body: body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body),
     agent: false,
     tls:
       trust === undefined
@@ -42,8 +46,8 @@ export async function callAgent(
         : { ...clientTls({ ca: trust.ca }), checkServerIdentity: (_, peer) => nameError(peer, trust.name) },
   };
   const reason = (): Error =>
-    Object.assign(new Error(`no response within ${formatDurationMs(TIMEOUT_MS)}`), { code: 'ABORT_ERR' });
-  return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS, reason }, async (signal) => {
+    Object.assign(new Error(`no response within ${formatDurationMs(timeoutMs)}`), { code: 'ABORT_ERR' });
+  return withDeadline({ clock: new SystemClock(), timeoutMs, reason }, async (signal) => {
     const response = await openHttpRequest({ ...request, signal });
     const certificate = (response.socket as TLSSocket).getPeerX509Certificate();
     const received = await readBody(response, MAX_REPLY_BYTES);

@@ -75,7 +75,7 @@ const REPLY = v.object({
 const INTRODUCTION = v.object({ NodePool: matching(/^[\w-]{1,128}$/) });
 
 /** Only a reply to a server has these. */
-const SERVER_SECRETS = v.object({
+export const SERVER_SECRETS = v.object({
   CAKey: v.string(),
   GossipKeys: v.array(matching(/^[A-Za-z\d+/]{22,43}={0,2}$/)),
   StateSecret: v.string(),

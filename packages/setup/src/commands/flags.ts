@@ -30,6 +30,16 @@ export const INIT_FLAGS = {
     value: 'duration',
     usage: "lifetime of the agents' certificates; default 2160h",
   },
+  restore: { kind: 'string', value: 'file', usage: 'restore the region from this file of `steppe backup`' },
+  'passphrase-file': {
+    kind: 'string',
+    value: 'file',
+    usage: 'file with the passphrase of the backup; default STEPPE_BACKUP_PASSPHRASE, or a prompt',
+  },
+  replace: {
+    kind: 'bool',
+    usage: "with -restore, move aside the files of this machine's server, unless it has a leader",
+  },
   'keys-from': {
     kind: 'string',
     value: 'directory',

@@ -11,6 +11,9 @@ import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
+import type { Backup } from '../restore/backup.js';
+import { prepareRestore } from '../restore/prepare-restore.js';
+import { restoreBackup, RETURN_ADVICE } from '../restore/restore-backup.js';
 import { foundRegion } from '../steps/found-region.js';
 import { ownApi, type Installation } from '../steps/installation.js';
 import { addLocalClient } from '../steps/local-client.js';
@@ -19,23 +22,27 @@ import type { InitFlags } from './flags.js';
 /** A server token gives access to all secrets, so it expires soon. */
 const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 
-/** `steppe init`. @throws SETUP_REFUSED, SETUP_FAILED */
-export async function initCluster(flags: InitFlags, host: SetupHost): Promise<void> {
+/** `steppe init`. @param backup - the content of `-restore`. @throws SETUP_REFUSED, SETUP_FAILED */
+export async function initCluster(flags: InitFlags, host: SetupHost, backup?: Backup): Promise<void> {
   const layout = layoutOf('server', flags.dir, host);
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
-    const installation = await foundRegion(layout, flags, host);
+    await prepareRestore({ layout, flags, backup }, host);
+    const installation = await foundRegion(layout, flags, host, backup);
+    if (backup !== undefined && flags['no-start'] !== true) await restoreBackup(installation, backup, host);
     const pending = readIfPresent(layout.pendingToken);
     if (flags['no-start'] === true) {
       if (flags.client === true)
         host.warn('The client agent is set up only when the server runs: pass -client then too.');
       if (pending === undefined) return;
-      host.print('Repeat this command when the agent runs: it then bootstraps ACLs.');
+      host.print(
+        `Repeat this command when the agent runs: it then ${backup ? 'restores the state' : 'bootstraps ACLs'}.`,
+      );
       return;
     }
     const token = (pending ?? readIfPresent(layout.token) ?? '').trim();
     const administration = { api: ownApi(installation), token, clock: host.clock };
-    if (pending !== undefined) await bootstrapAcls(administration);
+    if (pending !== undefined && backup === undefined) await bootstrapAcls(administration);
     const isSaved = connect(installation, administration, host);
     if (flags.client === true) {
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
@@ -49,7 +56,7 @@ export async function initCluster(flags: InitFlags, host: SetupHost): Promise<vo
       // Last, so that an interrupted run is finished with the same output.
       renameDurablySync(layout.pendingToken, layout.token);
       rmSync(layout.bootstrapDigest, { force: true });
-      host.print(`${commands}\n${backupAdvice(installation)}`);
+      host.print(`${commands}\n${backup ? `${RETURN_ADVICE}\n` : ''}${backupAdvice(installation)}`);
     }
     host.print(isSaved ? '\nTry: steppe status' : connectionVariables(installation));
   });
@@ -81,7 +88,7 @@ Keep join tokens secret. Those for servers expire in ${JOIN_TOKEN_TTL.server}, a
 
 const backupAdvice = ({ layout }: Installation): string => `
 The management token is in ${layout.token}.
-Back up ${layout.keysDir} in a safe place: without its CA and state secret, you cannot restore a snapshot.`;
+Run \`steppe backup FILE\` regularly: that file has all that new servers need.`;
 
 function connectionVariables(installation: Installation): string {
   const { layout } = installation;

@@ -15,3 +15,5 @@ export { findAddressProblem } from '../machine/ports.js';
 export { LEAVE_COMMAND, leaveCluster } from '../leave/leave.js';
 export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';
+export { decodeRegionKeys } from '../restore/backup.js';
+export type { Backup } from '../restore/backup.js';

@@ -13,6 +13,9 @@ export const KEY_FILES = {
   token: 'management.token',
   /** The management token, until the servers have accepted it. */
   pendingToken: 'management.token.pending',
+  /** The ID of the backup that the server was set up from: before and after its state is restored. */
+  pendingRestore: 'restored-backup.pending',
+  restored: 'restored-backup',
 } as const;
 
 /** The paths of one agent. */

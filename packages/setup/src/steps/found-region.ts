@@ -10,6 +10,7 @@ import { CLOCK_REMEDY, implausibleClock } from '../plan/clock.js';
 import { withoutFounding } from '../plan/configuration.js';
 import type { Layout } from '../plan/layout.js';
 import { settingsOf } from '../plan/settings.js';
+import { keysFrom, settingsFrom, type Backup } from '../restore/backup.js';
 import { readAgentData } from './agent-data.js';
 import { generateKeys, issueLocally, randomKey, readBackupKeys, type FoundingKeys } from './founding-keys.js';
 import { createInstallation, readInstallation, type Installation } from './installation.js';
@@ -21,7 +22,12 @@ import { startAgent } from './start-agent.js';
 import { surveyMachine, type Survey } from './survey.js';
 
 /** Sets up the first server of a region, or finishes that, and starts it. The caller holds the lock. */
-export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupHost): Promise<Installation> {
+export async function foundRegion(
+  layout: Layout,
+  flags: InitFlags,
+  host: SetupHost,
+  backup?: Backup,
+): Promise<Installation> {
   const earlier = readInstallation(layout, host);
   if (earlier?.settings.isFirst === false) {
     throw refusal({
@@ -31,18 +37,21 @@ export async function foundRegion(layout: Layout, flags: InitFlags, host: SetupH
   }
   const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
   const wanted = { ...settingsOf(flags, defaults), isFirst: true };
-  const survey = await surveyMachine({ layout, flags, earlier, wanted }, host);
-  const backup = readBackup(flags, earlier, host);
-  const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(backup.keys?.ca ?? '') };
+  const survey = await surveyMachine(
+    { layout, flags, earlier, wanted: { ...wanted, ...(backup && settingsFrom(backup, flags)) } },
+    host,
+  );
+  const given = backup ? { keys: keysFrom(backup), problems: [] } : readGivenKeys(flags, earlier, host);
+  const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(given.keys?.ca ?? '') };
   refuseIfAny([
     ...(earlier === undefined ? otherRoleProblems(newcomer, host) : []),
     ...survey.problems,
     ...implausibleClock(host.clock.now()),
-    ...backup.problems,
+    ...given.problems,
     ...(flags.client === true ? await checkLocalClient(flags, survey.settings, host) : []),
   ]);
 
-  const server = earlier ?? (await createServer({ layout, survey, keys: backup.keys }, host));
+  const server = earlier ?? (await createServer({ layout, survey, keys: given.keys }, host));
   if (earlier !== undefined) host.print(`This machine is already set up, as the server ${earlier.settings.name}.`);
   const { installation, facts } = await reconcile(
     { earlier: server, survey: earlier ? survey : { ...survey, settings: server.settings } },
@@ -60,7 +69,7 @@ async function createServer(
   { layout, survey, keys: given }: { layout: Layout; survey: Survey; keys: FoundingKeys | undefined },
   host: SetupHost,
 ): Promise<Installation> {
-  const settings = { ...survey.settings, gossipKey: randomKey() };
+  const settings = { ...survey.settings, gossipKey: survey.settings.gossipKey || randomKey() };
   const synchronized = await host.run('timedatectl', 'show', '--property=NTPSynchronized', '--value');
   if (synchronized.output === 'no')
     host.warn(`Certificates depend on the time, and no service keeps it. ${CLOCK_REMEDY}`);
@@ -77,7 +86,7 @@ async function createServer(
   return createInstallation({ layout, settings, certificate }, { ...keys, key });
 }
 
-function readBackup(
+function readGivenKeys(
   { 'keys-from': directory }: InitFlags,
   earlier: Installation | undefined,
   { clock }: SetupHost,

@@ -15,6 +15,7 @@ export interface FoundingKeys {
   readonly caKey: string;
   readonly stateSecret: string;
   readonly pendingToken: string;
+  readonly pendingRestore?: string;
 }
 
 const CA_LIFETIME_MS = 10 * 365 * 86_400_000;

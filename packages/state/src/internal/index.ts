@@ -12,6 +12,8 @@ export type { RegionIdentity } from '../tables/region-identity.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
 export type { RestartSlot } from '../tables/restart-slots.js';
 export { RESTART_SLOTS } from '../tables/restart-slots.js';
+export { protectedSigningKeys } from '../tables/protected-signing-keys.js';
+export { loadSnapshot } from '../snapshot/load-snapshot.js';
 export { mutationBytes } from '../change/commit.js';
 export { listSteps, pageSteps } from '../query/list.js';
 export { parseFilter } from '../query/filter-parser.js';

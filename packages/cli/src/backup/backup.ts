@@ -1,0 +1,96 @@
+import type { ApiClient } from '@steppe/api';
+import { encodeTimestamp } from '@steppe/domain';
+import { SystemClock } from '@steppe/runtime';
+import { renameDurably, replaceFile } from '@steppe/runtime/internal';
+import { INIT_FLAGS } from '@steppe/setup/internal';
+import { rm } from 'node:fs/promises';
+import { formatTime } from '../format/time.js';
+import { fileArgument } from '../operator/snapshot-file.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireNewFile } from '../shared/new-file.js';
+import { sendSteppeOnly } from '../shared/steppe-only.js';
+import { encryptBackup, readBackup, type VerifiedBackup } from './backup-file.js';
+import { readPassphrase } from './passphrase.js';
+
+export const backup = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    'passphrase-file': INIT_FLAGS['passphrase-file'],
+    verify: { kind: 'bool', usage: 'only check an existing backup, which needs no agent' },
+    'extract-snapshot': {
+      kind: 'string',
+      value: 'file',
+      usage: 'like -verify, and write its snapshot to this file, unencrypted',
+    },
+  },
+  takes: '<file>',
+  help: 'Writes the state, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it.',
+  run: async ({ flags, args, io }) => {
+    const file = fileArgument(args);
+    const { 'passphrase-file': passphraseFile, 'extract-snapshot': target } = flags;
+    if (flags.verify === true || target !== undefined) {
+      if (target !== undefined) await requireNewFile(target);
+      const found = await openBackup(file, passphraseFile, io);
+      printSummary(`Verified ${file}.`, found, io);
+      if (target === undefined) return 0;
+      await replaceFile(target, found.snapshot);
+      io.writeOut(`Wrote its snapshot to ${target}, which is not encrypted.\n`);
+      return 0;
+    }
+    await requireNewFile(file);
+    const passphrase = await readPassphrase(passphraseFile, io, 'encrypt');
+    const source = { client: createCommandClient({ flags, io }), region: connectionOf({ flags, io }).region };
+    const made = await withErrorPrefix('No backup was written: ', () => writeBackup(file, passphrase, source));
+    printSummary(`Wrote and verified ${file}. Keep it and its passphrase outside the cluster.`, made, io);
+    // The server may have closed the first connection while the verification kept this process busy.
+    await withErrorPrefix('The backup is complete, but the region has not recorded it: ', () =>
+      createCommandClient({ flags, io }).put('/v1/operator/backup/verified', { created: made.createdMs }),
+    );
+    return 0;
+  },
+});
+
+/** Decrypts and verifies an existing backup. */
+export async function openBackup(file: string, passphraseFile: string | undefined, io: CliIo): Promise<VerifiedBackup> {
+  const passphrase = await readPassphrase(passphraseFile, io, 'decrypt');
+  return withErrorPrefix(`${file} cannot be restored: `, () => readBackup(file, passphrase, new SystemClock().now()));
+}
+
+/** The file gets its name only when it has been read back. */
+async function writeBackup(
+  file: string,
+  passphrase: string,
+  { client, region }: { readonly client: ApiClient; readonly region: string },
+): Promise<VerifiedBackup> {
+  const keys = await sendSteppeOnly('backups', () => client.post('/v1/operator/backup/keys'));
+  if (region !== '' && region !== keys.Region)
+    throw new Error(`this server has the keys of the region ${keys.Region}; pass a server of ${region} as -address`);
+  const { body } = await client.download('/v1/operator/snapshot');
+  const unverified = `${file}.unverified`;
+  try {
+    await replaceFile(unverified, encryptBackup(keys, body, passphrase));
+    const made = await readBackup(unverified, passphrase, new SystemClock().now());
+    await renameDurably(unverified, file);
+    return made;
+  } finally {
+    await rm(unverified, { force: true });
+  }
+}
+
+function printSummary(
+  title: string,
+  { keys, createdMs, counts, unreadableVariables }: VerifiedBackup,
+  io: CliIo,
+): void {
+  io.writeOut(`${title}
+Region    = ${keys.Region}
+Created   = ${formatTime(encodeTimestamp(createdMs))}
+Jobs      = ${counts.jobs}
+Nodes     = ${counts.nodes}
+Variables = ${counts.variables - unreadableVariables.length} of ${counts.variables} decrypted
+The data in volumes is not included: back it up with your own tools.
+`);
+  for (const key of unreadableVariables) io.writeError(`Warning: the variable ${key} cannot be decrypted\n`);
+}

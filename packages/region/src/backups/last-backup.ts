@@ -1,0 +1,49 @@
+import { fields, type Infer } from '@steppe/domain/schema/internal';
+import type { Clock, Metrics, MetricSource } from '@steppe/runtime';
+import { defineTable, type Leadership, type RowIndexes, type StateStore } from '@steppe/state';
+import { checkedJsonCodec } from '@steppe/state/internal';
+import * as v from 'valibot';
+
+const BACKUP_METRICS = { age: 'nomad.backup.age_seconds' } as const;
+const KEY = 'last';
+
+const LAST_BACKUP_ROW = fields({ createdMs: v.number() });
+interface LastBackupRow extends Infer<typeof LAST_BACKUP_ROW>, RowIndexes {}
+
+/** A single row, which exists once a backup has been verified. */
+export const LAST_BACKUP = defineTable<LastBackupRow>({
+  name: 'last_backup',
+  isBuiltIn: true,
+  key: () => KEY,
+  codec: checkedJsonCodec(LAST_BACKUP_ROW, ['createdMs']),
+});
+
+interface LastBackupDeps {
+  readonly state: Pick<StateStore, 'snapshot' | 'transact'>;
+  readonly leadership: Pick<Leadership, 'isLeader'>;
+  readonly clock: Clock;
+}
+
+/** Remembers when the region's last verified backup was made. */
+export class LastBackup implements MetricSource {
+  readonly name = 'last-backup';
+  readonly #deps: LastBackupDeps;
+
+  constructor(deps: LastBackupDeps) {
+    this.#deps = deps;
+  }
+
+  /** A time in the future counts as now, because it would silence the alert. @returns the index of the write */
+  async record(createdMs: number = Number.POSITIVE_INFINITY): Promise<number> {
+    const row = { createdMs: Math.min(createdMs, Math.floor(this.#deps.clock.now())) };
+    return (await this.#deps.state.transact((tx) => tx.put(LAST_BACKUP, row))).index;
+  }
+
+  /** Without a backup, the age counts from 1970, so that one threshold covers both cases. */
+  collect(metrics: Pick<Metrics, 'setGauge'>): void {
+    const { state, leadership, clock } = this.#deps;
+    if (!leadership.isLeader) return;
+    const createdMs = state.snapshot().get(LAST_BACKUP, KEY)?.createdMs ?? 0;
+    metrics.setGauge(BACKUP_METRICS.age, Math.max(0, Math.floor((clock.now() - createdMs) / 1_000)));
+  }
+}

@@ -1,0 +1,56 @@
+import {
+  ACL_TOKENS,
+  JOBS,
+  NODES,
+  variableKey,
+  VARIABLES,
+  type SnapshotSummary,
+  type StateReader,
+  type VariableRow,
+} from '@steppe/state';
+import { loadSnapshot } from '@steppe/state/internal';
+import { isSteppeError, type Secret } from '@steppe/values';
+import { openItems } from '../variables/items-cipher.js';
+
+export interface VerifiedSnapshot {
+  readonly summary: SnapshotSummary;
+  readonly counts: Readonly<Record<'jobs' | 'nodes' | 'variables', number>>;
+  /** The servers could not read these either. They must not keep the rest from being backed up. */
+  readonly unreadableVariables: readonly string[];
+  /** The oldest one that never expires. */
+  readonly managementToken: Secret | undefined;
+}
+
+/**
+ * Decodes all rows of a snapshot, and decrypts its root keys and variables.
+ * @throws STATE_SNAPSHOT_INVALID; STATE_ROW_INVALID, also for a wrong state secret
+ */
+export async function verifySnapshot(
+  input: AsyncIterable<Uint8Array>,
+  secret: Secret | undefined,
+): Promise<VerifiedSnapshot> {
+  const { summary, state } = await loadSnapshot(input, secret);
+  const variables = state.rows(VARIABLES);
+  return {
+    summary,
+    counts: {
+      jobs: state.count(JOBS),
+      nodes: state.count(NODES),
+      variables: variables.length,
+    },
+    unreadableVariables: variables.filter((row) => !isReadable(state, row)).map(variableKey),
+    managementToken: [...state.ordered(ACL_TOKENS, 'created')].find(
+      ({ type, expirationTimeNs }) => type === 'management' && expirationTimeNs === undefined,
+    )?.secretId,
+  };
+}
+
+function isReadable(state: StateReader, row: VariableRow): boolean {
+  try {
+    openItems(state, row);
+    return true;
+  } catch (error) {
+    if (isSteppeError(error, 'VARIABLE_UNREADABLE')) return false;
+    throw error;
+  }
+}

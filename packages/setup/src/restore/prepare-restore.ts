@@ -1,0 +1,89 @@
+import { renameDurablySync } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { readdirSync } from 'node:fs';
+import { callAgent } from '../cluster/agent-api.js';
+import type { InitFlags } from '../commands/flags.js';
+import { failure, refusal, refuseIfAny, type Problem } from '../errors.js';
+import { isPresent, readIfPresent } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import type { Layout } from '../plan/layout.js';
+import { readAgentData } from '../steps/agent-data.js';
+import { ownApi, readInstallation, type Installation } from '../steps/installation.js';
+import { findRunner, stopAgent } from '../steps/local-agents.js';
+import type { Backup } from './backup.js';
+
+/**
+ * Makes sure that `init` finds no server on this machine, or the one that it has set up from this backup.
+ * @throws SETUP_REFUSED, SETUP_FAILED
+ */
+export async function prepareRestore(
+  { layout, flags, backup }: { layout: Layout; flags: InitFlags; backup: Backup | undefined },
+  host: SetupHost,
+): Promise<void> {
+  refuseIfAny(backup === undefined ? checkPlainInit(layout, flags) : conflictsOf(backup, flags));
+  const earlier = backup && readInstallation(layout, host);
+  if (backup === undefined || earlier === undefined || readIfPresent(layout.pendingRestore) === backup.id) return;
+  if (readIfPresent(layout.restored) === backup.id && readAgentData(layout, host).id !== undefined) {
+    const isInUse = flags.replace !== true || (await hasLeader(earlier, host));
+    if (isInUse) return host.print('This backup has already been restored here. The region keeps its current state.');
+  }
+  if (!isPresent(layout.pendingRestore) && (await hasLeader(earlier, host))) {
+    throw refusal({
+      cause: 'This machine is a server of a working region.',
+      remedy:
+        'To roll that back, use `steppe backup -extract-snapshot` and `steppe operator snapshot restore`. To give it up, stop all its servers, and pass -replace.',
+    });
+  }
+  if (flags.replace !== true) {
+    throw refusal({
+      cause: `This machine is already the server ${earlier.settings.name}, whose state may be newer than the backup.`,
+      remedy: 'Try `steppe start` and `steppe doctor` first. If its region is lost, pass -replace.',
+    });
+  }
+  await moveAside(earlier, host);
+}
+
+function checkPlainInit(layout: Layout, flags: InitFlags): readonly Problem[] {
+  if (isPresent(layout.pendingRestore))
+    return [
+      { cause: 'The restore of a backup is unfinished.', remedy: 'Repeat `steppe init -restore` with that file.' },
+    ];
+  return (['replace', 'passphrase-file'] as const)
+    .filter((flag) => flags[flag] !== undefined)
+    .map((flag) => ({ cause: `-${flag} is only for a restore.`, remedy: 'Name a backup with -restore.' }));
+}
+
+function conflictsOf(
+  { keys }: Backup,
+  { region = keys.Region, 'keys-from': directory }: InitFlags,
+): readonly Problem[] {
+  return [
+    ...(region === keys.Region
+      ? []
+      : [{ cause: `The backup is of the region ${keys.Region}.`, remedy: 'Leave out -region.' }]),
+    ...(directory === undefined ? [] : [{ cause: 'The backup has its own keys.', remedy: 'Leave out -keys-from.' }]),
+  ];
+}
+
+async function hasLeader(server: Installation, host: SetupHost): Promise<boolean> {
+  if ((await findRunner(server, host)) === undefined) return false;
+  const reply = await callAgent(ownApi(server), '/v1/status/leader').catch(() => undefined);
+  return reply?.status === 200 && reply.body.trim() !== '""';
+}
+
+/** The keys are last, because a repeated run recognizes the server by them. */
+async function moveAside(server: Installation, host: SetupHost): Promise<void> {
+  const { dataDir, config, keysDir } = server.layout;
+  await stopAgent(server, host);
+  // An empty data directory stays, because it may be a mount point.
+  const hasData = isPresent(dataDir) && readdirSync(dataDir).some((name) => name !== 'lost+found');
+  const suffix = `.old-${new Date(host.clock.now()).toISOString().replaceAll(/[-:]|\..*/g, '')}`;
+  for (const path of [...(hasData ? [dataDir] : []), config, keysDir].filter(isPresent)) {
+    try {
+      renameDurablySync(path, path + suffix);
+    } catch (error) {
+      throw failure(`${path} cannot be moved: ${errorMessage(error)}\nMove its content away, and repeat this command.`);
+    }
+    host.print(`Moved ${path} to ${path}${suffix}.`);
+  }
+}
