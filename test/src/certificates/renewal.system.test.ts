@@ -10,8 +10,9 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { Cluster } from '../kit/cluster.js';
+import { embedServer } from '../kit/configured-agent.js';
 import { HOUR_MS } from '../kit/observed-clock.js';
-import { newCa, startIssuer, startNode, type Machine } from './issuing-agents.js';
+import { newCa, startIssuer, startNode, writeTlsFiles, type Machine } from './issuing-agents.js';
 
 const cluster = new Cluster();
 const authority = await newCa();
@@ -144,6 +145,16 @@ test('join tokens end with a change of the CA by hand, also those that an earlie
   expect((await server.call('/v1/join-tokens')).json()).toMatchObject([{ Status: 'revoked' }, { Status: 'revoked' }]);
   tokens.push(await create(server));
   expect((await enroll()).map(({ code }) => code)).toEqual(['JOIN_TOKEN_OUTDATED', 'JOIN_TOKEN_OUTDATED', '']);
+});
+
+test('a server with hand-made certificates refuses a rotation', async () => {
+  const file = await writeTlsFiles(cluster.directory, authority, { role: 'server', hosts: [], ageHours: 0 });
+  const tls = `tls { rpc = true ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}" }`;
+  const server = await embedServer(cluster, tls);
+  expect(await server.ask('/v1/operator/ca/rotation')).toEqual({
+    status: 400,
+    text: expect.stringContaining('its certificates are hand-made'),
+  });
 });
 
 test('a key of another CA is named, and changes nothing', async () => {

@@ -95,7 +95,7 @@ skipUnless(
 
   test('names agents that are off, leaves them out with -force, and join brings them back', async () => {
     await reader.on('server-3 and client', 'systemctl poweroff');
-    await run('steppe node status | grep down && steppe server members | grep -E "failed|left"');
+    await run('steppe node status | grep down && steppe server members | grep failed');
     const before = await run(`cat ${SAVED_CA}`);
     expect(await reader.refused('server-1', 'steppe tls ca rotate')).toMatch(
       /cut off:\s+node client .*\s+server server-3/,

@@ -1,3 +1,4 @@
+import { UnexpectedResponse } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { replaceFileSync } from '@steppe/runtime/internal';
 import { connectionFile } from '@steppe/setup/internal';
@@ -51,7 +52,8 @@ export const tlsCaRotate = defineCommand({
       clock: new SystemClock(),
     });
     const bundle = await driver.run().catch((error: unknown) => {
-      if (!driver.hasBegun) throw error;
+      const isRefusal = error instanceof UnexpectedResponse && error.code === 'CA_ROTATION_REFUSED';
+      if (!driver.hasBegun) throw isRefusal ? new Error(`Error: ${error.body}`) : error;
       throw new Error(`${errorMessage(error)}\nThe rotation is not finished. Repeat the command to resume it.`, {
         cause: error,
       });
