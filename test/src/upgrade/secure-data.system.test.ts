@@ -139,6 +139,11 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     await eventually(async () => expect(await allocations()).toMatchObject([{ ClientStatus: 'running' }]));
   });
 
+  test("the server's audit log has the namespace of a read that it forwards to a node", async () => {
+    await region.run('server', ['alloc', 'logs', '-job', 'held']);
+    await eventually(() => expect(region.read('server/audit.log')).toMatch(/fs\/logs\/[\w-]+","Namespace":"default"/));
+  });
+
   test('a login of the release ends with its method', async () => {
     await region.run('server', ['acl', 'auth-method', 'delete', 'ci']);
     await expect(region.run('worker', ['acl', 'token', 'self'])).rejects.toThrow(/403|Permission denied/);

@@ -194,6 +194,10 @@ export class RequestPipeline {
         noteEnrollment: audited?.noteEnrollment,
       };
       const request = new ApiRequest<never>(call, values, access);
+      if (audited !== undefined && route.answeredBy?.kind === 'allocation') {
+        const namespace = this.#deps.targets.namespaceOfAllocation?.(route.answeredBy.id(request.parameters));
+        if (namespace !== undefined) audited.noteNamespace?.(namespace);
+      }
       return { route, request, call, access };
     });
   }

@@ -35,4 +35,6 @@ export interface TargetResolver {
    * @throws ALLOC_UNKNOWN, and as {@link resolve}
    */
   resolveAllocation(query: AllocationQuery): Destination | Promise<Destination>;
+  /** For the audit record of a request that is forwarded to a node; `undefined` for an unknown allocation. */
+  namespaceOfAllocation?(allocationId: string): string | undefined;
 }

@@ -24,6 +24,7 @@ export interface ServerTargetsDeps {
   readonly nodes: () => readonly Node[];
   /** Id of an allocation's node. */
   readonly nodeOfAllocation: (id: string) => string | undefined;
+  readonly namespaceOfAllocation?: (allocationId: string) => string | undefined;
   readonly connections: NodeConnections;
   readonly random: Random;
 }
@@ -58,6 +59,10 @@ export class ServerTargets implements TargetResolver {
       name === memberName(identity) || peers.find(identity.region, name) !== undefined;
     const full = `${serverId}.${identity.region}`;
     return { nodeId, serverId: serverId !== 'leader' && !isKnown(serverId) && isKnown(full) ? full : serverId };
+  }
+
+  namespaceOfAllocation(allocationId: string): string | undefined {
+    return this.#deps.namespaceOfAllocation?.(allocationId);
   }
 
   resolveAllocation({ allocationId, region }: AllocationQuery): Destination | Promise<Destination> {

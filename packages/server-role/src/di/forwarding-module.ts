@@ -65,6 +65,7 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
         node: (id) => state.snapshot().get(NODES, id),
         nodes: () => state.snapshot().rows(NODES),
         nodeOfAllocation: (id) => state.snapshot().get(ALLOCATIONS, id)?.nodeId,
+        namespaceOfAllocation: (id) => state.snapshot().get(ALLOCATIONS, id)?.namespace,
         random,
       }),
   );
