@@ -122,3 +122,4 @@ export { isHealthyService, serviceHealth } from '../service/service-health.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { LEAVE_FILES, LEAVE_REPLY, LEAVE_REQUEST } from '../member/leave-request.js';
 export type { LeaveOutcome, LeaveRequest } from '../member/leave-request.js';
+export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';

@@ -5,7 +5,7 @@
 export { UNREADABLE_POLICY } from '../tables/acl.js';
 export { FORMER_NODES } from '../tables/former-nodes.js';
 export type { Exposure, NodeEviction } from '../tables/node-evictions.js';
-export { EXPOSURE_KINDS, NODE_EVICTIONS } from '../tables/node-evictions.js';
+export { NODE_EVICTIONS } from '../tables/node-evictions.js';
 export type { JoinToken } from '../tables/join-tokens.js';
 export { JOIN_TOKENS } from '../tables/join-tokens.js';
 export type { RegionIdentity } from '../tables/region-identity.js';

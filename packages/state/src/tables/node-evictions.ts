@@ -1,18 +1,8 @@
+import { EXPOSURE_KINDS } from '@steppe/domain/internal';
 import { fields, list, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable, type RowIndexes } from '../table/table.js';
-
-export const EXPOSURE_KINDS = [
-  'variable',
-  'vault-role',
-  'secret',
-  'identity',
-  'acl-policy',
-  'consul',
-  'volume',
-  'job',
-] as const;
 
 const EXPOSURE = fields({
   kind: v.picklist(EXPOSURE_KINDS),

@@ -1,6 +1,6 @@
 import { compileAcl, parsePolicy, policiesOfWorkload, type Acl, type WorkloadIdentity } from '@steppe/acl';
 import { API_AUDIENCE, identitiesOf, type AclPolicy, type Task } from '@steppe/domain';
-import { DEFAULT_VAULT_IDENTITY } from '@steppe/domain/internal';
+import { DEFAULT_VAULT_IDENTITY, EXPOSURE_KINDS } from '@steppe/domain/internal';
 import {
   ACL_POLICIES,
   ALLOCATIONS,
@@ -10,7 +10,7 @@ import {
   VARIABLES,
   type StateReader,
 } from '@steppe/state';
-import { EXPOSURE_KINDS, type Exposure } from '@steppe/state/internal';
+import type { Exposure } from '@steppe/state/internal';
 import { compareBytes } from '@steppe/values';
 import { jobVersion, readJob } from '../../scheduling/job-rows.js';
 
