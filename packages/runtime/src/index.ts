@@ -23,6 +23,7 @@ export {
 export { SystemRandom } from './random/random.js';
 export type { Random } from './random/random.js';
 
+export type { Faults } from './logger/faults.js';
 export { LOG_LEVELS, parseLogLevel, silentLogger } from './logger/logger.js';
 export type { LogFields, Logger, LogLevel, RecordLevel } from './logger/logger.js';
 

@@ -3,7 +3,7 @@ import { callerLabel } from '@steppe/acl';
 import { encodeTimestamp } from '@steppe/domain';
 import { authenticatedLabel, type AuditedCall, type AuditedRequest, type AuditedRoute } from '@steppe/http/internal';
 import { logFilePath, RotatingLogFile } from '@steppe/log-stream';
-import type { Clock, Phase, Startable, Timer } from '@steppe/runtime';
+import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { SteppeError } from '@steppe/values';
 import { AuditQuota, type RequestOrigin } from './audit-quota.js';
 import { CHAIN_START, chainRecord, verifyRecord, type AuditEntry, type ChainEnd } from './audit-record.js';
@@ -56,12 +56,14 @@ export class AuditLog implements Startable {
    * Continues the hash chain of an existing file.
    * @throws LOG_FILE_UNWRITABLE; AUDIT_LOG_INVALID if the last complete line is not a record
    */
-  constructor({ path }: AuditLogOptions, { clock }: { readonly clock: Clock }) {
+  constructor({ path }: AuditLogOptions, { clock, logger }: { readonly clock: Clock; readonly logger?: Logger }) {
     this.#clock = clock;
     this.#quota = new AuditQuota(clock);
     if (path === undefined) return;
     const { end, discardedBytes } = recoverChain(logFilePath(path));
-    this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock });
+    const onStatus = (isWorking: boolean): void =>
+      logger?.faults?.set(this, isWorking ? undefined : 'the audit log cannot be written to audit_log.path');
+    this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock, onStatus });
     this.#end = end;
     if (discardedBytes > 0) this.#writeGap({ discardedBytes });
   }

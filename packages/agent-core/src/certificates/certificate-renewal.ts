@@ -85,6 +85,7 @@ export class CertificateRenewal implements Startable, Reloadable {
 
   /** The operator may have removed the cause of a failure, or installed another certificate. */
   async reload(config: AgentConfig): Promise<void> {
+    this.#deps.logger.faults?.set(this, undefined);
     await this.#warnIfReadOnly(config);
     this.#notBeforeMs = 0;
     this.#sleep.wake();
@@ -106,11 +107,14 @@ export class CertificateRenewal implements Startable, Reloadable {
 
   #waitMs(): number {
     if (!this.isEnabled) return Number.POSITIVE_INFINITY;
+    return Math.max(this.#untilDueMs(), this.#notBeforeMs - this.#deps.clock.monotonic());
+  }
+
+  #untilDueMs(): number {
     const { source, certificate, clock, random } = this.#deps;
     this.#jitter ??= random.next();
     const isOutdated = source.isOutdated?.(certificate()) === true;
-    const untilDueMs = isOutdated ? 0 : dueAtMs(this.#validity(), this.#jitter) - clock.now();
-    return Math.max(untilDueMs, this.#notBeforeMs - clock.monotonic());
+    return isOutdated ? 0 : dueAtMs(this.#validity(), this.#jitter) - clock.now();
   }
 
   async #attempt(): Promise<number> {
@@ -121,6 +125,8 @@ export class CertificateRenewal implements Startable, Reloadable {
     } catch (error) {
       if (this.#stopping.signal.aborted) throw error;
       this.#failures += 1;
+      // After an early renewal by hand, no further attempt follows that would clear the fault.
+      if (this.isEnabled && this.#untilDueMs() <= 0) logger.faults?.set(this, 'the certificate cannot be renewed');
       this.#notBeforeMs = clock.monotonic() + retryMs(before, this.#failures, random.next());
       metrics.incrCounter(AGENT_METRICS.certificateRenewalFailures);
       const fields = { error: errorMessage(error), expires: encodeTimestamp(before.toMs) };
@@ -129,6 +135,7 @@ export class CertificateRenewal implements Startable, Reloadable {
     }
     const validity = this.#validity();
     this.#failures = 0;
+    logger.faults?.set(this, undefined);
     this.#notBeforeMs = clock.monotonic() + pauseMs(validity);
     metrics.incrCounter(AGENT_METRICS.certificateRenewals);
     logger.info('certificate renewed', { expires: encodeTimestamp(validity.toMs) });
@@ -148,6 +155,10 @@ export class CertificateRenewal implements Startable, Reloadable {
   async #warnIfReadOnly({ tls }: AgentConfig): Promise<void> {
     if (!tls.autoRenew) return;
     await checkReplaceable('tls.cert_file', tls.certFile).catch((error: unknown) => {
+      this.#deps.logger.faults?.set(
+        this,
+        'the certificate cannot be renewed: make tls.cert_file replaceable, and reload',
+      );
       this.#deps.logger.warn('tls.auto_renew will fail', { error: errorMessage(error) });
     });
   }

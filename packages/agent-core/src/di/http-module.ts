@@ -60,9 +60,8 @@ export const httpModule = new ContainerModule(({ bind }) => {
   provide(bind(MountedRoutes), {}, () => new MountedRoutes());
   provide(
     bind(AuditLog),
-    { config: AgentConfig, clock: Clock },
-    ({ config: { auditLog }, clock }) =>
-      new AuditLog({ path: auditLog.enabled ? auditLog.path : undefined }, { clock }),
+    { config: AgentConfig, clock: Clock, logger: namedLogger('agent') },
+    ({ config: { auditLog }, ...deps }) => new AuditLog({ path: auditLog.enabled ? auditLog.path : undefined }, deps),
   );
   bind(Startable).toService(AuditLog);
   provide(

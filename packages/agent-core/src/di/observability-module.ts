@@ -5,6 +5,7 @@ import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log
 import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
 import { parseLogLevel } from '@steppe/runtime';
 import { LiveHeap } from '@steppe/runtime/internal';
+import { faultsCheck } from '../health/faults-check.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { OpenFileCounter } from '../health/open-files.js';
 import { ProcessLimits } from '../health/process-limits.js';
@@ -66,6 +67,7 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(ProcessLimits);
   for (const role of ['server', 'client'] as const) {
+    provide(bind(HealthCheck), { logger: namedLogger('agent') }, ({ logger }) => faultsCheck(role, logger));
     provide(bind(HealthCheck), { limits: ProcessLimits }, ({ limits }) => ({
       name: `${role}-process-limits`,
       role,

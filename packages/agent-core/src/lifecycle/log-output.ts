@@ -9,7 +9,7 @@ import {
   type LogHub,
   type RecordSink,
 } from '@steppe/log-stream';
-import { parseLogLevel, type Clock, type Metrics } from '@steppe/runtime';
+import { parseLogLevel, type Clock, type Faults, type Metrics } from '@steppe/runtime';
 import { join } from 'node:path';
 import type { AgentHost } from './agent-host.js';
 
@@ -31,12 +31,17 @@ export class LogOutput {
   readonly #ring: (LogHistory & RecordSink) | undefined;
   readonly #openSyslog: ((hub: LogHub) => SyslogSink) | undefined;
   #syslog: SyslogSink | undefined;
+  #faults: Faults | undefined;
 
   /** Opens file and ring, so that the composition fails if a path is not writable. */
   constructor(config: AgentConfig, { host, bound, clock, metrics }: LogOutputDeps) {
     this.#host = host;
     this.#bound = bound;
-    this.#ring = openRing(config, { clock, metrics });
+    const reportOn =
+      (output: string): ((isWorking: boolean) => void) =>
+      (isWorking) =>
+        this.#faults?.set(output, isWorking ? undefined : `the log cannot be written to ${output}`);
+    this.#ring = openRing(config, { clock, metrics, onStatus: reportOn('log_ring') });
     const { enableSyslog, syslogFacility: facility } = config;
     if (enableSyslog) {
       this.#openSyslog = (hub) =>
@@ -45,6 +50,7 @@ export class LogOutput {
           {
             clock,
             metrics,
+            onStatus: reportOn('syslog'),
             onFailure: (reason) => hub.logger('agent').error('failed to write to syslog', { reason }),
           },
         );
@@ -56,7 +62,10 @@ export class LogOutput {
       logRotateDurationMs: rotateDurationMs,
       logRotateMaxFiles: maxFiles,
     } = config;
-    this.#file = new RotatingLogFile({ path, rotateBytes, rotateDurationMs, maxFiles }, { clock });
+    this.#file = new RotatingLogFile(
+      { path, rotateBytes, rotateDurationMs, maxFiles },
+      { clock, onStatus: reportOn('log_file') },
+    );
   }
 
   /** The current log file; `undefined` if there is none. */
@@ -71,6 +80,7 @@ export class LogOutput {
 
   /** Connects the destinations to the log hub. */
   attach(hub: LogHub): void {
+    this.#faults = hub.logger('').faults;
     hub.addSink({ write: this.#host.writeLog });
     if (this.#file !== undefined) hub.addSink(this.#file);
     if (this.#ring !== undefined) hub.addRecordSink(this.#ring);
@@ -90,7 +100,7 @@ export class LogOutput {
 /** Opens the log ring on disk if the agent has a data directory, or else in memory. */
 function openRing(
   { logRing, dataDir, devMode }: AgentConfig,
-  deps: Omit<LogOutputDeps, 'host' | 'bound'>,
+  deps: ConstructorParameters<typeof LogRing>[1],
 ): (LogHistory & RecordSink) | undefined {
   if (!logRing.enabled) return undefined;
   const { maxBytes, maxAgeMs } = logRing;

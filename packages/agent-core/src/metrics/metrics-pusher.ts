@@ -27,6 +27,8 @@ const WRITE_TIMEOUT_MS = 5_000;
 const LAST_PUSH_MS = 1_000;
 /** UDP reports only every other loss, so a success does not prove that a sink has recovered. */
 const WARNING_PAUSE_MS = 600_000;
+/** Over UDP, a push learns only of the failure of the one before. */
+const SUCCESSES_TO_RECOVER = 2;
 /** A push is followed by a pause of at least this many times its duration, which bounds the load in a large region. */
 const PAUSE_FACTOR = 4;
 
@@ -35,6 +37,7 @@ export class MetricsPusher implements Startable {
   readonly name = 'metrics-pusher';
   readonly phase: Phase = 'work';
   readonly #intervalMs: number;
+  readonly #missingSuccesses = new Map<MetricSink, number>();
   readonly #deps: MetricsPusherDeps;
   readonly #stopping = new AbortController();
   readonly #abandoned = new AbortScope({ signals: [] });
@@ -96,7 +99,17 @@ export class MetricsPusher implements Startable {
       }
       if (slices.isOver) await slices.next();
     }
+    for (const sink of sinks) this.#reportHealth(sink, working.has(sink));
     return clock.monotonic() - startMs;
+  }
+
+  #reportHealth(sink: MetricSink, hasSucceeded: boolean): void {
+    const missing = hasSucceeded ? Math.max(0, (this.#missingSuccesses.get(sink) ?? 0) - 1) : SUCCESSES_TO_RECOVER;
+    this.#missingSuccesses.set(sink, missing);
+    this.#deps.logger.faults?.set(
+      sink,
+      missing === 0 ? undefined : `metrics cannot be pushed to the sink ${sink.name}`,
+    );
   }
 
   *#takePoints({ gauges, cumulative }: MetricsCollection): Generator<MetricPoint> {

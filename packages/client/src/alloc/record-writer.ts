@@ -35,6 +35,7 @@ export class RecordWriter {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#saves.settled();
+    this.#deps.logger.faults?.set(this, undefined);
     this.#retry?.cancel();
   }
 
@@ -55,5 +56,6 @@ export class RecordWriter {
       }
       this.#retry = clock.setTimer(RETRY_MS, () => void this.save());
     }
+    logger.faults?.set(this, this.#retry && 'the records of allocations cannot be saved');
   }
 }

@@ -96,6 +96,7 @@ export class DiskPressure {
         if (!hasFailed) logger.warn('failed to check disk pressure', { error: errorMessage(error) });
         hasFailed = true;
       }
+      logger.faults?.set(this, hasFailed ? 'disk pressure cannot be checked' : undefined);
     }
   }
 

@@ -85,6 +85,7 @@ export class EngineForwarding {
     return this.#queue.run(async () => {
       const group = this.#groups.get(allocId);
       this.#groups.delete(allocId);
+      if (this.#groups.size === 0) this.#log.clearFaults();
       await this.#closePorts(({ owner }) => owner.endsWith(`/${allocId}`));
       if (group === undefined || !this.#redirected.has(group)) return;
       await this.#flows.follow({ deleted: entriesOf(forwarded(group)), added: [] }, []);

@@ -203,6 +203,7 @@ export class NamespaceNetworks implements GroupNetworks {
   async #remove(allocId: string): Promise<void> {
     const group = this.#groups.get(allocId);
     this.#groups.delete(allocId);
+    if (this.#groups.size === 0) this.#log.clearFaults();
     const links = await readLinks(this.#run);
     const link = links.find(({ name }) => name === deviceOf(allocId));
     const address = addressOf(link) ?? group?.address;

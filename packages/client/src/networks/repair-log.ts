@@ -6,11 +6,15 @@ export interface Problem {
   readonly fields: LogFields;
 }
 
+/** These are checked again and again, so their recovery is noticed. */
+const HEALTH_TOPICS = ['dns', 'firewall', 'groups', 'repair'];
+
 /** Logs each repair, and each problem once for as long as it lasts. */
 export class RepairLog {
   readonly #logger: Logger;
   readonly #lasting = new Map<string, ReadonlySet<string>>();
   readonly #failing = new Set<string>();
+  readonly #faults = new Map<string, string>();
   #changes = 0;
 
   constructor(logger: Logger) {
@@ -46,5 +50,15 @@ export class RepairLog {
     this.#lasting.set(topic, new Set(current.keys()));
     if (problems.some(({ fields }) => 'error' in fields)) this.#failing.add(topic);
     else this.#failing.delete(topic);
+    const [first] = problems;
+    if (first !== undefined && HEALTH_TOPICS.includes(topic)) this.#faults.set(topic, first.message);
+    else this.#faults.delete(topic);
+    this.#logger.faults?.set(this, [...this.#faults.values()].join('; ') || undefined);
+  }
+
+  /** Called when the last group has gone, because the checks end with it. */
+  clearFaults(): void {
+    this.#faults.clear();
+    this.#logger.faults?.set(this, undefined);
   }
 }

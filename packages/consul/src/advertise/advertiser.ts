@@ -71,6 +71,7 @@ export class Advertiser {
           this.#logger.info('registered this agent in Consul', { services: this.#names() });
         isAnnounced = registered.length > 0;
         this.#failures.clear();
+        this.#logger.faults?.set(this, undefined);
         this.#backoff.reset();
         await this.#pause.wait(PERIOD_MS);
       } catch (error) {
@@ -89,6 +90,7 @@ export class Advertiser {
   }
 
   #reportFailure(error: string): void {
+    this.#logger.faults?.set(this, 'this agent cannot register itself in Consul');
     const status = statusIn(error);
     if (this.#failures.has(status)) return;
     this.#failures.add(status);

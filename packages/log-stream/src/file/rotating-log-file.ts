@@ -39,6 +39,8 @@ export interface LogFileOptions {
 export interface LogFileDeps {
   readonly clock: Clock;
   readonly metrics?: Metrics;
+  /** Told after each attempt whether lines can be written. */
+  readonly onStatus?: (isWorking: boolean) => void;
 }
 
 /** The actual path of a configured `log_file`. */
@@ -58,23 +60,26 @@ export class RotatingLogFile implements LogSink {
   readonly #maxFiles: number;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
+  readonly #onStatus: LogFileDeps['onStatus'];
   readonly #closing = new Set<Promise<void>>();
   #file: SonicBoom;
   #written = 0;
   #openedAt = 0;
+  #hasRotationFailed = false;
   #closed = false;
 
   /**
    * Opens the file for appending and creates missing directories.
    * @throws LOG_FILE_UNWRITABLE
    */
-  constructor(options: LogFileOptions, { clock, metrics = noMetrics }: LogFileDeps) {
+  constructor(options: LogFileOptions, { clock, metrics = noMetrics, onStatus }: LogFileDeps) {
     this.currentPath = logFilePath(options.path);
     this.#rotateBytes = options.rotateBytes ?? 0;
     this.#rotateDurationMs = options.rotateDurationMs ?? 24 * 3_600_000;
     this.#maxFiles = options.maxFiles ?? 0;
     this.#clock = clock;
     this.#metrics = metrics;
+    this.#onStatus = onStatus;
     try {
       mkdirSync(dirname(this.currentPath), { recursive: true });
       this.#file = this.#open();
@@ -123,7 +128,9 @@ export class RotatingLogFile implements LogSink {
       if (existsSync(this.currentPath)) renameSync(this.currentPath, this.#findArchivePath());
       this.#replace();
       this.#prune();
+      this.#hasRotationFailed = false;
     } catch {
+      this.#hasRotationFailed = true;
       // An oversized file is better than no log; the next line retries the rotation.
       this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'file' });
     }
@@ -142,7 +149,12 @@ export class RotatingLogFile implements LogSink {
     this.#written = fstatSync(fd).size;
     this.#openedAt = this.#clock.monotonic();
     const file = new sonic.SonicBoom({ fd, sync: false, maxLength: MAX_PENDING_BYTES });
-    const count = (): void => this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'file' });
+    const count = (): void => {
+      this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'file' });
+      this.#onStatus?.(false);
+    };
+    // A rotation fails if the directory is gone, and then nobody can read what is written.
+    file.on('write', () => this.#onStatus?.(!this.#hasRotationFailed));
     // Lines that could not be written stay buffered and are retried with the next line.
     file.on('error', count);
     file.on('drop', count);

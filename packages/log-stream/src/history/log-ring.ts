@@ -39,6 +39,8 @@ export interface LogRingOptions {
 export interface LogRingDeps {
   readonly clock: Clock;
   readonly metrics?: Metrics;
+  /** Told after each attempt whether lines can be written. */
+  readonly onStatus?: (isWorking: boolean) => void;
 }
 
 interface Pending {
@@ -59,6 +61,7 @@ export class LogRing implements RecordSink, LogHistory {
   readonly #options: LogRingOptions;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
+  readonly #onStatus: LogRingDeps['onStatus'];
   readonly #segmentBytes: number;
   /** Oldest first. */
   readonly #segments: RingSegment[] = [];
@@ -78,10 +81,11 @@ export class LogRing implements RecordSink, LogHistory {
    * Recovers the segments of an earlier run.
    * @throws LOG_RING_UNUSABLE
    */
-  constructor(options: LogRingOptions, { clock, metrics = noMetrics }: LogRingDeps) {
+  constructor(options: LogRingOptions, { clock, metrics = noMetrics, onStatus }: LogRingDeps) {
     this.#options = options;
     this.#clock = clock;
     this.#metrics = metrics;
+    this.#onStatus = onStatus;
     if (options.level !== undefined) this.level = options.level;
     this.#segmentBytes = Math.max(MIN_SEGMENT_BYTES, Math.floor(options.maxBytes / SEGMENTS));
     try {
@@ -254,7 +258,9 @@ export class LogRing implements RecordSink, LogHistory {
       const batch = this.#takeBatch();
       try {
         await this.#append(batch);
+        this.#onStatus?.(true);
       } catch {
+        this.#onStatus?.(false);
         // This error cannot be logged. A line may be incomplete, so the file is not written to again.
         for (const _ of batch) this.#countLoss();
         await this.#finishFile();

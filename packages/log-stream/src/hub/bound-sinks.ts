@@ -34,6 +34,7 @@ const REPORT_MS = 60_000;
  */
 export class BoundSinks {
   readonly #deps: BoundSinksDeps;
+  #faults: Logger['faults'];
   #attached: readonly Attached[] = [];
 
   constructor(deps: BoundSinksDeps) {
@@ -44,6 +45,7 @@ export class BoundSinks {
   attach(hub: LogHub): void {
     const { sinks, recordSinks } = this.#deps;
     const logger = hub.logger('agent');
+    this.#faults = logger.faults;
     this.#attached = [
       ...sinks.map((sink) => this.#attachLines(sink, hub, this.#reportOn(sink, logger))),
       ...recordSinks.map((sink) => this.#attachRecords(sink, hub, this.#reportOn(sink, logger))),
@@ -77,10 +79,15 @@ export class BoundSinks {
   }
 
   #createPacedOutput<Item>(report: Report, write: (item: Item) => unknown): PacedOutput<Item> {
+    const fail: Report = (message, fields) => {
+      this.#faults?.set(write, 'a log sink of an extension loses records');
+      report(message, fields);
+    };
     return new PacedOutput({
       write,
-      onError: (error) => report('log sink failed', { error: errorMessage(error) }),
-      onLoss: () => report('log sink is too slow, dropping records', {}),
+      onWritten: () => this.#faults?.set(write, undefined),
+      onError: (error) => fail('log sink failed', { error: errorMessage(error) }),
+      onLoss: () => fail('log sink is too slow, dropping records', {}),
     });
   }
 

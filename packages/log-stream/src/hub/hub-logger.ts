@@ -1,4 +1,4 @@
-import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
+import type { Faults, LogFields, Logger, RecordLevel } from '@steppe/runtime';
 import { rankOf } from '../record/log-level.js';
 import type { LogField } from '../record/log-record.js';
 import { sortBytewise } from '../format/json-value.js';
@@ -7,6 +7,7 @@ import { sortBytewise } from '../format/json-value.js';
 export interface RecordIntake {
   /** Records below this rank have no reader. */
   readonly lowestRank: number;
+  readonly faults?: Faults;
   /** Must be called directly by a log method, because its caller is the location of the record. */
   accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields, time?: number): void;
 }
@@ -36,6 +37,10 @@ export class HubLogger implements Logger, RecordSource {
     this.#hub = hub;
     this.name = name;
     this.implied = implied;
+  }
+
+  get faults(): Faults | undefined {
+    return this.#hub.faults;
   }
 
   trace(message: string, fields: LogFields = NO_FIELDS): void {

@@ -2,12 +2,14 @@ import { textValue } from '../format/text-value.js';
 import {
   noMetrics,
   type Clock,
+  type Faults,
   type LogFields,
   type Logger,
   type LogLevel,
   type Metrics,
   type RecordLevel,
 } from '@steppe/runtime';
+import { FaultsImpl } from '@steppe/runtime/internal';
 import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
@@ -43,6 +45,7 @@ interface Subscriber {
 
 /** The log hub of a process. Thresholds are computed when sinks, readers or levels change, so logging only compares. */
 export class LogHubImpl implements LogHub, RecordIntake {
+  readonly faults: Faults = new FaultsImpl();
   readonly #clock: Clock;
   readonly #metrics: Metrics;
   readonly formats: LineFormats;

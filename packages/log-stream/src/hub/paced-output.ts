@@ -4,6 +4,8 @@ const MAX_WAITING = 10_000;
 export interface PacedOutputDeps<Item> {
   /** Writes one record. Returns a promise while the output is busy with it. */
   readonly write: (item: Item) => unknown;
+  /** Called for each record that the output has taken. */
+  readonly onWritten: () => void;
   /** Called for each error of the output. */
   readonly onError: (error: unknown) => void;
   /** Called for each record that did not fit into the buffer. */
@@ -48,9 +50,11 @@ export class PacedOutput<Item> {
 
   /** Never throws or rejects. */
   #write(item: Item): Promise<void> | undefined {
-    const { write, onError } = this.#deps;
+    const { write, onWritten, onError } = this.#deps;
     try {
-      return pendingOf(write(item))?.catch(onError);
+      const pending = pendingOf(write(item));
+      if (pending === undefined) onWritten();
+      return pending?.then(onWritten, onError);
     } catch (error) {
       onError(error);
       return undefined;

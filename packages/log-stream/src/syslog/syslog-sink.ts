@@ -31,6 +31,8 @@ export interface SyslogOptions {
 export interface SyslogDeps {
   readonly clock: Clock;
   readonly metrics?: Metrics;
+  /** Told after each attempt whether lines can be written. */
+  readonly onStatus?: (isWorking: boolean) => void;
   /** Called once with the reason when lines start to get lost. */
   readonly onFailure: (reason: string) => void;
 }
@@ -45,6 +47,7 @@ export class SyslogSink implements LogSink {
   readonly #options: SyslogOptions;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
+  readonly #onStatus: SyslogDeps['onStatus'];
   readonly #onFailure: (reason: string) => void;
   readonly #facility: number;
   #program: LoggerProgram | undefined;
@@ -53,11 +56,12 @@ export class SyslogSink implements LogSink {
   #closed = false;
 
   /** @throws SYSLOG_UNSUPPORTED, SYSLOG_FACILITY_INVALID */
-  constructor(options: SyslogOptions, { clock, metrics = noMetrics, onFailure }: SyslogDeps) {
+  constructor(options: SyslogOptions, { clock, metrics = noMetrics, onFailure, onStatus }: SyslogDeps) {
     const { facility, platform } = options;
     this.#options = options;
     this.#clock = clock;
     this.#metrics = metrics;
+    this.#onStatus = onStatus;
     this.#onFailure = onFailure;
     this.#facility = FACILITIES.indexOf(facility.toUpperCase());
     if (this.#facility === -1) {
@@ -74,8 +78,10 @@ export class SyslogSink implements LogSink {
     const input = this.#program?.stdin;
     if (input === undefined || !input.writable || input.writableLength > MAX_PENDING_BYTES) {
       this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'syslog' });
+      this.#onStatus?.(false);
       return;
     }
+    this.#onStatus?.(true);
     const priority = `<${this.#facility * 8 + SEVERITIES[level]}>`;
     for (const part of partsOf(messageOf(line))) input.write(`${priority}${part}\n`);
   }

@@ -101,6 +101,7 @@ export class ProfileHistory implements Startable {
       }
     } catch (error) {
       if (this.#stop.signal.aborted) return;
+      this.#deps.logger.faults?.set(this, 'the profile history has stopped until the agent restarts');
       this.#deps.logger.warn('profile history stopped', { error: errorMessage(error) });
     }
   }

@@ -106,6 +106,7 @@ export class StateBackups implements Startable, MetricSource {
           this.#deps.logger.warn('failed to save a snapshot of the state', fields);
         }
       }
+      this.#deps.logger.faults?.set(this, this.#failure && 'automatic snapshots of the state cannot be saved');
       await this.#pause.wait(waitMs);
     }
   }

@@ -59,6 +59,7 @@ export class RegionReplication implements Startable {
   #stopLoops(): void {
     this.#running?.abort(new Error('no longer the leader'));
     this.#running = undefined;
+    for (const replica of this.#replicas) this.#deps.logger.faults?.set(replica, undefined);
   }
 
   /** Replicates until aborted. Never rejects. */
@@ -69,9 +70,11 @@ export class RegionReplication implements Startable {
       try {
         index = await replica.copy(index, this.#deps, signal);
         backoff.reset();
+        this.#deps.logger.faults?.set(replica, undefined);
       } catch (error) {
         if (signal.aborted) return;
         this.#deps.logger.error('failed to replicate', { what: replica.what, error: errorMessage(error) });
+        this.#deps.logger.faults?.set(replica, 'replication from the authoritative region fails');
         index = 0;
         await sleep(this.#deps.clock, backoff.next(), { signal }).catch(() => undefined);
       }

@@ -32,6 +32,7 @@ export { mapLimit } from '../waiting/map-limit.js';
 export { SerialQueue } from '../waiting/serial-queue.js';
 export { TokenBucket } from '../waiting/token-bucket.js';
 export type { Rate } from '../waiting/token-bucket.js';
+export { FaultsImpl } from '../logger/faults.js';
 export { rateLimitedLogger } from '../logger/rate-limited-logger.js';
 export { findExposure, isRootOwner, type Exposure } from '../files/exposure.js';
 export { userDirectory, type Environment } from '../files/user-directories.js';

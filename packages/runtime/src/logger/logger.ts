@@ -1,3 +1,5 @@
+import type { Faults } from './faults.js';
+
 /** From most to least verbose. `off` disables all records. */
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'off'] as const;
 
@@ -25,6 +27,8 @@ export type LogFields = Readonly<Record<string, unknown>>;
 export interface Logger {
   /** Separated by dots, such as `nomad.gossip`. */
   readonly name: string;
+  /** Shared by all loggers of an agent. A part that logs a lasting failure also records it here. */
+  readonly faults?: Faults | undefined;
   trace(message: string, fields?: LogFields): void;
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

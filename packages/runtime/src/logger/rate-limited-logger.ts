@@ -38,6 +38,7 @@ export function rateLimitedLogger(root: Logger, clock: Clock, rate: Rate = RATE)
     };
     return {
       name: logger.name,
+      faults: logger.faults,
       trace: (message, fields) => log('trace', message, fields),
       debug: (message, fields) => log('debug', message, fields),
       info: (message, fields) => log('info', message, fields),

@@ -1,3 +1,4 @@
+import { FaultsImpl, type Faults } from '../logger/faults.js';
 import type { LogFields, Logger, RecordLevel } from '../logger/logger.js';
 
 export interface RecordedLine {
@@ -11,12 +12,14 @@ export interface RecordedLine {
 export class RecordingLogger implements Logger {
   readonly name: string;
   readonly lines: RecordedLine[];
+  readonly faults: Faults;
   readonly #fields: LogFields;
 
-  constructor(name = '', fields: LogFields = {}, lines: RecordedLine[] = []) {
+  constructor(name = '', fields: LogFields = {}, lines: RecordedLine[] = [], faults: Faults = new FaultsImpl()) {
     this.name = name;
     this.#fields = fields;
     this.lines = lines;
+    this.faults = faults;
   }
 
   trace(message: string, fields?: LogFields): void {
@@ -44,11 +47,11 @@ export class RecordingLogger implements Logger {
   }
 
   named(name: string): RecordingLogger {
-    return new RecordingLogger(this.name === '' ? name : `${this.name}.${name}`, this.#fields, this.lines);
+    return new RecordingLogger(this.name === '' ? name : `${this.name}.${name}`, this.#fields, this.lines, this.faults);
   }
 
   with(fields: LogFields): RecordingLogger {
-    return new RecordingLogger(this.name, { ...this.#fields, ...fields }, this.lines);
+    return new RecordingLogger(this.name, { ...this.#fields, ...fields }, this.lines, this.faults);
   }
 
   /** Returns only the messages, of one level or all. */

@@ -19,6 +19,7 @@ const PERIOD_MS = 30_000;
 /** Step of the linear backoff after failures. */
 const RETRY_MS = 1_000;
 const MAX_SEARCH_MS = 20_000;
+const FAULT = 'the services of tasks cannot be registered in Consul';
 /** Grace period for registrations that this node does not know, because their tasks may still be recovered. */
 const RECOVERY_GRACE_MS = 60_000;
 /** Maximum age of cached check states, milliseconds. */
@@ -119,6 +120,7 @@ export class ConsulSync {
         const isLast = this.#isEnding;
         if (isLast && !this.#hasChanged) break;
         failures = (await this.#sync()) ? 0 : failures + 1;
+        this.#deps.logger.faults?.set(this, failures === 0 ? undefined : FAULT);
         if (isLast) break;
         await this.#pause.wait(failures === 0 ? PERIOD_MS : Math.min(failures * RETRY_MS, PERIOD_MS));
       }
@@ -138,6 +140,7 @@ export class ConsulSync {
         this.#found.resolve();
         return true;
       } catch (error) {
+        logger.faults?.set(this, FAULT);
         if (backoff.failures === 0 && !this.#isEnding)
           logger.warn('waiting for Consul', { error: errorMessage(error) });
         await this.#pause.wait(backoff.next());

@@ -1,6 +1,6 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
-import { sleep, type Clock } from '@steppe/runtime';
+import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import * as v from 'valibot';
 import { causeOf, type VaultApi } from './vault-api.js';
 import { SEAL_STATUS } from './vault-client.js';
@@ -8,8 +8,9 @@ import { SEAL_STATUS } from './vault-client.js';
 /** The start of the agent waits for the first attempt. */
 const FIRST_TIMEOUT_MS = 2_000;
 const TIMEOUT_MS = 30_000;
-/** Vault may be upgraded. */
-const REFRESH_MS = 10 * 60_000;
+/** Vault may fail, or be upgraded. */
+const REFRESH_MS = 30_000;
+const FAULT = 'Vault is unreachable or sealed';
 
 const ATTRIBUTE = lenient.optional(v.pipe(v.string(), v.regex(/^[^\p{Cc}]{1,256}$/u)));
 const STATUS = v.object({ sealed: lenient.flag, version: ATTRIBUTE, cluster_id: ATTRIBUTE, cluster_name: ATTRIBUTE });
@@ -22,11 +23,14 @@ export class VaultFingerprinter implements Fingerprinter {
   readonly name = 'vault';
   readonly #api: VaultApi;
   readonly #clock: Clock;
+  readonly #logger: Logger | undefined;
   #hasAsked = false;
+  #hasSucceeded = false;
   #latest: Fingerprint | undefined;
   #onFound: ((fingerprint: Fingerprint) => void) | undefined;
 
-  constructor({ api, clock }: { readonly api: VaultApi; readonly clock: Clock }) {
+  constructor({ api, clock, logger }: { readonly api: VaultApi; readonly clock: Clock; readonly logger?: Logger }) {
+    this.#logger = logger;
     this.#api = api;
     this.#clock = clock;
   }
@@ -44,17 +48,26 @@ export class VaultFingerprinter implements Fingerprinter {
     this.#report({ attributes });
     // A sealed Vault tells its version, which suffices to place tasks, but not its cluster.
     if (sealed) throw new Error('Vault is sealed');
+    this.#hasSucceeded = true;
     return { attributes };
   }
 
   async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     this.#onFound = found;
     if (this.#latest !== undefined) found(this.#latest);
+    let hasFailed = false;
     while (!signal.aborted) {
-      await sleep(this.#clock, REFRESH_MS, { signal })
-        .then(() => this.fingerprint(signal))
-        // The attributes stay as they are.
-        .catch(() => undefined);
+      try {
+        await sleep(this.#clock, REFRESH_MS, { signal });
+        await this.fingerprint(signal);
+        hasFailed = false;
+      } catch (error) {
+        // Until the first success, the node reports a failed fingerprint.
+        if (signal.aborted || !this.#hasSucceeded) continue;
+        if (!hasFailed) this.#logger?.warn(FAULT, { error: causeOf(error) });
+        hasFailed = true;
+      }
+      this.#logger?.faults?.set(this, hasFailed ? FAULT : undefined);
     }
   }
 

@@ -44,6 +44,10 @@ skipUnless(
     expect(logger.lines.filter(({ level }) => level === 'warn')).toMatchObject([
       { fields: { chain: 'inet own input' } },
     ]);
+    expect(logger.faults.messages).toEqual(['a firewall may block the DNS queries of tasks']);
+    await run('nft', ['insert rule inet own input ip daddr 172.26.72.1 th dport 53 accept']);
+    await gateway.prepare();
+    expect(logger.faults.messages).toEqual([]);
   } finally {
     holder.kill();
   }

@@ -165,11 +165,14 @@ export class Subscription {
     const { clock, random, logger, metrics } = this.#deps;
     const { signal } = this.#ending;
     const onRetry = (error: unknown, { failures }: { readonly failures: number }): void => {
+      logger.faults?.set(this, `events cannot be delivered to the subscriber ${this.#subscriber.name}`);
       logger.warn(message, { ...this.#labels, ...fields, attempt: failures, error: failureText(error) });
       metrics.incrCounter(SUBSCRIBER_METRICS.failures, 1, this.#labels);
       this.#reportLag();
     };
-    return retry({ clock, random, signal, backoff: RETRY, onRetry }, work);
+    return retry({ clock, random, signal, backoff: RETRY, onRetry }, work).finally(() =>
+      logger.faults?.set(this, undefined),
+    );
   }
 
   #reportLag(): void {
