@@ -862,6 +862,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/rpc':
+        specifier: workspace:*
+        version: link:../rpc
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime

@@ -62,6 +62,10 @@ const tablesOnFirstUse = {
 };
 /** V8 keeps the source of all loaded modules in memory. Line numbers in stack traces still lead to the place. */
 const compact = { minifyWhitespace: true, lineLimit: 120 };
+// CommonJS dependencies call `require` for Node's own modules.
+const banner = {
+  js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",
+};
 const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBinary] };
 // The apps do not import all packages with programs themselves.
 const nodePaths = ['../../packages/server-role/node_modules'];
@@ -84,22 +88,14 @@ const { metafile } = await build({
   ...inputs,
   plugins: [provided.plugin, ...inputs.plugins, directImports],
   logLevel: 'warning',
-  // CommonJS dependencies call `require` for Node's own modules.
-  banner: {
-    js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",
-  },
+  banner,
 });
 for (const file of Object.keys(metafile.outputs).filter((name) => name.endsWith('.mjs'))) {
   if (/[\u0100-\uffff]/.test(readFileSync(file, 'utf8'))) {
     throw new Error(`${file} has characters outside Latin-1. V8 would keep its whole source with two bytes for each.`);
   }
 }
-// The preloads of the `node` driver share no chunks, so that a task loads only one file of the agent.
-await build({
-  entryPoints: {
-    'node-task': '@steppe/client/programs/node-task',
-    'thread-task': '@steppe/client/programs/thread-task',
-  },
+const alone = {
   nodePaths,
   outdir: OUT,
   outExtension: { '.js': '.mjs' },
@@ -109,7 +105,17 @@ await build({
   target: 'node20.19',
   conditions: inputs.conditions,
   logLevel: 'warning',
+};
+// The preloads of the `node` driver share no chunks, so that a task loads only one file of the agent.
+await build({
+  entryPoints: {
+    'node-task': '@steppe/client/programs/node-task',
+    'thread-task': '@steppe/client/programs/thread-task',
+  },
+  ...alone,
 });
+// The name server is smaller without shared chunks too, and programs that embed an agent copy this one file.
+await build({ entryPoints: { 'name-server': '@steppe/dns/programs/name-server' }, ...alone, ...compact, banner });
 // For programs that cannot load ES modules. The other programs and libraries are those of the ES module beside it.
 const commonJs = await build({
   ...COMMONJS,

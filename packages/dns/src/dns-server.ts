@@ -1,20 +1,34 @@
-import type { TaskApi } from '@steppe/client';
+import { clientDir } from '@steppe/agent-core/internal';
+import type { ClientRuntime, TaskApi } from '@steppe/client';
 import { DnsGateway } from '@steppe/client/internal';
 import type { AgentConfig } from '@steppe/config';
 import { dnsServerSettings } from '@steppe/config/internal';
-import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import type { RpcClient } from '@steppe/rpc';
+import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
 import { errorMessage, type Secret } from '@steppe/values';
+import { resolve } from 'node:path';
 import { ApiSource } from './catalog/api-source.js';
 import { Catalog } from './catalog/catalog.js';
 import type { ServiceSource } from './catalog/service-source.js';
+import { NodeSource } from './nodes/node-source.js';
 import { Responder } from './responder.js';
 import { TaskPort } from './tasks/task-port.js';
 import { Listener } from './transport/listener.js';
 import { Zone } from './zone/zone.js';
 
+const RETRY_MS = 5_000;
+const PORT_FAULT = 'DNS cannot open the port of dns.address and dns.port; tasks do not need it';
+
+interface NodeAccess {
+  readonly api: TaskApi;
+  readonly client: ClientRuntime;
+}
+
 export interface DnsServerDeps {
-  /** The state on a server, and the API on a client agent. */
-  readonly services: ServiceSource | TaskApi;
+  /** The state on a server, and the ways to the servers on a client agent. */
+  readonly services: ServiceSource | NodeAccess;
+  readonly client: ClientRuntime | undefined;
+  readonly rpc: RpcClient;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -28,41 +42,40 @@ export class DnsServer {
   readonly #catalog: Catalog;
   readonly #zone: Zone;
   readonly #taskPort: TaskPort | undefined;
-  readonly #unsubscribe: (() => void) | undefined;
+  readonly #unsubscribe: ((() => void) | undefined)[] = [];
   #token: Secret;
   #listener: Listener | undefined;
+  #opening: Promise<void> | undefined;
+  #retry: Timer | undefined;
 
   constructor(config: AgentConfig, deps: DnsServerDeps) {
-    const { services, logger } = deps;
+    const { services, client, logger } = deps;
     const settings = dnsServerSettings(config);
     this.#config = config;
     this.#deps = deps;
     this.#token = settings.token;
-    const source = 'names' in services ? services : new ApiSource({ api: services, token: () => this.#token });
-    this.#catalog = new Catalog(settings.namespaces, { ...deps, source });
-    this.#unsubscribe = 'names' in services ? undefined : services.onDidRestore?.(() => this.#catalog.refresh());
-    this.#zone = new Zone({ ...settings, ttlSeconds: settings.ttlMs / 1_000 }, { ...deps, catalog: this.#catalog });
-    if (!config.client.enabled || !settings.serveTasks) return;
+    const source = 'names' in services ? services : this.#connectNode(services);
+    const isDisconnected = (): boolean =>
+      (client?.pendingRegistration?.() ?? client?.heartbeatProblem?.()) !== undefined;
+    const catalog = new Catalog(settings.namespaces, { ...deps, source, isDisconnected });
+    const options = { ...settings, ttlSeconds: settings.ttlMs / 1_000 };
+    this.#catalog = catalog;
+    this.#zone = new Zone(options, { ...deps, catalog });
+    if (client === undefined || !settings.serveTasks) return;
     const { bridgeNetworkName: name, bridgeNetworkSubnet: subnet } = config.client;
     const gateway = new DnsGateway({ name, subnet }, { logger });
-    this.#taskPort = new TaskPort(settings, { ...deps, gateway, zone: this.#zone });
+    const stateDir = config.devMode ? undefined : clientDir(config);
+    const allocIds = (): readonly string[] => client.allocations().map(({ allocation }) => allocation.id);
+    this.#taskPort = new TaskPort(
+      { ...options, directory: stateDir && resolve(stateDir, 'dns') },
+      { ...deps, gateway, catalog, allocIds },
+    );
   }
 
-  /** @throws an `Error` if the configured port cannot be opened */
+  /** A port that cannot be opened is a fault, and is tried again. */
   async start(): Promise<void> {
-    const { clock, logger, metrics } = this.#deps;
-    const { address: host, port, namespaces } = dnsServerSettings(this.#config);
-    const responder = new Responder({ zone: this.#zone, metrics });
-    try {
-      this.#listener = await Listener.open(
-        { host, port },
-        { respond: responder.respond.bind(responder), clock, logger },
-      );
-    } catch (error) {
-      await this.stop();
-      throw new Error(`cannot open the port of dns.address and dns.port: ${errorMessage(error)}`, { cause: error });
-    }
-    logger.info('serving DNS', { address: host, port: this.#listener.port, namespaces: namespaces.join() });
+    this.#opening = this.#open();
+    await this.#opening;
     await this.#taskPort?.resume();
   }
 
@@ -79,8 +92,45 @@ export class DnsServer {
   }
 
   async stop(): Promise<void> {
-    this.#unsubscribe?.();
+    for (const unsubscribe of this.#unsubscribe) unsubscribe?.();
     this.#catalog.stop();
+    await this.#opening;
+    this.#retry?.cancel();
     await Promise.all([this.#listener?.close(), this.#taskPort?.stop()]);
+  }
+
+  #connectNode({ api, client }: NodeAccess): ServiceSource {
+    // The first tasks start right after the registration, before which the node may read nothing.
+    const ignoreContacts = client.onDidContact?.(() => {
+      ignoreContacts?.();
+      this.#catalog.refresh();
+    });
+    this.#unsubscribe.push(
+      ignoreContacts,
+      api.onDidRestore?.(() => this.#catalog.refresh()),
+    );
+    return new NodeSource({
+      client,
+      rpc: this.#deps.rpc,
+      api: new ApiSource({ api, token: () => this.#token }),
+      hasToken: () => !this.#token.isEmpty,
+    });
+  }
+
+  async #open(): Promise<void> {
+    const { clock, logger, metrics } = this.#deps;
+    const { address: host, port, namespaces } = dnsServerSettings(this.#config);
+    const responder = new Responder({ zone: this.#zone, metrics });
+    try {
+      this.#listener = await Listener.open(
+        { host, port },
+        { respond: responder.respond.bind(responder), clock, logger },
+      );
+      logger.info('serving DNS', { address: host, port: this.#listener.port, namespaces: namespaces.join() });
+    } catch (error) {
+      if (this.#retry === undefined) logger.warn(PORT_FAULT, { error: errorMessage(error) });
+      this.#retry = clock.setTimer(RETRY_MS, () => void (this.#opening = this.#open()));
+    }
+    logger.faults?.set(this, this.#listener === undefined ? PORT_FAULT : undefined);
   }
 }

@@ -8,7 +8,7 @@ import type { Zone } from './zone/zone.js';
 
 export interface ResponderDeps {
   readonly zone: Zone;
-  readonly metrics: Metrics;
+  readonly metrics: Pick<Metrics, 'incrCounter'>;
   /** Only on the port for tasks, which refuses all other clients, and resolves all names. */
   readonly tasks?: {
     readonly includes: (address: string) => boolean;

@@ -116,6 +116,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Disk.GetDemands': { ...proof, ids: [allocId] },
     'Disk.Read': { ...proof, allocId, predecessorId: victimAllocId, minIndex: 0 },
     'Node.UpdateAlloc': { ...proof, reports: [report] },
+    'Node.GetServices': { ...proof, read: 'changes', namespace: 'default', service: '', minIndex: 0, epoch: '' },
     'Node.GetVolumes': { ...proof, minIndex: 0, maxWaitMs: 0 },
     'Node.UpdateVolumes': {
       ...proof,

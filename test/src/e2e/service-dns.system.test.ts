@@ -6,16 +6,7 @@ import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { getJson, request } from '../kit/requests.js';
 import { describeEngines, relay } from './containers-engines.js';
-
-/** Answers 192.0.2.99 to all queries for IPv4 addresses. */
-const RECURSOR = `const socket = require('node:dgram').createSocket('udp4', (query, { port, address }) => {
-  const end = query.indexOf(0, 12) + 5;
-  const record = query.readUInt16BE(end - 4) === 1 ? 'c00c00010001000000000004c0000263' : '';
-  const reply = Buffer.concat([query.subarray(0, end), Buffer.from(record, 'hex')]);
-  reply.write('81800001000' + (record ? 1 : 0) + '00000000', 2, 'hex');
-  socket.send(reply, port, address);
-}).bind(5353, '127.0.0.1');
-process.stdin.on('end', () => process.exit()).resume()`;
+import { recursorProgram } from './mock-recursor.js';
 
 /** Prints, again and again, its name server and what the C library finds for a service, an alias and another name. */
 const lookUps = (find: string): string => `trap exit TERM INT
@@ -54,10 +45,10 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
     return cluster.addServer({ name: 'one', host, config, runner: [...enter, process.execPath] }).start();
   }
 
-  const group = (Name: string, Driver: string, rest: object = {}, script?: string) => {
+  const group = (Name: string, Driver: string, rest: object = {}, script?: string, settings: object = {}) => {
     const Config =
       Driver === 'docker'
-        ? { image, command: 'sh', args: ['-c', script ?? lookUps('ping -c 1 -w 1 $name')] }
+        ? { image, command: 'sh', args: ['-c', script ?? lookUps('ping -c 1 -w 1 $name')], ...settings }
         : { command: '/bin/sh', args: ['-c', script ?? lookUps('getent -s dns ahostsv4 $name')] };
     return { Name, Tasks: [{ Name: 'main', Driver, Config, Resources: { CPU: 20, MemoryMB: 64 } }], ...rest };
   };
@@ -83,7 +74,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
 
   test('tasks in bridge networks and containers resolve services and other names, also after a restart of the agent', async () => {
     chmodSync(cluster.directory, 0o755);
-    const [program, ...args] = [...enter, process.execPath, '-e', RECURSOR];
+    const [program, ...args] = [...enter, process.execPath, '-e', recursorProgram(5_353)];
     const recursor = spawn(program, args);
     cleanUps.push(
       () => void recursor.kill(),
@@ -99,9 +90,11 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
       'dns',
       group('process', 'raw_exec', { ...bridge, Services }),
       group('container', 'docker'),
+      group('container-on-host', 'docker', {}, undefined, { network_mode: 'host' }),
       group('container-in-bridge', 'docker', bridge),
     );
-    for (const name of ['process', 'container', 'container-in-bridge']) await printed(name, RESOLVED);
+    for (const name of ['process', 'container', 'container-on-host', 'container-in-bridge'])
+      await printed(name, RESOLVED);
     await run(
       'own-servers',
       group(
@@ -117,8 +110,15 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
     agent = await startAgent();
     await printed('process', RESOLVED, (await printed('process', 'nameserver')) + 1);
 
-    await agent.stop('SIGKILL');
+    // Containers alone keep the name server running.
+    await run('dns', group('container', 'docker'));
+    await eventually(async () => {
+      const all = await getJson<{ ClientStatus: string }[]>(`${url}/v1/job/dns/allocations`);
+      expect(all.filter(({ ClientStatus }) => ClientStatus !== 'complete')).toHaveLength(1);
+    });
+    await agent.stop('SIGINT');
     await startAgent('serve_tasks = false');
+    await printed('container', '192.0.2.99', (await printed('container', 'nameserver')) + 4);
     await run('unserved', group('unserved', 'raw_exec', bridge, once('grep -c 172.26.72.1')));
     await printed('unserved', 'found 0');
 

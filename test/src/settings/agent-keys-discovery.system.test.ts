@@ -2,6 +2,8 @@ import { afterEach, expect, test } from '@jest/globals';
 import { loadAgentConfig } from '@steppe/config';
 import { eventually, killProcessesIn, MockServer, ownLoopbackHost } from '@steppe/testing';
 import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { shellTask } from '../api/running-job.js';
 import { Cluster } from '../kit/cluster.js';
 import { embedServer, embedSingleNode, embedWorker, type ConfiguredAgent } from '../kit/configured-agent.js';
@@ -194,4 +196,26 @@ test('dns answers for its domains and namespaces, on a client agent only with a 
   await server.agent.stop();
   await eventually(() => expect(worker.log.join('')).toContain('DNS cannot read services, and answers from its cache'));
   expect(await lookUp(resolverAt(host, 8_653), 'mq.service.corp')).toEqual(['192.0.2.2']);
+});
+
+test('a node reads the services in node_namespaces with its own identity, and warns about what does not work', async () => {
+  const acl = 'acl { enabled = true }';
+  const server = await embedServer(cluster, `${INSECURE} ${acl} dns { node_namespaces = ["default"] }`);
+  const { SecretID: root } = await server.json<{ SecretID: string }>('/v1/acl/bootstrap', {});
+  await server.json('/v1/namespace/team', { Name: 'team' }, root);
+  await server.json('/v1/jobs', jobWith('db', { Services: [{ Name: 'db', Address: '192.0.2.1' }] }), root);
+  await server.json('/v1/jobs', jobWith('mq', { Services: [{ Name: 'mq', Address: '192.0.2.2' }] }, 'team'), root);
+  const host = ownLoopbackHost();
+  const other = createServer().listen(8_600, host).unref();
+  await once(other, 'listening');
+  const block = `dns { enabled = true address = "${host}" namespaces = ["default", "team"] serve_tasks = false }`;
+  const worker = await embedWorker(cluster, `${clientOf(server)} ${acl} ${block}`, { host });
+  const health = async () => JSON.stringify(await worker.json('/v1/agent/health'));
+  await eventually(async () => expect(await health()).toMatch(/cannot open the port.*dns.node_namespaces/));
+  other.close();
+  await eventually(async () => expect(await server.json('/v1/services?namespace=*', undefined, root)).toHaveLength(2));
+  await eventually(async () => expect(await lookUp(resolverAt(host), 'db.service.nomad')).toEqual(['192.0.2.1']));
+  expect(await lookUp(resolverAt(host), 'mq.service.team.ns.nomad')).toBe('ESERVFAIL');
+  expect(await health()).not.toContain('cannot open the port');
+  expect((await worker.ask('/v1/services')).status).toBe(403);
 });

@@ -127,6 +127,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'enabled address port domains namespaces token ttl',
     'dns answers for its domains and namespaces, on a client agent only with a token',
   ),
+  own('discovery.system')(
+    'dns',
+    'node_namespaces',
+    'a node reads the services in node_namespaces with its own identity, and warns about what does not work',
+  ),
   e2e('service-dns.system')(
     'dns',
     'serve_tasks recursors',

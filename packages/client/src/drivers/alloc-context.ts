@@ -31,8 +31,8 @@ export interface AllocContext {
    */
   readonly fallbackDns?: DnsSettings | undefined;
   /**
-   * For containers: settings with the agent's own DNS server. They replace the others in the group's network and in the
-   * engine's default network, which can reach it.
+   * For containers: settings with the agent's own DNS server. They replace the others in the networks of the group and the
+   * node and in the engine's default network, which can reach it.
    */
   readonly agentDns?: DnsSettings | undefined;
   /** Numbers of the processor cores that are reserved for the task. */

@@ -73,15 +73,16 @@ test('only servers of the job help if the node has no others', async () => {
   });
 });
 
-test("tasks with a network of their own use the agent's server, unless their job names others", async () => {
+test("tasks with their own network or files use the agent's server, unless their job names others", async () => {
   const nameServer = { address: async () => '172.26.72.1' };
   const own = { servers: ['172.26.72.1'], searches: ['lan'], options: ['edns0'] };
   expect(await resolve(RESOLVED, { nameServer })).toEqual({ fallbackDns: own });
   expect(await resolve(RESOLVED, { nameServer, mode: 'host', abilities: CONTAINER })).toMatchObject({ agentDns: own });
   expect((await resolve(RESOLVED, { nameServer, wanted: SEARCHES })).dns).toEqual({ ...own, searches: ['svc.test'] });
+  expect(await resolve(RESOLVED, { nameServer, mode: 'host' })).toEqual({ fallbackDns: own });
   const unchanged: readonly Partial<ResolverRequest>[] = [
     { wanted: { ...SEARCHES, servers: ['192.0.2.9'] }, nameServer },
-    { mode: 'host', nameServer },
+    { mode: 'host', abilities: PLAIN_DRIVER, nameServer },
     { mode: 'none', abilities: CONTAINER, nameServer },
     { nameServer: { address: async () => undefined } },
   ];

@@ -25,12 +25,12 @@ export interface Resolver extends Pick<AllocContext, 'dns' | 'fallbackDns' | 'ag
   readonly isUnreachable?: boolean;
 }
 
-/** The resolver settings of a task. One with a network of its own uses the agent's server, unless its job names others. */
+/** The resolver settings of a task. One with its own network or files uses the agent's server, unless its job names others. */
 export async function chooseResolver(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
-  const { wanted, mode, abilities, nameServer } = request;
+  const { wanted, abilities, nameServer } = request;
   const isContainer = abilities.environment === 'own';
-  const isIsolated = mode === 'bridge' || (mode === 'host' && isContainer);
-  const address = isIsolated && (wanted?.servers.length ?? 0) === 0 ? await nameServer?.address() : undefined;
+  const usesAgent = nameServer !== undefined && (wanted?.servers.length ?? 0) === 0;
+  const address = usesAgent && (await canHaveOwnFile(request, files)) ? await nameServer.address() : undefined;
   const resolver = await completeResolver(request, files);
   if (address === undefined) return resolver;
   // It is the only server: musl asks all at once, and would take the NXDOMAIN of another for a service.
@@ -38,6 +38,14 @@ export async function chooseResolver(request: ResolverRequest, files: NodeFiles)
   return isContainer
     ? { ...resolver, agentDns: own, isUnreachable: false }
     : { dns: resolver.dns && own, fallbackDns: own };
+}
+
+/** Whether a task can reach the node, and get a `resolv.conf` of its own. */
+async function canHaveOwnFile({ mode, abilities }: ResolverRequest, { read }: NodeFiles): Promise<boolean> {
+  if (mode !== 'host') return mode === 'bridge';
+  if (abilities.environment === 'own') return true;
+  // A sandbox mounts its file on the node's, and would not start without that.
+  return abilities.fileSystem === 'own' && (await read('/etc/resolv.conf').catch(() => undefined)) !== undefined;
 }
 
 /** Completes the resolver settings of a group with those of the node, replacing servers that a task cannot reach. */

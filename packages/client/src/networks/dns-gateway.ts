@@ -1,5 +1,4 @@
 import type { Logger } from '@steppe/runtime';
-import { networkInterfaces } from 'node:os';
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import { runProgram, type RunProgram } from '../host/run-program.js';
 import { readText } from '../host/text-reader.js';
@@ -9,9 +8,6 @@ import { openDnsPort } from './firewall/dns-port.js';
 import { readLinks } from './links.js';
 import { RepairLog } from './repair-log.js';
 import { readResolvConf } from './resolv-conf.js';
-
-/** The default networks of Docker, and of Podman with netavark and with CNI. */
-const ENGINE_BRIDGES = ['docker0', 'podman0', 'cni-podman0'];
 
 /**
  * The node's address on the agent's bridge, as the place of a DNS server. Tasks on the other bridges of the node reach it
@@ -52,13 +48,9 @@ export class DnsGateway {
     await openDnsPort(this.#bridge, { run: this.#run, log: this.#log });
   }
 
-  /** The IPv4 subnets from which the node's tasks send now. */
+  /** The IPv4 subnets of groups. */
   taskSubnets(): readonly string[] {
-    const interfaces = networkInterfaces();
-    const ofEngines = ENGINE_BRIDGES.flatMap((name) => interfaces[name] ?? []).flatMap(({ family, cidr }) =>
-      family === 'IPv4' && cidr !== null ? [cidr] : [],
-    );
-    return [this.#bridge.subnet, this.#engineSubnet, ...ofEngines];
+    return [this.#bridge.subnet, this.#engineSubnet];
   }
 
   /** The name servers of the node, without this one. */

@@ -1,4 +1,4 @@
-/** Port: a DNS server on the node for tasks with a network of their own. */
+/** Port: a DNS server on the node for tasks with their own network or files. */
 export interface TaskNameServer {
   /**
    * Called before each start of such a task, unless its job names servers. Never rejects.

@@ -14,10 +14,12 @@ export const DNS_SETTINGS = {
   domains: strings('replace', { default: ['consul', 'nomad'] }),
   /** In the order in which they are searched. */
   namespaces: strings('replace', { default: ['default'] }),
-  /** With which a client agent reads the services. */
+  /** On a server: the namespaces whose services every node may read with its own identity. */
+  node_namespaces: strings('replace', { reload: true }),
+  /** With which a client agent reads the services, instead of its node's identity. */
   token: secret({ reload: true }),
   ttl: duration('0s', { zeroCounts: true }),
-  /** Whether tasks with a network of their own get the agent as their name server. */
+  /** Whether tasks get the agent as their name server. */
   serve_tasks: nullableBool(true),
   /** Resolve other names for these tasks. Default: the servers in `/etc/resolv.conf`. */
   recursors: strings('replace'),
@@ -26,7 +28,11 @@ export const DNS_SETTINGS = {
 type DnsServerSettings = ConfigOf<typeof DNS_SETTINGS>;
 
 /** The `dns` block, which a configuration that was built in code may lack. */
-export const dnsServerSettings = ({ dns }: { readonly dns?: DnsServerSettings | undefined }): DnsServerSettings => ({
+export const dnsServerSettings = ({
+  dns,
+}: {
+  readonly dns?: Partial<DnsServerSettings> | undefined;
+}): DnsServerSettings => ({
   ...defaultsOf(DNS_SETTINGS),
   ...dns,
 });

@@ -9,6 +9,7 @@ test.each([
   [{ address: 'localhost' }, 'dns.address: "localhost" is not an IP address'],
   [{ domains: ['consul', '.'] }, 'dns.domains: "." is not a domain name'],
   [{ namespaces: ['*'] }, 'dns.namespaces: "*" is not the name of a namespace'],
+  [{ nodeNamespaces: ['*'] }, 'dns.node_namespaces: "*" is not the name of a namespace'],
   [{ recursors: ['10.0.0.2:0'] }, 'dns.recursors: "10.0.0.2:0" is not an IP address with an optional port'],
   [{ port: 0 }, 'dns.port: "0" is not a port from 1 to 65535'],
   [{ ttlMs: 500 }, 'dns.ttl must be a whole number of seconds, and at most 24h'],

@@ -16,12 +16,13 @@ export function parseRecursor(text: string): { readonly host: string; readonly p
 }
 
 export function dnsProblem(config: AgentConfig): readonly [key: string, message: string] | undefined {
-  const { address, port, domains, namespaces, recursors, ttlMs } = dnsServerSettings(config);
+  const { address, port, domains, namespaces, nodeNamespaces, recursors, ttlMs } = dnsServerSettings(config);
   const rules = [
     ['address', isIP(address) === 0 ? address : undefined, 'an IP address'],
     ['port', port === 0 ? '0' : undefined, 'a port from 1 to 65535'],
     ['domains', domains.find((domain) => !DOMAIN.test(domain)), 'a domain name'],
     ['namespaces', namespaces.find((name) => !NAMESPACE.test(name)), 'the name of a namespace'],
+    ['node_namespaces', nodeNamespaces.find((name) => !NAMESPACE.test(name)), 'the name of a namespace'],
     ['recursors', recursors.find((text) => parseRecursor(text) === undefined), 'an IP address with an optional port'],
   ] as const;
   for (const [key, invalid, expected] of rules) {
@@ -33,9 +34,12 @@ export function dnsProblem(config: AgentConfig): readonly [key: string, message:
 }
 
 export function dnsWarnings(config: AgentConfig): readonly string[] {
-  const { enabled, token, recursors, serveTasks } = dnsServerSettings(config);
-  if (!enabled) return [];
+  const { enabled, token, nodeNamespaces, recursors, serveTasks } = dnsServerSettings(config);
   const warnings: string[] = [];
+  if (!config.server.enabled && nodeNamespaces.length > 0) {
+    warnings.push('WARNING: dns.node_namespaces has no effect on a client agent: set it on the servers');
+  }
+  if (!enabled) return warnings;
   if (config.server.enabled && !token.isEmpty) {
     warnings.push('WARNING: dns.token has no effect on a server, which reads services from its own state');
   }

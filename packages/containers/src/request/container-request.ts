@@ -182,7 +182,7 @@ function environmentOf({ task, settings }: ContainerRequestInput): readonly stri
 function nameSettings({ task, surroundings, settings }: ContainerRequestInput, { isOfGroup, mode }: ContainerNetwork) {
   const { network } = surroundings;
   // Other networks keep the engine's resolver, which knows the names of their containers.
-  const agentDns = isOfGroup || mode === 'default' || mode === 'bridge' ? surroundings.agentDns : undefined;
+  const agentDns = isOfGroup || ['default', 'bridge', 'host'].includes(mode) ? surroundings.agentDns : undefined;
   const dns =
     isOfGroup || surroundings.dns !== undefined
       ? (agentDns ?? surroundings.dns ?? surroundings.fallbackDns)

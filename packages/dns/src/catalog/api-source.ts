@@ -7,6 +7,7 @@ import {
   WAIT_MS,
   type BlockingRead,
   type Instance,
+  type Service,
   type ServiceSource,
   type Versioned,
 } from './service-source.js';
@@ -21,6 +22,9 @@ const INSTANCES = v.array(
     Status: v.optional(v.string(), ''),
   }),
 );
+
+/** The API cannot tell which services have changed, and needs a request for each. */
+const MAX_CHANGES = 256;
 
 interface ApiSourceDeps {
   readonly api: Pick<TaskApi, 'get'>;
@@ -57,6 +61,15 @@ export class ApiSource implements ServiceSource {
     };
   }
 
+  async changes(namespace: string, read: BlockingRead): Promise<Versioned<readonly Service[]>> {
+    const { index } = await this.#get('/v1/services', { namespace, healthy: 'true', tags: 'false' }, read);
+    const now = { ...read, index: 0 };
+    const names = index === read.index ? [] : (await this.names(namespace, now)).value.slice(0, MAX_CHANGES);
+    const value: Service[] = [];
+    for (const name of names) value.push({ name, instances: (await this.instances(namespace, name, now)).value });
+    return { index, value };
+  }
+
   async #get(
     path: string,
     parameters: { readonly namespace: string } & Readonly<Record<string, string>>,
@@ -71,6 +84,7 @@ export class ApiSource implements ServiceSource {
     const text = reply.body.slice(0, 200);
     if (reply.status !== 403) throw new Error(`status ${reply.status}: ${text}`);
     const needed = `a token with read-job in the namespace "${parameters.namespace}"`;
-    throw new AccessDenied(secret.isEmpty ? `set dns.token to ${needed}` : `dns.token is not ${needed}: ${text}`);
+    if (!secret.isEmpty) throw new AccessDenied(`dns.token is not ${needed}: ${text}`);
+    throw new AccessDenied(`add the namespace to dns.node_namespaces of all servers, or set dns.token to ${needed}`);
   }
 }

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import { once } from 'node:events';
+import { ServiceCopy } from '../name-server/service-copy.js';
 import { instance } from '../testing/example-zone.js';
 import { Catalog } from './catalog.js';
 import { AccessDenied, type BlockingRead } from './service-source.js';
@@ -24,6 +25,12 @@ function create(services: Record<string, string>) {
   };
   const catalog = new Catalog(['a', 'b'], {
     source: {
+      changes: (namespace, options) =>
+        read(options, () =>
+          Object.entries(services).flatMap(([key, address]) =>
+            key.startsWith(namespace) ? [{ name: key.slice(2), instances: [instance(address)] }] : [],
+          ),
+        ),
       names: (namespace, options) =>
         read(options, () => Object.keys(services).flatMap((key) => (key.startsWith(namespace) ? [key.slice(2)] : []))),
       instances: (namespace, name, options) => read(options, () => [instance(services[`${namespace}/${name}`] ?? '')]),
@@ -106,4 +113,24 @@ test('the number of watches is bounded, and none outlasts the catalog', async ()
   catalog.stop();
   await clock.advance(0);
   expect([servers.waiting, clock.pending]).toEqual([0, 0]);
+});
+
+test('a mirror gets services that nobody has asked for, and loses them only with the permission', async () => {
+  const services: Record<string, string> = { 'a/Web': '1', 'b/web': '2' };
+  const { catalog, change, clock, logger, servers } = create(services);
+  const copy = new ServiceCopy();
+  const find = () => copy.lookup('web', ['a', 'b'])?.map(({ address }) => address);
+  await clock.advance(1_000);
+  catalog.mirrorTo(copy);
+  await clock.advance(0);
+  expect(find()).toEqual(['1']);
+  await change(() => delete services['a/Web']);
+  await change(() => (servers.failure = new Error('no servers')));
+  expect([find(), logger.faults.messages]).toEqual([['2'], []]);
+  await clock.advance(70_000);
+  expect(logger.faults.messages).toEqual(['DNS cannot read services']);
+  await change(() => (servers.failure = new AccessDenied('no token')));
+  expect([find(), logger.faults.messages]).toEqual([undefined, [expect.stringContaining('may not read')]]);
+  await change(() => (servers.failure = undefined));
+  expect([find(), logger.faults.messages]).toEqual([['2'], []]);
 });

@@ -3,24 +3,37 @@ import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { DNS_METRICS } from '../metrics.js';
-import { AccessDenied, type Instance, type ServiceSource } from './service-source.js';
+import { byLowerCase, type Names } from './names.js';
+import { AccessDenied, type Instance, type Service, type ServiceSource } from './service-source.js';
 import { Watch } from './watch.js';
 
 const MAX_WATCHED = 512;
 /** A service that nobody asks for is no longer watched after this time. */
 const IDLE_MS = 3_600_000;
 const SWEEP_MS = 60_000;
+/** Services that nobody has asked for are read slowly, and more so the more of them change. */
+const MIRROR_PAUSE = { baseMs: 1_000, perServiceMs: 200, maxMs: 60_000 };
+/** Reads that fail for less time are no fault, because servers restart. */
+const OUTAGE_MS = 60_000;
+const DENIED =
+  'DNS may not read services: add its dns.namespaces to dns.node_namespaces of all servers, or correct its dns.token';
 
 export interface CatalogDeps {
   readonly source: ServiceSource;
+  /** Whether the agent already reports that it reaches no server. */
+  readonly isDisconnected?: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
 
-/** Registered names by their lower-case form; DNS cannot tell apart those that differ only in case. */
-type Names = ReadonlyMap<string, readonly string[]>;
+/** Gets what a catalog reads. */
+export interface CatalogMirror {
+  /** @param names - `undefined` if the agent may not read the namespace */
+  setNames(namespace: string, names: readonly string[] | undefined): void;
+  setService(namespace: string, service: Service): void;
+}
 
 interface Entry {
   readonly watch: Watch<readonly Instance[]>;
@@ -40,6 +53,8 @@ export class Catalog {
   readonly #limitedLogger: Logger;
   /** The services, as `namespace/name`, whose short name an earlier namespace has too. */
   #shadowed: ReadonlySet<string> = new Set();
+  #mirror: CatalogMirror | undefined;
+  #changes: readonly Watch<unknown>[] | undefined;
   #isStopped = false;
 
   /** Starts watching. @param namespaces - in the order in which they are searched */
@@ -68,6 +83,17 @@ export class Catalog {
     return [];
   }
 
+  /** From now on, keeps a mirror supplied with all services. It replaces an earlier one. */
+  mirrorTo(mirror: CatalogMirror): void {
+    if (this.#isStopped) return;
+    this.#mirror = mirror;
+    for (const [namespace, { value }] of this.#namespaces) {
+      if (value !== undefined) mirror.setNames(namespace, [...value.values()].flat());
+    }
+    for (const watch of this.#changes ?? []) watch.refresh();
+    this.#changes ??= this.#namespaces.map(([namespace]) => this.#watchChanges(namespace));
+  }
+
   /** Restarts all reads. */
   refresh(): void {
     for (const watch of this.#watches()) watch.refresh();
@@ -80,7 +106,11 @@ export class Catalog {
   }
 
   #watches(): readonly Watch<unknown>[] {
-    return [...this.#namespaces.map(([, names]) => names), ...Array.from(this.#entries.values(), ({ watch }) => watch)];
+    return [
+      ...this.#namespaces.map(([, names]) => names),
+      ...Array.from(this.#entries.values(), ({ watch }) => watch),
+      ...(this.#changes ?? []),
+    ];
   }
 
   async #collectInstances(watches: readonly Watch<readonly Instance[]>[]): Promise<readonly Instance[] | undefined> {
@@ -95,9 +125,10 @@ export class Catalog {
   }
 
   #watchNames(namespace: string): Watch<Names> {
-    const { source, clock, random, logger } = this.#deps;
+    const { source, clock, random, logger, isDisconnected } = this.#deps;
     let problem: string | undefined;
     let hasRead = false;
+    let failingSinceMs: number | undefined;
     const onRead = (error?: unknown): void => {
       const isDenied = error instanceof AccessDenied;
       const next = error === undefined ? undefined : isDenied ? error.message : 'unreachable';
@@ -109,16 +140,38 @@ export class Catalog {
         else logger.info('DNS is waiting for the servers', fields);
       }
       problem = next;
+      failingSinceMs =
+        next === undefined || isDisconnected?.() === true ? undefined : (failingSinceMs ?? clock.monotonic());
+      const isOutage = failingSinceMs !== undefined && clock.monotonic() - failingSinceMs >= OUTAGE_MS;
+      logger.faults?.set(`dns/${namespace}`, isDenied ? DENIED : isOutage ? 'DNS cannot read services' : undefined);
+      if (isDenied) this.#mirror?.setNames(namespace, undefined);
       hasRead ||= next === undefined;
       if (next === undefined) this.#warnAboutShadowed();
     };
     return new Watch(
       async (read) => {
         const { value, index } = await source.names(namespace, read);
+        this.#mirror?.setNames(namespace, value);
         return { index, value: byLowerCase(value) };
       },
       { clock, random, onRead },
     );
+  }
+
+  #watchChanges(namespace: string): Watch<unknown> {
+    const { source, clock, random } = this.#deps;
+    const { baseMs, perServiceMs, maxMs } = MIRROR_PAUSE;
+    const watch: Watch<number> = new Watch(
+      async (read) => {
+        const { value, index } = await source.changes(namespace, read);
+        for (const { name, instances } of value) {
+          this.#mirror?.setService(namespace, { name, instances: instances.map(normalized) });
+        }
+        return { index, value: value.length };
+      },
+      { clock, random, pauseMs: () => Math.min(maxMs, baseMs + perServiceMs * (watch.value ?? 0)) },
+    );
+    return watch;
   }
 
   #warnAboutShadowed(): void {
@@ -150,7 +203,9 @@ export class Catalog {
     const watch = new Watch<readonly Instance[]>(
       async (read) => {
         const { value, index } = await source.instances(namespace, name, read);
-        return { index, value: value.map(normalized) };
+        const instances = value.map(normalized);
+        this.#mirror?.setService(namespace, { name, instances });
+        return { index, value: instances };
       },
       { clock, random },
     );
@@ -166,17 +221,6 @@ export class Catalog {
     for (const [key] of idle) this.#entries.delete(key);
     this.#deps.metrics.setGauge(DNS_METRICS.watched, this.#entries.size);
   }
-}
-
-function byLowerCase(names: readonly string[]): Names {
-  const grouped = new Map<string, string[]>();
-  for (const name of names) {
-    const key = name.toLowerCase();
-    const spellings = grouped.get(key) ?? [];
-    spellings.push(name);
-    grouped.set(key, spellings);
-  }
-  return grouped;
 }
 
 const normalized = ({ address, port, datacenter, tags }: Instance): Instance => ({

@@ -7,6 +7,11 @@ export interface Instance {
   readonly tags: readonly string[];
 }
 
+export interface Service {
+  readonly name: string;
+  readonly instances: readonly Instance[];
+}
+
 export interface Versioned<T> {
   readonly value: T;
   /** For the next blocking read. */
@@ -26,6 +31,8 @@ export interface ServiceSource {
   /** The names of the services in a namespace, healthy or not. */
   names(namespace: string, read: BlockingRead): Promise<Versioned<readonly string[]>>;
   instances(namespace: string, name: string, read: BlockingRead): Promise<Versioned<readonly Instance[]>>;
+  /** The services that may have changed after the read's index, without deleted ones. Further reads return the rest. */
+  changes(namespace: string, read: BlockingRead): Promise<Versioned<readonly Service[]>>;
 }
 
 /** The agent may not read the services, and so must not answer from its cache either. */

@@ -9,7 +9,17 @@ import {
   type WatchTarget,
 } from '@steppe/state';
 import { SERVICE_EXISTENCE } from '@steppe/state/internal';
-import { WAIT_MS, type BlockingRead, type Instance, type ServiceSource, type Versioned } from './service-source.js';
+import {
+  WAIT_MS,
+  type BlockingRead,
+  type Instance,
+  type Service,
+  type ServiceSource,
+  type Versioned,
+} from './service-source.js';
+
+/** Bounds the work for one read of changes. */
+const PAGE_INSTANCES = 2_000;
 
 /** Reads services from a server's own copy of the state. */
 export class StateSource implements ServiceSource {
@@ -27,11 +37,23 @@ export class StateSource implements ServiceSource {
 
   instances(namespace: string, serviceName: string, read: BlockingRead): Promise<Versioned<readonly Instance[]>> {
     const key = serviceKey({ namespace, serviceName });
-    return this.#read({ table: SERVICES, key }, read, (snapshot) =>
-      [...snapshot.find(SERVICE_INSTANCES, 'service', key)].filter(
-        (row) => !row.isDeleted && isHealthyService(serviceHealth(row, snapshot.get(NODES, row.nodeId))),
-      ),
-    );
+    return this.#read({ table: SERVICES, key }, read, (snapshot) => healthyInstances(snapshot, key));
+  }
+
+  async changes(namespace: string, read: BlockingRead): Promise<Versioned<readonly Service[]>> {
+    const { index, value: snapshot } = await this.#read({ table: SERVICES, namespace }, read, (all) => all);
+    const changed = [...snapshot.range(SERVICES, { prefix: `${namespace}/` })]
+      .filter(({ modifyIndex }) => modifyIndex > read.index)
+      .toSorted((a, b) => a.modifyIndex - b.modifyIndex);
+    const value: Service[] = [];
+    let [count, lastIndex] = [0, 0];
+    for (const row of changed) {
+      if (count >= PAGE_INSTANCES && row.modifyIndex > lastIndex) return { index: lastIndex, value };
+      value.push({ name: row.serviceName, instances: healthyInstances(snapshot, serviceKey(row)) });
+      count += row.instances;
+      lastIndex = row.modifyIndex;
+    }
+    return { index, value };
   }
 
   async #read<T>(
@@ -46,3 +68,9 @@ export class StateSource implements ServiceSource {
     return { index: state.index, value: select(state.snapshot()) };
   }
 }
+
+/** Nodes get the result, so it has only what DNS shows. */
+const healthyInstances = (snapshot: StateSnapshot, key: string): readonly Instance[] =>
+  [...snapshot.find(SERVICE_INSTANCES, 'service', key)]
+    .filter((row) => !row.isDeleted && isHealthyService(serviceHealth(row, snapshot.get(NODES, row.nodeId))))
+    .map(({ address, port, datacenter, tags }) => ({ address, port, datacenter, tags }));

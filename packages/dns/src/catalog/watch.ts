@@ -1,5 +1,5 @@
-import { sleep, type Clock, type Random } from '@steppe/runtime';
-import { AbortScope, backoffMs } from '@steppe/runtime/internal';
+import type { Clock, Random } from '@steppe/runtime';
+import { AbortScope, backoffMs, WakeableSleep } from '@steppe/runtime/internal';
 import { AccessDenied, WAIT_MS, type BlockingRead, type Versioned } from './service-source.js';
 
 /** Limits the reads of something that changes all the time. */
@@ -13,6 +13,8 @@ const RETRY = { baseMs: 500, maxMs: 4_000 };
 export interface WatchDeps {
   readonly clock: Clock;
   readonly random: Random;
+  /** The pause after a read that has succeeded. */
+  readonly pauseMs?: () => number;
   /** Called after each read, with its error if it has failed. */
   readonly onRead?: (error?: unknown) => void;
 }
@@ -23,6 +25,7 @@ export class Watch<T> {
   readonly ready: Promise<void>;
   readonly #deps: WatchDeps;
   readonly #stopped = new AbortController();
+  readonly #pause: WakeableSleep;
   #attempt: AbortScope | undefined;
   #markReady: () => void = () => undefined;
   #index = 0;
@@ -31,6 +34,7 @@ export class Watch<T> {
 
   constructor(read: (options: BlockingRead) => Promise<Versioned<T>>, deps: WatchDeps) {
     this.#deps = deps;
+    this.#pause = new WakeableSleep(deps);
     this.ready = new Promise((resolve) => {
       const timer = deps.clock.setTimer(FIRST_READ_MS, resolve);
       this.#markReady = () => {
@@ -54,21 +58,21 @@ export class Watch<T> {
   refresh(): void {
     this.#index = 0;
     this.#attempt?.abort();
+    this.#pause.wake();
   }
 
   stop(): void {
     this.#stopped.abort();
-    this.#attempt?.abort();
+    this.refresh();
     this.#markReady();
   }
 
   async #run(read: (options: BlockingRead) => Promise<Versioned<T>>): Promise<void> {
-    const { clock, random } = this.#deps;
+    const { random, pauseMs = (): number => MIN_INTERVAL_MS } = this.#deps;
     const { signal } = this.#stopped;
     while (!signal.aborted) {
       await this.#readOnce(read);
-      const pauseMs = this.#failures === 0 ? MIN_INTERVAL_MS : backoffMs(RETRY, this.#failures, random.next());
-      await sleep(clock, pauseMs, { signal }).catch(() => undefined);
+      await this.#pause.wait(this.#failures === 0 ? pauseMs() : backoffMs(RETRY, this.#failures, random.next()));
     }
   }
 

@@ -1,6 +1,9 @@
 import type { Clock } from '@steppe/runtime';
 import { BlockList } from 'node:net';
+import { networkInterfaces } from 'node:os';
 
+/** The default networks of Docker, and of Podman with netavark and with CNI. */
+const ENGINE_BRIDGES = ['docker0', 'podman0', 'cni-podman0'];
 /** Limits how often strangers make the agent list its interfaces. No container starts faster. */
 const MIN_REFRESH_MS = 50;
 /** The subnet of a network that was removed may now belong to other machines. */
@@ -32,3 +35,14 @@ export class TaskAddresses {
     return this.#list.check(address);
   }
 }
+
+/**
+ * The IPv4 subnets that the default networks of container engines have now, and the node's own addresses. Tasks in the
+ * node's network get one of those, because the bridge's subnet is masqueraded.
+ */
+export const readLocalSubnets = (): readonly string[] =>
+  Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
+    addresses
+      .filter(({ family }) => family === 'IPv4')
+      .map(({ address, cidr }) => (ENGINE_BRIDGES.includes(name) && cidr !== null ? cidr : `${address}/32`)),
+  );

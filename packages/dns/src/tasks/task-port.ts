@@ -1,44 +1,58 @@
 import type { DnsGateway } from '@steppe/client/internal';
 import { parseRecursor } from '@steppe/config/internal';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { Responder } from '../responder.js';
-import { Listener } from '../transport/listener.js';
-import type { Zone } from '../zone/zone.js';
-import { Forwarder, type Recursor } from './forwarder.js';
-import { TaskAddresses } from './task-addresses.js';
+import type { Catalog } from '../catalog/catalog.js';
+import { nameServerConnector, type NameServerLink } from '../name-server/link.js';
+import type { NameServerSettings, ToAgent } from '../name-server/protocol.js';
 
 /** `resolv.conf` cannot name another. */
 const PORT = 53;
 const RECONCILE_MS = 10_000;
+const REPLY_MS = 5_000;
 /** As in the C library. */
 const MAX_NODE_SERVERS = 3;
+const FAULT = 'tasks cannot resolve services';
+const REMEDY = `run the agent as root with the program ip, and keep port ${PORT} of its bridge free; or set dns.serve_tasks = false`;
+
+interface TaskPortOptions extends Pick<NameServerSettings, 'domains' | 'namespaces' | 'ttlSeconds'> {
+  readonly recursors: readonly string[];
+  /** For the name server's socket; `undefined` if tasks end with the agent. */
+  readonly directory: string | undefined;
+}
 
 export interface TaskPortDeps {
   readonly gateway: DnsGateway;
-  readonly zone: Zone;
+  readonly catalog: Catalog;
+  readonly allocIds: () => readonly string[];
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
 
-/** The name server of tasks in bridge networks and containers. It opens when the first of them needs it. */
+/** Keeps the name server of tasks running and supplied, from the start of the first task that needs it. */
 export class TaskPort {
-  readonly #configured: readonly string[];
+  readonly #options: TaskPortOptions;
   readonly #deps: TaskPortDeps;
-  readonly #forwarder: Forwarder;
-  #recursors: readonly Recursor[] = [];
-  #listener: Listener | undefined;
+  readonly #connect: () => Promise<NameServerLink>;
+  #link: NameServerLink | undefined;
+  #onListening: ((error: string | undefined) => void) | undefined;
   #reconciling: Promise<void> | undefined;
   #ticker: Timer | undefined;
   #problem: string | undefined;
+  #isListening = false;
   #isStopped = false;
 
-  constructor({ recursors }: { readonly recursors: readonly string[] }, deps: TaskPortDeps) {
-    this.#configured = recursors;
+  constructor(options: TaskPortOptions, deps: TaskPortDeps) {
+    this.#options = options;
     this.#deps = deps;
-    this.#forwarder = new Forwarder({ ...deps, recursors: () => this.#recursors });
+    this.#connect = nameServerConnector(options.directory, {
+      ...deps,
+      receive: (message) => void this.#receive(message),
+      onClose: () => this.#handleClose(),
+    });
   }
 
   /** Serves the tasks that have outlived the previous agent. */
@@ -50,48 +64,103 @@ export class TaskPort {
   async address(): Promise<string | undefined> {
     if (this.#isStopped) return undefined;
     this.#ticker ??= this.#deps.clock.setTicker(RECONCILE_MS, () => void this.#reconcile());
-    if (this.#listener === undefined) await this.#reconcile();
-    return this.#listener && this.#deps.gateway.address;
+    if (this.#isListening) this.#sendAllocations();
+    else await this.#reconcile();
+    return this.#isListening ? this.#deps.gateway.address : undefined;
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#ticker?.cancel();
-    this.#forwarder.stop();
     await this.#reconciling;
-    await this.#listener?.close();
+    this.#sendAllocations();
+    await this.#link?.release();
   }
 
   #reconcile(): Promise<void> {
     this.#reconciling ??= this.#open()
-      .catch((error: unknown) => this.#warn(errorMessage(error)))
+      .then(
+        () => this.#report(undefined),
+        (error: unknown) => this.#report(errorMessage(error)),
+      )
       .finally(() => (this.#reconciling = undefined));
     return this.#reconciling;
   }
 
   async #open(): Promise<void> {
-    const { gateway, zone, clock, logger, metrics } = this.#deps;
-    const servers =
-      this.#configured.length > 0 ? this.#configured : (await gateway.readNodeServers()).slice(0, MAX_NODE_SERVERS);
-    this.#recursors = servers.flatMap((server) => parseRecursor(server) ?? []);
+    const { gateway, clock, logger } = this.#deps;
     await gateway.prepare();
-    if (this.#listener === undefined) {
-      const addresses = new TaskAddresses(() => gateway.taskSubnets(), clock);
-      const tasks = { includes: (address: string) => addresses.includes(address), forwarder: this.#forwarder };
-      const responder = new Responder({ zone, metrics, tasks });
-      const respond = responder.respond.bind(responder);
-      this.#listener = await Listener.open({ host: gateway.address, port: PORT }, { respond, clock, logger });
-      logger.info('serving DNS to tasks', { address: `${gateway.address}:${PORT}` });
-    }
-    this.#problem = undefined;
+    const settings = await this.#readSettings();
+    const link = this.#link ?? (await this.#attach());
+    const reply = new Promise<string | undefined>((resolve) => (this.#onListening = resolve));
+    link.send({ kind: 'listen', settings });
+    const error = await raceDeadline({ clock, timeoutMs: REPLY_MS }, () => reply).catch(
+      () => 'the process steppe-name-server does not respond',
+    );
+    const wasListening = this.#isListening;
+    this.#isListening = error === undefined;
+    if (error !== undefined) throw new Error(error);
+    this.#sendAllocations();
+    if (!wasListening) logger.info('serving DNS to tasks', { address: `${gateway.address}:${PORT}` });
   }
 
-  #warn(error: string): void {
-    if (error === this.#problem) return;
-    this.#problem = error;
-    this.#deps.logger.warn('tasks in bridge networks and containers cannot resolve services', {
-      error,
-      remedy: `run the agent as root with the program ip, and keep port ${PORT} of ${this.#deps.gateway.address} free; or set dns.serve_tasks = false`,
+  async #readSettings(): Promise<NameServerSettings> {
+    const { gateway } = this.#deps;
+    const { recursors: configured, domains, namespaces, ttlSeconds } = this.#options;
+    const servers = configured.length > 0 ? configured : (await gateway.readNodeServers()).slice(0, MAX_NODE_SERVERS);
+    const recursors = servers.flatMap((server) => parseRecursor(server) ?? []);
+    return {
+      host: gateway.address,
+      port: PORT,
+      subnets: gateway.taskSubnets(),
+      recursors,
+      domains,
+      namespaces,
+      ttlSeconds,
+    };
+  }
+
+  async #attach(): Promise<NameServerLink> {
+    const link = await this.#connect();
+    this.#link = link;
+    this.#deps.catalog.mirrorTo({
+      setNames: (namespace, names) => link.send({ kind: 'names', namespace, names }),
+      setService: (namespace, service) => link.send({ kind: 'service', namespace, ...service }),
     });
+    return link;
+  }
+
+  #sendAllocations(): void {
+    const ids = this.#deps.allocIds();
+    // A starting agent has not restored its allocations yet.
+    if (this.#isListening && ids.length > 0) this.#link?.send({ kind: 'allocations', ids });
+  }
+
+  async #receive(message: ToAgent): Promise<void> {
+    const { catalog, metrics } = this.#deps;
+    if (message.kind === 'listening') this.#onListening?.(message.error);
+    else if (message.kind === 'count') metrics.incrCounter(message.metric, 1, message.labels);
+    else
+      this.#link?.send({
+        kind: 'found',
+        id: message.id,
+        instances: await catalog.lookup(message.name, message.namespace),
+      });
+  }
+
+  #handleClose(): void {
+    const wasListening = this.#isListening;
+    this.#link = undefined;
+    this.#isListening = false;
+    this.#onListening?.('the name server has ended');
+    // One that ends right after its start is replaced only by the ticker.
+    if (wasListening && !this.#isStopped) void this.#reconcile();
+  }
+
+  #report(error: string | undefined): void {
+    const { logger } = this.#deps;
+    logger.faults?.set(this, error && `${FAULT} by DNS: ${REMEDY}`);
+    if (error !== undefined && error !== this.#problem) logger.warn(FAULT, { error, remedy: REMEDY });
+    this.#problem = error;
   }
 }

@@ -63,7 +63,10 @@ export class StallWatch implements Startable, Contentions {
     const workerData = { beats, thresholdMs: this.#thresholdMs };
     const worker = new Worker(STALL_WORKER, { eval: true, name: 'stall watch', workerData });
     worker.on('message', (report: StallReport) => this.#note(report));
-    worker.on('error', (error) => this.#give(errorMessage(error)));
+    worker.on('error', (error) => {
+      this.#deps.logger.faults?.set(this, 'the detection of stalls has stopped until the agent restarts');
+      this.#give(errorMessage(error));
+    });
     worker.unref();
     this.#worker = worker;
     this.#ticker = this.#deps.clock.setTicker(Math.max(1, Math.floor(this.#thresholdMs / 4)), beat);

@@ -109,13 +109,18 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     const { enrollment, endpoints, config } = this.#deps;
     const from = tlsCaller(request);
     const asked = await ENROLLMENT_BODY.read(request);
-    const { certificate, ca, secrets, introduction, proof } = await enrollment.enroll(asked, from, request.noteEnrollment);
+    const { certificate, ca, secrets, introduction, proof } = await enrollment.enroll(
+      asked,
+      from,
+      request.noteEnrollment,
+    );
     const { acl, region, datacenter, server, tls } = config();
     const reply = {
       ACLEnabled: acl.enabled,
       CA: ca,
       Certificate: certificate,
       Datacenter: datacenter,
+      DNSNamespaces: config().dns?.nodeNamespaces ?? [],
       Region: region,
       Role: asked.role,
       Servers: enrollment.servers().map(encodeServer),

@@ -115,6 +115,7 @@ export const ENROLLMENT = named(
       CAKey: TEXT,
       CertificateTTL: TEXT,
       FixedDatacenter: FIXED,
+      DNSNamespaces: listOf(TEXT),
       GossipKeys: listOf(TEXT),
       IntroductionToken: described(TEXT, 'Admits a client with this name to the pool of the join token.'),
       IntroductionEnforcement: TEXT,

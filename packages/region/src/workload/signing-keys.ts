@@ -84,6 +84,7 @@ export class SigningKeys implements Startable {
     const { clock, leadership, state } = this.#deps;
     const check = (): void => {
       if (leadership.isLeader) void this.#check();
+      else this.#deps.logger.faults?.set(this, undefined);
     };
     this.#ticker = clock.setTicker(this.#options.intervalMs, check);
     this.#unlisten.push(
@@ -160,7 +161,10 @@ export class SigningKeys implements Startable {
       if (active === undefined || clock.now() - sinceMs >= this.#options.rotationThresholdMs) await this.rotate();
       await this.#rekey();
       await this.#collect();
+      logger.faults?.set(this, undefined);
     } catch (error) {
+      // A check also fails when the leadership ends.
+      if (this.#deps.leadership.isLeader) logger.faults?.set(this, 'root keys cannot be rotated or collected');
       // The state may close while the last check is still running.
       if (!this.#isStopped) logger.warn('root key maintenance failed', { error: errorMessage(error) });
     }

@@ -11,6 +11,8 @@ export interface Enrollment {
   readonly ca: string;
   readonly datacenter: string;
   readonly hasAcls: boolean;
+  /** The server's `dns.node_namespaces`. */
+  readonly dnsNamespaces: string[];
   readonly servers: readonly { readonly rpc: Endpoint; readonly gossip: Endpoint }[];
   readonly introductionToken: string | undefined;
   /** The pool that the introduction is for. */
@@ -65,6 +67,7 @@ const REPLY = v.object({
   Certificate: v.string(),
   Servers: SERVERS,
   ACLEnabled: v.boolean(),
+  DNSNamespaces: v.nullish(v.array(matching(/^[a-z\d-]{1,128}$/i)), []),
   Datacenter: matching(/^[^\p{C}"\\${}*]{1,128}$/u),
   FixedDatacenter: FIXED,
   NodeClass: FIXED,
@@ -100,6 +103,7 @@ export function decodeEnrollment(fields: object, expected: Expected): Enrollment
     fixed: { nodeClass: reply.NodeClass, datacenter: reply.FixedDatacenter },
     hasAcls: reply.ACLEnabled,
     servers: reply.Servers,
+    dnsNamespaces: reply.DNSNamespaces,
     introductionToken: reply.IntroductionToken || undefined,
     nodePool: reply.IntroductionToken === '' ? 'default' : decodeValue(INTRODUCTION, fields, { describe }).NodePool,
     ...(expected.role === 'server' && { ofServer: decodeServerSecrets(fields, ca) }),

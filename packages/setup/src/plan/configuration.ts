@@ -44,6 +44,7 @@ bind_addr  = ${quote(bind)}
     `ports {\n  http = ${httpPort}\n${serverPorts}}\n`,
     isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
     ...(isServer ? [] : DRIVER_BLOCKS),
+    ...(settings.dnsNamespaces.length > 0 ? [dnsBlock(settings, layout)] : []),
     tlsBlock(settings, layout),
     `telemetry {\n  prometheus_metrics   = true\n  publish_node_metrics = true\n}\n`,
     `acl {\n  enabled = ${settings.hasAcls}\n}\n`,
@@ -115,6 +116,21 @@ ${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network
     # Downloads use this machine's credentials only at these hosts.
     credential_hosts = []
   }
+}
+`;
+}
+
+function dnsBlock({ dnsNamespaces }: Settings, { role }: Layout): string {
+  return role === 'server'
+    ? `dns {
+  # Every node, and so every task, may look up the services in these. Keep it the same on all servers.
+  node_namespaces = ${quote(dnsNamespaces)}
+}
+`
+    : `dns {
+  # Tasks resolve NAME.service.nomad. The servers must list each namespace in dns.node_namespaces.
+  enabled    = true
+  namespaces = ${quote(dnsNamespaces)}
 }
 `;
 }

@@ -33,6 +33,8 @@ export const SETTINGS = v.object({
   gossipKey: v.nullish(v.string(), ''),
   certificateTtl: v.nullish(v.string(), '2160h'),
   enforcement: v.nullish(v.string(), 'strict'),
+  /** The namespaces whose services the servers let nodes read. Without any, a client serves no DNS. */
+  dnsNamespaces: TEXTS,
   /** A cluster that was configured by hand may lack these two. */
   hasAcls: v.nullish(v.boolean(), true),
   hasStateSecret: v.nullish(v.boolean(), true),

@@ -75,6 +75,7 @@ async function enlistFirstTime({ layout, flags, server, token }: Request, host: 
     region,
     regionId: answerIn(await fetchJoinStatus(enrollment.api, undefined))?.regionId ?? '',
     hasAcls,
+    dnsNamespaces: enrollment.dnsNamespaces,
     nodePool,
     nodeClass: fixed.nodeClass || undefined,
     datacenter: flags.datacenter ?? enrollment.datacenter,

@@ -36,7 +36,8 @@ export async function foundRegion(
     });
   }
   const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
-  const wanted = { ...settingsOf(flags, defaults), isFirst: true };
+  const dnsNamespaces = earlier?.settings.dnsNamespaces ?? ['default'];
+  const wanted = { ...settingsOf(flags, defaults), isFirst: true, dnsNamespaces };
   const survey = await surveyMachine(
     { layout, flags, earlier, wanted: { ...wanted, ...(backup && settingsFrom(backup, flags)) } },
     host,

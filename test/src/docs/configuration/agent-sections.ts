@@ -87,9 +87,10 @@ export const AGENT_SECTIONS: readonly Section[] = [
       port: 'Port for UDP and TCP.',
       domains: 'Domains in which services have names.',
       namespaces: 'Namespaces whose services have names, in the order in which they are searched.',
-      token: 'ACL token with which a client agent reads services; needs `read-job` in each namespace.',
+      node_namespaces: 'On servers: namespaces whose services every node may read for DNS, without a token.',
+      token: 'ACL token with which a client agent reads services instead; needs `read-job` in each namespace.',
       ttl: 'How long resolvers may cache records.',
-      serve_tasks: 'Makes the agent the name server of tasks in bridge networks and containers.',
+      serve_tasks: 'Makes the agent the name server of sandboxes, containers and tasks in bridge networks.',
       recursors: [
         'IP addresses, with optional ports, of the servers that resolve other names for these tasks.',
         'those in `/etc/resolv.conf`',

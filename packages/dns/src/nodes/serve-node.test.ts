@@ -1,0 +1,75 @@
+import { expect, test } from '@jest/globals';
+import { secretDigest, type Node, type StoredService } from '@steppe/domain';
+import { noMetrics, silentLogger } from '@steppe/runtime';
+import { SimClock } from '@steppe/runtime/simulation';
+import {
+  BUILT_IN_TABLES,
+  EngineStateStore,
+  MemoryEngine,
+  NODE_SECRETS,
+  NODES,
+  SERVICE_INSTANCES,
+  SERVICES,
+} from '@steppe/state';
+import { Secret } from '@steppe/values';
+import { instance } from '../testing/example-zone.js';
+import type { ServicesRequest } from './get-services.js';
+import { serveNode } from './serve-node.js';
+
+async function create() {
+  const clock = new SimClock();
+  const deps = { engine: new MemoryEngine(), clock, logger: silentLogger, metrics: noMetrics };
+  const state = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
+  await state.start();
+  await state.transact((tx) => {
+    tx.put(NODES, {
+      id: 'n',
+      name: 'n',
+      nodePool: 'default',
+      status: 'ready',
+      schedulingEligibility: 'eligible',
+      resources: {},
+      reserved: {},
+    } as Node);
+    tx.put(NODE_SECRETS, { nodeId: 'n', digest: secretDigest(new Secret('s')) });
+  });
+  const add = (namespace: string, serviceName: string, instances = 1) =>
+    state.transact((tx) => {
+      tx.put(SERVICES, { namespace, serviceName, instances });
+      const owner = { id: serviceName, nodeId: 'n', allocId: 'alloc', jobId: 'job' };
+      tx.put(SERVICE_INSTANCES, { ...instance('192.0.2.1'), ...owner, namespace, serviceName } as StoredService);
+    });
+  const ask = (changes: Partial<ServicesRequest> = {}) =>
+    serveNode(
+      { nodeId: 'n', secretId: 's', read: 'changes', namespace: 'a', service: '', minIndex: 0, epoch: '', ...changes },
+      { state, allowed: () => ['a'], signal: new AbortController().signal },
+    );
+  return { add, ask, clock, state };
+}
+
+test('a node learns only what DNS shows of the allowed namespaces', async () => {
+  const { add, ask } = await create();
+  await add('a', 'web');
+  const { index } = await add('ab', 'db');
+  expect(await ask()).toEqual({ index, value: [{ name: 'web', instances: [instance('192.0.2.1')] }] });
+  for (const namespace of ['ab', '*', '']) expect(await ask({ namespace })).toEqual({ refused: 'namespace' });
+  expect(await ask({ secretId: 'other' })).toEqual({ refused: 'node' });
+  expect(await ask({ epoch: 'lost' })).toEqual({ refused: 'epoch' });
+});
+
+test('a read that is waiting when the node loses its secret gets no further change', async () => {
+  const { add, ask, clock, state } = await create();
+  const waiting = ask({ minIndex: state.index });
+  await state.transact((tx) => tx.delete(NODE_SECRETS, 'n'));
+  await add('a', 'web');
+  await clock.advance(1_000);
+  expect(await waiting).toEqual({ refused: 'node' });
+});
+
+test('many changes come in pages', async () => {
+  const { add, ask } = await create();
+  const { index } = await add('a', 'web', 2_000);
+  await add('a', 'db');
+  expect(await ask()).toMatchObject({ index, value: [{ name: 'web' }] });
+  expect(await ask({ minIndex: index })).toMatchObject({ value: [{ name: 'db' }] });
+});
