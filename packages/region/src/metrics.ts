@@ -38,3 +38,8 @@ export const ADMISSION_METRICS = {
   /** Registrations that lack a valid introduction, whether they were refused or not. */
   violations: 'nomad.client.introduction_violation_num',
 } as const;
+
+/** Gauges of `LastBackup`; only on the leader. */
+export const BACKUP_METRICS = {
+  age: 'nomad.backup.age_seconds',
+} as const;

@@ -10,6 +10,7 @@ export const BOUNDED_BUFFERS: ReadonlyMap<string, string> = new Map([
   ['EncodedLists', 'replies to list requests; 16 MiB for each route'],
   ['LRUCache', 'other caches, such as that for the events of 64 writes; each has a fixed capacity'],
   ['ClientTokenResolver', '128 ACL tokens and 128 refusals'],
+  ['RecentEvents', 'the history of jobs, nodes and servers; trimmed at 1,800 events'],
   ['UsageRing', 'resource usage of the last hour; 240 points'],
   ['PartSharing', 'strings that rows share; 65,536 for each table'],
   ['MetricsRegistry', '10,000 series of each type, with their values of the last minute'],

@@ -3,8 +3,8 @@ import type { Clock, Metrics, MetricSource } from '@steppe/runtime';
 import { defineTable, type Leadership, type RowIndexes, type StateStore } from '@steppe/state';
 import { checkedJsonCodec } from '@steppe/state/internal';
 import * as v from 'valibot';
+import { BACKUP_METRICS } from '../metrics.js';
 
-const BACKUP_METRICS = { age: 'nomad.backup.age_seconds' } as const;
 const KEY = 'last';
 
 const LAST_BACKUP_ROW = fields({ createdMs: v.number() });

@@ -4,7 +4,7 @@ import { renameDurablySync } from '@steppe/runtime/internal';
 import { rmSync } from 'node:fs';
 import { bootstrapAcls, createJoinToken, type Administration } from '../cluster/administration.js';
 import { saveConnection } from '../connection/save-connection.js';
-import { failure, refuseIfAny } from '../errors.js';
+import { failure, problemsOf, refuseIfAny } from '../errors.js';
 import { readIfPresent } from '../machine/files.js';
 import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
@@ -27,8 +27,17 @@ export async function initCluster(flags: InitFlags, host: SetupHost, backup?: Ba
   const layout = layoutOf('server', flags.dir, host);
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
-    await prepareRestore({ layout, flags, backup }, host);
-    const installation = await foundRegion(layout, flags, host, backup);
+    const hasMoved = await prepareRestore({ layout, flags, backup }, host);
+    const installation = await foundRegion(layout, flags, host, backup).catch((error: unknown) => {
+      // A refusal would claim that nothing has been changed.
+      throw hasMoved
+        ? failure(
+            problemsOf(error)
+              .map(({ cause, remedy }) => `${cause} ${remedy}`)
+              .join('\n'),
+          )
+        : error;
+    });
     if (backup !== undefined && flags['no-start'] !== true) await restoreBackup(installation, backup, host);
     const pending = readIfPresent(layout.pendingToken);
     if (flags['no-start'] === true) {

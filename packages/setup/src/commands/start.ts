@@ -39,6 +39,7 @@ function findObstacle({ layout, settings }: Installation, host: SetupHost): Prob
   if (hasRun || !settings.isSingle) return undefined;
   return {
     cause: `${layout.dataDir} has no state, and this is the only server of its region.`,
-    remedy: 'Mount its disk. If the data is lost, restore a backup, or repeat `steppe init` for an empty region.',
+    remedy:
+      'Mount its disk. If the data is lost, run `steppe init -restore=FILE -replace`, or repeat `steppe init` for an empty region.',
   };
 }

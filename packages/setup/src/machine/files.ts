@@ -71,6 +71,13 @@ export function createDirectory(path: string, files: Readonly<Record<string, str
   }
 }
 
+/** Keeps a file or directory under a dated name. @returns its new path */
+export function moveAside(path: string, nowMs: number): string {
+  const aside = `${path}.old-${new Date(nowMs).toISOString().replaceAll(/[-:]|\..*/g, '')}`;
+  renameDurablySync(path, aside);
+  return aside;
+}
+
 /** Creates a directory unless it exists. Only the last one of the path gets the mode. */
 export function ensureDirectory(path: string, mode: number): void {
   mkdirSync(dirname(path), { recursive: true });

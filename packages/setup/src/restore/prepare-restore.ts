@@ -1,10 +1,9 @@
-import { renameDurablySync } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { readdirSync } from 'node:fs';
 import { callAgent } from '../cluster/agent-api.js';
 import type { InitFlags } from '../commands/flags.js';
 import { failure, refusal, refuseIfAny, type Problem } from '../errors.js';
-import { isPresent, readIfPresent } from '../machine/files.js';
+import { isPresent, moveAside, readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
 import { readAgentData } from '../steps/agent-data.js';
@@ -14,18 +13,23 @@ import type { Backup } from './backup.js';
 
 /**
  * Makes sure that `init` finds no server on this machine, or the one that it has set up from this backup.
+ * @returns whether it has moved a server's files aside
  * @throws SETUP_REFUSED, SETUP_FAILED
  */
 export async function prepareRestore(
   { layout, flags, backup }: { layout: Layout; flags: InitFlags; backup: Backup | undefined },
   host: SetupHost,
-): Promise<void> {
+): Promise<boolean> {
   refuseIfAny(backup === undefined ? checkPlainInit(layout, flags) : conflictsOf(backup, flags));
   const earlier = backup && readInstallation(layout, host);
-  if (backup === undefined || earlier === undefined || readIfPresent(layout.pendingRestore) === backup.id) return;
-  if (readIfPresent(layout.restored) === backup.id && readAgentData(layout, host).id !== undefined) {
+  if (backup === undefined || earlier === undefined || readIfPresent(layout.pendingRestore) === backup.id) return false;
+  const hasState = readAgentData(layout, host).id !== undefined;
+  if (readIfPresent(layout.restored) === backup.id && hasState) {
     const isInUse = flags.replace !== true || (await hasLeader(earlier, host));
-    if (isInUse) return host.print('This backup has already been restored here. The region keeps its current state.');
+    if (isInUse) {
+      host.print('This backup has already been restored here. The region keeps its current state.');
+      return false;
+    }
   }
   if (!isPresent(layout.pendingRestore) && (await hasLeader(earlier, host))) {
     throw refusal({
@@ -36,11 +40,12 @@ export async function prepareRestore(
   }
   if (flags.replace !== true) {
     throw refusal({
-      cause: `This machine is already the server ${earlier.settings.name}, whose state may be newer than the backup.`,
-      remedy: 'Try `steppe start` and `steppe doctor` first. If its region is lost, pass -replace.',
+      cause: `This machine is already the server ${earlier.settings.name}, whose state ${hasState ? 'may be newer than the backup' : 'is missing'}.`,
+      remedy: `${hasState ? 'Try `steppe start` and `steppe doctor` first. ' : ''}If its region is lost, pass -replace.`,
     });
   }
-  await moveAside(earlier, host);
+  await retireServer(earlier, host);
+  return true;
 }
 
 function checkPlainInit(layout: Layout, flags: InitFlags): readonly Problem[] {
@@ -72,18 +77,17 @@ async function hasLeader(server: Installation, host: SetupHost): Promise<boolean
 }
 
 /** The keys are last, because a repeated run recognizes the server by them. */
-async function moveAside(server: Installation, host: SetupHost): Promise<void> {
+async function retireServer(server: Installation, host: SetupHost): Promise<void> {
   const { dataDir, config, keysDir } = server.layout;
   await stopAgent(server, host);
   // An empty data directory stays, because it may be a mount point.
   const hasData = isPresent(dataDir) && readdirSync(dataDir).some((name) => name !== 'lost+found');
-  const suffix = `.old-${new Date(host.clock.now()).toISOString().replaceAll(/[-:]|\..*/g, '')}`;
+  const nowMs = host.clock.now();
   for (const path of [...(hasData ? [dataDir] : []), config, keysDir].filter(isPresent)) {
     try {
-      renameDurablySync(path, path + suffix);
+      host.print(`Moved ${path} to ${moveAside(path, nowMs)}.`);
     } catch (error) {
       throw failure(`${path} cannot be moved: ${errorMessage(error)}\nMove its content away, and repeat this command.`);
     }
-    host.print(`Moved ${path} to ${path}${suffix}.`);
   }
 }

@@ -1,4 +1,3 @@
-import { renameDurablySync } from '@steppe/runtime/internal';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { serversOf } from '../cluster/enrollment-reply.js';
@@ -6,7 +5,7 @@ import { updateConnection } from '../connection/save-connection.js';
 import { refuseIfAny, type Problem } from '../errors.js';
 import { hasBegunToLeave } from '../leave/ask-agent.js';
 import { findEtcdSupervisors } from '../machine/background.js';
-import { readIfPresent, rewriteFile } from '../machine/files.js';
+import { moveAside, readIfPresent, rewriteFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { reconfigured } from '../plan/reconfiguration.js';
@@ -63,8 +62,7 @@ export async function reconcile(
   if (repair.needsRestart) await stopAgent(earlier, host);
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
-    const aside = `${data.directory}.old-${new Date(host.clock.now()).toISOString().replaceAll(/[-:]|\..*/g, '')}`;
-    renameDurablySync(data.directory, aside);
+    const aside = moveAside(data.directory, host.clock.now());
     host.warn(`The region has been rebuilt, so this server copies its state. Its earlier state is kept in ${aside}.`);
   }
   const installation = { ...earlier, settings: repair.settings };
