@@ -16,6 +16,7 @@ import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 /** Later than the end of any recording, and before anything is collected. */
 const NOW_MS = RECORDED_MS + 20 * 60_000;
 const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
+const ADDED_FIELDS = new Set(['regionId', 'nodeClass', 'dnsNamespaces', 'serversFile']);
 
 // The tests of a release are the steps of one story.
 describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
@@ -76,9 +77,12 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     removeDirectory(region.directory);
   });
 
-  test('`init` and `join` start the agents, and change none of their files', async () => {
-    const read = (): readonly string[] =>
-      files.filter((name) => SETUP_FILE.test(name)).map((name) => region.read(name));
+  test('`init` and `join` start the agents, and only add fields to their files', async () => {
+    const contentOf = (name: string): unknown =>
+      name.endsWith('.json')
+        ? JSON.parse(region.read(name), (key, value: unknown) => (ADDED_FIELDS.has(key) ? undefined : value))
+        : region.read(name);
+    const read = (): readonly unknown[] => files.filter((name) => SETUP_FILE.test(name)).map(contentOf);
     const before = read();
     expect(await region.init()).toContain('The server server is ready.');
     expect(await region.join('worker', issued.joinToken)).toContain('The client worker is ready.');

@@ -65,12 +65,10 @@ function installKeyFile(path: string, text: string, dataDir: string): void {
 
 function refreshClient(client: Installation, contact: Contact | undefined, host: SetupHost): string | undefined {
   const { layout } = client;
-  const { issued, enrollment, status } = contact ?? {};
+  const { issued, enrollment } = contact ?? {};
   if (enrollment?.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
   if (issued === undefined) return undefined;
-  // The servers may refuse a certificate for reasons that it does not show.
-  const suspect = enrollment !== undefined && status?.problem ? 'certificate' : undefined;
-  const fault = hasMissedCa(client, issued) ? OF_PREVIOUS_CA : (findFault(client, host, issued) ?? suspect);
+  const fault = hasMissedCa(client, issued) ? OF_PREVIOUS_CA : findFault(client, host, issued);
   if (fault === undefined) return undefined;
   writeTrustedCas(layout, issued.ca);
   writeCertificate(layout, issued.certificate);
