@@ -67,6 +67,7 @@ skipUnless(
     expect(await steppe('birch', 'var get app/db')).toContain('sesame');
     expect(await steppe('birch', 'operator gossip keyring list')).toContain(SECOND_KEY);
     expect(await steppe('birch', 'server members')).toContain('shed');
+    await reader.on('birch', 'grep "node_namespaces.*default" /etc/steppe/server.hcl');
     expect(await readBackupAge('birch')).toBeLessThan(DAY_SECONDS);
   });
 

@@ -669,6 +669,7 @@ export interface BackupKeys {
   CA: string;
   CAKey: string;
   CertificateTTL: string;
+  DNSNamespaces: readonly string[];
   Datacenter: string;
   GossipKeys: readonly string[];
   IntroductionEnforcement: string;
@@ -1077,6 +1078,7 @@ export interface Enrollment {
   CAKey?: string;
   Certificate: string;
   CertificateTTL?: string;
+  DNSNamespaces?: readonly string[];
   Datacenter: string;
   /** The value that the clients of the join token must have; absent for any. */
   FixedDatacenter?: string;

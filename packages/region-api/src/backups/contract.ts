@@ -10,6 +10,7 @@ const BACKUP_KEYS = named(
     CA: TEXT,
     CAKey: TEXT,
     CertificateTTL: TEXT,
+    DNSNamespaces: listOf(TEXT),
     Datacenter: TEXT,
     GossipKeys: listOf(TEXT),
     IntroductionEnforcement: TEXT,

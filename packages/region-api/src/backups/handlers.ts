@@ -30,7 +30,7 @@ export class BackupHandlers implements HandlersOf<typeof BACKUPS_API> {
 
   async exportKeys(request: ApiRequest): Promise<Reply> {
     const { config, issuer, membership, endpoints, storage, state } = this.#deps;
-    const { acl, tls, server, region, datacenter } = config();
+    const { acl, dns, tls, server, region, datacenter } = config();
     if (!acl.enabled) throw backupError('BACKUP_KEYS_REFUSED', 'acl.enabled');
     if (!tls.http) throw backupError('BACKUP_KEYS_REFUSED', 'tls.http');
     if (tls.caKeyFile === '') throw backupError('BACKUP_KEYS_REFUSED', 'tls.ca_key_file');
@@ -42,6 +42,7 @@ export class BackupHandlers implements HandlersOf<typeof BACKUPS_API> {
       CA: certificate,
       CAKey: key,
       CertificateTTL: formatDurationMs(tls.certificateTtlMs),
+      DNSNamespaces: dns?.nodeNamespaces ?? [],
       Datacenter: datacenter,
       GossipKeys: membership.localKeys().map((each) => each.reveal()),
       IntroductionEnforcement: server.clientIntroduction.enforcement || 'warn',

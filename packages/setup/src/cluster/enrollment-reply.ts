@@ -60,6 +60,8 @@ export const serversOf = (role: AgentRole, { servers }: Pick<Enrollment, 'server
 
 const FIXED = v.nullish(matching(/^[\w.-]{0,128}$/), '');
 
+export const DNS_NAMESPACES = v.nullish(v.array(matching(/^[a-z\d-]{1,128}$/i)), []);
+
 const REPLY = v.object({
   Role: v.string(),
   Region: v.string(),
@@ -67,7 +69,7 @@ const REPLY = v.object({
   Certificate: v.string(),
   Servers: SERVERS,
   ACLEnabled: v.boolean(),
-  DNSNamespaces: v.nullish(v.array(matching(/^[a-z\d-]{1,128}$/i)), []),
+  DNSNamespaces: DNS_NAMESPACES,
   Datacenter: matching(/^[^\p{C}"\\${}*]{1,128}$/u),
   FixedDatacenter: FIXED,
   NodeClass: FIXED,

@@ -2,12 +2,18 @@ import { openCa } from '@steppe/certificates/internal';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { randomUUID } from 'node:crypto';
 import * as v from 'valibot';
-import { SERVER_SECRETS } from '../cluster/enrollment-reply.js';
+import { DNS_NAMESPACES, SERVER_SECRETS } from '../cluster/enrollment-reply.js';
 import type { InitFlags } from '../commands/flags.js';
 import type { Settings } from '../plan/settings.js';
 import type { FoundingKeys } from '../steps/founding-keys.js';
 
-const REGION_KEYS = v.object({ ...SERVER_SECRETS.entries, CA: v.string(), Region: v.string(), Datacenter: v.string() });
+const REGION_KEYS = v.object({
+  ...SERVER_SECRETS.entries,
+  CA: v.string(),
+  Region: v.string(),
+  Datacenter: v.string(),
+  DNSNamespaces: DNS_NAMESPACES,
+});
 type RegionKeys = Readonly<v.InferOutput<typeof REGION_KEYS>>;
 
 /** The verified content of a file from `steppe backup`. */
@@ -37,6 +43,7 @@ export const settingsFrom = ({ keys }: Backup, flags: InitFlags): Partial<Settin
   isSingle: flags.single ?? keys.SingleServer,
   gossipKey: keys.GossipKeys[0] ?? '',
   enforcement: keys.IntroductionEnforcement,
+  dnsNamespaces: keys.DNSNamespaces,
   hasStateSecret: keys.StateSecret !== '',
 });
 

@@ -37,11 +37,13 @@ export async function foundRegion(
   }
   const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
   const dnsNamespaces = earlier?.settings.dnsNamespaces ?? ['default'];
-  const wanted = { ...settingsOf(flags, defaults), isFirst: true, dnsNamespaces };
-  const survey = await surveyMachine(
-    { layout, flags, earlier, wanted: { ...wanted, ...(backup && settingsFrom(backup, flags)) } },
-    host,
-  );
+  const wanted = {
+    ...settingsOf(flags, defaults),
+    isFirst: true,
+    dnsNamespaces,
+    ...(backup && settingsFrom(backup, flags)),
+  };
+  const survey = await surveyMachine({ layout, flags, earlier, wanted }, host);
   const given = backup ? { keys: keysFrom(backup), problems: [] } : readGivenKeys(flags, earlier, host);
   const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(given.keys?.ca ?? '') };
   refuseIfAny([
