@@ -16,7 +16,7 @@ import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 /** Later than the end of any recording, and before anything is collected. */
 const NOW_MS = RECORDED_MS + 20 * 60_000;
 const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
-const ADDED_FIELDS = new Set(['regionId', 'nodeClass', 'dnsNamespaces', 'serversFile']);
+const ADDED_FIELDS = new Set(['regionId', 'dnsNamespaces', 'serversFile']);
 
 // The tests of a release are the steps of one story.
 describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
