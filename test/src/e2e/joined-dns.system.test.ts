@@ -119,9 +119,17 @@ OTHER=$!; until [ -e taken ]; do sleep 0.1; done`);
     await run(JOIN);
     const health = (): Promise<string> => run('curl -fsk https://10.0.0.21:4646/v1/agent/health');
     expect(await health()).toContain('tasks cannot resolve services by DNS');
-    await eventually(async () => expect((await readLines())[0]?.at(-1)).toBe('192.0.2.99'));
+    // The node's server has the same answer for all names.
+    await eventually(async () => expect((await readLines())[0]?.at(-1)).toBe('192.0.2.99 192.0.2.99'));
     expect(await reader.on('server', 'steppe doctor || true')).toMatch(/tasks cannot resolve/i);
     await run('kill $OTHER');
     await eventually(async () => expect(await health()).not.toContain('DNS'));
+  });
+
+  test('a second agent without root joins beside it', async () => {
+    await run('useradd -m -d /var/lib/ann ann; cd /');
+    const asAnn = 'setpriv --reuid=ann --regid=ann --clear-groups env HOME=/var/lib/ann';
+    await run(`${asAnn} steppe join -name=second -http-port=4656 10.0.0.11:4646 CLIENT_TOKEN`);
+    expect(await run('curl -fsk https://10.0.0.21:4656/v1/agent/health')).toContain('DNS cannot open the port');
   });
 });
