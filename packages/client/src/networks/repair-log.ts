@@ -7,7 +7,7 @@ export interface Problem {
 }
 
 /** These are checked again and again, so their recovery is noticed. */
-const HEALTH_TOPICS = ['dns', 'firewall', 'groups', 'repair'];
+const HEALTH_TOPICS: ReadonlySet<string> = new Set(['dns', 'firewall', 'groups', 'repair']);
 
 /** Logs each repair, and each problem once for as long as it lasts. */
 export class RepairLog {
@@ -51,7 +51,7 @@ export class RepairLog {
     if (problems.some(({ fields }) => 'error' in fields)) this.#failing.add(topic);
     else this.#failing.delete(topic);
     const [first] = problems;
-    if (first !== undefined && HEALTH_TOPICS.includes(topic)) this.#faults.set(topic, first.message);
+    if (first !== undefined && HEALTH_TOPICS.has(topic)) this.#faults.set(topic, first.message);
     else this.#faults.delete(topic);
     this.#logger.faults?.set(this, [...this.#faults.values()].join('; ') || undefined);
   }

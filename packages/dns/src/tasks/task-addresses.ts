@@ -3,7 +3,7 @@ import { BlockList } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
 /** The default networks of Docker, and of Podman with netavark and with CNI. */
-const ENGINE_BRIDGES = ['docker0', 'podman0', 'cni-podman0'];
+const ENGINE_BRIDGES: ReadonlySet<string> = new Set(['docker0', 'podman0', 'cni-podman0']);
 /** Limits how often strangers make the agent list its interfaces. No container starts faster. */
 const MIN_REFRESH_MS = 50;
 /** The subnet of a network that was removed may now belong to other machines. */
@@ -44,5 +44,5 @@ export const readLocalSubnets = (): readonly string[] =>
   Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
     addresses
       .filter(({ family }) => family === 'IPv4')
-      .map(({ address, cidr }) => (ENGINE_BRIDGES.includes(name) && cidr !== null ? cidr : `${address}/32`)),
+      .map(({ address, cidr }) => (ENGINE_BRIDGES.has(name) && cidr !== null ? cidr : `${address}/32`)),
   );
