@@ -88,6 +88,7 @@ skipUnless(
     await reader.on('client', 'systemctl boot; steppe leave -uninstall');
     expect(await reader.on('client', TRACES)).toBe('');
     await steppe('client', 'join -systemd 10.0.0.11 CLIENT_TOKEN');
+    expect(await steppe('desk', 'node status')).toContain(' eligible');
     await until('job allocs web', /run +running/);
   });
 

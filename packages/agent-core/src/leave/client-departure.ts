@@ -1,6 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
 import { isClientTerminal } from '@steppe/domain';
-import type { LeaveOutcome, LeaveRequest } from '@steppe/domain/internal';
+import { LEAVE_FILES, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { replaceFileSync, retry, withDeadline } from '@steppe/runtime/internal';
 import { isSteppeError } from '@steppe/values';
@@ -19,12 +19,11 @@ const HANDOVER_MS = 600_000;
 
 /** Drains this node for `steppe leave`, and makes it eligible again when its agent returns. */
 export class ClientDeparture implements Departure {
-  /** Exists from the start of a leave until the servers know of the return. */
   readonly #marker: string;
   readonly #deps: Deps;
 
   constructor(directory: string, deps: Deps) {
-    this.#marker = join(directory, 'leaving');
+    this.#marker = join(directory, LEAVE_FILES.marker);
     this.#deps = deps;
   }
 

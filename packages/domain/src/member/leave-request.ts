@@ -4,7 +4,12 @@ import * as v from 'valibot';
  * `steppe leave` talks to its agent through these files in the role's state directory. A machine has no ACL token, and
  * whoever can write there has the agent's secrets anyway.
  */
-export const LEAVE_FILES = { request: 'leave-request.json', reply: 'leave-reply.json' } as const;
+export const LEAVE_FILES = {
+  request: 'leave-request.json',
+  reply: 'leave-reply.json',
+  /** Exists from the start of a client's leave until the servers know of its return. */
+  marker: 'leaving',
+} as const;
 
 export const LEAVE_REQUEST = v.object({
   id: v.string(),

@@ -88,7 +88,7 @@ export class ServerDeparture implements Departure, RpcContribution {
     const { servers, state, clock } = this.#deps;
     const reason = (): Error => new Error('it reaches no quorum');
     return raceDeadline({ clock, timeoutMs: CHECK_TIMEOUT_MS, reason }, async () => {
-      await state.catchUp();
+      await state.catchUp().catch(() => Promise.reject(reason()));
       return servers.list();
     });
   }

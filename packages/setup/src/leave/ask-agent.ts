@@ -59,3 +59,12 @@ export function recordLastServer({ layout }: Installation, host: SetupHost): voi
   if (!isPresent(directory)) return;
   replaceFile(join(directory, LEAVE_FILES.reply), JSON.stringify(LAST_SERVER), 0o600, statSync(directory));
 }
+
+/** Waits until a client that had left has told the servers of its return. */
+export async function awaitRejoin({ layout }: Installation, host: SetupHost): Promise<void> {
+  const marker = join(readAgentData(layout, host).directory, LEAVE_FILES.marker);
+  const deadline = host.clock.monotonic() + ACCEPT_TIMEOUT_MS;
+  while (isPresent(marker) && host.clock.monotonic() < deadline) await sleep(host.clock, POLL_MS);
+  if (isPresent(marker))
+    host.warn('The node may still be ineligible after `steppe leave`. `steppe node eligibility -enable` changes that.');
+}

@@ -94,7 +94,7 @@ async function leave(
     host.print(
       role === 'server'
         ? `Removing the server ${settings.name} ...`
-        : `Draining the client ${settings.name}, with -deadline=${flags.deadline}. You can interrupt this, and repeat it with a shorter one ...`,
+        : `Draining the client ${settings.name}, with -deadline=${flags.deadline}. You can interrupt this, and repeat it with another one ...`,
     );
   }
   const outcome = await askAgent(agent, { isDryRun: false, deadlineMs: durationMs(flags.deadline) }, host);
@@ -128,7 +128,7 @@ function requireConsent(agent: Installation, outcome: LeaveOutcome, flags: Leave
   const mayBeLast = role === 'server' && status === 'failed' && flags['delete-data'] === true && !knowsOthers;
   if ((status === 'last' || mayBeLast) && flags['last-server'] !== true) {
     throw failure(
-      `This ${mayBeLast ? 'may be' : 'is'} the last server of its region, with the only copy of its state.\nAdd another server first. To stop the region, let its clients leave, run \`steppe backup\`, and pass -last-server.`,
+      `This ${mayBeLast ? 'may be' : 'is'} the last server of its region, with the only copy of its state.\nTo stop the region, let its clients leave, run \`steppe backup\`, and pass -last-server.`,
     );
   }
 }

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { callAgent, printable } from '../cluster/agent-api.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
 import { failure } from '../errors.js';
+import { awaitRejoin } from '../leave/ask-agent.js';
 import { readBackgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -52,6 +53,7 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   }
   host.print(`Waiting until the region sees the ${layout.role} ...`);
   await untilReady(installation, { ...facts, runner }, host);
+  await awaitRejoin(installation, host);
   host.print(`The ${layout.role} ${settings.name} is ready.`);
   if (runner === 'systemd')
     host.print(`  Log:  journalctl -u ${unitOf(layout)}\n  Stop: systemctl stop ${unitOf(layout)}`);
