@@ -6,10 +6,8 @@ export const DOCTOR_GROUP: CommandGroup = {
       name: 'doctor',
       synopsis: 'find problems of this machine and the region, with their remedies',
       load: async () => {
-        const [{ createDoctor }, { findEtcd }] = await Promise.all([
-          import('./doctor.js'),
-          import('@steppe/etcd-members/internal'),
-        ]);
+        const { createDoctor } = await import('./doctor.js');
+        const { findEtcd } = await import('@steppe/etcd-members/internal');
         return createDoctor({ name: 'steppe', findEtcd });
       },
     },
