@@ -66,6 +66,7 @@ function cases(): Readonly<Record<string, Case>> {
     'PUT /v1/job/:id+/plan': { url: '/v1/job/other/plan', body: job },
     'PUT /v1/validate/job': { url: '/v1/validate/job', body: job },
     'PUT /v1/join-tokens': { url: '/v1/join-tokens', body: { Role: 'client' }, status: 400 },
+    'GET /v1/event/recent': { url: '/v1/event/recent?namespace=*', hides: 'shop' },
     'GET /v1/namespaces': { url: '/v1/namespaces', hides: 'default' },
     'GET /v1/node/pools': { url: '/v1/node/pools', hides: 'default' },
     'PUT /v1/node/pools': { url: '/v1/node/pools', body: { Name: 'default-2' } },
