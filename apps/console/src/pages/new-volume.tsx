@@ -4,6 +4,7 @@ import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
 import { useNodesOnce } from '../data/use-nodes-once.js';
 import { Action } from '../parts/action.js';
+import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
@@ -29,6 +30,7 @@ const SETTINGS = [
 export function NewVolume() {
   const [form, setForm] = useState(EMPTY);
   const [isExisting, setExisting] = useState(false);
+  const [warning, setWarning] = useState<{ readonly text: string; readonly href: string }>();
   const nodes = useNodesOnce('').toSorted((a, b) => a.Name.localeCompare(b.Name));
   const pools = useLive('/v1/node/pools');
   const [, go] = useLocation();
@@ -36,10 +38,11 @@ export function NewVolume() {
   const hasNode = form.place.startsWith('node:');
   const create = async (): Promise<undefined> => {
     const Volume = volumeOf({ ...form, directory: isExisting ? form.directory : '' });
-    const { Volume: created } = isExisting
+    const { Volume: created, Warnings } = isExisting
       ? await client.put('/v1/volume/host/register', {}, { Volume })
       : await client.put('/v1/volume/host/create', {}, { Volume });
-    go(volumeLink(created));
+    if (Warnings) setWarning({ text: Warnings, href: volumeLink(created) });
+    else go(volumeLink(created));
     return undefined;
   };
   const isComplete = form.name !== '' && form.modes.length > 0 && (!isExisting || (hasNode && form.directory !== ''));
@@ -148,8 +151,14 @@ export function NewVolume() {
             )}
           </div>
         </Card>
+        {warning === undefined ? null : (
+          <Callout tone="warning" isAlert title="Created, with a warning">
+            <p>{warning.text}</p>
+            <Link href={warning.href}>Show the new volume</Link>
+          </Callout>
+        )}
         <div class="actions">
-          <Action kind="primary" run={create} isDisabled={!isComplete}>
+          <Action kind="primary" run={create} isDisabled={!isComplete || warning !== undefined}>
             Create
           </Action>
           <Link class="button" href="/storage">

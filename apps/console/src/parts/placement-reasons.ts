@@ -47,9 +47,10 @@ export function countsOf(placement: Placement): readonly string[] {
   ]);
 }
 
-/** The reason that excludes the most nodes, among those that the scheduler has evaluated. */
+/** An absent volume, or else the reason that excludes the most nodes, among those that the scheduler has evaluated. */
 export function mainReasonOf(placement: Placement): string {
-  const weight = ({ Kind, Nodes }: PlacementCause): number => (Kind === 'nodes' ? 0 : Nodes);
+  const weight = ({ Kind, Nodes }: PlacementCause): number =>
+    Kind === 'absent-volume' ? Infinity : Kind === 'nodes' ? 0 : Nodes;
   const Causes = (placement.Causes ?? []).toSorted((a, b) => weight(b) - weight(a));
   return causesOf({ Causes })[0] ?? countsOf(placement)[0] ?? 'No node is feasible.';
 }

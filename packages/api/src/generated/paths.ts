@@ -1773,6 +1773,14 @@ export interface JobHealth {
   SubmitTime?: number;
   Task?: string;
   Type: string;
+  Volume?: {
+    /** Of the host volume that the job waits for. Empty unless it is dynamic. */ ID: string;
+    Name: string;
+    /** Empty without node:read. */
+    NodeID: string;
+    /** Why the job cannot use that node. */
+    NodeStatus: string;
+  };
 }
 
 export interface JobInput {

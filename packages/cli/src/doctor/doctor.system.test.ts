@@ -288,7 +288,7 @@ describe('what was not seen has not passed', () => {
       'GET /v1/jobs/health': ({ query }: Query) => (query['namespace'] === '*' ? { body: [] } : DENIED()),
     });
     expect(report.code).toBe(3);
-    expect(report.NotChecked[0]).toMatchObject({ ID: 'jobs.failing', Subjects: ['other namespaces'] });
+    expect(report.NotChecked[0]).toMatchObject({ ID: 'jobs.volumes', Subjects: ['other namespaces'] });
   });
 
   test('if the agents are older', async () => {

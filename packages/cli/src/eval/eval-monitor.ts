@@ -72,7 +72,8 @@ export class EvalMonitor {
   async #warnWithoutNodes({ Type, TriggeredBy, JobID: id, Namespace: namespace }: Evaluation): Promise<void> {
     if ((Type !== 'system' && Type !== 'sysbatch') || TriggeredBy !== 'job-register') return;
     const health = await this.#client.get('/v1/job/{id}/health', { id, namespace }).catch(() => undefined);
-    if (health?.Status === 'blocked') this.#io.writeError(`Warning: the job runs nowhere. ${oneLine(health.Reason)}\n`);
+    if (health?.Status === 'blocked' || health?.Volume !== undefined)
+      this.#io.writeError(`Warning: the job runs nowhere. ${oneLine(health.Reason)}\n`);
   }
 
   /** Reports placements that have failed in later steps of a deployment. */

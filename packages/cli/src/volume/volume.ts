@@ -36,7 +36,7 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
       };
       const given = await readNamed(file, { isJson: flags.json === true, what: 'volume', parseHcl }, io);
       const client = createCommandClient({ flags, io });
-      const { Volume: volume } = await withErrorPrefix(
+      const { Volume: volume, Warnings } = await withErrorPrefix(
         `Error ${what === 'create' ? 'creating' : 'registering'} volume: `,
         async () => {
           const known = flags.id === undefined ? {} : { ID: (await resolveVolumeKey(client, flags.id)).id };
@@ -49,6 +49,7 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
       );
       const done = what === 'create' ? 'Created' : 'Registered';
       io.writeOut(`${done} host volume ${oneLine(volume.Name)} with ID ${volume.ID}\n`);
+      if (Warnings) io.writeError(`Warning: ${oneLine(Warnings)}\n`);
       if (flags.detach !== true) await untilReady(client, volume);
       return 0;
     },

@@ -99,7 +99,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     const related = withRelated ? relatedTo(read.value, evaluation) : [];
     return json(
       {
-        ...encodeEvaluationFor(causeReader(request, await request.permissions()), evaluation),
+        ...encodeEvaluationFor(causeReader(request, await request.permissions()), evaluation, read.value),
         ...(related.length === 0 ? {} : { RelatedEvals: related.map(encodeEvaluationStub) }),
       },
       readHeaders(read),

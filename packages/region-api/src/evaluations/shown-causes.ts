@@ -2,6 +2,8 @@ import type { Acl } from '@steppe/acl';
 import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
 import { causeMessage, redactEvaluation, type CauseReader } from '@steppe/domain/internal';
 import type { ApiRequest } from '@steppe/http';
+import { withCurrentCauses } from '@steppe/region/internal';
+import type { StateReader } from '@steppe/state';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 
 /** What the caller may learn from the causes of placement failures. */
@@ -22,10 +24,14 @@ export function withCausesFor(reader: CauseReader, evaluation: Evaluation): Eval
 }
 
 /** An evaluation as a caller may see it. */
-export const encodeEvaluationFor = (reader: CauseReader, evaluation: Evaluation): Record<string, unknown> =>
+export const encodeEvaluationFor = (
+  reader: CauseReader,
+  evaluation: Evaluation,
+  state: StateReader,
+): Record<string, unknown> =>
   EVALUATION_WIRE.encodeSparse(
     withCausesFor(
       reader,
-      redactEvaluation(evaluation, (namespace) => reader.mayReadJobs(namespace)),
+      redactEvaluation(withCurrentCauses(state, evaluation), (namespace) => reader.mayReadJobs(namespace)),
     ),
   );

@@ -2,7 +2,7 @@ import { apiError, defineContract, inNamespace } from '@steppe/http';
 import { inRequestedNamespace, withFilters } from '@steppe/http/internal';
 import { FLAG, INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
 import { goQuote } from '@steppe/values';
-import { LIST_JOBS, READ_JOBS } from '../shared/permissions.js';
+import { LIST_JOBS, READ_JOBS, VOLUME_NODES } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
 
 const STATUSES: readonly string[] = ['healthy', 'deploying', 'degraded', 'failing', 'blocked', 'complete', 'stopped'];
@@ -35,6 +35,12 @@ const JOB_HEALTH = named(
       Since: TIME,
       SubmitTime: { ...INTEGER, description: 'Unix time in nanoseconds.' },
       Task: TEXT,
+      Volume: objectOf({
+        ID: { ...TEXT, description: 'Of the host volume that the job waits for. Empty unless it is dynamic.' },
+        Name: TEXT,
+        NodeID: { ...TEXT, description: 'Empty without node:read.' },
+        NodeStatus: { ...TEXT, description: 'Why the job cannot use that node.' },
+      }),
     },
   ),
 );
@@ -58,6 +64,7 @@ export const HEALTH_ROUTES = {
     acl: withFilters(
       inRequestedNamespace(LIST_JOBS),
       READ_JOBS.labeled((check) => `${check} for reasons and details`),
+      VOLUME_NODES,
     ),
     parameters: (query) => ({ statuses: statusesIn(query.get('status')) }),
   }),
@@ -67,7 +74,7 @@ export const HEALTH_ROUTES = {
     methods: ['GET'],
     summary: 'Read whether a job needs attention, and why.',
     describes: { query: NAMESPACE, blocks: true, reply: JOB_HEALTH },
-    acl: inNamespace('read-job'),
+    acl: withFilters(inNamespace('read-job'), VOLUME_NODES),
   }),
 };
 

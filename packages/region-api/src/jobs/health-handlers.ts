@@ -1,13 +1,13 @@
 import { unixNanoseconds, type Job } from '@steppe/domain';
 import { json, namespaceOf, type RouteHandlers } from '@steppe/http';
 import { jobOfRow, regionError } from '@steppe/region';
-import { encodeNextLaunch, type JobHealth } from '@steppe/region/internal';
+import { encodeNextLaunch, nodeSuffix, type JobHealth } from '@steppe/region/internal';
 import { JOBS, type JobRow } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
-import { READ_JOBS } from '../shared/permissions.js';
+import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import type { HEALTH_ROUTES } from './health-contract.js';
@@ -26,6 +26,7 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
       const { read: found, isVisible } = await readHealthList(request, statuses, deps);
       const acl = await request.permissions();
       const mayRead = READ_JOBS.predicate(request, acl);
+      const mayReadNodes = READ_NODES.predicate(request, acl)();
       const { value: snapshot, index } = found;
       const source = {
         read: found,
@@ -47,6 +48,7 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
           return encodeHealth(
             jobOfRow(snapshot, row),
             mayRead(row.namespace) ? health : { status: health.status, reason: '' },
+            mayReadNodes,
           );
         };
         const query = { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` };
@@ -61,14 +63,18 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
       if (health === undefined) throw regionError('JOB_NOT_FOUND');
       const job = jobIn(found.value, request);
       const NextLaunch = job.stop ? null : encodeNextLaunch(job, deps.clock.now());
-      return json({ ...encodeHealth(job, health), ...(NextLaunch !== null && { NextLaunch }) }, readHeaders(found));
+      const mayReadNodes = READ_NODES.predicate(request, await request.permissions())();
+      return json(
+        { ...encodeHealth(job, health, mayReadNodes), ...(NextLaunch !== null && { NextLaunch }) },
+        readHeaders(found),
+      );
     },
   };
 }
 
 /** With its keys in order and without absent ones, an item takes the fast path of the JSON encoder. */
-function encodeHealth(job: Job, health: JobHealth): object {
-  const { sinceMs = 0 } = health;
+function encodeHealth(job: Job, health: JobHealth, mayReadNodes: boolean): object {
+  const { sinceMs = 0, volume } = health;
   const fields = {
     AllocID: health.allocationId,
     ChildID: health.childId,
@@ -84,7 +90,7 @@ function encodeHealth(job: Job, health: JobHealth): object {
     ParentID: job.parentId,
     Periodic: job.periodic !== undefined,
     Priority: job.priority,
-    Reason: health.reason,
+    Reason: health.reason + (volume !== undefined && mayReadNodes ? nodeSuffix(volume) : ''),
     Running: health.running,
     // Nodes report some of these times, and `toJSON` tolerates invalid ones.
     Since: sinceMs > 0 ? new Date(sinceMs).toJSON() : undefined,
@@ -92,6 +98,12 @@ function encodeHealth(job: Job, health: JobHealth): object {
     SubmitTime: unixNanoseconds(job.submitTimeMs),
     Task: health.task,
     Type: job.type,
+    Volume: volume && {
+      ID: volume.volumeId,
+      Name: volume.name,
+      NodeID: mayReadNodes ? volume.nodeId : '',
+      NodeStatus: volume.nodeStatus,
+    },
   };
   const present: Record<string, unknown> = {};
   for (const name in fields) {

@@ -17,6 +17,7 @@ import {
   type JobRegistry,
   type StateReads,
 } from '@steppe/region';
+import { currentCausesIndex } from '@steppe/region/internal';
 import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
 import {
   ALLOCATIONS,
@@ -96,8 +97,9 @@ export const jobHandlers = (
     const read = await readRows(reads, request, [ofJob({ table: EVALUATIONS }, key)]);
     const acl = await request.permissions();
     const reader = causeReader(request, acl);
-    return lists.reply(request, { read, parameters: ['evaluations', key.namespace, key.id, acl] }, () =>
-      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => encodeEvaluationFor(reader, each)),
+    const parameters = ['evaluations', key.namespace, key.id, acl, currentCausesIndex(read.value, key)];
+    return lists.reply(request, { read, parameters }, () =>
+      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => encodeEvaluationFor(reader, each, read.value)),
     );
   },
 

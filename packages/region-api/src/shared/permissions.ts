@@ -13,3 +13,5 @@ export const withCauseFilters = (rule: AclRule): AclRule =>
     READ_NODES,
     READ_JOBS.labeled((check) => `${check} for the causes of placement failures`),
   );
+
+export const VOLUME_NODES = READ_NODES.labeled((check) => `${check} for the node of an absent volume`);

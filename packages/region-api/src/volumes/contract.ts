@@ -15,10 +15,12 @@ import {
   inRequestedNamespace,
   inSomeNamespace,
   namespacePermission,
+  withFilters,
 } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { isObject } from '@steppe/values/internal';
 import { defineResource } from '../resource.js';
+import { VOLUME_NODES } from '../shared/permissions.js';
 import { INDEX } from '../shared/read-meta.js';
 import { VOLUME_ERRORS, volumeError } from './errors.js';
 import { VOLUME, VOLUME_CLAIM, VOLUME_REQUEST, VOLUME_STUB, VOLUME_WRITTEN } from './schemas.js';
@@ -128,7 +130,7 @@ function writeContract(operation: 'create' | 'register', summary: string, suffix
     summary,
     body: VOLUME_BODY,
     describes: { query: NAMESPACE, reply: VOLUME_WRITTEN },
-    acl: inSomeNamespace(WRITE_VOLUME[operation]),
+    acl: withFilters(inSomeNamespace(WRITE_VOLUME[operation]), VOLUME_NODES),
   });
 }
 

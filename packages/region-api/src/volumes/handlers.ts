@@ -10,11 +10,21 @@ import {
 } from '@steppe/domain';
 import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
 import { unknownClaim, usersOf, withState, type HostVolumes, type StateReads } from '@steppe/region';
-import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS, type StateReader, type WatchTarget } from '@steppe/state';
+import { emptyVolumeWarning } from '@steppe/region/internal';
+import {
+  ALLOCATIONS,
+  HOST_VOLUMES,
+  NODES,
+  VOLUME_CLAIMS,
+  type StateReader,
+  type StateStore,
+  type WatchTarget,
+} from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
+import { READ_NODES } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { listed } from '../shared/watch-targets.js';
@@ -37,6 +47,7 @@ const NODE_OFFERS: WatchTarget<Node> = {
 
 interface VolumeHandlersDeps {
   readonly reads: StateReads;
+  readonly state: StateStore;
   readonly volumes: HostVolumes;
 }
 
@@ -156,8 +167,12 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
   async #write(request: ApiRequest, operation: 'create' | 'register'): Promise<Reply> {
     const volume = await VOLUME_BODY.read(request);
     await WRITE_VOLUME[operation].authorize(request, volume.namespace);
+    const mayReadNodes = READ_NODES.predicate(request, await request.permissions())();
+    const before = this.#deps.state.snapshot();
     const { index, value } = await this.#deps.volumes[operation](volume, { signal: request.signal });
-    return json({ Index: index, Volume: DYNAMIC_VOLUME_WIRE.encode(value), Warnings: '' }, indexHeader(index));
+    const isEmpty = operation === 'create' && before.get(HOST_VOLUMES, value.id) === undefined;
+    const Warnings = isEmpty ? emptyVolumeWarning(before, value, mayReadNodes) : '';
+    return json({ Index: index, Volume: DYNAMIC_VOLUME_WIRE.encode(value), Warnings }, indexHeader(index));
   }
 }
 

@@ -9,7 +9,11 @@ import { VolumeHandlers } from './handlers.js';
 
 export const volumesModule = new ContainerModule(({ bind }) => {
   provide(bind(HostVolumes), { state: StateStore, clock: Clock, random: Random }, (deps) => new HostVolumes(deps));
-  provide(bind(VOLUMES_API.handlers), { reads: StateReads, volumes: HostVolumes }, (deps) => new VolumeHandlers(deps));
+  provide(
+    bind(VOLUMES_API.handlers),
+    { reads: StateReads, state: StateStore, volumes: HostVolumes },
+    (deps) => new VolumeHandlers(deps),
+  );
   bind(EventSource).toConstantValue(EVENT_SOURCES.hostVolumes);
   bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.hostVolumes);
 });

@@ -57,3 +57,5 @@ export { loadRegionImports } from '../import/load-region-imports.js';
 export type { ImportResult } from '../import/import-result.js';
 export type { RegionImports } from '../import/region-imports.js';
 export { ensureRegionIdentity, regionIdentity } from '../backups/region-identity.js';
+export { currentCausesIndex, withCurrentCauses } from '../volumes/absent-volumes.js';
+export { emptyVolumeWarning, nodeSuffix } from '../volumes/volume-locations.js';

@@ -33,7 +33,8 @@ export function unavailableNodes(nodes: Iterable<Node>, job: Job): PlacementCaus
   return unready.length === 0 ? undefined : unavailable(unready, 'Not considered');
 }
 
-function unavailableState({ status, drain, schedulingEligibility }: Node): string {
+/** Why a node that is not ready takes no allocations. */
+export function unavailableState({ status, drain, schedulingEligibility }: Node): string {
   if (status !== 'ready') return status;
   if (drain !== undefined) return 'draining';
   return schedulingEligibility === 'ineligible' ? 'ineligible' : 'under disk pressure';

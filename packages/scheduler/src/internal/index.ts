@@ -4,7 +4,10 @@
  */
 export { preemptionWrites } from '../plan/preemption-writes.js';
 export type { CoreLookup } from '../core/core-state.js';
-export { missingNodes } from '../causes/missing-nodes.js';
+export { missingNodes, unavailableState } from '../causes/missing-nodes.js';
+export { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
+export { causeOf, quoted } from '../causes/wording.js';
+export { datacenterMatcher, isInPool } from '../placement/candidate-nodes.js';
 export { diskDemand } from '../core/disk-demand.js';
 export { obsoletedBy } from '../leader/eval-feed.js';
 export { holdsSlot, isJobOver } from '../core/needed-records.js';

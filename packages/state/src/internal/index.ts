@@ -24,3 +24,4 @@ export type { ImportRecord } from '../tables/imports.js';
 export { IMPORT_RECORDS, importKey } from '../tables/imports.js';
 export { SERVICE_EXISTENCE } from '../tables/services.js';
 export { checkedJsonCodec } from '../table/checked-json-codec.js';
+export { staticVolumesOf } from '../tables/nodes.js';

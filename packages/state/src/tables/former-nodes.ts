@@ -22,6 +22,8 @@ const FORMER_NODE_ROW = fields({
   purgedAtMs: v.number(),
   /** Its eligibility when it was collected; empty if an earlier release did not record it. */
   schedulingEligibility: v.picklist([...SCHEDULING_ELIGIBILITIES, '']),
+  /** The host volumes in its configuration, for which jobs may still wait. */
+  staticVolumes: v.exactOptional(list<string>(v.string())),
 });
 /** What remains of a node that was garbage-collected or purged, to decide whether it may register again. */
 export interface FormerNode extends Infer<typeof FORMER_NODE_ROW>, RowIndexes {}
@@ -37,6 +39,7 @@ export const FORMER_NODES = defineTable<FormerNode>({
       values: ({ name, introducedAs, purgedAtMs }) =>
         purgedAtMs === 0 ? undefined : [...new Set([name, introducedAs || name])],
     },
+    staticVolume: { values: ({ staticVolumes }) => staticVolumes },
     left: { values: ({ leftAtMs }) => orderedNumber(Math.floor(leftAtMs)) },
   },
 });

@@ -25,6 +25,10 @@ export const NODE_SECRETS = defineTable<NodeSecret>({
   indexes: { secret: { values: ({ digest }) => digest } },
 });
 
+/** The names of the host volumes in a node's configuration. */
+export const staticVolumesOf = ({ hostVolumes = {} }: Node): readonly string[] =>
+  Object.entries(hostVolumes).flatMap(([name, { created }]) => (created === undefined ? [name] : []));
+
 /** Registered client nodes, by id. */
 export const NODES = defineTable<Node>({
   name: 'nodes',
@@ -36,6 +40,7 @@ export const NODES = defineTable<Node>({
     pool: { values: ({ nodePool }) => nodePool },
     draining: { values: ({ drain }) => (drain === undefined ? undefined : 'true') },
     unheard: { values: (node) => (isUnheard(node) ? 'true' : undefined) },
+    staticVolume: { values: staticVolumesOf },
     consul: { values: ({ attributes }) => (attributes['consul.configured'] === 'true' ? 'true' : undefined) },
   },
 });

@@ -12,7 +12,7 @@ export const HOST_VOLUMES = defineTable<StoredVolume>({
   isBuiltIn: true,
   key: ({ id }) => id,
   codec: checkedJsonCodec(STORED_VOLUME, ['name', 'nodeId', 'step']),
-  indexes: { node: { values: ({ nodeId }) => nodeId } },
+  indexes: { node: { values: ({ nodeId }) => nodeId }, name: { values: ({ name }) => name } },
 });
 
 /** Claims of task groups on sticky volumes, by id. There is one row per group and volume, with the name that uses it. */

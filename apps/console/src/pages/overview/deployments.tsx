@@ -14,6 +14,8 @@ import { progressOf } from './deployment-progress.js';
 import type { Problem } from './problem.js';
 
 const ROWS = 5;
+/** Number of ended deployments that are read to find those of different jobs. */
+const ENDED_READ = 50;
 const ACTIVE = ENDED.map((status) => `Status != "${status}"`).join(' and ');
 
 interface Latest {
@@ -21,7 +23,7 @@ interface Latest {
   readonly hasMoreActive: boolean;
 }
 
-/** The active deployments, and the newest others if there is room. */
+/** The active deployments, and the newest of each other job if there is room. */
 async function readLatest(change: object, signal: AbortSignal): Promise<Page<Latest>> {
   const newest = { namespace: '*', reverse: true };
   const page = await client.page(
@@ -33,10 +35,13 @@ async function readLatest(change: object, signal: AbortSignal): Promise<Page<Lat
   const ended =
     room === 0
       ? []
-      : await client.get('/v1/deployments', { ...newest, filter: `not (${ACTIVE})`, per_page: room }, { signal });
+      : await client.get('/v1/deployments', { ...newest, filter: `not (${ACTIVE})`, per_page: ENDED_READ }, { signal });
   // One may have ended between the two reads.
   const active = page.value.filter(({ ID }) => !ended.some((each) => each.ID === ID));
-  return { ...page, value: { rows: [...active, ...ended], hasMoreActive: page.nextToken !== undefined } };
+  const rows = [...active, ...ended].filter(
+    (each, _, all) => each === all.find(({ Namespace, JobID }) => Namespace === each.Namespace && JobID === each.JobID),
+  );
+  return { ...page, value: { rows: rows.slice(0, ROWS), hasMoreActive: page.nextToken !== undefined } };
 }
 
 /** A running deployment is not a success yet, and is stuck if its job has a problem. */

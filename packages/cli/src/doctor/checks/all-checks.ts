@@ -9,6 +9,7 @@ import { SECURITY_CHECKS } from './security-checks.js';
 import { SERVER_CHECKS } from './server-checks.js';
 import { UNHEARD_CHECK } from './unheard-check.js';
 import { VAULT_CHECK } from './vault-check.js';
+import { VOLUME_CHECK } from './volume-check.js';
 
 /** Causes come before their effects, in the report too. Each check has a row in docs/operating/doctor.md. */
 export const CHECKS: readonly Check[] = [
@@ -21,5 +22,6 @@ export const CHECKS: readonly Check[] = [
   UNHEARD_CHECK,
   ...NODE_CHECKS,
   VAULT_CHECK,
+  VOLUME_CHECK,
   ...JOB_CHECKS,
 ];

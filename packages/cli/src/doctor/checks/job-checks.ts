@@ -1,21 +1,32 @@
 import { shellWord } from '@steppe/command-line';
 import { shorten } from '@steppe/values';
+import type { UnhealthyJob } from '../facts/region-reader.js';
 import { given, type Check, type Severity } from './check.js';
 
 const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
+/** Running an unchanged job again does not replace its failed allocations. */
+const RETRY =
+  'After a repair outside the job, `steppe job eval -force-reschedule -namespace=NAMESPACE JOB` replaces failed allocations.';
+
+export const jobSubject = ({ namespace, id }: UnhealthyJob): string => `job ${shorten(id)} in ${namespace}`;
+
+export const jobValues = ({ namespace, id }: UnhealthyJob): Readonly<Record<string, string>> => ({
+  NAMESPACE: shellWord(namespace),
+  JOB: `${id.startsWith('-') ? '-- ' : ''}${shellWord(id)}`,
+});
 
 const ofStatus = (status: string, severity: Severity, remedy: string): Check => ({
   id: `jobs.${status}`,
   judge: ({ region }) =>
     given(region.jobs, (jobs) => [
       ...jobs
-        .filter((job) => job.status === status)
-        .map(({ namespace, id, reason }) => ({
+        .filter((job) => job.status === status && job.volume === undefined)
+        .map((job) => ({
           severity,
-          subject: `job ${shorten(id)} in ${namespace}`,
-          cause: reason === '' ? `It is ${status}` : reason,
+          subject: jobSubject(job),
+          cause: job.reason || `It is ${status}`,
           remedy,
-          values: { NAMESPACE: shellWord(namespace), JOB: `${id.startsWith('-') ? '-- ' : ''}${shellWord(id)}` },
+          values: jobValues(job),
         })),
       ...given(region.seesAllJobs, () => [], 'other namespaces'),
     ]),
@@ -25,14 +36,14 @@ export const JOB_CHECKS: readonly Check[] = [
   ofStatus(
     'failing',
     'critical',
-    `Correct the job and run it again, or revert or stop it. ${STATUS} shows the failures.`,
+    `${STATUS} shows the failures. Correct the job and run it again, or revert or stop it. ${RETRY}`,
   ),
   ofStatus(
     'blocked',
     'warning',
     `Add what it lacks, or change the job; it then starts by itself. ${STATUS} shows what is missing.`,
   ),
-  ofStatus('degraded', 'warning', `${STATUS} shows which allocations are missing or unhealthy, and why.`),
+  ofStatus('degraded', 'warning', `${STATUS} shows which allocations are missing or unhealthy, and why. ${RETRY}`),
   ofStatus(
     'deploying',
     'warning',

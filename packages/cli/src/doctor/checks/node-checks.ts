@@ -3,61 +3,99 @@ import { shellWord } from '@steppe/command-line';
 import { DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
 import { nodeSubject } from '../facts/region-facts.js';
-import { given, type Check, type Finding } from './check.js';
+import { given, withRemedies, type Check, type Diagnosis } from './check.js';
 
-type Problem = Pick<Finding, 'severity' | 'cause' | 'remedy'>;
+type Problem<Kind extends string> = Pick<Diagnosis<Kind>, 'kind' | 'severity' | 'cause'>;
+
+export const START_AGENT =
+  "Run `steppe-worker start` on the node's machine; if that fails, `steppe-worker doctor` there says why. The program steppe has both commands too.";
+
+const DOWN = {
+  none: 'Run `steppe join-token create -role=client`, and then `steppe-worker join ADDRESS TOKEN` on a new machine.',
+  stopped: `${START_AGENT} If the machine is gone for good, run \`steppe node evict NODE_ID\`.`,
+  replaced:
+    'If its machine was wiped or replaced, remove the old node with `steppe node evict NODE_ID`. Otherwise two machines have this name: start the agent of this one.',
+};
+const ELIGIBILITY = {
+  draining: 'Wait for the drain, or end it with `steppe node drain -disable NODE_ID`.',
+  ineligible: 'When it is back in service, run `steppe node eligibility -enable NODE_ID`.',
+};
+const RESOURCES = {
+  pressure:
+    'Free space on the disk of its allocations, or stop the largest. `steppe node status NODE_ID` shows their jobs. The node resumes by itself.',
+  initializing:
+    '`steppe node status -verbose NODE_ID` and the log of its agent show what it waits for. Restart the agent if you change its configuration.',
+  exhausted:
+    'Enable the fingerprinter in client.options, lower client.reserved or free space. Then restart its agent, which measures the machine again.',
+};
+const DRIVERS = {
+  unhealthy: 'Repair what the driver needs, such as its container engine. The node notices that by itself.',
+};
 
 /** A node chooses how many drivers it reports. */
 const MAX_DRIVERS = 16;
 
 const isConnected = ({ Status }: NodeListStub): boolean => Status === 'ready' || Status === 'initializing';
 
-const findingOf = (node: NodeListStub, problem: Problem): Finding => ({
+/** Returns a function that finds the ready node which has joined under the name of an absent one. */
+export function successorFinder(nodes: readonly NodeListStub[]): (node: NodeListStub) => NodeListStub | undefined {
+  const ready = nodes.filter(({ Status }) => Status === 'ready').toSorted((a, b) => a.CreateIndex - b.CreateIndex);
+  const newest = new Map(ready.map((node) => [node.Name, node]));
+  return (node) => {
+    const other = newest.get(node.Name);
+    if (other === undefined || isConnected(node)) return undefined;
+    // Names need not be unique: a node that ran beside this one, at another address, is another machine.
+    return other.CreateIndex > (other.Address === node.Address ? node.CreateIndex : node.ModifyIndex)
+      ? other
+      : undefined;
+  };
+}
+
+const findingOf = <Kind extends string>(node: NodeListStub, problem: Problem<Kind>): Diagnosis<Kind> => ({
   ...problem,
   subject: nodeSubject(node),
   values: { NODE_ID: shellWord(node.ID) },
 });
 
-const ofConnected = (id: string, judge: (node: NodeListStub) => readonly Problem[]): Check => ({
-  id,
-  judge: ({ region }) =>
+const ofConnected = <Kind extends string>(
+  id: string,
+  remedies: Readonly<Record<Kind, string>>,
+  judge: (node: NodeListStub) => readonly Problem<Kind>[],
+): Check =>
+  withRemedies(id, remedies, ({ region }) =>
     given(region.nodes, (nodes) =>
       nodes.filter(isConnected).flatMap((node) => judge(node).map((problem) => findingOf(node, problem))),
     ),
-});
+  );
 
-function downFindings(nodes: readonly NodeListStub[]): readonly Finding[] {
-  if (nodes.length === 0) {
-    return [
-      {
-        severity: 'info',
-        subject: 'the region',
-        cause: 'It has no nodes, so no job can run',
-        remedy: 'Add a client with `steppe join`.',
-      },
-    ];
-  }
+function downFindings(nodes: readonly NodeListStub[]): readonly Diagnosis<keyof typeof DOWN>[] {
+  if (nodes.length === 0)
+    return [{ kind: 'none', severity: 'info', subject: 'the region', cause: 'It has no nodes, so no job can run' }];
   const isOutage = !nodes.some(isConnected);
+  const successorOf = successorFinder(nodes);
   return nodes
     .filter((node) => !isConnected(node))
-    .map((node) =>
-      findingOf(node, {
+    .map((node) => {
+      const successor = successorOf(node);
+      if (successor !== undefined) {
+        const cause = `It is ${node.Status}, and the newer ${nodeSubject(successor)} is ready under its name`;
+        return findingOf(node, { kind: 'replaced', severity: 'warning', cause });
+      }
+      return findingOf(node, {
+        kind: 'stopped',
         severity: isOutage ? 'critical' : 'warning',
         cause: `It is ${node.Status}: its heartbeats have stopped${isOutage ? ', and no other node is ready' : ''}`,
-        remedy:
-          'Start its agent, and run `steppe doctor` there. If it is gone for good, run `steppe operator api -X POST /v1/node/NODE_ID/purge`.',
-      }),
-    );
+      });
+    });
 }
 
-function eligibilityProblems({ Drain, SchedulingEligibility }: NodeListStub): readonly Problem[] {
-  if (Drain) {
-    const remedy = 'Wait for the drain, or end it with `steppe node drain -disable NODE_ID`.';
-    return [{ severity: 'warning', cause: 'It is draining', remedy }];
-  }
+function eligibilityProblems({
+  Drain,
+  SchedulingEligibility,
+}: NodeListStub): readonly Problem<keyof typeof ELIGIBILITY>[] {
+  if (Drain) return [{ kind: 'draining', severity: 'warning', cause: 'It is draining' }];
   if (SchedulingEligibility === 'eligible') return [];
-  const remedy = 'When it is back in service, run `steppe node eligibility -enable NODE_ID`.';
-  return [{ severity: 'info', cause: 'It is ineligible, and gets no new allocations', remedy }];
+  return [{ kind: 'ineligible', severity: 'info', cause: 'It is ineligible, and gets no new allocations' }];
 }
 
 function resourceProblems({
@@ -65,17 +103,13 @@ function resourceProblems({
   StatusDescription,
   NodeResources: all,
   ReservedResources: reserved,
-}: NodeListStub): readonly Problem[] {
-  if (StatusDescription.startsWith(DISK_PRESSURE_PREFIX)) {
-    const remedy =
-      'Free space on the disk of its allocations, or stop the largest. `steppe node status NODE_ID` shows their jobs. The node resumes by itself.';
-    return [{ severity: 'warning', cause: `It gets no new allocations. ${StatusDescription}`, remedy }];
-  }
+}: NodeListStub): readonly Problem<keyof typeof RESOURCES>[] {
+  if (StatusDescription.startsWith(DISK_PRESSURE_PREFIX))
+    return [{ kind: 'pressure', severity: 'warning', cause: `It gets no new allocations. ${StatusDescription}` }];
   if (Status === 'initializing') {
-    const remedy = '`steppe node status -verbose NODE_ID` and the log of its agent show what it waits for.';
     return StatusDescription === ''
-      ? [{ severity: 'info', cause: 'It is still initializing', remedy }]
-      : [{ severity: 'warning', cause: `It gets no allocations: ${StatusDescription}`, remedy }];
+      ? [{ kind: Status, severity: 'info', cause: 'It is still initializing' }]
+      : [{ kind: Status, severity: 'warning', cause: `It gets no allocations: ${StatusDescription}` }];
   }
   const offered = {
     CPU: (all?.Cpu.CpuShares ?? 0) - (reserved?.Cpu.CpuShares ?? 0),
@@ -84,23 +118,22 @@ function resourceProblems({
   };
   const lacking = Object.entries(offered).flatMap(([name, amount]) => (amount > 0 ? [] : name));
   if (lacking.length === 0) return [];
-  const remedy = 'Lower client.reserved or free space, and restart its agent, which measures the machine again.';
-  return [{ severity: 'warning', cause: `It offers no ${lacking.join(' and no ')}`, remedy }];
+  return [{ kind: 'exhausted', severity: 'warning', cause: `It offers no ${lacking.join(' and no ')}` }];
 }
 
-const driverProblems = ({ Drivers }: NodeListStub): readonly Problem[] =>
+const driverProblems = ({ Drivers }: NodeListStub): readonly Problem<keyof typeof DRIVERS>[] =>
   Object.entries(Drivers ?? {})
     .filter(([, { Detected, Healthy }]) => Detected && !Healthy)
     .slice(0, MAX_DRIVERS)
     .map(([name, { HealthDescription }]) => ({
+      kind: 'unhealthy',
       severity: 'warning',
       cause: `Its driver ${shorten(name)} is unhealthy: ${HealthDescription}`,
-      remedy: 'Repair what the driver needs, such as its container engine. The node notices that by itself.',
     }));
 
 export const NODE_CHECKS: readonly Check[] = [
-  { id: 'nodes.down', judge: ({ region }) => given(region.nodes, downFindings) },
-  ofConnected('nodes.draining', eligibilityProblems),
-  ofConnected('nodes.resources', resourceProblems),
-  ofConnected('nodes.drivers', driverProblems),
+  withRemedies('nodes.down', DOWN, ({ region }) => given(region.nodes, downFindings)),
+  ofConnected('nodes.draining', ELIGIBILITY, eligibilityProblems),
+  ofConnected('nodes.resources', RESOURCES, resourceProblems),
+  ofConnected('nodes.drivers', DRIVERS, driverProblems),
 ];

@@ -1,7 +1,16 @@
 import type { AgentFacts } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
-import { given, isServer, type Check, type Outcome } from './check.js';
+import { given, isServer, withRemedies, type Check, type Diagnosis, type Gap } from './check.js';
+
+const REMEDIES = {
+  server: 'Give it the vault block that `steppe setup vault` prints, and restart it.',
+  clients: 'Give the clients a vault block with enabled = true and the address of Vault, and restart them.',
+  unreachable:
+    'Check vault.address and the TLS settings of its vault block; its log has the error. Restart the agent after a change. An agent from before the support for Vault needs an upgrade.',
+};
+
+type Outcome = Diagnosis<keyof typeof REMEDIES> | Gap;
 
 const hasVault = ({ settings }: AgentFacts): boolean => valueOf(settings)?.hasVault === true;
 
@@ -15,7 +24,7 @@ function serverFindings({ agents }: RegionFacts): readonly Outcome[] {
       severity: 'warning',
       subject,
       cause: `Vault is not enabled although ${cause}, so it refuses jobs with a vault block`,
-      remedy: 'Give it the vault block that `steppe setup vault` prints, and restart it.',
+      kind: 'server',
     }));
 }
 
@@ -30,7 +39,7 @@ function regionFindings({ agents, nodes, unaskedNodes }: RegionFacts): readonly 
       severity: 'warning',
       subject: 'the region',
       cause: 'Vault is enabled on servers but on no node, so tasks with a vault block cannot be placed',
-      remedy: 'Give the clients a vault block with enabled = true and the address of Vault, and restart them.',
+      kind: 'clients',
     },
   ];
 }
@@ -41,18 +50,16 @@ function nodeFindings({ subject, attributes }: AgentFacts): readonly Outcome[] {
     severity: 'warning',
     subject,
     cause: 'It has Vault enabled but has not reached it, so it gets no tasks with a vault block',
-    remedy:
-      'Check vault.address and the TLS settings of its vault block; its log has the error. An agent from before the support for Vault needs an upgrade.',
+    kind: 'unreachable',
   };
   return given(attributes, (values) => ('vault.version' in values ? [] : [finding]), subject);
 }
 
 export const VAULT_CHECK: Check = {
-  id: 'nodes.vault',
   applies: ({ region }) => region.agents.some(hasVault),
-  judge: ({ region }) => [
+  ...withRemedies('nodes.vault', REMEDIES, ({ region }) => [
     ...serverFindings(region),
     ...regionFindings(region),
     ...region.agents.filter(hasVault).flatMap(nodeFindings),
-  ],
+  ]),
 };

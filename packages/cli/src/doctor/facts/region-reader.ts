@@ -30,7 +30,11 @@ export interface UnhealthyJob {
   readonly id: string;
   readonly status: string;
   readonly reason: string;
+  readonly volume?: AbsentVolume | undefined;
 }
+
+/** A volume on a node that its job cannot use. */
+export type AbsentVolume = v.InferOutput<typeof VOLUME>;
 
 export interface LeaderAnswer {
   /** Empty if the server that answered knows no leader. */
@@ -47,8 +51,17 @@ const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 
 const { text } = untrusted;
 const LEADER = v.string('the response is not an address');
+const VOLUME = lenient.object({ ID: text, NodeID: text, NodeStatus: text });
 const JOBS = v.array(
-  lenient.object({ Namespace: text, ID: text, ParentID: text, Status: text, Reason: text, Task: text }),
+  lenient.object({
+    Namespace: text,
+    ID: text,
+    ParentID: text,
+    Status: text,
+    Reason: text,
+    Task: text,
+    Volume: v.optional(VOLUME),
+  }),
   'the response is not a list',
 );
 
@@ -119,6 +132,7 @@ export class RegionReader {
           id: job.ID,
           status: job.Status,
           reason: job.Reason,
+          volume: job.Volume,
         }));
       return { value, nextToken: header('x-nomad-nexttoken') ?? '' };
     });

@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import type { VolumeLocation } from '../../volumes/volume-locations.js';
 
 export type HealthStatus = 'healthy' | 'deploying' | 'degraded' | 'failing' | 'blocked' | 'complete' | 'stopped';
 
@@ -14,6 +15,8 @@ export interface JobHealth {
   readonly task?: string | undefined;
   readonly evaluationId?: string | undefined;
   readonly deploymentId?: string | undefined;
+  /** The volume that it waits for. Its node is not in the reason, because not all readers may see nodes. */
+  readonly volume?: VolumeLocation | undefined;
   /** Allocations of all groups. */
   readonly running?: number | undefined;
   readonly desired?: number | undefined;

@@ -17,6 +17,7 @@ import {
 import { isDeepStrictEqual } from 'node:util';
 import { parentKeyOf } from '../../launches/parent-key.js';
 import { jobOfRow } from '../../scheduling/job-rows.js';
+import { isVolumeTable } from '../../volumes/volume-locations.js';
 import type { HealthStatus, JobHealth } from './health.js';
 import { readHealth } from './read-health.js';
 
@@ -239,6 +240,7 @@ export class JobHealthCache implements Startable {
       const row = rows && (rows(after, key) ?? rows(before, key));
       if (row !== undefined) changed.add(jobKey({ namespace: row.namespace, id: row.jobId }));
       else if (table === JOBS.name) changed.add(key);
+      else if (isVolumeTable(table)) hasNodes = true;
       else if (table === NODES.name) {
         hasNodes = true;
         for (const job of jobsAffectedByNode(key, before, after)) changed.add(job);

@@ -8,11 +8,12 @@ import { childrenOf } from '../../launches/job-children.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
 import { jobHealth, parentHealth, type Assessment, type ChildHealth } from './job-health.js';
+import { withVolumeReason } from './volume-health.js';
 
 interface HealthReading {
   readonly reader: StateReader;
   readonly nowMs: number;
-  /** Called if the result depends on the nodes. */
+  /** Called if the result depends on the nodes or their volumes. */
   readonly didReadNodes: () => void;
 }
 
@@ -38,7 +39,7 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
     return { health: parentHealth(job, ...children), untilMs };
   }
   const [anyUnheard] = reader.find(NODES, 'unheard', 'true');
-  return yield* jobHealth({
+  const own = yield* jobHealth({
     job,
     allocations: allocationsOfJob(reader, job),
     evaluations: evaluationsOfJob(reader, job),
@@ -50,6 +51,7 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
     ...(anyUnheard && { isUnheard: (nodeId: string) => isUnheard(reader.get(NODES, nodeId)) }),
     nowMs,
   });
+  return { ...own, health: withVolumeReason(own.health, job, reading) };
 }
 
 /** The newest child, and if that is still running, the newest that has ended. */

@@ -25,6 +25,7 @@ import { holdWarnings } from '../../import/job-holds.js';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
 import { SchedulingStateView } from '../../scheduling/scheduling-state-view.js';
+import { withAbsentVolumes } from '../../volumes/absent-volumes.js';
 import { withReview, type WithAdmissions } from '../admission/job-admissions.js';
 import { reviewSubmission } from '../admission/review-submission.js';
 import { requireAdmitted } from '../admission/verdict.js';
@@ -118,7 +119,7 @@ export class JobPlans {
     return {
       updates,
       preempted: preempted.filter((each) => each !== undefined),
-      evaluation: planner.evaluation,
+      evaluation: withAbsentVolumes(snapshot, planner.evaluation, planned),
       created: planner.created,
       diff: diff ? annotatedDiff(await diffInTurns(before, after, { turns, signal }), updates) : undefined,
       jobModifyIndex: existing?.jobModifyIndex ?? 0,

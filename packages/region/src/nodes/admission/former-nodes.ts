@@ -1,6 +1,6 @@
 import type { Node } from '@steppe/domain';
 import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
-import { FORMER_NODES } from '@steppe/state/internal';
+import { FORMER_NODES, staticVolumesOf } from '@steppe/state/internal';
 import { returnsEligible } from '../departed-nodes.js';
 
 /** How long a collected node may return. No token or identity counts for longer, so purges can then be forgotten too. */
@@ -25,6 +25,7 @@ export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }:
     ...(isPurge ? { digest: '', purgedDigest: digest } : { digest }),
     ...(admission && { admission }),
     certificateKeys,
+    staticVolumes: staticVolumesOf(node),
     leftAtMs: nowMs,
     purgedAtMs: isPurge ? nowMs : (earlier?.purgedAtMs ?? 0),
   });

@@ -1,0 +1,36 @@
+import type { Job } from '@steppe/domain';
+import { MAX_EXPLAINED_GROUPS } from '@steppe/scheduler/internal';
+import { ALLOCATIONS, EVALUATIONS, type StateReader } from '@steppe/state';
+import { absentVolume } from '../../volumes/absent-volumes.js';
+import { describeLocation } from '../../volumes/volume-locations.js';
+import { oneLine, quoted, type JobHealth } from './health.js';
+
+/** Replaces the reason of a job that waits for the node with its volume. A service is then out of order, not merely queued. */
+export function withVolumeReason(
+  health: JobHealth,
+  job: Job,
+  { reader, didReadNodes }: { readonly reader: StateReader; readonly didReadNodes: () => void },
+): JobHealth {
+  const { status, allocationId, evaluationId = '' } = health;
+  const isBatch = job.type.endsWith('batch');
+  if (!['failing', 'blocked', 'degraded'].includes(status) || (isBatch && job.status === 'dead')) return health;
+  // The failure of a task is a reason of its own.
+  if (allocationId !== undefined && reader.get(ALLOCATIONS, allocationId)?.clientStatus !== 'unknown') return health;
+  const groups = job.taskGroups.filter(
+    ({ name, volumes }) => name === (health.group ?? name) && Object.keys(volumes).length > 0,
+  );
+  if (groups.length > 0) didReadNodes();
+  for (const group of groups.slice(0, MAX_EXPLAINED_GROUPS)) {
+    const failure = reader.get(EVALUATIONS, evaluationId)?.failedTgAllocs[group.name];
+    const volume = absentVolume(reader, { job, group, failure });
+    if (volume === undefined) continue;
+    return {
+      ...health,
+      status: status === 'blocked' && !isBatch ? 'failing' : status,
+      reason: oneLine(`Group ${quoted(group.name)} waits for its data: ${describeLocation(volume)}`),
+      group: group.name,
+      volume,
+    };
+  }
+  return health;
+}
