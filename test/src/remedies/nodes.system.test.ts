@@ -127,4 +127,10 @@ cluster.describe('the remedies for nodes', () => {
       alongside: ['agents.health'],
       follow: () => c1('rm broken'),
     }));
+
+  test('a node that has left', () =>
+    cluster.cure('nodes.down/left', {
+      stage: () => c1('steppe-worker leave'),
+      follow: ({ run }) => run('s1', 'evict'),
+    }));
 });

@@ -134,6 +134,7 @@ cluster.describe('the remedies for a database whose volume is on a node', () => 
         await expectRows();
         await cluster.cutPower('c2');
         await cluster.on('c2', `rm -r ${WORKER_DATA} /etc/steppe /var/lib/restored`);
+        await eventually(async () => expect(await s1('steppe node status')).toContain('down'));
         await cluster.join('c2', 'client');
       },
       remaining: ['nodes.down/replaced'],

@@ -1,19 +1,18 @@
 import type { Node } from '@steppe/domain';
-
-const MESSAGE = 'left the cluster';
+import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
 
 /** Whether a node is ineligible only because of its own `steppe leave`, which its return therefore undoes. */
 export const returnsEligible = ({ lastDrain }: Node): boolean =>
-  lastDrain?.meta['message'] === MESSAGE && lastDrain.meta['on_return'] === 'eligible';
+  lastDrain?.meta['message'] === DEPARTURE_MESSAGE && lastDrain.meta['on_return'] === 'eligible';
 
 /** The metadata of the drain with which a node leaves. */
 export const departureMeta = (node: Node): Readonly<Record<string, string>> => ({
-  message: MESSAGE,
+  message: DEPARTURE_MESSAGE,
   ...((node.schedulingEligibility === 'eligible' || returnsEligible(node)) && { on_return: 'eligible' }),
 });
 
 /** The node without that right, which any later decision about its eligibility ends. */
 export const withoutReturn = (node: Node): Node =>
   node.lastDrain !== undefined && returnsEligible(node)
-    ? { ...node, lastDrain: { ...node.lastDrain, meta: { message: MESSAGE } } }
+    ? { ...node, lastDrain: { ...node.lastDrain, meta: { message: DEPARTURE_MESSAGE } } }
     : node;

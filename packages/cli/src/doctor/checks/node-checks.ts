@@ -1,6 +1,6 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
+import { DEPARTURE_MESSAGE, DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
 import { nodeSubject } from '../facts/region-facts.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
@@ -13,6 +13,7 @@ export const START_AGENT =
 const DOWN = {
   none: 'Run `steppe join-token create -role=client`, and then `steppe-worker join ADDRESS TOKEN` on a new machine.',
   stopped: `${START_AGENT} If the machine is gone for good, run \`steppe node evict NODE_ID\`.`,
+  left: 'The servers forget it after node_gc_threshold. To remove it now and end its access, run `steppe node evict NODE_ID`.',
   replaced:
     'If its machine was wiped or replaced, remove the old node with `steppe node evict NODE_ID`. Otherwise two machines have this name: start the agent of this one.',
 };
@@ -36,6 +37,10 @@ const DRIVERS = {
 const MAX_DRIVERS = 16;
 
 const isConnected = ({ Status }: NodeListStub): boolean => Status === 'ready' || Status === 'initializing';
+
+/** The message outlasts a return, which makes the node eligible. */
+const hasLeft = ({ LastDrain, SchedulingEligibility }: NodeListStub): boolean =>
+  LastDrain?.Meta?.['message'] === DEPARTURE_MESSAGE && SchedulingEligibility === 'ineligible';
 
 /** Returns a function that finds the ready node which has joined under the name of an absent one. */
 export function successorFinder(nodes: readonly NodeListStub[]): (node: NodeListStub) => NodeListStub | undefined {
@@ -76,6 +81,7 @@ function downFindings(nodes: readonly NodeListStub[]): readonly Diagnosis<keyof 
   return nodes
     .filter((node) => !isConnected(node))
     .map((node) => {
+      if (hasLeft(node)) return findingOf(node, { kind: 'left', severity: 'info', cause: 'It has left the cluster' });
       const successor = successorOf(node);
       if (successor !== undefined) {
         const cause = `It is ${node.Status}, and the newer ${nodeSubject(successor)} is ready under its name`;
