@@ -7,7 +7,7 @@ const GROUPS = [
   // They change the networks of the machine, which makes Chromium abort its requests.
   /\/src\/(e2e\/(container|group-networks)|networks\/)/,
   // The longest files, so that none of them runs alone at the end.
-  /\/src\/(install\/|retention\/agents|upgrade\/stored-data|simulation\/simulation|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
+  /\/src\/(lifecycle\/|remedies\/|install\/|retention\/agents|upgrade\/stored-data|simulation\/simulation|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
   undefined,
   /\/test\/src\/console\//,
 ];
