@@ -3,12 +3,12 @@ import { ACL_API } from '../acl/contract.js';
 import { ALLOCATIONS_API } from '../allocations/contract.js';
 import { AUTH_METHODS_API } from '../auth-methods/contract.js';
 import { BACKUPS_API } from '../backups/contract.js';
+import { CA_API } from '../ca/contract.js';
 import { DEPLOYMENTS_API } from '../deployments/contract.js';
 import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
 import { IMPORT_API } from '../import/contract.js';
 import { JOBS_API } from '../jobs/contract.js';
-import { CA_API } from '../ca/contract.js';
 import { JOIN_API } from '../join/contract.js';
 import { LOGIN_API } from '../login/contract.js';
 import { MEMBERS_API } from '../members/contract.js';
@@ -33,13 +33,13 @@ export const RESOURCE_CONTRACTS = [
   ALLOCATIONS_API,
   AUTH_METHODS_API,
   BACKUPS_API,
+  CA_API,
   DEPLOYMENTS_API,
   EVALUATIONS_API,
   EVENTS_API,
   IMPORT_API,
   JOBS_API,
   JOIN_API,
-  CA_API,
   LOGIN_API,
   MEMBERS_API,
   NAMESPACES_API,

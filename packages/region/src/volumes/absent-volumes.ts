@@ -43,7 +43,7 @@ const CONSTRAINED = 'excluded by a constraint';
  * because nothing evaluates a blocked job again when a drained node goes down or is collected.
  */
 export function absentVolume(reader: StateReader, short: ShortGroup): VolumeLocation | undefined {
-  const { job, group, failure } = short;
+  const { job, group } = short;
   const requests = Object.values(group.volumes).filter(({ type }) => type === 'host');
   if (requests.length === 0) return undefined;
   const working = [...allocationsOfJob(reader, job)].filter(
