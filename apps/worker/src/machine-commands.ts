@@ -17,7 +17,7 @@ interface MachineCommand<Flags extends FlagTable> {
   readonly help: string;
 }
 
-/** Each takes the words from its name on, and returns the exit code. */
+/** Each command takes the arguments, starting with its name, and returns the exit code. */
 export const MACHINE_COMMANDS = {
   join: (argv) => run(argv, JOIN_COMMAND, joinCluster),
   leave: (argv) =>

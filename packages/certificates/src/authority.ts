@@ -31,7 +31,7 @@ export async function createCa(options: Lifetime & { readonly name: string }): P
   return { certificate, key };
 }
 
-/** Certifies a CA of {@link createCa} with another. With the result in their chain, its certificates are valid under both. */
+/** Cross-signs a CA of {@link createCa}. With the result in their chain, its certificates are valid under both CAs. */
 export async function crossSign(ca: CertificateAuthority, by: CertificateAuthority): Promise<string> {
   const [{ certificate, key }, signer] = [openCa(ca), openCa(by)];
   const { signCa } = await loadX509();

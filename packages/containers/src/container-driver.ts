@@ -63,7 +63,7 @@ interface StartedTask extends ContainerRecord {
   readonly task: TaskStart;
   readonly network: DriverNetwork | undefined;
   readonly hasEnded?: boolean;
-  /** Of its main process; 0 if it is unknown. */
+  /** The pid of its main process; 0 if it is unknown. */
   readonly pid: number;
 }
 

@@ -25,7 +25,7 @@ interface NodeAccess {
 }
 
 export interface DnsServerDeps {
-  /** The state on a server, and the ways to the servers on a client agent. */
+  /** The source of services: the state on a server, and the connections to the servers on a client agent. */
   readonly services: ServiceSource | NodeAccess;
   readonly client: ClientRuntime | undefined;
   readonly rpc: RpcClient;

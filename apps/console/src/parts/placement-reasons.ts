@@ -47,7 +47,7 @@ export function countsOf(placement: Placement): readonly string[] {
   ]);
 }
 
-/** An absent volume, or else the reason that excludes the most nodes, among those that the scheduler has evaluated. */
+/** Returns an absent volume, or else the reason that excludes the most evaluated nodes. */
 export function mainReasonOf(placement: Placement): string {
   const weight = ({ Kind, Nodes }: PlacementCause): number =>
     Kind === 'absent-volume' ? Infinity : Kind === 'nodes' ? 0 : Nodes;

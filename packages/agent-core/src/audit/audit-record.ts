@@ -17,13 +17,13 @@ export interface AuditEntry {
   /** The caller's IP address; for a forwarded request, as the agent at `forwardedBy` claims. */
   readonly address: string;
   readonly forwardedBy?: string | undefined;
-  /** Empty if the request concerns none. */
+  /** Empty if the request concerns no namespace. */
   readonly namespace: string;
   readonly decision: 'authorised' | 'denied' | 'omitted';
   readonly status: number;
   /** For a login, whose new token is the caller. The subject is empty unless it was verified. */
   readonly login?: { readonly authMethod: string; readonly subject: string } | undefined;
-  /** For an enrollment. */
+  /** Set only for an enrollment. */
   readonly machine?: { readonly role: string; readonly name: string } | undefined;
   /** Numbers of requests without a record, by quota. */
   readonly omitted?: Readonly<Record<string, number>>;

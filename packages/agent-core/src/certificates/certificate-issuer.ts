@@ -73,7 +73,7 @@ export class CertificateIssuer implements Startable, Reloadable {
     return { certificate: certificate + (await this.readChain(authority)).join(''), ca: authority.certificate };
   }
 
-  /** The certificates by which earlier CAs vouch for this one. They follow the server's own. @throws TLS_FILE_UNREADABLE */
+  /** Reads the cross-signed CA certificates, which follow the server's own in its chain. @throws TLS_FILE_UNREADABLE */
   async readChain(authority: CertificateAuthority): Promise<readonly X509Certificate[]> {
     const [, ...chain] = certificatesIn(await readPem('tls.cert_file', this.#config().tls.certFile));
     return chain[0]?.checkPrivateKey(openCa(authority).key) === true ? chain : [];

@@ -10,7 +10,7 @@ const DEFAULT_DIRECTORIES = [
   '/var/lib/steppe',
   '/var/lib/steppe-worker',
 ];
-/** What `steppe init` and `steppe join` create beside each other in the directory of `-dir`. */
+/** The entries that `steppe init` and `steppe join` create in the directory of `-dir`. */
 const SETUP_ENTRIES = ['server', 'worker'].flatMap((role) => [`${role}.hcl`, `${role}-keys`, `${role}-data`]);
 /** Settings that name a file with a key or with credentials, by their path in the configuration. */
 const SECRET_FILE = /(?:key|secret|token)_?file$|\.tls\.key$|\.auth\.config$/i;

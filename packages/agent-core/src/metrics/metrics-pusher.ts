@@ -27,7 +27,7 @@ const WRITE_TIMEOUT_MS = 5_000;
 const LAST_PUSH_MS = 1_000;
 /** UDP reports only every other loss, so a success does not prove that a sink has recovered. */
 const WARNING_PAUSE_MS = 600_000;
-/** Over UDP, a push learns only of the failure of the one before. */
+/** Over UDP, the failure of a push is reported only during the next one. */
 const SUCCESSES_TO_RECOVER = 2;
 /** A push is followed by a pause of at least this many times its duration, which bounds the load in a large region. */
 const PAUSE_FACTOR = 4;

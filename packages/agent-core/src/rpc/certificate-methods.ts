@@ -22,7 +22,7 @@ export type JoinEndpoint =
   | {
       readonly address: string;
       readonly pin: string;
-      /** Of the CA with which it issues certificates. Earlier releases send none. */
+      /** The pin of the CA with which it issues certificates. Earlier releases send none. */
       readonly issuerPin?: string;
     }
   | { readonly problem: string };

@@ -44,7 +44,7 @@ function resolveLinks(path: string): readonly string[] {
   try {
     return [realpathSync(path)];
   } catch {
-    // What the agent cannot reach, a download cannot reach either.
+    // A download cannot reach a path that the agent cannot reach.
     return [];
   }
 }

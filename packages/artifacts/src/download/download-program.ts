@@ -60,7 +60,7 @@ export class DownloadProgram {
       withoutMounts: allocations === undefined ? '' : realpathSync(allocations),
       writable: [folder, ...this.#deps.settings.writable].filter(existsSync).map((path) => realpathSync(path)),
       owned: [],
-      // The probe has none, so that a path that cannot be hidden fails the download instead of ending its isolation.
+      // The probe hides no paths, so a path that cannot be hidden fails the download instead of disabling isolation.
       covers: [],
     };
     this.#mapping ??= this.#tryIsolation(isolation);
@@ -113,7 +113,7 @@ export class DownloadProgram {
   #findCovers(request: DownloadRequest, { withoutMounts, writable }: Isolation, program: string): readonly Cover[] {
     const { settings, environment, hiddenPaths = [] } = this.#deps;
     const { HOME: home = '', ...variables } = this.#environment(request);
-    // These have the saved connection, and the files of the user's other agents.
+    // These directories hold the saved connection, and the files of the user's other agents.
     const userDirectories = [{ HOME: home }, environment].flatMap((each) => [
       userDirectory('XDG_CONFIG_HOME', each) ?? '',
       userDirectory('XDG_DATA_HOME', each) ?? '',

@@ -4,7 +4,7 @@ import type { Cover } from './covers.js';
 /**
  * Makes everything read-only for a command, except the given directories. Runs in its own mount namespace, which ends
  * with the command. `-n` skips `/etc/mtab`, which unprivileged users cannot write. Only harmless devices remain,
- * because file permissions do not protect disks from root. What covers a hidden path is built in `/dev/view`.
+ * because file permissions do not protect disks from root. The mounts that hide paths are built in `/dev/view`.
  */
 const SCRIPT = `
 set -e

@@ -18,7 +18,7 @@ const FOR_EVERY_HOST =
 /**
  * Creates an environment in which git has the agent's configuration, with each credential bound to hosts. git then
  * decides for each URL, including those of submodules.
- * @param directory - an existing one for the files
+ * @param directory - an existing directory for the files
  */
 export async function createRestrictedEnvironment(
   url: URL,

@@ -8,7 +8,7 @@ import { CREDENTIALS_HINT, type CredentialHosts } from '../source/credential-hos
 /** Nobody can answer a prompt, and ssh exits if it cannot create the socket of a shared connection. */
 const DEFAULT_COMMAND = 'ssh -o BatchMode=yes -o ControlPath=none';
 
-/** The settings of ssh that find and verify a server, and offer it nothing. */
+/** The ssh settings that locate and verify a server, without any that send credentials. */
 const SERVER_SETTINGS = 'hostname|port|user|hostkeyalias|stricthostkeychecking|(user|global)knownhostsfile';
 
 interface SshOptions {

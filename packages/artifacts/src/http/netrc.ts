@@ -5,7 +5,7 @@ import { join } from 'node:path';
 interface NetrcEntry {
   /** `undefined` in the default entry. */
   readonly machine: string | undefined;
-  /** As they are written, with any quotes. */
+  /** The values as they are written, with any quotes. */
   readonly fields: Map<string, string>;
 }
 

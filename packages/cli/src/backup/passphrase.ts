@@ -4,7 +4,7 @@ import { UsageError } from '../shared/command.js';
 import { fileProblem } from '../shared/named-file.js';
 
 const VARIABLE = 'STEPPE_BACKUP_PASSPHRASE';
-/** Whoever has the file can guess without a limit. */
+/** A stolen file can be brute-forced offline. */
 const MIN_LENGTH = 12;
 const KEYS = { cancel: '\u0003\u0004', erase: '\b\u007F', clear: '\u0015', enter: '\r\n' };
 

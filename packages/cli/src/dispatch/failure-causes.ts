@@ -10,7 +10,7 @@ const STREAMS = /^\/v1\/(?:event\/stream|agent\/monitor)/;
 const ACL_CODES = /^(?:PERMISSION_DENIED|TOKEN_REFUSED|ACL_\w+|)$/;
 const MAX_DENIAL_BYTES = 200;
 
-/** Refusals that servers word as Nomad does, which names no remedy. */
+/** Errors whose text is Nomad's, and so names no remedy. */
 const HINTS: readonly (readonly [refusal: RegExp, hint: string])[] = [
   [
     /Vault "default" not enabled but used in the job/,

@@ -22,7 +22,7 @@ export function placementReasons(metric: FailedPlacement): string {
   const { NodesEvaluated, NodesExhausted, NodePool } = metric;
   const lines: string[] = [];
   if (!NodesEvaluated) lines.push('No nodes were eligible for evaluation');
-  // The count omits nodes that are out of service, which only the causes tell from an empty pool.
+  // The count omits nodes that are out of service, so only the causes distinguish that case from an empty pool.
   const isPoolEmpty = metric.Causes?.some(({ Kind, Nodes }) => Kind === 'pool' || Nodes === 0) ?? true;
   if (metric.NodesInPool === 0 && NodePool && isPoolEmpty) lines.push(`No nodes in node pool ${goQuote(NodePool)}`);
   for (const [datacenter, count] of sorted(metric.NodesAvailable)) {

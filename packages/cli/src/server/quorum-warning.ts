@@ -2,14 +2,14 @@ import type { AgentMember } from '@steppe/api';
 import { isAlive, needQuorum } from '../doctor/checks/quorum.js';
 
 interface Region {
-  /** Of the member's region, before it is marked. */
+  /** The servers of the member's region, before it is marked as left. */
   readonly members: readonly AgentMember[];
   /** The IDs of the voters; `undefined` if they cannot be read. */
   readonly voters: readonly string[] | undefined;
   readonly hasLeader: boolean | undefined;
 }
 
-/** What `force-leave` does not achieve for the quorum; `undefined` if there is nothing to add. */
+/** Returns a warning about the quorum after `force-leave`; `undefined` if none is needed. */
 export function quorumWarning(target: AgentMember, { members, voters, hasLeader }: Region): string | undefined {
   if (hasLeader === false && needQuorum(members)) {
     return 'the region has no leader. Removing a vote needs a quorum, so this command cannot restore one. Start the missing servers; if they are lost, run "steppe operator raft recover" on a remaining one';

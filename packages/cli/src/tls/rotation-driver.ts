@@ -30,7 +30,7 @@ interface RotationDriverOptions {
 
 /** Alternates between moving the servers to the next stage and renewing all clients, which also works for older clients. */
 export class RotationDriver {
-  /** The agents that `force` has passed over, with the reasons. */
+  /** The agents that `force` has skipped, with the reasons. */
   readonly skipped = new Map<string, string>();
   /** Whether the region may be between two CAs. */
   hasBegun = false;
@@ -46,14 +46,14 @@ export class RotationDriver {
   async run(): Promise<string> {
     const { force, days, connect, saveCas, print, clock } = this.#options;
     const { Replaces, Servers } = await this.#checkServers();
-    // A trial finds the clients that cannot follow while nothing has changed yet.
+    // A trial renewal finds the clients that cannot renew, before anything has changed.
     if (!this.hasBegun) await this.#renewClients();
     this.#stopUnlessForced();
     print(
       `${this.hasBegun ? 'Resuming the rotation' : 'Rotating the CA'}. These servers get the new key: ${Servers.join(', ')}`,
     );
     this.hasBegun = true;
-    // Servers that are further answer with their stage.
+    // Servers that are at a later stage answer with that stage.
     let wanted: Stage = 'trust';
     for (;;) {
       const step = { Replaces, Stage: wanted, Force: force, ...(days !== undefined && { Days: days }) };
@@ -133,7 +133,7 @@ export class RotationDriver {
       );
       return undefined;
     } catch (error) {
-      // That says nothing about the node, so `force` must not pass it over.
+      // This error says nothing about the node, so `force` must not skip it.
       if (error instanceof ConnectionFailed) throw error;
       return reasonOf(error);
     }

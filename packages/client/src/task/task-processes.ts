@@ -6,7 +6,7 @@ import { listNames, readText } from '../host/text-reader.js';
 
 export type TaskTrace = Pick<TaskStart, 'allocId' | 'taskName'> & Pick<RunningTask, 'handle'>;
 
-/** What the machine shows of a task, without the help of its driver. */
+/** The processes of a task, as found without its driver. */
 export interface TaskProcesses {
   /** `unknown` if no process can be attributed to the task, which may be a virtual machine, for example. */
   check(): Promise<'running' | 'ended' | 'unknown'>;
@@ -20,7 +20,7 @@ const PARENT = 1;
 /** Finds the processes that have a task's allocation ID and name in their environment, and their descendants. */
 export class TaskProcessesImpl implements TaskProcesses {
   readonly #variables: readonly string[];
-  /** It may have been reused, so it can prove the end of the task, but is never signaled. */
+  /** The pid may have been reused, so it can prove the end of the task, but is never signaled. */
   readonly #pid: number | undefined;
   #found: readonly ProcessId[] | undefined;
   #wasSeen = false;

@@ -8,7 +8,7 @@ import type { TaskProcesses, TaskTrace } from './task-processes.js';
 import type { TaskRecord } from './task-record.js';
 import { UnrecoveredTask } from './unrecovered-task.js';
 
-/** What a node has for tasks that their own driver does not recover. */
+/** The fallbacks for tasks that their own driver does not recover. */
 export interface RecoveryFallbacks {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Default: the processes of the machine are not searched. */

@@ -16,7 +16,7 @@ export const DNS_SETTINGS = {
   namespaces: strings('replace', { default: ['default'] }),
   /** On a server: the namespaces whose services every node may read with its own identity. */
   node_namespaces: strings('replace', { reload: true }),
-  /** With which a client agent reads the services, instead of its node's identity. */
+  /** The ACL token with which a client agent reads services, instead of its node's identity. */
   token: secret({ reload: true }),
   ttl: duration('0s', { zeroCounts: true }),
   /** Whether tasks get the agent as their name server. */

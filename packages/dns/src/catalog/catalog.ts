@@ -28,7 +28,7 @@ export interface CatalogDeps {
   readonly metrics: Metrics;
 }
 
-/** Gets what a catalog reads. */
+/** Receives the services that a catalog reads. */
 export interface CatalogMirror {
   /** @param names - `undefined` if the agent may not read the namespace */
   setNames(namespace: string, names: readonly string[] | undefined): void;

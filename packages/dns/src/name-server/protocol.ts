@@ -20,7 +20,7 @@ const SETTINGS = v.object({
   namespaces: TEXTS,
   ttlSeconds: v.number(),
   recursors: v.array(v.object({ host: v.string(), port: v.number() })),
-  /** Those of groups. */
+  /** The subnets of groups. */
   subnets: TEXTS,
 });
 

@@ -11,7 +11,7 @@ const schema = nodeRequest({
   /** Only for `instances`. */
   service: name,
   minIndex: count,
-  /** That of the state which the node knows; empty if it knows none. */
+  /** The epoch of the state that the node knows; empty if it knows none. */
   epoch: name,
 });
 

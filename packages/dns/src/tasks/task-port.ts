@@ -153,7 +153,7 @@ export class TaskPort {
     this.#link = undefined;
     this.#isListening = false;
     this.#onListening?.('the name server has ended');
-    // One that ends right after its start is replaced only by the ticker.
+    // A name server that exits right after its start is replaced only by the ticker.
     if (wasListening && !this.#isStopped) void this.#reconcile();
   }
 

@@ -15,7 +15,7 @@ export const LEAVE_REQUEST = v.object({
   id: v.string(),
   /** Only asks whether a server could leave. */
   isDryRun: v.boolean(),
-  /** Of a client's drain; 0 stops its allocations at once. */
+  /** The deadline of a client's drain; 0 stops its allocations at once. */
   deadlineMs: v.pipe(v.number(), v.minValue(0)),
 });
 

@@ -241,7 +241,7 @@ const DRAIN_RECORD = fields({
 /** The latest drain of a node, finished or not. */
 export interface DrainRecord extends Infer<typeof DRAIN_RECORD> {}
 
-/** What the introduction tokens of a node have established. */
+/** The record of a node's admission, from its introduction tokens. */
 export const NODE_ADMISSION = fields({
   /** The join token that admitted the node; empty if an operator created its introduction token. */
   joinTokenId: v.string(),

@@ -43,9 +43,9 @@ export interface ApiCall {
   readonly hops: number;
   /** Absent unless the request came directly by HTTP. */
   readonly connection?: CallerConnection | undefined;
-  /** Of a request forwarded to a server: the IP address of its caller, as the forwarding agent claims. */
+  /** For a request forwarded to a server, the caller's IP address as the forwarding agent claims it. */
   readonly forwardedFor?: string | undefined;
-  /** Of a forwarded request: the IP address of the agent that it came from. */
+  /** For a forwarded request, the IP address of the forwarding agent. */
   readonly forwardedBy?: string | undefined;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: AbortSignal;

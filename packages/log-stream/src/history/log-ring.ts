@@ -39,7 +39,7 @@ export interface LogRingOptions {
 export interface LogRingDeps {
   readonly clock: Clock;
   readonly metrics?: Metrics;
-  /** Told after each attempt whether lines can be written. */
+  /** Called after each write attempt, with whether lines can be written. */
   readonly onStatus?: (isWorking: boolean) => void;
 }
 

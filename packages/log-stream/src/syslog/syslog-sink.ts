@@ -31,7 +31,7 @@ export interface SyslogOptions {
 export interface SyslogDeps {
   readonly clock: Clock;
   readonly metrics?: Metrics;
-  /** Told after each attempt whether lines can be written. */
+  /** Called after each write attempt, with whether lines can be written. */
   readonly onStatus?: (isWorking: boolean) => void;
   /** Called once with the reason when lines start to get lost. */
   readonly onFailure: (reason: string) => void;

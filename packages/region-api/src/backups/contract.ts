@@ -20,7 +20,7 @@ const BACKUP_KEYS = named(
   }),
 );
 
-/** What `steppe backup` needs besides a snapshot. Specific to Steppe. */
+/** The routes that `steppe backup` needs besides the snapshot. Specific to Steppe. */
 export const BACKUPS_API = defineResource({
   name: 'backups',
   errors: BACKUP_ERRORS,

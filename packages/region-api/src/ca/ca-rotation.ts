@@ -26,7 +26,7 @@ interface CaRotationDeps {
 type Surveyed = CaStatus & { readonly server: RotatingServer };
 
 interface Survey {
-  /** The one that has got furthest comes first. */
+  /** The server at the latest stage comes first. */
   readonly servers: readonly Surveyed[];
   readonly absent: readonly string[];
   readonly regions: readonly string[];

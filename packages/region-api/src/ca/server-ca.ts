@@ -20,7 +20,7 @@ import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import { compareStages, STAGES, type Stage } from './stages.js';
 
-/** Callers of the API that trust only an earlier CA keep working for this many rotations. */
+/** API clients that trust only an earlier CA keep working for this many rotations. */
 const MAX_CROSS_SIGNED = 3;
 
 /** It contains the new key, so servers keep it in a private file, and never in the state. */
@@ -30,7 +30,7 @@ export const ROTATION = v.object({
   replaces: v.string(),
   certificate: v.string(),
   key: v.string(),
-  /** The new CA as signed by the old one, and so on. */
+  /** The chain of cross-signed CAs, starting with the new CA as signed by the old one. */
   chain: v.string(),
 });
 export type Rotation = v.InferOutput<typeof ROTATION>;

@@ -37,7 +37,7 @@ interface LoginTokensDeps {
 
 /** One JWT can be used many times, which must not fill the state. */
 const MAX_TOKENS = 100_000;
-/** A provider with many subjects must leave room for the other methods. */
+/** An identity provider with many subjects must leave room for the other methods. */
 const MAX_PER_METHOD = MAX_TOKENS / 2;
 
 /** The limit of OpenID Connect. */

@@ -17,7 +17,7 @@ export interface VerifiedSnapshot {
   readonly counts: Readonly<Record<'jobs' | 'nodes' | 'variables', number>>;
   /** The servers could not read these either. They must not keep the rest from being backed up. */
   readonly unreadableVariables: readonly string[];
-  /** The oldest one that never expires. */
+  /** The oldest management token that never expires. */
   readonly managementToken: Secret | undefined;
 }
 

@@ -11,7 +11,7 @@ export const departureMeta = (node: Node): Readonly<Record<string, string>> => (
   ...((node.schedulingEligibility === 'eligible' || returnsEligible(node)) && { on_return: 'eligible' }),
 });
 
-/** The node without that right, which any later decision about its eligibility ends. */
+/** Removes the node's right to undo its leave, which ends with any later change of its eligibility. */
 export const withoutReturn = (node: Node): Node =>
   node.lastDrain !== undefined && returnsEligible(node)
     ? { ...node, lastDrain: { ...node.lastDrain, meta: { message: DEPARTURE_MESSAGE } } }

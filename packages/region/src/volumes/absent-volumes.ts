@@ -25,16 +25,16 @@ import {
 interface ShortGroup {
   readonly job: Job;
   readonly group: TaskGroup;
-  /** What the scheduler found when it last tried to place it. */
+  /** The scheduler's metrics from its last attempt to place the group. */
   readonly failure: Evaluation['failedTgAllocs'][string] | undefined;
 }
 
 /** A job chooses how many volumes and allocations it has, and the search does not yield. */
 const MAX_REQUESTS = 8;
 const MAX_NAMES = 16;
-/** A volume that more nodes have is not the data of one of them. */
+/** A volume name that exists on more nodes than this is not treated as one node's data. */
 const MAX_LOCATIONS = 64;
-/** Those that pin a group to nodes. Others can be costly to check. */
+/** The operators that pin a group to nodes. Others can be costly to check. */
 const OPERANDS: ReadonlySet<string> = new Set(['=', '==', 'is', '!=', 'not', 'is_set', 'is_not_set']);
 const CONSTRAINED = 'excluded by a constraint';
 
@@ -68,7 +68,7 @@ export function withAbsentVolumes(reader: StateReader, evaluation: Evaluation, j
     const volume = absentVolume(reader, { job, group, failure });
     if (failure === undefined || volume === undefined) return [];
     const message = describeLocation(volume);
-    // That the other nodes lack the volume would invite creating an empty one.
+    // Reporting that the other nodes lack the volume would invite creating an empty one.
     const others = (failure.causes ?? []).filter(({ kind }) => kind !== 'volume' && kind !== 'nodes');
     const causes = [causeOf('absent-volume', 1, message, message + nodeSuffix(volume)), ...others];
     return [[group.name, { ...failure, causes }] as const];

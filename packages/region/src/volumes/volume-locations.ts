@@ -25,7 +25,7 @@ export const isVolumeTable = (table: string): boolean => VOLUME_TABLES.some(({ n
 export const locationsIndex = (reader: StateReader): number =>
   Math.max(...[NODES, ...VOLUME_TABLES].map((table) => reader.tableIndex(table)));
 
-/** Everywhere that the jobs of a namespace may have data under the name of a volume. */
+/** Finds all locations of the volumes with this name that the jobs of a namespace may use. */
 export function volumeLocations(
   reader: StateReader,
   { namespace, name }: Pick<DynamicVolume, 'namespace' | 'name'>,

@@ -12,7 +12,7 @@ import { readAgentData } from '../steps/agent-data.js';
 import { configOf, ownApi, type Installation } from '../steps/installation.js';
 import { deleteTree } from './delete-tree.js';
 
-/** The program provides these from the client's code, which knows what a node creates. */
+/** The app provides these functions from the client's code, which knows what a node creates. */
 export interface NodeCleanup {
   readonly readMountpoints: () => Promise<readonly string[]>;
   readonly uninstallNode: (
@@ -74,7 +74,7 @@ export async function deleteData(agent: Installation, host: SetupHost & NodeClea
   const connections = forgetConnection(`https://${formatEndpoint(ownApi(agent))}`, host);
   const remove = (directory: string, ...except: readonly string[]): readonly string[] =>
     realPaths([directory]).flatMap((root) => deleteTree(root, [...mounts, ...realPaths(except)]));
-  // What an interrupted run needs in order to continue goes last.
+  // The files that an interrupted run needs in order to resume are deleted last.
   remove(layout.dataDir, join(readAgentData(layout, host).directory, LEAVE_FILES.reply));
   remove(layout.keysDir, layout.record, layout.ca, layout.key);
   for (const file of [layout.config, layout.record]) rmSync(file, { force: true });

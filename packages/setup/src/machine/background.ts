@@ -27,7 +27,7 @@ const findHelpers = ({ dataDir }: Layout, title: string): readonly number[] =>
 
 export const findEtcdSupervisors = (layout: Layout): readonly number[] => findHelpers(layout, 'steppe-etcd-keeper');
 
-/** They outlive the agent and its last task for a while. */
+/** Helper processes outlive the agent and its last task for a while. */
 export async function stopClientHelpers(layout: Layout, host: SetupHost): Promise<void> {
   const helpers = ['steppe-name-server', 'steppe-task-supervisor'].flatMap((title) => findHelpers(layout, title));
   await Promise.all(helpers.map((pid) => stopProcess(pid, host, 'SIGKILL')));

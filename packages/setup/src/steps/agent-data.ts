@@ -7,14 +7,14 @@ import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
 import { configOf } from './installation.js';
 
-/** What an agent has stored about itself. The values are `undefined` until it has run, and after a wipe. */
+/** The identity that an agent has stored. The values are `undefined` until it has run, and after a wipe. */
 export interface AgentData {
   /** `server` or `client` in the data directory, unless the configuration names another. */
   readonly directory: string;
-  /** Of the server or the node. */
+  /** The ID of the server or the node. */
   readonly id: string | undefined;
   readonly node: NodeCredentials | undefined;
-  /** Of the region that the node follows. */
+  /** The ID of the region that the node follows. */
   readonly regionId: string | undefined;
   readonly etcdClusterId: string | undefined;
 }

@@ -14,7 +14,7 @@ import { readAgentData } from './agent-data.js';
 import { readTrustedCas, type Installation } from './installation.js';
 import { LEAVE_FIRST } from './membership.js';
 
-/** What a machine has learned from a server of its own region. */
+/** The answers of a server in the machine's own region. */
 export interface Contact {
   readonly server: Endpoint;
   /** `undefined` without a leader, and from an earlier release. */
@@ -67,7 +67,7 @@ export async function contactRegion(
   return { server, status, enrollment, issued: enrollment };
 }
 
-/** The node that a wiped client was keeps its name until it has missed its heartbeats. */
+/** A wiped client's former node keeps its name until it has missed its heartbeats. */
 async function untilNameIsFree(apply: () => Promise<Outcome>, { clock, print }: SetupHost): Promise<Outcome> {
   for (let attempt = 1; ; attempt += 1) {
     const outcome = await apply();

@@ -114,7 +114,7 @@ function reserveBootstrap({ pendingToken, bootstrapDigest }: Layout): void {
   createFile(bootstrapDigest, `${createHash('sha256').update(token).digest('hex')}\n`, 0o644);
 }
 
-/** Without its data, a single server founds an empty region, whose ACLs anybody could bootstrap. */
+/** Without its data, a single server creates an empty region, whose ACLs anybody could bootstrap. */
 function refoundIfEmpty({ layout, settings }: Installation, host: SetupHost): void {
   if (!settings.isSingle || isPresent(layout.pendingToken) || readAgentData(layout, host).id !== undefined) return;
   host.warn(`${layout.dataDir} has no state, so the region starts empty.`);

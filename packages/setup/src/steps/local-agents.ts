@@ -25,7 +25,7 @@ export function requireInstallations(dir: string | undefined, host: SetupHost): 
   });
 }
 
-/** What runs the agent; `undefined` if it is stopped. */
+/** Finds the runner of the agent; `undefined` if the agent is stopped. */
 export async function findRunner({ layout, settings }: Installation, host: SetupHost): Promise<Runner | undefined> {
   if (readBackgroundPid(layout) !== undefined) return 'background';
   if (await isUnitActive(layout, host)) return 'systemd';

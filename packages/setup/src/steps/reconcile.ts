@@ -32,7 +32,7 @@ interface Situation {
   readonly contact?: Contact | undefined;
 }
 
-/** What has to change for an agent to be in its region again. */
+/** The changes that an agent needs to rejoin its region. */
 interface Repair {
   readonly settings: Settings;
   /** Whether the agent runs, and its own region sees it. */
@@ -123,7 +123,7 @@ function peersOf({ earlier, survey, contact }: Situation): readonly string[] {
   if (role === 'client') return listed === undefined ? [] : serversOf(role, listed);
   const port = earlier.settings.serfPort;
   const own = new Set([earlier, survey].map(({ settings }) => formatEndpoint({ host: settings.address, port })));
-  // Without a leader nobody tells the port, which is usually the same on all servers.
+  // Without a leader the port cannot be looked up, but it is usually the same on all servers.
   const all = listed === undefined ? [formatEndpoint({ ...contact.server, port })] : serversOf(role, listed);
   return all.filter((peer) => !own.has(peer));
 }

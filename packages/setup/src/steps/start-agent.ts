@@ -106,13 +106,13 @@ async function untilReady(
   const fail = async (what: string): Promise<Error> =>
     failure(`The agent ${what}\n${await logExcerpt(layout, runner, host)}\nRemove the cause, and repeat this command.`);
   for (;;) {
-    const trouble = await findAgentProblem(installation, witness, host);
-    if (trouble === undefined) return;
+    const problem = await findAgentProblem(installation, witness, host);
+    if (problem === undefined) return;
     if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
     if (host.clock.monotonic() > deadline) {
       const advice = 'If the servers have moved, or have new keys, run `steppe join` with a new token.';
       throw await fail(
-        `is running, but not ready after ${READY_TIMEOUT_MS / 1_000} seconds: ${printable(trouble)}\n${advice}`,
+        `is running, but not ready after ${READY_TIMEOUT_MS / 1_000} seconds: ${printable(problem)}\n${advice}`,
       );
     }
     await sleep(host.clock, POLL_MS);

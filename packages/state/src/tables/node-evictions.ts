@@ -6,7 +6,7 @@ import { defineTable, type RowIndexes } from '../table/table.js';
 
 const EXPOSURE = fields({
   kind: v.picklist(EXPOSURE_KINDS),
-  /** Empty for what belongs to the node. */
+  /** Empty for secrets of the node itself. */
   namespace: v.string(),
   name: v.string(),
 });
@@ -20,7 +20,7 @@ const NODE_EVICTION_ROW = fields({
   evictedAtMs: v.number(),
   /** As in its `NodeSecret`. */
   certificateKeys: list<string>(v.string()),
-  /** Those that no other node used. */
+  /** The certificate keys that no other node used. */
   revokedKeys: list<string>(v.string()),
   revokedJoinTokenIds: list<string>(v.string()),
   /** If not, all join tokens that could have admitted it are revoked. */

@@ -45,7 +45,7 @@ function ofDrain({ Drain, LastDrain }: NodeListStub, details?: NodeDetails): Fin
   };
 }
 
-/** A node that is ready has a description under disk pressure. */
+/** A ready node under disk pressure says so in its status description. */
 const ofDescription = ({ StatusDescription }: NodeListStub): Finding | undefined =>
   StatusDescription ? { status: 'unhealthy', cause: shortened(StatusDescription, MAX_TEXT), sinceMs: 0 } : undefined;
 

@@ -36,7 +36,7 @@ export type Outcome = Finding | Gap;
 export interface Check {
   /** Stable, because people skip checks and route alerts by it. */
   readonly id: string;
-  /** One for each of its remedies. Each needs a test in test/src/remedies. */
+  /** One kind for each remedy of the check. Each needs a test in test/src/remedies. */
   readonly kinds?: readonly string[];
   /** Default: always. */
   readonly applies?: (facts: Facts) => boolean;

@@ -38,7 +38,7 @@ const MAX_DRIVERS = 16;
 
 const isConnected = ({ Status }: NodeListStub): boolean => Status === 'ready' || Status === 'initializing';
 
-/** The message outlasts a return, which makes the node eligible. */
+/** The drain's message remains after the node returns, but the node is then eligible. */
 const hasLeft = ({ LastDrain, SchedulingEligibility }: NodeListStub): boolean =>
   LastDrain?.Meta?.['message'] === DEPARTURE_MESSAGE && SchedulingEligibility === 'ineligible';
 

@@ -1,9 +1,9 @@
 import type { AgentMember } from '@steppe/api';
 
 export const REGION = 'the region';
-/** In the health of a server whose etcd member knows no leader. */
+/** Part of the health message of a server whose etcd member knows no leader. */
 export const NO_QUORUM = 'has no quorum';
-/** In the health of a server that has no state, and knows no other server. */
+/** Part of the health message of a server that has no state, and knows no other server. */
 export const UNJOINED = 'no cluster to join';
 export const GATHERING = 'waiting for servers to bootstrap';
 

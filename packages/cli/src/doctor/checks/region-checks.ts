@@ -42,7 +42,7 @@ const connectionFindings = ({ region: { address, health }, machine }: Facts): re
         },
       ];
 
-/** The connection may lead past the server on this machine, to a healthy one. */
+/** The saved connection may fail over from this machine's server to a healthy one. */
 const unjoinedFindings = ({ agents }: Facts['machine']): readonly LeaderDiagnosis[] =>
   agents.flatMap(({ health, paths }): readonly LeaderDiagnosis[] => {
     const results = valueOf(health) ?? [];
@@ -59,11 +59,11 @@ function leaderFindings({ region, machine }: Facts): readonly (LeaderDiagnosis |
   ];
   if ('missing' in leader) return ofAgent('no-server', `It reaches no server of the region: ${leader.missing}`);
   if (leader.value.address !== '') return [];
-  const trouble = health.value.map(({ message }) => message).join('\n');
-  if (trouble.includes(UNJOINED)) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
-  if (trouble.includes('on this server only'))
+  const healthText = health.value.map(({ message }) => message).join('\n');
+  if (healthText.includes(UNJOINED)) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
+  if (healthText.includes('on this server only'))
     return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
-  const { kind, cause } = outageOf(region, trouble);
+  const { kind, cause } = outageOf(region, healthText);
   const dataDir = machine.agents.find(({ role }) => role === 'server')?.dataDir;
   return [
     {
@@ -76,14 +76,14 @@ function leaderFindings({ region, machine }: Facts): readonly (LeaderDiagnosis |
   ];
 }
 
-function outageOf({ servers: members, voters }: RegionFacts, trouble: string): Outage {
+function outageOf({ servers: members, voters }: RegionFacts, healthText: string): Outage {
   const servers = valueOf(members);
   const gathering: Outage = { kind: 'gathering', cause: 'Fewer servers than bootstrap_expect have found each other' };
   const uncounted: Outage = {
     kind: 'lost-quorum',
     cause: 'Usually, a majority of the voters is down, or cannot be reached on port 4649',
   };
-  if (trouble.includes(GATHERING)) return gathering;
+  if (healthText.includes(GATHERING)) return gathering;
   if (servers === undefined) return uncounted;
   // Gossip omits voters that were forced to leave, or that it has not seen since a restart.
   const isCounted = needQuorum(servers) && voters !== undefined && voters.length > 0;
@@ -95,7 +95,7 @@ function outageOf({ servers: members, voters }: RegionFacts, trouble: string): O
     const cause = `The quorum is lost: ${share} are alive, and ${quorum} are needed. Failed: ${failed.join(', ')}`;
     return { kind: 'lost-quorum', cause };
   }
-  if (!isCounted && trouble.includes(NO_QUORUM)) return uncounted;
+  if (!isCounted && healthText.includes(NO_QUORUM)) return uncounted;
   if (!isCounted && servers.length < expectedOf(servers)) return gathering;
   return {
     kind: 'no-storage',

@@ -53,9 +53,9 @@ export interface InstalledAgent {
   readonly health: LocalAgent;
 }
 
-/** Of an agent that `init` or `join` has set up. */
+/** Facts about an agent that `init` or `join` has set up. */
 interface SetupFacts {
-  /** The value of their `-dir`, if they had one. */
+  /** The `-dir` that `init` or `join` was given, if any. */
   readonly dir: string | undefined;
   readonly hasLostData: boolean;
 }

@@ -7,7 +7,7 @@ const PROGRAM_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
 /** The command is looked for in every volume. */
 const MAX_STEPS = 64;
 
-/** What the root directory of a task contains. */
+/** The contents of a task's root directory. */
 export interface TaskRoot {
   readonly system: SystemView;
   readonly binds: readonly Bind[];

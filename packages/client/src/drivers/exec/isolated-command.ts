@@ -130,7 +130,7 @@ export function confine(
   if (!hasChrootEnv) return { launcher: [...drop, ...enter, ...init], prefix: [] };
   if (initTitle === undefined) return { launcher: drop, prefix: enter };
   // This init stays in the root with the node's programs. The kernel closes `/proc/1/root` to a task that lacks one of
-  // the init's capabilities, so the init gets a harmless one more.
+  // the init's capabilities, so the init gets an additional, harmless one.
   const guarded = dropPrivileges({ ...confinement, capabilities: [...confinement.capabilities, 'setpcap', 'lease'] });
   return {
     launcher: [...guarded, ...init, 'setpriv', ...exactly(entryCapabilities(confinement)), '--'],

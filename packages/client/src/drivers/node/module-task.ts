@@ -10,7 +10,7 @@ export interface ModuleTask {
   readonly title?: string;
 }
 
-/** What the driver tells the preload, in the variable `STEPPE_NODE_TASK`. */
+/** The settings that the driver passes to the preload in the variable `STEPPE_NODE_TASK`. */
 export interface PreloadSettings extends Omit<ModuleTask, 'args' | 'heartbeatMs'> {
   /** Heartbeat interval, short enough that one late heartbeat does no harm. */
   readonly beatMs: number;

@@ -19,7 +19,7 @@ export const pathInSandbox = (path: string): string => posix.join(FILES_DIR, pat
 export class NodeInstallation {
   #libraries: { readonly changedMs: number; readonly paths: Promise<readonly string[]> } | undefined;
 
-  /** Adds what a view lacks to run Node.js with a program of the driver. */
+  /** Adds the files that a view needs to run Node.js with a program of the driver. */
   async addTo(system: SystemView, program: string): Promise<SystemView> {
     const isMissing = (path: string): boolean => !system.reachesOwn(path) || !isPublic(realpathSync(path));
     const node = process.execPath;

@@ -10,7 +10,7 @@ import type { ModuleTask } from './module-task.js';
 import { heapFlags, nodeCommand, withLeastMemory } from './node-command.js';
 import { NODE_BIN_DIR, NodeInstallation, pathInSandbox } from './node-installation.js';
 
-/** What `node FILE` tries after the name. */
+/** The suffixes that `node FILE` tries. */
 const MODULE_SUFFIXES = ['', '.js', '/package.json', '/index.js'];
 
 /** Whether a handle is that of a sandboxed task. The job does not tell, because the node's default can change. */

@@ -1,4 +1,4 @@
-/** What the top-level code of a main module does, directly or through the functions that it uses. */
+/** The behaviour of a main module's top-level code, including the functions that it uses. */
 interface ProgramTraits {
   /** It calls its default export, or checks whether it is the main module. */
   readonly runsItself: boolean;

@@ -78,7 +78,7 @@ function jobEvent(
 
 function ofJob(row: JobRow, state: StateReader): readonly RecentEvent[] {
   const job = state.get(JOB_VERSIONS, jobVersionKey(row, row.version));
-  // Launches would push out everything else.
+  // The events of child jobs would push out everything else.
   if (job?.parentId !== '') return [];
   const message = job.stop ? 'Job stopped' : `Version ${row.version} submitted`;
   return [jobEvent(row, row.version, job.createIndex, { level: 'info', message, timeMs: job.submitTimeMs })];

@@ -9,7 +9,7 @@ interface Server {
   readonly id: string;
   readonly name: string;
   readonly address: string;
-  /** In the gossip pool. */
+  /** Its status in the gossip pool. */
   readonly status: string;
   readonly isSelf: boolean;
 }

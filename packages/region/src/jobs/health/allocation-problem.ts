@@ -29,7 +29,7 @@ export function allocationProblem(allocation: Allocation): AllocationProblem | u
   if (task === undefined) {
     return { status: 'unhealthy', task: cause?.task ?? '', reason, logsHelp: cause?.logsHelp ?? false };
   }
-  // A restart loop wears off in two steps.
+  // A job recovers from a restart loop in two steps.
   const untilMs = nextMs && (conditionAt(nextMs).state === 'shaky' ? conditionAt(nextMs).untilMs : nextMs);
   return {
     status: statusOf(state, cause),

@@ -19,7 +19,7 @@ export interface JobFacts {
   readonly deployments: Iterable<Deployment>;
   /** Why the job's pool and datacenters have no node for it; asked only for system jobs without allocations. */
   readonly missingNodes: () => string | undefined;
-  /** Whether the leader has not heard from a node; absent if it has from all. */
+  /** Whether a node is unheard; absent if no node is. */
   readonly isUnheard?: (nodeId: string) => boolean;
   readonly nowMs: number;
 }

@@ -71,7 +71,7 @@ export function idRefusal(
     : `its ID belongs to a former node with another secret; it needs another ID, or a token from "steppe node intro create" for that node's name and pool`;
 }
 
-/** What to store about the tokens of a node that is being registered. */
+/** Builds the admission record of a node that is being registered. */
 export function nextAdmission(reader: StateReader, applicant: Applicant, nowMs: number): Node['admission'] {
   const { node, token } = applicant;
   const stored = storedAdmission(reader, node.id);

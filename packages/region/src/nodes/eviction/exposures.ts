@@ -17,7 +17,7 @@ import { jobVersion, readJob } from '../../scheduling/job-rows.js';
 /** Jobs choose the names, and the list must fit into one transaction. */
 const MAX_NAME_LENGTH = 200;
 
-/** What a node could read through the allocations that the state still has, whether they run or not; sorted. */
+/** Lists the secrets that a node could read through its stored allocations, running or not; sorted. */
 export function exposuresOf(reader: StateReader, nodeId: string): readonly Exposure[] {
   const distinct = new Map<string, Exposure>();
   for (const { kind, namespace, name } of findExposures(reader, nodeId)) {
@@ -44,7 +44,7 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
     nodeId,
   )) {
     const job = jobVersion(reader, { namespace, id }, jobModifyIndex) ?? readJob(reader, { namespace, id });
-    // Launches have the identity of their parent.
+    // Child jobs have the identity of their parent.
     const jobId = job?.parentId || id;
     yield { kind: 'job', namespace, name: jobId };
     const tasks = job?.taskGroups.find(({ name }) => name === group)?.tasks;

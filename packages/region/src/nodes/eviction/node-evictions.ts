@@ -32,7 +32,7 @@ interface NodeEvictionsDeps {
   readonly logger: Logger;
 }
 
-/** An eviction, and what has become of the machine's certificate. */
+/** An eviction, and the status of the machine's certificate. */
 export interface EvictionReport extends NodeEviction {
   readonly certificate: 'revoked' | 'shared' | 'server' | 'unknown';
   /** The IDs of the registered nodes that use its certificate. */
