@@ -18,11 +18,13 @@ test('resources.ts lists every directory with a contract', () => {
 
 test('list.ts has the contract of every resource', () => {
   const constant = (name: string): string => `${name.toUpperCase().replaceAll('-', '_')}_API`;
+  // The list is a released tuple, so its members keep their positions.
+  const known = new Set([...RESOURCE_CONTRACTS.map(({ name }) => name), ...listed]);
   const generated = [
     '// Generated from ../resources.ts by list.test.ts; run it with UPDATE_DOCS=1.',
     ...listed.map((name) => `import { ${constant(name)} } from '../${name}/contract.js';`),
     '\nexport const RESOURCE_CONTRACTS = [',
-    ...listed.map((name) => `  ${constant(name)},`),
+    ...Array.from(known, (name) => `  ${constant(name)},`),
     '] as const;\n',
   ].join('\n');
   const file = new URL('contracts/list.ts', source);
