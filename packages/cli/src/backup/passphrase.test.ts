@@ -1,4 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { createTempDirectory } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { readPassphrase } from './passphrase.js';
 
@@ -31,3 +34,12 @@ test('without a terminal, the variable is needed', async () => {
     'x',
   );
 });
+
+test.each(['utf8', 'utf16le'] as const)(
+  'a file in %s with a byte order mark gives the typed passphrase',
+  async (encoding) => {
+    const file = join(createTempDirectory(), 'passphrase');
+    writeFileSync(file, '\uFEFFcorrect horse\r\n', encoding);
+    expect(await readPassphrase(file, io, 'encrypt')).toBe('correct horse');
+  },
+);

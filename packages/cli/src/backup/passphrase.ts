@@ -1,3 +1,4 @@
+import { decodeText } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
@@ -22,7 +23,7 @@ export async function readPassphrase(file: string | undefined, io: Io, use: 'enc
 
 async function readFrom(file: string): Promise<string> {
   try {
-    return (await readFile(file, 'utf8')).replace(/\r?\n$/, '');
+    return decodeText(await readFile(file)).replace(/\n$/, '');
   } catch (error) {
     throw new Error(`Error reading the passphrase from ${file}: ${fileProblem(file, error)}`, { cause: error });
   }
