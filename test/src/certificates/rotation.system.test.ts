@@ -8,6 +8,8 @@ const reader = new PageReader(hosts);
 const run = (line: string): Promise<string> => reader.on('server-1', line);
 
 const SAVED_CA = '~/.config/steppe/connection-ca.pem';
+const RESUME = 'resume it with `steppe tls ca rotate`';
+const HEALTH = 'steppe operator api /v1/agent/health';
 const CONNECTIONS = `ss -Htn state established '( sport = :4647 or sport = :4649 )' | awk '{ print $3, $4 }' | sort`;
 /** Writes through every agent, as a caller that knows only the first CA. */
 const REQUESTS = `while [ ! -e enough ]; do for host in 11 12 13 21; do
@@ -32,6 +34,7 @@ async function expectOneCa(): Promise<void> {
     expect(JSON.parse(await run(`curl -sS --cacert ${SAVED_CA} https://10.0.0.${host}:4646/v1/join/ca`)).CA).toBe(ca);
   }
   await reader.on('server', 'test ! -e /var/lib/steppe/tls/rotation.json');
+  expect(await run(HEALTH)).not.toContain(RESUME);
 }
 
 const reason = whyNoHosts();
@@ -63,6 +66,7 @@ skipUnless(
     await reader.on('server', `${CONNECTIONS} > before; test -s before`);
     await run(`(${REQUESTS}) > /dev/null 2>&1`);
     await rotateUntil('2/3');
+    expect(await run('steppe doctor -json || true')).toContain(RESUME);
     expect(await run('steppe tls ca rotate')).toMatch(/Resuming[^]*has a new CA[^]*steppe backup/);
     const replies = await run('touch enough; until [ -e ended ]; do sleep 0.1; done; cat replies');
     expect(
@@ -88,9 +92,14 @@ skipUnless(
     await rotateUntil('1/3');
     await run('steppe operator raft transfer-leadership -peer-address=10.0.0.12:4647');
     await run('systemctl restart steppe');
+    await run(`${HEALTH} | grep -F '${RESUME}'`);
     expect(await run('steppe tls ca rotate')).toContain('Resuming');
     await expectOneCa();
     await reader.on('server-3 and client', 'steppe operator api /v1/status/leader');
+    // The header is made of the gossip tag `https_addr` of each server.
+    expect(await run(`curl -sSi --cacert ${SAVED_CA} https://10.0.0.11:4646/v1/status/leader`)).toContain(
+      'X-Steppe-Servers: https://10.0.0.11:4646 https://10.0.0.12:4646 https://10.0.0.13:4646',
+    );
   });
 
   test('names agents that are off, leaves them out with -force, and join brings them back', async () => {

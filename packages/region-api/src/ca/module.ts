@@ -1,6 +1,7 @@
+import { Reloadable } from '@steppe/agent-core/di';
 import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
 import { json } from '@steppe/http';
-import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import type { HandlersOf } from '../resource.js';
 import { CaRotation } from './ca-rotation.js';
@@ -13,6 +14,8 @@ export const caModule = new ContainerModule(({ bind }) => {
     { reloader: Reloader, issuer: CertificateIssuer, clock: Clock, logger: namedLogger('agent.tls') },
     (deps) => new ServerCa(deps),
   );
+  bind(Startable).toService(ServerCa);
+  bind(Reloadable).toService(ServerCa);
   provide(
     bind(CA_API.handlers),
     { rotation: CaRotation, issuer: CertificateIssuer },

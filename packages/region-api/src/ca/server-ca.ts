@@ -1,3 +1,4 @@
+import type { Reloadable } from '@steppe/agent-core';
 import {
   checkReplaceable,
   issuingCaOf,
@@ -11,7 +12,7 @@ import { createCa, createCertificateRequest } from '@steppe/certificates';
 import { caPin, certificatesIn, crossSign, issuerIn, openCa, pinnedCa } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import type { Clock, Logger } from '@steppe/runtime';
+import type { Clock, Logger, Startable } from '@steppe/runtime';
 import { replaceFile, syncDirectory } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { existsSync } from 'node:fs';
@@ -22,6 +23,9 @@ import { compareStages, STAGES, type Stage } from './stages.js';
 
 /** API clients that trust only an earlier CA keep working for this many rotations. */
 const MAX_CROSS_SIGNED = 3;
+
+const UNFINISHED =
+  'the rotation of the CA is not finished: unless it is running, resume it with `steppe tls ca rotate`';
 
 /** It contains the new key, so servers keep it in a private file, and never in the state. */
 export const ROTATION = v.object({
@@ -50,13 +54,31 @@ interface ServerCaDeps {
 }
 
 /** Takes the TLS files of this server through a rotation. They work together after each single write. */
-export class ServerCa {
+export class ServerCa implements Startable, Reloadable {
+  readonly name = 'ca-rotation';
+  readonly phase = 'work';
+  readonly usesTlsFiles = true;
   readonly #deps: ServerCaDeps;
   readonly #file: string;
 
   constructor(deps: ServerCaDeps) {
     this.#deps = deps;
     this.#file = join(deps.reloader.config.dataDir, 'tls', 'rotation.json');
+  }
+
+  start(): Promise<void> {
+    return this.reload();
+  }
+
+  stop(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** Updates the warning in the agent's health. Each stage ends with a reload of the TLS files. */
+  async reload(): Promise<void> {
+    // If the files are unreadable, the command says why.
+    const isUnfinished = await this.readRotation().then(Boolean, () => true);
+    this.#deps.logger.faults?.set(this, isUnfinished ? UNFINISHED : undefined);
   }
 
   /** Never rejects. */
@@ -125,6 +147,8 @@ export class ServerCa {
     await mkdir(directory, { recursive: true, mode: 0o700 });
     await syncDirectory(dirname(directory));
     await replaceFile(this.#file, JSON.stringify(rotation));
+    // No reload follows a stage that fails.
+    this.#deps.logger.faults?.set(this, UNFINISHED);
   }
 
   /** The new CA comes first, because join tokens pin the first one that fits. Unrelated CAs stay. */
