@@ -40,7 +40,7 @@ test('removing a CA closes only the connections that depend on it', async () => 
       accepted.push(socket);
       trust.add(socket, ca);
     }
-    await trust.update(next.certificate);
+    expect([await trust.update(ca), await trust.update(next.certificate)]).toEqual([false, true]);
     expect(accepted.map(({ destroyed }) => destroyed)).toEqual([true, false, false]);
   } finally {
     for (const socket of accepted) socket.destroy();

@@ -106,14 +106,14 @@ test('the CA changes in three rounds, without a file being copied to a client', 
   const round = async (file: 'ca' | 'ca-key', text: string): Promise<void> => {
     writeFileSync(server.file(file), text);
     for (const query of ['', `?node_id=${id}`]) {
-      await eventually(async () =>
-        expect(await server.call(`/v1/agent/tls/renew${query}`, { body: {}, ca: both })).toMatchObject({ status: 200 }),
-      );
+      expect(await server.call(`/v1/agent/tls/renew${query}`, { body: {}, ca: both })).toMatchObject({ status: 200 });
     }
   };
+  await eventually(async () => expect((await server.call(`/v1/client/stats?node_id=${id}`)).status).toBe(200));
   await round('ca', both);
   expect(read(node, 'ca')).toBe(both);
   await round('ca-key', next.key);
+  // This round closes the node's connection, so its renewal has to wait for the next one.
   await round('ca', next.certificate);
   expect(read(node, 'ca')).toBe(next.certificate);
   for (const each of [server, node]) {

@@ -46,7 +46,7 @@ export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly 
 /** When the node connected to that server, Unix milliseconds; `null` if it is not connected. */
 export const StatusHasNodeConnection = defineRpcMethod<
   { readonly nodeId: string },
-  { readonly establishedMs: number | null }
+  { readonly establishedMs: number | null; readonly isReconnecting?: boolean }
 >('Status.HasNodeConn', { callers: ['server'] });
 
 const option = v.exactOptional(v.boolean());

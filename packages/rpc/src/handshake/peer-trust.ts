@@ -22,11 +22,17 @@ export class PeerTrust {
     this.#check(socket);
   }
 
-  /** Closes the connections whose peers none of these CAs has certified. */
-  async update(bundle: string): Promise<void> {
+  /** Closes the connections whose peers none of these CAs has certified. @returns whether there were any */
+  async update(bundle: string): Promise<boolean> {
     this.#current = bundle;
+    let hasClosed = false;
     // A server has thousands of connections, and verifying them at once would stall it.
-    for (const socket of this.#bundles.keys()) if (this.#check(socket)) await setImmediate();
+    for (const socket of this.#bundles.keys()) {
+      if (!this.#check(socket)) continue;
+      hasClosed ||= socket.destroyed;
+      await setImmediate();
+    }
+    return hasClosed;
   }
 
   /** @returns whether the peer had to be verified */

@@ -150,10 +150,13 @@ export class RpcServer implements Startable {
     await closed;
   }
 
-  /** Closes the connections of peers whose CA is no longer trusted. Call it after each change of the CAs. */
-  async closeUntrusted(): Promise<void> {
+  /**
+   * Closes the connections of peers whose CA is no longer trusted. Call it after each change of the CAs.
+   * @returns whether there were any
+   */
+  async closeUntrusted(): Promise<boolean> {
     const tls = this.#deps.security.tls?.();
-    if (tls !== undefined) await this.#trust.update(String(tls.ca));
+    return tls !== undefined && this.#trust.update(String(tls.ca));
   }
 
   #createClientQuotas(): ClientQuotas {

@@ -35,10 +35,10 @@ const EAST = ['10.0.1.1', '10.0.1.2'].map((address, i) => {
  * respond.
  */
 function region(connected: Partial<Record<Name, number>>, down: readonly Name[] = []) {
+  const clock = new SimClock();
   const servers = new Map(NAMES.map((name) => [addressOf(name), server(name)]));
 
   function server(name: Name) {
-    const establishedMs = connected[name];
     const rpc = {
       call: async (address: string, method: { readonly name: string }, request: unknown) => {
         if (down.some((each) => addressOf(each) === address)) throw new Error('connection refused');
@@ -51,19 +51,21 @@ function region(connected: Partial<Record<Name, number>>, down: readonly Name[] 
       membership: { members: () => [...NAMES.map(memberOf), ...EAST] },
     });
     const sessions = {
-      get: (id: string) => (id === NODE && establishedMs !== undefined ? { establishedMs } : undefined),
+      get: (id: string) => (id === NODE && name in connected ? { establishedMs: connected[name] } : undefined),
+      list: () => (name in connected ? [{ peer: { id: NODE } }] : []),
     };
     const connections = new NodeConnections({
       region: 'global',
       sessions: sessions as unknown as ReverseSessions,
       peers,
       rpc,
+      clock,
       logger: new RecordingLogger(),
     });
     const { endpoints } = new ClusterEndpoints({
       serverId: name,
       leadership: {} as Leadership,
-      clock: new SimClock(),
+      clock,
       nodes: {} as NodeRegistry,
       admission: {} as never,
       allocations: {} as NodeAllocations,
@@ -91,11 +93,14 @@ function region(connected: Partial<Record<Name, number>>, down: readonly Name[] 
       connections,
       random: new SeededRandom(1),
     });
-    return { endpoints, targets };
+    return { endpoints, targets, connections };
   }
 
-  return async (asked: Name, wanted = { nodeId: NODE, region: '' }) =>
+  const resolve = async (asked: Name, wanted = { nodeId: NODE, region: '' }) =>
     servers.get(addressOf(asked))?.targets.resolve({ serverId: '', unnamed: 'server', ...wanted });
+  const reload = (name: Name, hasClosed: boolean) =>
+    servers.get(addressOf(name))?.connections.expectReconnects(async () => hasClosed);
+  return Object.assign(resolve, { clock, reload });
 }
 const serverAt = (name: Name) => ({ kind: 'server', address: addressOf(name), region: 'global' });
 
@@ -117,6 +122,32 @@ test.each([
 ] as const)('there is no path to a node if %s', async (_, connected, down) => {
   const error: unknown = await region(connected, down)('a').catch((failure: unknown) => failure);
   expect(new TableErrorMapper().map(error)).toMatchObject({ status: 404, text: 'No path to node' });
+});
+
+test('every server waits for a node whose connection was closed with its CA, wherever it returns', async () => {
+  const connected: Partial<Record<Name, number>> = { b: 1 };
+  const resolve = region(connected);
+  await resolve.reload('b', true);
+  delete connected.b;
+  await resolve.reload('b', false);
+  const found = Promise.all(NAMES.map((name) => resolve(name)));
+  await resolve.clock.advance(1_000);
+  connected.c = 2;
+  await resolve.clock.advance(1_000);
+  expect(await found).toEqual([serverAt('c'), serverAt('c'), { kind: 'node', nodeId: NODE }]);
+});
+
+test.each([
+  [true, 11_000],
+  [false, 0],
+])('if a reload has closed connections (%s), the wait for a node ends within %i ms', async (hasClosed, ms) => {
+  const connected: Partial<Record<Name, number>> = { b: 1 };
+  const resolve = region(connected);
+  await resolve.reload('b', hasClosed);
+  delete connected.b;
+  const failure = resolve('a').catch((error: unknown) => error);
+  await resolve.clock.advance(ms);
+  expect(await failure).toMatchObject({ code: 'NODE_UNREACHABLE' });
 });
 
 test('a request for another region goes to any of its servers, and to the next one if that is unreachable', async () => {

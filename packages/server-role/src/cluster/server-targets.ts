@@ -122,8 +122,8 @@ export class ServerTargets implements TargetResolver {
     const [, major, minor] = /^(\d+)\.(\d+)/.exec(known.attributes['nomad.version'] ?? '') ?? [];
     if (major === undefined) throw apiError('NODE_VERSION_UNKNOWN');
     if (Number(major) === 0 && Number(minor) < 8) throw apiError('NODE_RPC_UNSUPPORTED');
+    const address = await connections.waitFor(nodeId);
     if (connections.isConnected(nodeId)) return { kind: 'node', nodeId };
-    const address = await connections.find(nodeId);
     if (address === undefined) throw apiError('NODE_UNREACHABLE');
     return { kind: 'server', address, region: identity.region };
   }

@@ -9,6 +9,7 @@ import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import * as v from 'valibot';
 import { ServerPeers } from '../cluster/server-peers.js';
+import { NodeConnections } from '../rpc/node-connections.js';
 
 const CaReportStatus = defineRpcMethod<null, CaReport>('CA.Report', { callers: ['server'], schema: v.null() });
 const CaApply = defineRpcMethod<Rotation, null>('CA.Apply', { callers: ['server'], schema: ROTATION });
@@ -42,14 +43,14 @@ export const caRotationModule = new ContainerModule(({ bind }) => {
   }));
   provide(
     bind(Reloadable),
-    { server: RpcServer, certificates: RpcCertificates },
-    ({ server, certificates }): Reloadable => ({
+    { server: RpcServer, certificates: RpcCertificates, connections: NodeConnections },
+    ({ server, certificates, connections }): Reloadable => ({
       name: 'rpc-connections',
       usesTlsFiles: true,
       reload: async (config) => {
         // The order of reloads depends on how an app lists its modules.
         await certificates.reload(config);
-        await server.closeUntrusted();
+        await connections.expectReconnects(() => server.closeUntrusted());
       },
     }),
   );

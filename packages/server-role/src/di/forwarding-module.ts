@@ -23,10 +23,10 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
       sessions: ReverseSessions,
       peers: ServerPeers,
       rpc: RpcClient,
+      clock: Clock,
       logger: namedLogger('nomad'),
     },
-    ({ identity, sessions, peers, rpc, logger }) =>
-      new NodeConnections({ region: identity.region, sessions, peers, rpc, logger }),
+    ({ identity, ...deps }) => new NodeConnections({ region: identity.region, ...deps }),
   );
   provide(
     bind(NodeTokens),

@@ -124,6 +124,7 @@ export class ClusterEndpoints implements RpcContribution {
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
       rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
         establishedMs: connections.establishedMs(nodeId) ?? null,
+        ...(connections.isReconnecting(nodeId) && { isReconnecting: true }),
       })),
       // Checked before the call is forwarded, because the leader then sees only a server.
       rpcEndpoint(NodeRegister, (request, context) =>
