@@ -19,7 +19,7 @@ const JOB = `job "web" {
     }
   }
 }`;
-const UNHEARD_NODES = `nodes?filter=${encodeURIComponent('StatusDescription contains "Not heard from"')}`;
+const UNHEARD_NODES = `nodes?filter=${encodeURIComponent('Unheard == true')}`;
 const BY_HAND = `setsid steppe agent -server -bootstrap-expect=2 -data-dir=/var/lib/other -retry-join=10.0.0.12 \
   -encrypt=cg8StVXbQJ0gPvMd9o7yrg== >other.log 2>&1 &`;
 

@@ -1,4 +1,5 @@
 import { encodeNode, encodeNodeStub, type Node } from '@steppe/domain';
+import { isUnheard } from '@steppe/domain/internal';
 import { REQUEST_SLICER, SharedSteps, type SliceOptions, type Steps } from '@steppe/runtime/internal';
 import { NODES, type ListQuery, type StateSnapshot } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
@@ -36,7 +37,12 @@ function* pageIn(snapshot: StateSnapshot, query: ListQuery): Steps<NodePage> {
 }
 
 /** Fields available to filters: those of the complete node, and those that only exist in the list. */
-const nodeFields = (node: Node): object => ({ ...encodeNodeStub(node), ...encodeNode(node) });
+const nodeFields = (node: Node): object => ({
+  ...encodeNodeStub(node),
+  ...encodeNode(node),
+  // Replies omit it when it is false, and a filter fails on a missing field.
+  Unheard: isUnheard(node),
+});
 
 function cachedFields(node: Node): object {
   const fields = FIELDS.get(node) ?? nodeFields(node);

@@ -58,8 +58,7 @@ export function urgencyOf(node: Described): number {
 
 /** The filter expression for the nodes with a status. `draining` includes those that went down during their drain. */
 export function statusFilter(status: string): string {
-  // A filter fails on the nodes that lack the field `Unheard`.
-  if (status === 'unheard') return 'StatusDescription contains "Not heard from"';
+  if (status === 'unheard') return 'Unheard == true';
   if (status === 'draining') return 'Drain == true';
   if (status === 'ready' || status === 'initializing') {
     return `${equals('Status', status)} and SchedulingEligibility == "eligible"`;
