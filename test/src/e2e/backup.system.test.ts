@@ -100,6 +100,8 @@ skipUnless(
     await reader.on('alder and birch', 'systemctl poweroff');
     await reader.powerOn('alder');
     expect(await reader.refused('alder', `${RESTORE} -single`)).toContain('pass -replace');
+    const mistyped = await reader.refused('alder', `${RESTORE} -single -replace -name=a/b -address=10.0.0.99`);
+    expect(mistyped).toContain('Nothing was changed, because of these 2 problems');
     expect(await reader.on('alder', `${RESTORE} -single -replace`)).toContain('Moved /var/lib/steppe');
     expect(await steppe('alder', 'var get app/db')).toContain('sesame');
   });

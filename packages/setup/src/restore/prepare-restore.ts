@@ -7,9 +7,11 @@ import { isPresent, moveAside, readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
 import { readAgentData } from '../steps/agent-data.js';
+import { founderSettings } from '../steps/found-region.js';
 import { ownApi, readInstallation, type Installation } from '../steps/installation.js';
 import { findRunner, stopAgent } from '../steps/local-agents.js';
-import type { Backup } from './backup.js';
+import { checkReplacement } from '../steps/survey.js';
+import { settingsFrom, type Backup } from './backup.js';
 
 /**
  * Makes sure that `init` finds no server on this machine, or the one that it has set up from this backup.
@@ -44,6 +46,8 @@ export async function prepareRestore(
       remedy: `${hasState ? 'Try `steppe start` and `steppe doctor` first. ' : ''}If its region is lost, pass -replace.`,
     });
   }
+  const wanted = { ...founderSettings(flags, host), ...settingsFrom(backup, flags) };
+  refuseIfAny(await checkReplacement({ layout, flags, earlier, wanted }, host));
   await retireServer(earlier, host);
   return true;
 }

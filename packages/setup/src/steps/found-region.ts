@@ -9,7 +9,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { CLOCK_REMEDY, implausibleClock } from '../plan/clock.js';
 import { withoutFounding } from '../plan/configuration.js';
 import type { Layout } from '../plan/layout.js';
-import { settingsOf } from '../plan/settings.js';
+import { settingsOf, type Settings } from '../plan/settings.js';
 import { keysFrom, settingsFrom, type Backup } from '../restore/backup.js';
 import { readAgentData } from './agent-data.js';
 import { generateKeys, issueLocally, randomKey, readBackupKeys, type FoundingKeys } from './founding-keys.js';
@@ -35,14 +35,8 @@ export async function foundRegion(
       remedy: `\`steppe start\` starts its agent. ${LEAVE_FIRST}`,
     });
   }
-  const defaults = { name: host.hostName, address: privateAddress(host.interfaces) ?? '' };
   const dnsNamespaces = earlier?.settings.dnsNamespaces ?? ['default'];
-  const wanted = {
-    ...settingsOf(flags, defaults),
-    isFirst: true,
-    dnsNamespaces,
-    ...(backup && settingsFrom(backup, flags)),
-  };
+  const wanted = { ...founderSettings(flags, host), dnsNamespaces, ...(backup && settingsFrom(backup, flags)) };
   const survey = await surveyMachine({ layout, flags, earlier, wanted }, host);
   const given = backup ? { keys: keysFrom(backup), problems: [] } : readGivenKeys(flags, earlier, host);
   const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(given.keys?.ca ?? '') };
@@ -67,6 +61,11 @@ export async function foundRegion(
   if (survey.wantsStart && isPresent(layout.pendingToken)) forbidFounding(layout);
   return installation;
 }
+
+export const founderSettings = (flags: InitFlags, host: SetupHost): Settings => ({
+  ...settingsOf(flags, { name: host.hostName, address: privateAddress(host.interfaces) ?? '' }),
+  isFirst: true,
+});
 
 async function createServer(
   { layout, survey, keys: given }: { layout: Layout; survey: Survey; keys: FoundingKeys | undefined },

@@ -70,6 +70,23 @@ export async function surveyMachine(subject: Subject, host: SetupHost): Promise<
   return { settings: isRepeat ? settings : { ...settings, ...found }, problems, running, wantsSystemd, wantsStart };
 }
 
+/** The problems of a new server that can be found while the server that it replaces is still in place. */
+export async function checkReplacement(
+  subject: Subject & { readonly earlier: Installation },
+  host: SetupHost,
+): Promise<readonly Problem[]> {
+  const { layout, flags, earlier, wanted: settings } = subject;
+  const etcd = settings.isSingle ? {} : await findEtcd(settings, host);
+  const running = await findRunner(earlier, host);
+  return [
+    ...invalidSettings(settings),
+    // The ports are checked later if the old server may still hold them.
+    ...(await checkListening({ ...subject, earlier: undefined, settings, running })),
+    ...(etcd.problem === undefined ? [] : [etcd.problem]),
+    ...(flags.systemd === true ? checkSystemd(layout, { isRepeat: false, programs: [] }, host) : []),
+  ];
+}
+
 async function relocate(settings: Settings, { flags, route }: Subject, host: SetupHost): Promise<Settings> {
   const canBind = (await findAddressProblem(settings.bind)) === undefined;
   return relocated(settings, flags, { interfaces: host.interfaces(), canBind, route });
@@ -117,7 +134,8 @@ async function checkListening({
     const cause = bind === former ? `${problem}, which is the bind_addr in ${layout.config}.` : `${problem}.`;
     return [{ cause, remedy: ADDRESS_REMEDY }];
   }
-  const holdsPorts = running !== undefined && (bind === former || [bind, former].some(isWildcard));
+  const holdsPorts =
+    running !== undefined && (earlier === undefined || bind === former || [bind, former].some(isWildcard));
   return holdsPorts ? [] : checkPorts(layout, settings, earlier !== undefined);
 }
 
