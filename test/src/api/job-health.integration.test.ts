@@ -128,3 +128,28 @@ test('names the next launch of a periodic job in its time zone, until it is stop
   expect(await agent.get('/v1/job/yearly/health', 'root')).not.toHaveProperty('NextLaunch');
   expect(await agent.get('/v1/job/clash/health', 'root')).not.toHaveProperty('NextLaunch');
 });
+
+test('only readers of nodes learn which absent node has the volume that a job waits for', async () => {
+  const hostVolumes = { data: { path: '/data', readOnly: false } };
+  const node = nodeOf('abcdef12-0000-4000-8000-000000000002', { name: 'hidden-node', status: 'down', hostVolumes });
+  await agent.state.transact((tx) => tx.put(NODES, node));
+  const Job = sampleJob('db', group({ Volumes: { data: { Name: 'data', Type: 'host', Source: 'data' } } }));
+  const { EvalID }: { readonly EvalID: string } = (await agent.put('/v1/jobs', { Job }, 'root')).json();
+  await eventually(async () =>
+    expect(await agent.get(`/v1/evaluation/${EvalID}`, 'root')).toMatchObject({ Status: 'complete' }),
+  );
+  await eventually(async () => expect(await ids('status=failing')).toEqual(['db']));
+  const nameOrId = /hidden-node|abcdef12/;
+  for (const path of ['job/db/health', 'jobs/health', 'job/db/evaluations', `evaluation/${EvalID}`, 'job/db/plan']) {
+    const options = path.endsWith('plan') && { method: 'PUT', body: JSON.stringify({ Job }) };
+    // A reply that is cached for one caller must not reach the next.
+    expect((await agent.request(`/v1/${path}`, { ...options, token: 'root' })).text).toContain('hidden-node');
+    const { text } = await agent.request(`/v1/${path}`, { ...options, token: 'author' });
+    expect(text).toContain('is on a node that is down');
+    expect(text).not.toMatch(nameOrId);
+  }
+  for (const path of ['evaluations', 'jobs/statuses'])
+    expect(JSON.stringify(await agent.get(`/v1/${path}`, 'author'))).not.toMatch(nameOrId);
+  const guess = `filter=${encodeURIComponent('Reason contains "hidden-node"')}`;
+  expect([await ids(guess), await ids(guess, 'author')]).toEqual([['db'], []]);
+});
