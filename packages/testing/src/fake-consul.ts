@@ -20,7 +20,7 @@ export class FakeConsul {
   readonly services = new Map<string, Entry>();
   readonly checks = new Map<string, { CheckID: string; ServiceID: string; Status: string; Output: string }>();
   /** Paths that are answered with this text and status 403. */
-  refused: { readonly path: RegExp; readonly text: string } | undefined;
+  refused: { readonly path: RegExp; readonly text: string; readonly status?: number } | undefined;
   readonly #tls: ServerOptions | undefined;
   #server: MockServer | undefined;
 
@@ -54,7 +54,7 @@ export class FakeConsul {
     this.requests.push({ method, path, ...(body !== undefined && { body }) });
     this.tokens.add([headers['x-consul-token']].flat()[0]);
     if (this.refused?.path.test(path) === true) {
-      response.writeHead(403).end(this.refused.text);
+      response.writeHead(this.refused.status ?? 403).end(this.refused.text);
       return;
     }
     const reply = this.#replyTo(path.replace(/\?.*/, ''), body);

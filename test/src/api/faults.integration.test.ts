@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { Cluster } from '../kit/cluster.js';
-import { embedServer, type ConfiguredAgent } from '../kit/configured-agent.js';
+import { embedServer, embedSingleNode, type ConfiguredAgent } from '../kit/configured-agent.js';
 
 const cluster = new Cluster();
 afterEach(() => cluster.stop());
@@ -28,6 +28,19 @@ test('a part that cannot work is a warning without details, until it recovers', 
   } finally {
     sink.close();
   }
+});
+
+test('a node without Consul and Vault has no warning once its DNS port is free', async () => {
+  const host = ownLoopbackHost();
+  const other = createServer();
+  await once(other.listen(8_600, host), 'listening');
+  const dns = `dns { enabled = true address = "${host}" serve_tasks = false }`;
+  const agent = await embedSingleNode(cluster, `insecure = true ${dns}`).finally(() => other.close());
+  expect(agent.log.join()).toContain('DNS cannot open the port');
+  const healthy = { ok: true, message: 'ok' };
+  await eventually(async () =>
+    expect(await agent.json('/v1/agent/health')).toEqual({ client: healthy, server: healthy }),
+  );
 });
 
 skipUnless(

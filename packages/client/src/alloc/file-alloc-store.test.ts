@@ -1,4 +1,4 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
 import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import type { AllocRecord } from './alloc-record.js';
 import { FileAllocStore } from './file-alloc-store.js';
+import { RecordWriter } from './record-writer.js';
 
 let directory = '';
 beforeEach(() => {
@@ -110,4 +111,14 @@ test('removes half-written records at the start, and keeps the complete ones', a
   for (const n of [1, 2]) writeFileSync(`${file(n)}.new`, '{"format":');
   expect(await store.load()).toHaveLength(1);
   expect(readdirSync(join(directory, 'allocs'))).toEqual([`${allocId(1)}.json`]);
+});
+
+test.each(['save', 'close'] as const)('an unsaved record is a fault until the next %s of its writer', async (step) => {
+  const { logger, store } = await create();
+  jest.spyOn(store, 'save').mockRejectedValueOnce(new Error('disk full'));
+  const writer = new RecordWriter(() => record(1), { store, logger, clock: new SimClock() });
+  await writer.save();
+  expect(logger.faults.messages).toEqual(['the records of allocations cannot be saved']);
+  await writer[step]();
+  expect(logger.faults.messages).toEqual([]);
 });

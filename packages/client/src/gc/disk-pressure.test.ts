@@ -115,3 +115,12 @@ test('logs a failing file system once, and stops although it hangs', async () =>
   await running;
   expect([logger.lines.length, usage.mock.calls.length, clock.pending]).toEqual([1, 1, 0]);
 });
+
+test('a failed check is a fault until one succeeds', async () => {
+  const { clock, logger, usage } = await start();
+  usage.mockRejectedValueOnce(new Error('I/O error'));
+  await clock.advance(5_000);
+  expect(logger.faults.messages).toEqual(['disk pressure cannot be checked']);
+  await clock.advance(5_000);
+  expect(logger.faults.messages).toEqual([]);
+});

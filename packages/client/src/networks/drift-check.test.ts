@@ -15,3 +15,12 @@ test.each([
   for (let round = 0; round < 5; round += 1) await check.run('table', repair);
   expect([repairs, logger.messages('warn')]).toEqual([expected, ['blocked']]);
 });
+
+test('a failed repair is a fault until the last group has gone', async () => {
+  const logger = new RecordingLogger();
+  const log = new RepairLog(logger);
+  await new DriftCheck({ run: async () => 'checksum', log }).run('table', () => Promise.reject(new Error('busy')));
+  expect(logger.faults.messages).toEqual(['failed to repair group networks']);
+  log.clearFaults();
+  expect(logger.faults.messages).toEqual([]);
+});

@@ -86,7 +86,9 @@ test('logs a refusal once, without the token, and says when it is over', async (
   await nextAttempt();
   expect(logger.lines).toHaveLength(1);
   expect(JSON.stringify(logger.lines)).toMatch(/403: \[redacted\] may not.*service:write on nomad-client/);
+  expect(logger.faults.messages).toEqual(['this agent cannot register itself in Consul']);
   consul.refused = undefined;
   await nextAttempt();
+  expect(logger.faults.messages).toEqual([]);
   expect(logger.lines.map(({ message }) => message).slice(1)).toEqual(['registered this agent in Consul']);
 });

@@ -3,4 +3,4 @@
  * @packageDocumentation
  */
 export { ConsulClient } from '../client/consul-client.js';
-export { readConsul } from '../client/read-consul.js';
+export { readConsul, statusIn } from '../client/read-consul.js';

@@ -135,3 +135,15 @@ test('an asynchronous error of a sink that was added directly is only counted', 
   await settle();
   expect([errors.count, lines]).toEqual([1, ['test: a']]);
 });
+
+test('a failing sink is a fault until it writes again', async () => {
+  let isDown = true;
+  const { hub, logger } = hubWith([{ write: () => (isDown ? Promise.reject(new Error('down')) : undefined) }]);
+  logger.info('lost');
+  await settle();
+  expect(hub.faults.messages).toEqual(['a log sink of an extension loses records']);
+  isDown = false;
+  logger.info('written');
+  await settle();
+  expect(hub.faults.messages).toEqual([]);
+});

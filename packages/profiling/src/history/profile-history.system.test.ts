@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger } from '@steppe/testing';
 import { factsOf } from '../profiler/process-facts.js';
@@ -20,7 +20,7 @@ async function startHistory(options: ProfileHistoryOptions) {
   await history.start();
   cleanups.push(() => history.stop());
   const profiler = new ProfilerImpl({}, { ...deps, history, process: factsOf(process), profiles: [] });
-  return { history, profiler };
+  return { ...deps, history, profiler };
 }
 
 describe('ProfileHistory', () => {
@@ -36,6 +36,14 @@ describe('ProfileHistory', () => {
       const hot = totalOf(profile, 1, ({ functions }) => functions.includes('burnInHotFunction'));
       expect(hot).toBeGreaterThan(totalOf(profile, 1) / 3);
     });
+  });
+
+  test('is a fault after a failure has stopped it', async () => {
+    const { clock, logger } = await startHistory({ historyMs: 250, historyIntervalMs: 5, historyPieceMs: 50 });
+    jest.spyOn(clock, 'now').mockImplementationOnce(() => {
+      throw new Error('broken');
+    });
+    await eventually(() => expect(logger.faults.messages).toEqual([expect.stringContaining('history has stopped')]));
   });
 
   test('omits pieces that are expired or older than requested', async () => {

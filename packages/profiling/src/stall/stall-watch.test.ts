@@ -1,6 +1,7 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger } from '@steppe/testing';
+import { Worker } from 'node:worker_threads';
 import { ContentionProfile } from '../contention/contention-profile.js';
 import { ProfilerImpl } from '../profiler/profiler-impl.js';
 import { factsOf } from '../profiler/process-facts.js';
@@ -69,4 +70,15 @@ describe('StallWatch', () => {
       'event loop stalls are not recorded: set profiling.stall_threshold, such as "100ms", to record them',
     ]);
   });
+});
+
+test.each([
+  ['error', new Error('out of memory')],
+  ['message', { error: 'no inspector' }],
+])('a failure that the thread reports as %s is a fault', async (event, failure) => {
+  const unref = jest.spyOn(Worker.prototype, 'unref');
+  cleanups.push(() => unref.mockRestore());
+  const { logger } = await startWatch(60_000);
+  (unref.mock.contexts[0] as Worker).emit(event, failure);
+  expect(logger.faults.messages).toEqual([expect.stringContaining('stalls has stopped')]);
 });

@@ -63,10 +63,7 @@ export class StallWatch implements Startable, Contentions {
     const workerData = { beats, thresholdMs: this.#thresholdMs };
     const worker = new Worker(STALL_WORKER, { eval: true, name: 'stall watch', workerData });
     worker.on('message', (report: StallReport) => this.#note(report));
-    worker.on('error', (error) => {
-      this.#deps.logger.faults?.set(this, 'the detection of stalls has stopped until the agent restarts');
-      this.#give(errorMessage(error));
-    });
+    worker.on('error', (error) => this.#reportFailure(errorMessage(error)));
     worker.unref();
     this.#worker = worker;
     this.#ticker = this.#deps.clock.setTicker(Math.max(1, Math.floor(this.#thresholdMs / 4)), beat);
@@ -85,7 +82,7 @@ export class StallWatch implements Startable, Contentions {
 
   #note(report: StallReport): void {
     if ('error' in report) {
-      this.#give(report.error);
+      this.#reportFailure(report.error);
       return;
     }
     const { stallMs, stacks } = report;
@@ -115,7 +112,8 @@ export class StallWatch implements Startable, Contentions {
     return { stack, values: [0, Math.round(ms * 1e6)], labels: { thread: MAIN_THREAD } };
   }
 
-  #give(reason: string): void {
+  #reportFailure(reason: string): void {
+    this.#deps.logger.faults?.set(this, 'the detection of stalls has stopped until the agent restarts');
     this.#deps.logger.warn('event loop stall detection failed', { error: reason });
   }
 }

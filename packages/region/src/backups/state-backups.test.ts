@@ -72,8 +72,10 @@ test('reports that the directory cannot be used, and tries again', async () => {
   await backups.start();
   await clock.advance(HOUR);
   await eventually(() => expect(logger.messages('warn')).toContain('failed to save a snapshot of the state'));
+  expect(logger.faults.messages).toEqual(['automatic snapshots of the state cannot be saved']);
   rmSync(directory);
   await due(1);
+  await eventually(() => expect(logger.faults.messages).toEqual([]));
 });
 
 test('an interval of 0 saves none', async () => {

@@ -78,6 +78,20 @@ describe('replication from another region', () => {
     await fixture.replication.stop();
   });
 
+  test.each([
+    ['a copy succeeds', (fixture: Fixture) => fixture.region.clock.advance(1_000)],
+    ['the leadership ends', (fixture: Fixture) => fixture.lead(false)],
+  ])('a failure is a fault until %s', async (_, recover) => {
+    const fixture = new Fixture();
+    fixture.failures = 1;
+    await fixture.replication.start();
+    await fixture.lead(true);
+    expect(fixture.region.logger.faults.messages).toEqual(['replication from the authoritative region fails']);
+    await recover(fixture);
+    expect(fixture.region.logger.faults.messages).toEqual([]);
+    await fixture.replication.stop();
+  });
+
   test('retries with increasing delays', async () => {
     const fixture = new Fixture();
     fixture.failures = 3;

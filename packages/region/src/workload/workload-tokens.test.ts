@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { SIGNING_KEYS } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
@@ -247,5 +247,20 @@ test('rotates a key after the rotation threshold', async () => {
   await region.settle(1_000);
   expect(await changed).toBe(true);
   expect(keys().find(({ id }) => id === first?.id)?.state).toBe('inactive');
+  await signingKeys.stop();
+});
+
+test('a failed rotation is a fault until one succeeds', async () => {
+  const { logger } = region;
+  const signingKeys = new SigningKeys({ rotationThresholdMs: 0, gcThresholdMs: 60_000, intervalMs: 1_000 }, region);
+  jest
+    .spyOn(signingKeys, 'rotate')
+    .mockRejectedValueOnce(new Error('disk full'))
+    .mockResolvedValue(await region.keys.rotate());
+  await signingKeys.start();
+  await region.settle(0);
+  expect(logger.faults.messages).toEqual(['root keys cannot be rotated or collected']);
+  await region.settle(1_000);
+  expect(logger.faults.messages).toEqual([]);
   await signingKeys.stop();
 });

@@ -61,9 +61,11 @@ test('starts when Consul answers, and nobody waits for it before', async () => {
   await eventually(() => expect(logger.lines).toHaveLength(1));
   // The node asks once more because of the new service, and is refused again.
   await pass(0);
+  expect(logger.faults.messages).toEqual(['the services of tasks cannot be registered in Consul']);
   consul.refused = undefined;
   await pass(20_000);
   await compared();
+  await eventually(() => expect(logger.faults.messages).toEqual([]));
   expect([...consul.services.keys()]).toEqual([WEB.ID]);
 });
 
@@ -75,10 +77,23 @@ test('a service that Consul refuses is repeated and does not hold up others', as
   await sync.replace([], [WEB]);
   expect(JSON.stringify(logger.lines)).toContain('status 403: the token [redacted] may not do this');
   expect([...consul.tokens]).toEqual(['canary-token']);
+  await pass(0);
+  expect(logger.faults.messages).toEqual(['the services of tasks cannot be registered in Consul']);
   consul.refused = undefined;
   await pass(1_000);
   await compared();
+  await eventually(() => expect(logger.faults.messages).toEqual([]));
   expect([...consul.services.keys()]).toEqual([WEB.ID]);
+});
+
+test('an invalid service is logged, but is no fault of the agent', async () => {
+  const { compared, consul, logger, pass, sync } = await create();
+  consul.refused = { path: /register/, text: 'Invalid Service Meta', status: 400 };
+  sync.start();
+  await compared();
+  await sync.replace([], [WEB]);
+  await pass(0);
+  expect([logger.messages('warn').length, logger.faults.messages]).toEqual([1, []]);
 });
 
 test('keeps tags that were changed in Consul if the service allows it, until the job changes', async () => {

@@ -1,4 +1,4 @@
-import { readConsul, type ConsulClient } from '#consul-client';
+import { readConsul, statusIn, type ConsulClient } from '#consul-client';
 import { jsonMap } from '@steppe/domain/decoding/internal';
 import { Backoff, Deferred, type Clock, type Logger } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
@@ -120,7 +120,9 @@ export class ConsulSync {
         const isLast = this.#isEnding;
         if (isLast && !this.#hasChanged) break;
         failures = (await this.#sync()) ? 0 : failures + 1;
-        this.#deps.logger.faults?.set(this, failures === 0 ? undefined : FAULT);
+        // Consul answers 400 to an invalid service, which is a mistake of its job and no fault of this agent.
+        const isWorking = this.#isReachable && [...this.#failures].every((error) => statusIn(error) === '400');
+        this.#deps.logger.faults?.set(this, isWorking ? undefined : FAULT);
         if (isLast) break;
         await this.#pause.wait(failures === 0 ? PERIOD_MS : Math.min(failures * RETRY_MS, PERIOD_MS));
       }

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Fingerprint } from '@steppe/client';
-import { SimClock } from '@steppe/testing';
+import { RecordingLogger, SimClock } from '@steppe/testing';
 import type { JsonObject } from './vault-api.js';
 import { VaultFingerprinter } from './vault-fingerprinter.js';
 
@@ -22,4 +22,20 @@ test('a sealed Vault gives its version but fails the fingerprint, and an outage 
     { 'vault.accessible': 'true', 'vault.version': '1.0.0' },
     { 'vault.accessible': 'true', 'vault.version': '2.0.0', 'vault.cluster_id': 'id' },
   ]);
+});
+
+test('a Vault that is sealed later is a fault until it is unsealed', async () => {
+  const [clock, logger, end] = [new SimClock(), new RecordingLogger(), new AbortController()];
+  const status = { version: '1.0.0', sealed: false };
+  const following = new VaultFingerprinter({ clock, logger, api: { send: async () => status } }).follow(
+    () => undefined,
+    end,
+  );
+  for (const isSealed of [false, true, false]) {
+    status.sealed = isSealed;
+    await clock.advance(30_000);
+    expect(logger.faults.messages).toEqual(isSealed ? ['Vault is unreachable or sealed'] : []);
+  }
+  end.abort();
+  await following;
 });

@@ -48,6 +48,9 @@ skipUnless(
     await run('nft', ['insert rule inet own input ip daddr 172.26.72.1 th dport 53 accept']);
     await gateway.prepare();
     expect(logger.faults.messages).toEqual([]);
+    await run('nft', ['flush chain inet own input; add rule inet own input th dport { 22, 53, 80 } accept']);
+    await gateway.prepare();
+    expect(logger.faults.messages).toEqual([]);
   } finally {
     holder.kill();
   }

@@ -43,7 +43,7 @@ async function findBlockingChains(
     if (table === 'firewalld' || (family === 'ip' && table === 'filter' && chain.name === 'INPUT')) continue;
     const listing = await run('nft', ['-j', 'list', 'table', family, table]);
     // The model of rules knows no ports, and would not notice that the operator has followed the remedy.
-    if (/"dport"\}\}, "right": 53\b/.test(listing)) continue;
+    if (/"dport"\}\}, "right": (?:\{"set": \[(?:\d+, )*)?53\b/.test(listing)) continue;
     if (blockedPaths(nftRuleSet(listing, chain), [query]).length === 0) continue;
     const remedy = `add 'ip daddr ${gateway} th dport 53 accept' at the start of this chain, if it has no such rule`;
     problems.push({ message: BLOCKED, fields: { chain: `${family} ${table} ${chain.name}`, remedy } });

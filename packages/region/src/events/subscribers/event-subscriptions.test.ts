@@ -106,9 +106,11 @@ test('a failing subscriber gets the event again with backoff, and holds back no 
   expect(failures[1]?.fields).toMatchObject({ subscriber: 'failing', key: 'a', attempt: 2, error: 'down' });
   const lag = () => metrics.cumulative().gauges.find(({ labels }) => labels['subscriber'] === 'failing')?.value;
   expect(lag()).toBeGreaterThanOrEqual(2);
+  expect(region.logger.faults.messages).toEqual(['events cannot be delivered to the subscriber failing']);
   isDown = false;
   await region.settle(60_000);
   expect([failing.seen, lag()]).toEqual([['a', 'b'], 0]);
+  expect(region.logger.faults.messages).toEqual([]);
 });
 
 test('a call that hangs is aborted and repeated', async () => {
