@@ -19,7 +19,7 @@ const authority = await newCa();
 afterEach(() => cluster.stop());
 
 const read = ({ file }: Machine, name: 'ca' | 'cert' | 'key'): string => readFileSync(file(name), 'utf8');
-const readHealth = async ({ call }: Machine): Promise<string> => (await call('/v1/agent/health')).text;
+const readChecks = async ({ call }: Machine): Promise<string> => (await call('/v1/agent/diagnostics')).text;
 const hasLogged = ({ log }: Machine, text: string) => eventually(() => expect(log.join()).toContain(text));
 
 /** The agent serves the certificate in its file, which has the lifetime that the server sets. */
@@ -168,7 +168,7 @@ test('a key of another CA is named, and changes nothing', async () => {
   }
   await hasLogged(server, 'failed to renew the certificate');
   // The renewal was not due, so no later attempt would clear a fault.
-  expect(await readHealth(server)).not.toContain('cannot be renewed');
+  expect(await readChecks(server)).not.toContain('cannot be renewed');
   expect(read(server, 'cert')).toBe(before);
 });
 
@@ -177,10 +177,10 @@ test('a renewal that is due and fails is a fault until one succeeds', async () =
   writeFileSync(server.file('ca-key'), createKey());
   const node = await startNode(cluster, authority, server, { ageHours: 8 });
   await readyNode(server);
-  await eventually(async () => expect(await readHealth(node)).toContain('cannot be renewed'));
+  await eventually(async () => expect(await readChecks(node)).toContain('cannot be renewed'));
   writeFileSync(server.file('ca-key'), authority.key);
   expect(await node.call('/v1/agent/tls/renew', { body: {} })).toMatchObject({ status: 200 });
-  expect(await readHealth(node)).not.toContain('cannot be renewed');
+  expect(await readChecks(node)).not.toContain('cannot be renewed');
 });
 
 test('a certificate file that cannot be replaced is a fault until a reload finds it repaired', async () => {
@@ -189,7 +189,7 @@ test('a certificate file that cannot be replaced is a fault until a reload finds
   const reloadWith = async (text: string): Promise<string> => {
     writeFileSync(server.file('cert'), text);
     await server.call('/v1/agent/reload', { body: {} });
-    return readHealth(server);
+    return readChecks(server);
   };
   expect(await reloadWith(certificate + read(server, 'key'))).toContain('make tls.cert_file replaceable');
   expect(await reloadWith(certificate)).not.toContain('cannot be renewed');

@@ -16,6 +16,7 @@ skipUnless(
   'needs root, ip, iptables and nft',
 )('the gateway for DNS opens iptables once, and warns about another firewall', async () => {
   const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo ready; exec cat']);
+  const exited = once(holder, 'exit');
   try {
     await once(holder.stdout, 'data');
     const run: RunProgram = (program, args, input) =>
@@ -53,5 +54,6 @@ skipUnless(
     expect(logger.faults.messages).toEqual([]);
   } finally {
     holder.kill();
+    await exited;
   }
 });
