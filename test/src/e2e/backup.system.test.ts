@@ -29,8 +29,8 @@ skipUnless(
   reason ?? '',
 )('a backup', () => {
   beforeAll(async () => {
-    await hosts.create({ alder: '10.0.0.11', birch: '10.0.0.12', cedar: '10.0.0.21' });
-    await reader.on('alder and birch and cedar', 'ln -s /run/shared/server/main.mjs /usr/local/bin/steppe');
+    await hosts.create({ alder: '10.0.0.11', birch: '10.0.0.12', cedar: '10.0.0.21', elm: '10.0.0.31' });
+    await reader.on('alder and birch and cedar and elm', 'ln -s /run/shared/server/main.mjs /usr/local/bin/steppe');
     await reader.on('alder', 'echo correct horse battery > /run/shared/passphrase');
     await steppe('alder', 'init -region=north -datacenter=shed');
     await steppe('cedar', 'join 10.0.0.11 CLIENT_TOKEN');
@@ -100,9 +100,21 @@ skipUnless(
     await reader.on('alder and birch', 'systemctl poweroff');
     await reader.powerOn('alder');
     expect(await reader.refused('alder', `${RESTORE} -single`)).toContain('pass -replace');
-    const mistyped = await reader.refused('alder', `${RESTORE} -single -replace -name=a/b -address=10.0.0.99`);
-    expect(mistyped).toContain('Nothing was changed, because of these 2 problems');
     expect(await reader.on('alder', `${RESTORE} -single -replace`)).toContain('Moved /var/lib/steppe');
     expect(await steppe('alder', 'var get app/db')).toContain('sesame');
+  });
+
+  test('from before a rotation of the CA brings back the client and the connection on its server', async () => {
+    await steppe('elm', 'init -single -client');
+    await steppe('elm', `backup ${PASSPHRASE} ${FILE}.elm`);
+    await steppe('elm', 'tls ca rotate');
+    await reader.on('elm', 'systemctl poweroff');
+    await reader.powerOn('elm');
+    const replace = `${RESTORE}.elm -replace -client`;
+    const mistyped = await reader.refused('elm', `${replace} -name=a/b -address=10.0.0.99`);
+    expect(mistyped).toContain('Nothing was changed, because of these 2 problems');
+    expect(await reader.on('elm', replace)).toContain('Try: steppe status');
+    expect(await steppe('elm', 'node status')).toMatch(/elm.*ready/);
+    await steppe('elm', 'join 10.0.0.31 CLIENT_TOKEN');
   });
 });

@@ -2,14 +2,19 @@ import { errorMessage } from '@steppe/values';
 import { readdirSync } from 'node:fs';
 import { callAgent } from '../cluster/agent-api.js';
 import type { InitFlags } from '../commands/flags.js';
+import { updateConnection } from '../connection/save-connection.js';
 import { failure, refusal, refuseIfAny, type Problem } from '../errors.js';
 import { isPresent, moveAside, readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
+import type { Settings } from '../plan/settings.js';
 import { readAgentData } from '../steps/agent-data.js';
 import { founderSettings } from '../steps/found-region.js';
-import { ownApi, readInstallation, type Installation } from '../steps/installation.js';
+import { ownApi, readInstallation, readTrustedCas, type Installation } from '../steps/installation.js';
 import { findRunner, stopAgent } from '../steps/local-agents.js';
+import { checkLocalClient } from '../steps/local-client.js';
+import { otherRoleProblems } from '../steps/membership.js';
+import { urlOf } from '../steps/reconcile.js';
 import { checkReplacement } from '../steps/survey.js';
 import { settingsFrom, type Backup } from './backup.js';
 
@@ -47,7 +52,12 @@ export async function prepareRestore(
     });
   }
   const wanted = { ...founderSettings(flags, host), ...settingsFrom(backup, flags) };
-  refuseIfAny(await checkReplacement({ layout, flags, earlier, wanted }, host));
+  refuseIfAny([
+    ...(await checkReplacement({ layout, flags, earlier, wanted }, host)),
+    ...otherRoleProblems({ layout, dir: flags.dir, httpPort: wanted.httpPort, pins: undefined }, host),
+    ...(flags.client === true ? await checkLocalClient(flags, wanted, host) : []),
+  ]);
+  redirectConnection({ earlier, wanted, backup }, host);
   await retireServer(earlier, host);
   return true;
 }
@@ -72,6 +82,18 @@ function conflictsOf(
       : [{ cause: `The backup is of the region ${keys.Region}.`, remedy: 'Leave out -region.' }]),
     ...(directory === undefined ? [] : [{ cause: 'The backup has its own keys.', remedy: 'Leave out -keys-from.' }]),
   ];
+}
+
+/** Only the files of the old server show that a connection with a newer CA is for the region of the backup. */
+function redirectConnection(
+  { earlier, wanted, backup }: { earlier: Installation; wanted: Settings; backup: Backup },
+  host: SetupHost,
+): void {
+  const { layout, settings } = earlier;
+  if (readIfPresent(layout.stateSecret)?.trim() !== backup.keys.StateSecret) return;
+  const ca = backup.keys.CA;
+  const knownCas = [ca, isPresent(layout.ca) ? readTrustedCas(layout) : ''].join('\n');
+  updateConnection({ formerAddresses: [urlOf(settings)], address: urlOf(wanted), knownCas, ca }, host);
 }
 
 async function hasLeader(server: Installation, host: SetupHost): Promise<boolean> {

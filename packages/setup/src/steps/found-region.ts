@@ -39,7 +39,8 @@ export async function foundRegion(
   const wanted = { ...founderSettings(flags, host), dnsNamespaces, ...(backup && settingsFrom(backup, flags)) };
   const survey = await surveyMachine({ layout, flags, earlier, wanted }, host);
   const given = backup ? { keys: keysFrom(backup), problems: [] } : readGivenKeys(flags, earlier, host);
-  const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins: pinsOf(given.keys?.ca ?? '') };
+  const pins = backup ? undefined : pinsOf(given.keys?.ca ?? '');
+  const newcomer = { layout, dir: flags.dir, httpPort: wanted.httpPort, pins };
   refuseIfAny([
     ...(earlier === undefined ? otherRoleProblems(newcomer, host) : []),
     ...survey.problems,

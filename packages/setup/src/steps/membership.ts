@@ -12,14 +12,15 @@ interface Newcomer {
   readonly layout: Layout;
   readonly dir: string | undefined;
   readonly httpPort: number;
-  readonly pins: readonly string[];
+  /** `undefined` for a restore, whose CA may be older than that of the client. */
+  readonly pins: readonly string[] | undefined;
 }
 
 /** Conflicts of a new agent with the machine's agent of the other role, which may be stopped. */
 export function otherRoleProblems({ layout, dir, httpPort, pins }: Newcomer, host: SetupHost): readonly Problem[] {
   const other = readInstallation(layoutOf(layout.role === 'server' ? 'client' : 'server', dir, host), host);
   if (other === undefined) return [];
-  if (!pins.some((pin) => pinnedCa(readTrustedCas(other.layout), pin) !== undefined)) {
+  if (pins !== undefined && !pins.some((pin) => pinnedCa(readTrustedCas(other.layout), pin) !== undefined)) {
     return [
       {
         cause: `This machine is a ${other.layout.role} of a cluster with another CA.`,

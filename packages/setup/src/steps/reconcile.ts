@@ -170,5 +170,5 @@ function writeSettings({ earlier, contact }: Situation, to: Settings, host: Setu
   updateRecord({ ...earlier, settings: { ...recorded, address, bind, device, gossipKey, regionId, servers } });
 }
 
-const urlOf = (settings: Settings): string =>
+export const urlOf = (settings: Settings): string =>
   `https://${formatEndpoint({ host: localAddress(settings), port: settings.httpPort })}`;
