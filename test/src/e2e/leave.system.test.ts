@@ -122,7 +122,7 @@ skipUnless(
     await untilVoters(2);
     await steppe(last, 'leave');
     expect(await steppe('desk', 'var get -item=b a 2>/dev/null')).toMatch(/^d/);
-    await steppe(first, 'leave -last-server');
+    expect(await steppe(first, 'leave -last-server')).toContain('leave -last-server -delete-data`');
     expect(await refused(first, 'leave -delete-data')).toContain('is the last server');
     expect(await refused('desk', 'status')).toContain('The saved connection /root/.config/steppe/connection.json');
   });
@@ -131,7 +131,9 @@ skipUnless(
     expect(await reader.on('client', TRACES)).toMatch(/nomad-b[^]*ip steppe[^]*secrets[^]*sleep[^]*leave-/);
     await reader.on('client', `mkdir -p disk/rows ${DATA}/host_volumes/{own,mounted}; systemctl stop steppe-worker`);
     expect(await refused('client', 'leave -uninstall')).toContain('add -force');
-    expect(await steppe('client', 'leave -force -uninstall')).toContain('host_volumes/own: a volume');
+    expect(await steppe('client', 'leave -force -uninstall')).toMatch(
+      /host_volumes\/own: a volume[^]*leave -force -delete-data`/,
+    );
     expect(await reader.on('client', TRACES)).toBe('');
     await reader.on('client', `mount --bind disk ${DATA}/host_volumes/mounted`);
     expect(await steppe('client', 'leave -force -delete-data')).toContain('host_volumes/mounted: a mount');

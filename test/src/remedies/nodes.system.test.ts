@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { FILL_DISK, FREE_DISK, initImpatient, reconfigure, startDrain, submit, WORKER_DATA } from './node-steps.js';
-import { RemedyCluster } from './remedy-cluster.js';
+import { RemedyCluster, type Advice } from './remedy-cluster.js';
 import { edit, joinAsAdvised, RESTART } from './server-steps.js';
 
 const cluster = new RemedyCluster('s1', 'c1');
@@ -16,10 +16,48 @@ const START_MOCK = `setsid node -e 'http.createServer(({ url }, response) => {
 const ADD_VAULT = '$a vault { enabled = true, address = "http://127.0.0.1:8200" }';
 const REMOVE_VAULT = '/^vault/d';
 
+async function returnAsNewNode({ run }: Advice): Promise<void> {
+  await run('c1', 'leave');
+  expect(await c1('ls -A ~/.config/steppe')).toBe('');
+  await run('c1', 'join', cluster.joinValues(await s1('steppe join-token create -role=client')));
+}
+const EVICT = 'steppe node evict $(steppe node status -quiet)';
+
 cluster.describe('the remedies for nodes', () => {
   beforeAll(() => initImpatient(cluster));
 
   test('no nodes', () => cluster.cure('nodes.down/none', { follow: (advice) => joinAsAdvised(cluster, advice, 'c1') }));
+
+  test('an evicted machine', () =>
+    cluster.cure('region.leader/evicted', {
+      seenFrom: 'c1',
+      stage: () => s1(EVICT),
+      follow: async (advice) => {
+        const command = '`steppe-worker leave -force -delete-data`';
+        await expect(cluster.join('c1', 'client')).rejects.toThrow(command);
+        await expect(c1(reconfigure(''))).rejects.toThrow(command);
+        await returnAsNewNode(advice);
+      },
+    }));
+
+  test('an evicted machine that was uninstalled', () =>
+    cluster.cure('machine.agent/evicted', {
+      seenFrom: 'c1',
+      stage: async () => {
+        await s1(EVICT);
+        expect(await c1('steppe-worker leave && steppe-worker leave -uninstall')).not.toContain(
+          'brings this machine back',
+        );
+      },
+      follow: returnAsNewNode,
+    }));
+
+  test('a machine that has left', () =>
+    cluster.cure('machine.agent/left', {
+      seenFrom: 'c1',
+      stage: () => c1('steppe-worker leave'),
+      follow: ({ run }) => run('c1', 'start'),
+    }));
 
   test('a stopped agent', () =>
     cluster.cure('nodes.down/stopped', {

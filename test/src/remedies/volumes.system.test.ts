@@ -81,6 +81,17 @@ cluster.describe('the remedies for a database whose volume is on a node', () => 
     await cluster.cure('jobs.volumes/ineligible', { follow: ({ run }) => run('s1', 'eligibility') });
   });
 
+  test('that has left', () =>
+    cluster.cure('jobs.volumes/left', {
+      stage: async () => {
+        await c1('steppe-worker leave');
+        // The node is still ready at first.
+        const kinds = (await cluster.examine()).map(({ Kind }) => Kind);
+        expect(kinds.filter((kind) => kind === 'ineligible' || kind === 'silent')).toEqual([]);
+      },
+      follow: ({ run }) => run('c1', 'start'),
+    }));
+
   test('that is under disk pressure', () =>
     cluster.cure('jobs.volumes/unready', {
       stage: async () => {

@@ -2082,7 +2082,9 @@ export interface JoinResponse {
 }
 
 export interface JoinStatus {
-  /** Empty unless the servers run etcd themselves. */ EtcdClusterID: string;
+  /** True for a server that does not count towards the quorum yet. */ AwaitsVote: boolean;
+  /** Empty unless the servers run etcd themselves. */
+  EtcdClusterID: string;
   /** Empty for a ready and connected node, and for a healthy server. */
   Problem: string;
   RegionID: string;

@@ -123,4 +123,5 @@ export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { LEAVE_FILES, LEAVE_REPLY, LEAVE_REQUEST } from '../member/leave-request.js';
 export type { LeaveOutcome, LeaveRequest } from '../member/leave-request.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
+export { EVICTION_REFUSAL } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/node.js';

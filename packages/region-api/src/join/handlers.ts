@@ -100,9 +100,15 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 
   async readStatus(request: ApiRequest): Promise<Reply> {
     const { status, enrollment } = this.#deps;
-    const { regionId, etcdClusterId, problem } = await status.read(request.path['id'] ?? '');
+    const { regionId, etcdClusterId, problem, awaitsVote } = await status.read(request.path['id'] ?? '');
     const Servers = enrollment.servers().map(encodeServerAddresses);
-    return json({ EtcdClusterID: etcdClusterId, Problem: problem, RegionID: regionId, Servers });
+    return json({
+      AwaitsVote: awaitsVote,
+      EtcdClusterID: etcdClusterId,
+      Problem: problem,
+      RegionID: regionId,
+      Servers,
+    });
   }
 
   async enroll(request: ApiRequest): Promise<Reply> {

@@ -18,6 +18,7 @@ interface AgentStatus {
   readonly etcdClusterId: string;
   /** Empty if the region sees the agent. */
   readonly problem: string;
+  readonly awaitsVote: boolean;
 }
 
 /** Tells a joining machine which region this is, and whether it has arrived there. Runs on the leader. */
@@ -37,19 +38,27 @@ export class JoinStatus {
   /** @param id - of a node or a server @throws NO_LEADER */
   async read(id: string): Promise<AgentStatus> {
     const { state, etcdClusterId } = this.#deps;
-    const problem = await this.#findProblem(id);
-    return { regionId: regionIdentity(state.snapshot())?.id ?? '', etcdClusterId: etcdClusterId(), problem };
+    const { problem, awaitsVote = false } = await this.#inspect(id);
+    return {
+      regionId: regionIdentity(state.snapshot())?.id ?? '',
+      etcdClusterId: etcdClusterId(),
+      problem,
+      awaitsVote,
+    };
   }
 
-  async #findProblem(id: string): Promise<string> {
+  async #inspect(id: string): Promise<{ problem: string; awaitsVote?: boolean }> {
     const { state, health, isConnected } = this.#deps;
     const node = state.snapshot().get(NODES, id);
     if (node !== undefined) {
-      if (node.status !== 'ready') return `the node is ${node.status}`;
-      return (await isConnected(id)) ? '' : 'the node is connected to no server';
+      if (node.status !== 'ready') return { problem: `the node is ${node.status}` };
+      return { problem: (await isConnected(id)) ? '' : 'the node is connected to no server' };
     }
     const server = (await health.latest()).servers.find((each) => each.id === id);
-    if (server === undefined) return 'the leader does not know this agent';
-    return server.isHealthy ? '' : 'the leader does not find this server healthy';
+    if (server === undefined) return { problem: 'the leader does not know this agent' };
+    return {
+      problem: server.isHealthy ? '' : 'the leader does not find this server healthy',
+      awaitsVote: !server.isVoter,
+    };
   }
 }

@@ -1,3 +1,4 @@
+import { EVICTION_REFUSAL } from '@steppe/domain/internal';
 import { certificateKey, isEvicted } from '@steppe/region/internal';
 import type { RpcPeerIdentity } from '@steppe/rpc';
 import type { Phase, Startable } from '@steppe/runtime';
@@ -5,9 +6,6 @@ import type { StateStore } from '@steppe/state';
 import { NODE_EVICTIONS } from '@steppe/state/internal';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-
-const REFUSAL =
-  'the node ID or the certificate is that of an evicted machine, which can only return as a new node with a new key';
 
 /** Refuses the connections of evicted machines, and closes their open ones when an eviction reaches this server. */
 export class EvictionGuard implements Startable {
@@ -39,7 +37,7 @@ export class EvictionGuard implements Startable {
     if (peer.role === 'server') return undefined;
     const key = presentedKey(socket);
     this.#keys.set(peer, key);
-    return this.#admit(socket, peer.id, key) ? undefined : REFUSAL;
+    return this.#admit(socket, peer.id, key) ? undefined : EVICTION_REFUSAL;
   };
 
   readonly checkHttpsClient = (socket: TLSSocket): void => {

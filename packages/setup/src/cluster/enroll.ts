@@ -7,6 +7,7 @@ import { errorMessage, Secret } from '@steppe/values';
 import * as v from 'valibot';
 import { refusal, refuseIfAny, systemCode, type Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
+import { evictionRemedy, type Invocation } from '../plan/advice.js';
 import { skewedClock } from '../plan/clock.js';
 import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { isRegion } from '../plan/settings.js';
@@ -29,6 +30,8 @@ interface Applicant {
   readonly node?: NodeCredentials | undefined;
   /** Where it has its name from, if not from the command line. */
   readonly config?: string;
+  /** Only for a machine that has joined before. */
+  readonly invocation?: Invocation;
   /** Replaces the token's CA, for a machine that relies on the reply because it knows the server's. */
   readonly trust?: Required<AgentApi>['trust'];
 }
@@ -143,9 +146,8 @@ export async function callPatiently(
   }
 }
 
-function remedyOf({ status, body }: AgentReply, { token: { role }, config }: Applicant): string {
-  if (status === 403 && body.includes('was evicted'))
-    return 'Copy the data that you need from its volumes, run `steppe leave -uninstall -delete-data`, and join again.';
+function remedyOf({ status, body }: AgentReply, { token: { role }, config, invocation }: Applicant): string {
+  if (status === 403 && body.includes('was evicted') && invocation !== undefined) return evictionRemedy(invocation);
   if (status === 403) return `Create a new token on a server: steppe join-token create -role=${role}`;
   if (status === 409) {
     const rename = config === undefined ? 'Choose another name with -name' : `Set another name in ${config}`;

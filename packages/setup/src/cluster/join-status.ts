@@ -13,6 +13,7 @@ export interface JoinStatus {
   readonly servers: Enrollment['servers'];
   /** Empty if the region sees the agent. */
   readonly problem: string;
+  readonly awaitsVote: boolean;
 }
 
 /** `unverified`: no connection, or not with a trusted certificate. `unsupported`: an earlier release has answered. */
@@ -21,7 +22,13 @@ export type StatusReply =
   | { readonly kind: 'unverified' | 'unsupported' | 'unavailable'; readonly problem: string };
 
 const ID = v.pipe(v.string(), v.regex(/^[\w-]{0,64}$/));
-const REPLY = v.object({ RegionID: ID, EtcdClusterID: ID, Servers: SERVERS, Problem: v.string() });
+const REPLY = v.object({
+  RegionID: ID,
+  EtcdClusterID: ID,
+  Servers: SERVERS,
+  Problem: v.string(),
+  AwaitsVote: v.optional(v.boolean(), false),
+});
 
 /** @param agentId - `undefined` for an agent that has never run */
 export async function fetchJoinStatus(api: Required<AgentApi>, agentId: string | undefined): Promise<StatusReply> {
@@ -30,6 +37,6 @@ export async function fetchJoinStatus(api: Required<AgentApi>, agentId: string |
   const status = tryDecodeJson(REPLY, reply.body);
   if (status === undefined)
     return { kind: reply.status === 404 ? 'unsupported' : 'unavailable', problem: printable(reply.body) };
-  const { RegionID: regionId, EtcdClusterID: etcdClusterId, Servers: servers } = status;
-  return { kind: 'answered', regionId, etcdClusterId, servers, problem: printable(status.Problem) };
+  const { RegionID: regionId, EtcdClusterID: etcdClusterId, Servers: servers, AwaitsVote: awaitsVote } = status;
+  return { kind: 'answered', regionId, etcdClusterId, servers, awaitsVote, problem: printable(status.Problem) };
 }

@@ -2,7 +2,7 @@ import { caPin, certificatesIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
 import type { X509Certificate } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { replaceFile } from '../machine/files.js';
@@ -60,11 +60,21 @@ export function forgetConnection(address: string, host: SetupHost): readonly str
   saveForUsers(host, (environment) => {
     const [file, saved] = [connectionFile(environment), savedConnection(environment)];
     if (file === undefined || saved?.address !== address) return false;
-    if (saved.token === '') rmSync(file);
+    if (saved.token === '') deleteConnection(file);
     else kept.push(file);
     return true;
   });
   return kept;
+}
+
+/** The CA stays if a replaced connection, which was kept beside this one, needs it. */
+function deleteConnection(file: string): void {
+  const directory = dirname(file);
+  rmSync(file);
+  const isCaUsed = readdirSync(directory)
+    .filter((name) => /^connection\..*json$/.test(name))
+    .some((name) => readFileSync(join(directory, name), 'utf8').includes(CA_FILE));
+  if (!isCaUsed) rmSync(join(directory, CA_FILE), { force: true });
 }
 
 function saveForUsers(host: SetupHost, write: (environment: Environment) => boolean): boolean {

@@ -12,8 +12,10 @@ export { importConnection, saveLogin } from '../connection/replace-connection.js
 export type { PortableConnection } from '../connection/replace-connection.js';
 export { parseServers } from '../connection/saved-connection.js';
 export { findAddressProblem } from '../machine/ports.js';
+export { readDeparture } from '../leave/ask-agent.js';
 export { LEAVE_COMMAND, leaveCluster } from '../leave/leave.js';
 export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';
+export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
 export type { Backup } from '../restore/backup.js';

@@ -1,11 +1,18 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { LEAVE_FILES, LEAVE_REPLY, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/internal';
+import {
+  EVICTION_REFUSAL,
+  LEAVE_FILES,
+  LEAVE_REPLY,
+  type LeaveOutcome,
+  type LeaveRequest,
+} from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
+import { commandLine, invocationOf } from '../plan/advice.js';
 import { readAgentData } from '../steps/agent-data.js';
 import type { Installation } from '../steps/installation.js';
 import { findRunner } from '../steps/local-agents.js';
@@ -21,6 +28,16 @@ const readReply = (directory: string): (LeaveOutcome & { readonly id: string }) 
 export const hasBegunToLeave = (directory: string): boolean =>
   ['pending', 'left', 'failed'].includes(readReply(directory)?.status ?? '');
 
+/** An evicted client has no node to drain, so its failure to leave needs no -force. */
+export const isEvicted = ({ reason = '' }: LeaveOutcome): boolean => reason.includes(EVICTION_REFUSAL);
+
+/** Why the agent is out of its region, if `leave` has found that since its last start. */
+export function readDeparture(directory: string): 'left' | 'evicted' | undefined {
+  const reply = readReply(directory);
+  if (reply?.status === 'left') return 'left';
+  return reply !== undefined && isEvicted(reply) ? 'evicted' : undefined;
+}
+
 /** Asks the agent to leave, and waits for the outcome. */
 export async function askAgent(
   agent: Installation,
@@ -28,10 +45,12 @@ export async function askAgent(
   host: SetupHost,
 ): Promise<LeaveOutcome> {
   const { directory } = readAgentData(agent.layout, host);
-  const stopped = { status: 'failed', reason: 'its agent is not running, and `steppe start` starts it' } as const;
+  const start = commandLine(invocationOf(agent.layout, host), 'start');
+  const stopped = { status: 'failed', reason: `its agent is not running, and \`${start}\` starts it` } as const;
   if ((await findRunner(agent, host)) === undefined) {
     const earlier = readReply(directory);
-    return earlier?.status === 'left' || earlier?.id === LAST_SERVER.id ? earlier : stopped;
+    if (earlier === undefined) return stopped;
+    return earlier.status === 'left' || earlier.id === LAST_SERVER.id || isEvicted(earlier) ? earlier : stopped;
   }
   if (!isPresent(directory)) return { status: 'failed', reason: `${directory} is missing` };
   const id = randomUUID();

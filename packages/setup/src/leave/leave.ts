@@ -10,12 +10,13 @@ import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { disableUnits } from '../machine/systemd.js';
+import { commandLine, evictionRemedy, invocationOf, type Invocation } from '../plan/advice.js';
 import { layoutOf } from '../plan/layout.js';
 import { durationMs } from '../plan/settings.js';
 import { readAgentData } from '../steps/agent-data.js';
 import type { Installation } from '../steps/installation.js';
 import { findInstallations, findRunner, requireInstallations, stopAgent } from '../steps/local-agents.js';
-import { askAgent, recordLastServer } from './ask-agent.js';
+import { askAgent, isEvicted, recordLastServer } from './ask-agent.js';
 import { deleteData, listData, uninstall, type NodeCleanup } from './uninstall.js';
 
 export const LEAVE_COMMAND = {
@@ -48,7 +49,8 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
   if (!(durationMs(deadline) >= 0)) {
     throw refusal({ cause: `-deadline cannot be "${deadline}".`, remedy: 'Pass a duration such as 10m, or 0s.' });
   }
-  const { configDir } = layoutOf('client', flags.dir, host);
+  const layout = layoutOf('client', flags.dir, host);
+  const { configDir } = layout;
   refuseIfAny(checkDirectoryTrust(configDir, host));
   await withLock(configDir, host.clock, async () => {
     if (deletes && findInstallations(flags.dir, host).length === 0) {
@@ -57,23 +59,32 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
     }
     // The client goes first, because its drain may need the server beside it.
     const agents = requireInstallations(flags.dir, host).toReversed();
-    const server = agents.find(({ layout }) => layout.role === 'server');
+    const server = agents.find((agent) => agent.layout.role === 'server');
     const isLast = server !== undefined && (await checkServer(server, flags, host));
+    const outcomes: LeaveOutcome[] = [];
     // The allocations of a region that stops may have nowhere to move.
     for (const agent of agents)
-      await leave(agent, { ...flags, deadline: flags.deadline ?? (isLast ? '0s' : deadline) }, host);
+      outcomes.push(await leave(agent, { ...flags, deadline: flags.deadline ?? (isLast ? '0s' : deadline) }, host));
     const kept: string[] = [];
     for (const agent of agents) {
       if (flags.uninstall === true || deletes) kept.push(...(await uninstall(agent, host)));
       kept.push(...(deletes ? await deleteData(agent, host) : listData(agent, host)));
     }
     if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
-    const program = host.findEtcd === undefined ? 'steppe-worker' : 'steppe';
-    if (!deletes)
-      host.print(
-        `\n\`${program} start\` or \`join\` brings this machine back. \`leave -delete-data\` deletes its state and volumes.`,
-      );
+    if (!deletes) host.print(`\n${describeNextSteps(outcomes, invocationOf(layout, host))}`);
   });
+}
+
+function describeNextSteps(outcomes: readonly LeaveOutcome[], invocation: Invocation): string {
+  if (outcomes.some(isEvicted)) return `The client can only return as a new node. ${evictionRemedy(invocation)}`;
+  const isForced = outcomes.some(({ status }) => status === 'failed');
+  const isLast = outcomes.some(({ status }) => status === 'last');
+  const start = commandLine(invocation, 'start');
+  const erase = commandLine(
+    invocation,
+    `leave${isForced ? ' -force' : ''}${isLast ? ' -last-server' : ''} -delete-data`,
+  );
+  return `\`${start}\` brings this machine back${isForced ? ', if its region still admits it' : ''}. \`${erase}\` deletes its state and volumes.`;
 }
 
 /** Refuses before a client beside it is drained. @returns whether it is the last server */
@@ -87,7 +98,7 @@ async function leave(
   agent: Installation,
   flags: LeaveFlags & { readonly deadline: string },
   host: SetupHost,
-): Promise<void> {
+): Promise<LeaveOutcome> {
   const { layout, settings } = agent;
   const { role } = layout;
   if ((await findRunner(agent, host)) !== undefined) {
@@ -99,12 +110,14 @@ async function leave(
   }
   const outcome = await askAgent(agent, { isDryRun: false, deadlineMs: durationMs(flags.deadline) }, host);
   requireConsent(agent, outcome, flags);
-  if (outcome.status === 'failed') host.warn(`${describeFailure(agent, outcome)} ${AFTER_FORCE[role]}`);
+  if (isEvicted(outcome)) host.print(`The client ${settings.name} was evicted, so its tasks stop without a drain.`);
+  else if (outcome.status === 'failed') host.warn(`${describeFailure(agent, outcome)} ${AFTER_FORCE[role]}`);
   if (outcome.status === 'last') recordLastServer(agent, host);
   await disableUnits(layout, host);
   await stopAgent(agent, host);
   if (role === 'client') await stopTasks(agent, flags, host);
   host.print(`The ${role} ${settings.name} ${outcome.status === 'left' ? 'has left, and stays' : 'stays'} stopped.`);
+  return outcome;
 }
 
 const describeFailure = ({ layout }: Installation, { reason = '' }: LeaveOutcome): string =>
@@ -119,7 +132,7 @@ function requireConsent(agent: Installation, outcome: LeaveOutcome, flags: Leave
       `The region would have no quorum without this server: ${printable(reason)}.\nWait for those servers, or remove them with \`steppe server force-leave\`. Then repeat this command.`,
     );
   }
-  if (status === 'failed' && flags.force !== true) {
+  if (status === 'failed' && flags.force !== true && !isEvicted(outcome)) {
     throw failure(
       `${describeFailure(agent, outcome)}\nRemove the cause, and repeat this command. If the region is gone or cannot be reached, add -force.`,
     );

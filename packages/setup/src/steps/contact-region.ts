@@ -8,6 +8,7 @@ import { fetchJoinStatus, type JoinStatus, type StatusReply } from '../cluster/j
 import { problemsOf, refusal, type Problem } from '../errors.js';
 import { isPresent, readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
+import { invocationOf } from '../plan/advice.js';
 import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { hostsOf } from '../plan/settings.js';
 import { readAgentData } from './agent-data.js';
@@ -55,7 +56,12 @@ export async function contactRegion(
 
   const hasTrustedCa = reply.kind !== 'unverified';
   const applicant = { token, key: readFileSync(layout.key, 'utf8'), name: settings.name, hosts: hostsOf(settings) };
-  const earlier = { node, config: layout.config, ...(hasTrustedCa && { trust: api.trust }) };
+  const earlier = {
+    node,
+    config: layout.config,
+    invocation: invocationOf(layout, host),
+    ...(hasTrustedCa && { trust: api.trust }),
+  };
   const apply = (): Promise<Outcome> => enroll(server, { ...applicant, ...earlier }, host).catch(problemsOf);
   const isWiped = layout.role === 'client' && node === undefined && !isPresent(layout.introductionToken);
   const enrollment = await (isWiped ? untilNameIsFree(apply, host) : apply());

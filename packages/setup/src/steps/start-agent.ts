@@ -1,27 +1,34 @@
 import { shellWord } from '@steppe/command-line';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { EVICTION_REFUSAL } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { createReadStream, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
+import * as v from 'valibot';
 import { callAgent, printable } from '../cluster/agent-api.js';
-import { fetchJoinStatus } from '../cluster/join-status.js';
+import { fetchJoinStatus, type StatusReply } from '../cluster/join-status.js';
 import { failure } from '../errors.js';
 import { awaitRejoin } from '../leave/ask-agent.js';
 import { readBackgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { installUnits, isUnitActive, reloadUnit, startUnit, readUnitLog, unitOf } from '../machine/systemd.js';
+import { commandLine, evictionRemedy, invocationOf } from '../plan/advice.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
-import { serverApi } from './contact-region.js';
+import { answerIn, serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
 
 const READY_TIMEOUT_MS = 120_000;
+const NOTICE_AFTER_MS = 5_000;
 const POLL_MS = 250;
 const LOG_TAIL_BYTES = 65_536;
 const LOG_LINES = 12;
+
+const HEALTH = v.record(v.string(), v.object({ message: v.string() }));
 
 const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Promise<void> | void>> = {
   'stop background': stopBackground,
@@ -55,19 +62,18 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   await untilReady(installation, { ...facts, runner }, host);
   await awaitRejoin(installation, host);
   host.print(`The ${layout.role} ${settings.name} is ready.`);
+  if (layout.role === 'server' && answerIn(await fetchStatus(installation, facts.witness, host))?.awaitsVote === true)
+    host.print(
+      '  It has no vote yet. Keep the other servers running until `steppe operator raft list-peers` shows it as a voter.',
+    );
   if (runner === 'systemd')
     host.print(`  Log:  journalctl -u ${unitOf(layout)}\n  Stop: systemctl stop ${unitOf(layout)}`);
   if (runner === 'background') {
     host.print(`  Log:  ${layout.log}\n  Stop: kill $(cat ${shellWord(layout.pid)})`);
     host.print(
-      `  It does not start at boot. To start it again: ${startCommand(layout, host)}${layout.isSystem ? ' [-systemd]' : ''}`,
+      `  It does not start at boot. To start it again: ${commandLine(invocationOf(layout, host), 'start')}${layout.isSystem ? ' [-systemd]' : ''}`,
     );
   }
-}
-
-function startCommand({ configDir, dataDir }: Layout, { findEtcd }: SetupHost): string {
-  const dir = dataDir.endsWith('-data') ? ` -dir=${shellWord(configDir)}` : '';
-  return `${findEtcd === undefined ? 'steppe-worker' : 'steppe'} start${dir}`;
 }
 
 function hasNoWayBack({ layout, settings }: Installation, host: SetupHost): boolean {
@@ -84,17 +90,26 @@ export async function findAgentProblem(
   const own = ownApi(installation);
   const health = await callAgent(own, '/v1/agent/health').catch(errorMessage);
   if (typeof health === 'string') return health;
-  if (health.status !== 200) return health.body;
-  const api = witness === undefined ? own : serverApi(installation, witness);
-  const status = await fetchJoinStatus(api, readAgentData(installation.layout, host).id);
+  if (health.status !== 200)
+    return tryDecodeJson(HEALTH, health.body)?.[installation.layout.role]?.message ?? health.body;
+  const status = await fetchStatus(installation, witness, host);
   if (status.kind !== 'unsupported')
     return status.kind === 'answered' && status.problem === '' ? undefined : status.problem;
   // With servers of an earlier release, it must suffice that the agent reaches one.
-  return callAgent(own, '/v1/status/leader').then(
+  return findPathProblem(installation);
+}
+
+function fetchStatus(installation: Installation, witness: Endpoint | undefined, host: SetupHost): Promise<StatusReply> {
+  const api = witness === undefined ? ownApi(installation) : serverApi(installation, witness);
+  return fetchJoinStatus(api, readAgentData(installation.layout, host).id);
+}
+
+/** Why the agent reaches no server. Its health may not tell that the servers refuse it. */
+const findPathProblem = (installation: Installation): Promise<string | undefined> =>
+  callAgent(ownApi(installation), '/v1/status/leader').then(
     (reply) => (reply.status === 200 ? undefined : reply.body),
     errorMessage,
   );
-}
 
 async function untilReady(
   installation: Installation,
@@ -102,15 +117,25 @@ async function untilReady(
   host: SetupHost,
 ): Promise<void> {
   const { layout } = installation;
-  const deadline = host.clock.monotonic() + READY_TIMEOUT_MS;
+  const invocation = invocationOf(layout, host);
+  const startedMs = host.clock.monotonic();
+  let hasNotified = false;
   const fail = async (what: string): Promise<Error> =>
     failure(`The agent ${what}\n${await logExcerpt(layout, runner, host)}\nRemove the cause, and repeat this command.`);
   for (;;) {
     const problem = await findAgentProblem(installation, witness, host);
     if (problem === undefined) return;
     if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
-    if (host.clock.monotonic() > deadline) {
-      const advice = 'If the servers have moved, or have new keys, run `steppe join` with a new token.';
+    const waitedMs = host.clock.monotonic() - startedMs;
+    const isSlow = waitedMs > NOTICE_AFTER_MS;
+    const pathProblem = isSlow && layout.role === 'client' ? await findPathProblem(installation) : undefined;
+    const reason = pathProblem ?? problem;
+    if (reason.includes(EVICTION_REFUSAL))
+      throw failure(`The servers refuse this client: ${EVICTION_REFUSAL}.\n${evictionRemedy(invocation)}`);
+    if (isSlow && !hasNotified) host.print(`  Still waiting: ${printable(reason)}`);
+    hasNotified = isSlow;
+    if (waitedMs > READY_TIMEOUT_MS) {
+      const advice = `If the servers have moved, or have new keys, run \`${commandLine(invocation, 'join')}\` with a new token.`;
       throw await fail(
         `is running, but not ready after ${READY_TIMEOUT_MS / 1_000} seconds: ${printable(problem)}\n${advice}`,
       );

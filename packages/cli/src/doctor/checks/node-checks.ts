@@ -1,8 +1,8 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { DEPARTURE_MESSAGE, DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
+import { DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
-import { nodeSubject } from '../facts/region-facts.js';
+import { hasLeft, nodeSubject } from '../facts/region-facts.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
 
 type Problem<Kind extends string> = Pick<Diagnosis<Kind>, 'kind' | 'severity' | 'cause'>;
@@ -13,7 +13,7 @@ export const START_AGENT =
 const DOWN = {
   none: 'Run `steppe join-token create -role=client`, and then `steppe-worker join ADDRESS TOKEN` on a new machine.',
   stopped: `${START_AGENT} If the machine is gone for good, run \`steppe node evict NODE_ID\`.`,
-  left: 'The servers forget it after node_gc_threshold. To remove it now and end its access, run `steppe node evict NODE_ID`.',
+  left: '`steppe-worker start` on its machine brings it back, unless its data was deleted. The servers forget it after node_gc_threshold. To remove it now and end its access, run `steppe node evict NODE_ID`.',
   replaced:
     'If its machine was wiped or replaced, remove the old node with `steppe node evict NODE_ID`. Otherwise two machines have this name: start the agent of this one.',
 };
@@ -36,11 +36,7 @@ const DRIVERS = {
 /** A node chooses how many drivers it reports. */
 const MAX_DRIVERS = 16;
 
-const isConnected = ({ Status }: NodeListStub): boolean => Status === 'ready' || Status === 'initializing';
-
-/** The drain's message remains after the node returns, but the node is then eligible. */
-const hasLeft = ({ LastDrain, SchedulingEligibility }: NodeListStub): boolean =>
-  LastDrain?.Meta?.['message'] === DEPARTURE_MESSAGE && SchedulingEligibility === 'ineligible';
+export const isConnected = ({ Status }: NodeListStub): boolean => Status === 'ready' || Status === 'initializing';
 
 /** Returns a function that finds the ready node which has joined under the name of an absent one. */
 export function successorFinder(nodes: readonly NodeListStub[]): (node: NodeListStub) => NodeListStub | undefined {

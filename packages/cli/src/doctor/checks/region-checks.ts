@@ -1,4 +1,6 @@
 import { shellWord } from '@steppe/command-line';
+import { EVICTION_REFUSAL } from '@steppe/domain/internal';
+import { evictionRemedy } from '@steppe/setup/internal';
 import { valueOf } from '../facts/fact.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
@@ -8,12 +10,15 @@ import { expectedOf, GATHERING, isAlive, needQuorum, NO_QUORUM, REGION, UNJOINED
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';
 const NO_STATE = 'It has no state, and has found no server that has one. The region may be healthy';
+const RETURN_BY_HAND =
+  'Copy the data that you need from its volumes, and give it an empty data_dir and a certificate with a new key. If `join` has set it up, doctor on its machine prints the commands.';
 const MATCH_TLS =
   "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. Run this command on the agent's machine to check its certificate.";
 
 const LEADER_REMEDIES = {
   'no-server':
     'Run `steppe start` on the servers. If they have moved, run `steppe join ADDRESS TOKEN` here. Otherwise check -region, client.servers, and that their RPC port, 4647, is open.',
+  evicted: 'It can only return as a new node. STEPS',
   unjoined:
     'If other servers run, get a token there with `steppe join-token create -role=server`, stop this agent, and run `steppe join ADDRESS TOKEN` on its machine. If it was configured by hand, set its retry_join instead. If none has its data, restore a backup.',
   gathering:
@@ -28,19 +33,33 @@ type Outage = Pick<LeaderDiagnosis, 'kind' | 'cause'>;
 
 const isSilent = ({ health }: InstalledAgent): boolean => 'value' in health && 'silence' in health.value;
 
-const connectionFindings = ({ region: { address, health }, machine }: Facts): readonly Outcome[] =>
-  'value' in health
-    ? []
-    : [
-        {
-          severity: 'critical',
-          subject: `the agent at ${address}`,
-          cause: `It cannot be asked: ${health.missing}`,
-          remedy: machine.agents.some(isSilent)
-            ? SEE_MACHINE
-            : (health.advice ?? (/certificate|TLS|HTTPS/.test(health.missing) ? MATCH_TLS : START_AGENT)),
-        },
-      ];
+/** The agent that was asked first, if it is on this machine. */
+const askedAgent = ({ region, machine }: Facts): InstalledAgent | undefined =>
+  machine.agents.find(({ address }) => address === region.address);
+
+function connectionFindings(facts: Facts): readonly Outcome[] {
+  const { address, health } = facts.region;
+  if ('value' in health) return [];
+  const asked = askedAgent(facts);
+  // It is stopped on purpose, which machine.agent reports.
+  if (asked?.setup?.departure !== undefined && isSilent(asked)) return [{ subject: '', reason: 'no agent answers' }];
+  const remedy = facts.machine.agents.some(isSilent)
+    ? SEE_MACHINE
+    : (health.advice ?? (/certificate|TLS|HTTPS/.test(health.missing) ? MATCH_TLS : START_AGENT));
+  return [
+    {
+      severity: 'critical',
+      subject: `the agent at ${address}`,
+      cause: `It cannot be asked: ${health.missing}`,
+      remedy,
+    },
+  ];
+}
+
+function evictionSteps(facts: Facts): string {
+  const setup = askedAgent(facts)?.setup;
+  return setup === undefined ? RETURN_BY_HAND : evictionRemedy({ program: facts.machine.program, dir: setup.dir });
+}
 
 /** The saved connection may fail over from this machine's server to a healthy one. */
 const unjoinedFindings = ({ agents }: Facts['machine']): readonly LeaderDiagnosis[] =>
@@ -51,12 +70,17 @@ const unjoinedFindings = ({ agents }: Facts['machine']): readonly LeaderDiagnosi
       : [{ kind: 'unjoined', severity: 'critical', subject: `the agent of ${paths.join(', ')}`, cause: NO_STATE }];
   });
 
-function leaderFindings({ region, machine }: Facts): readonly (LeaderDiagnosis | Gap)[] {
+function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
+  const { region, machine } = facts;
   const { address, health, leader } = region;
   if ('missing' in health) return [{ subject: '', reason: 'no agent answers' }];
-  const ofAgent = (kind: Outage['kind'], cause: string): readonly LeaderDiagnosis[] => [
-    { kind, severity: 'critical', subject: `the agent at ${address}`, cause },
-  ];
+  const ofAgent = (
+    kind: Outage['kind'],
+    cause: string,
+    values: LeaderDiagnosis['values'] = {},
+  ): readonly LeaderDiagnosis[] => [{ kind, severity: 'critical', subject: `the agent at ${address}`, cause, values }];
+  if ('missing' in leader && leader.missing.includes(EVICTION_REFUSAL))
+    return ofAgent('evicted', 'The servers refuse it, because it was evicted', { STEPS: evictionSteps(facts) });
   if ('missing' in leader) return ofAgent('no-server', `It reaches no server of the region: ${leader.missing}`);
   if (leader.value.address !== '') return [];
   const healthText = health.value.map(({ message }) => message).join('\n');

@@ -1,8 +1,9 @@
 import { shellWord } from '@steppe/command-line';
+import { commandLine, evictionRemedy } from '@steppe/setup/internal';
 import type { InstalledAgent, MachineFacts } from '../facts/machine-facts.js';
 import type { Finding } from './check.js';
 
-export const SILENCE_KINDS = ['lost-data', 'moved', 'stopped', 'hung'] as const;
+export const SILENCE_KINDS = ['left', 'evicted', 'lost-data', 'moved', 'stopped', 'hung'] as const;
 
 /** Why the agent on this machine does not answer, with commands that this machine has. */
 export function silenceFinding(
@@ -12,20 +13,29 @@ export function silenceFinding(
 ): Omit<Finding, 'subject'> {
   const finding = (kind: (typeof SILENCE_KINDS)[number], cause: string, remedy: string): Omit<Finding, 'subject'> => ({
     kind,
-    severity: 'critical',
+    severity: kind === 'left' ? 'warning' : 'critical',
     cause,
     remedy,
   });
-  const dir = setup?.dir === undefined ? '' : ` -dir=${shellWord(setup.dir)}`;
+  const invocation = { program, dir: setup?.dir };
   const configs = paths.map((path) => `-config=${shellWord(path)}`).join(' ');
   const start =
     setup === undefined
       ? `with its unit, or with \`${program === 'steppe' ? 'steppe agent' : program} ${configs}\``
-      : `with \`${program} start${dir}\``;
+      : `with \`${commandLine(invocation, 'start')}\``;
+  if (setup?.departure === 'evicted')
+    return finding('evicted', 'It was evicted, and can only return as a new node', evictionRemedy(invocation));
+  if (setup?.departure === 'left') {
+    return finding(
+      'left',
+      'It has left its region, and stays stopped',
+      `Bring it back ${start}, or delete its state and volumes with \`${commandLine(invocation, 'leave -delete-data')}\`.`,
+    );
+  }
   if (setup?.hasLostData === true) {
-    const rejoin = `get a token with \`steppe join-token create -role=${role}\` on a running server, and run \`${program} join${dir} ADDRESS TOKEN\` here`;
+    const rejoin = `get a token with \`steppe join-token create -role=${role}\` on a running server, and run \`${commandLine(invocation, 'join')} ADDRESS TOKEN\` here`;
     const isSingle = etcdProblem === undefined;
-    const restore = `restore a backup with \`steppe init${dir}${isSingle ? ' -single' : ''} -replace -restore=FILE\`, and any other flags of its setup`;
+    const restore = `restore a backup with \`${commandLine({ ...invocation, program: 'steppe' }, 'init')}${isSingle ? ' -single' : ''} -replace -restore=FILE\`, and any other flags of its setup`;
     const ofServer = isSingle ? restore : `${rejoin}. If no server has its data, ${restore}`;
     return finding(
       'lost-data',

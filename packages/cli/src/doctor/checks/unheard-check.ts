@@ -1,5 +1,5 @@
 import { valueOf } from '../facts/fact.js';
-import { nodeSubject } from '../facts/region-facts.js';
+import { nodeSubject, unconnectedIn } from '../facts/region-facts.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
 
 const REMEDIES = {
@@ -10,11 +10,7 @@ const REMEDIES = {
 /** Nodes that are `ready` without evidence. */
 export const UNHEARD_CHECK: Check = withRemedies('nodes.unheard', REMEDIES, ({ region }) => {
   // This shows sooner than an overdue heartbeat, and with servers of earlier releases.
-  const unconnected = new Set(
-    region.agents
-      .filter(({ settings }) => 'missing' in settings && settings.missing.includes('No path to node'))
-      .map(({ subject }) => subject),
-  );
+  const unconnected = unconnectedIn(region.agents);
   if (valueOf(region.leader)?.address === '') return [{ subject: '', reason: 'the region has no leader' }];
   return given(region.nodes, (nodes): readonly Diagnosis<keyof typeof REMEDIES>[] =>
     nodes

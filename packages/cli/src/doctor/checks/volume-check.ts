@@ -1,16 +1,18 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { valueOf } from '../facts/fact.js';
+import { hasLeft } from '../facts/region-facts.js';
 import type { AbsentVolume } from '../facts/region-reader.js';
 import { given, withRemedies, type Check } from './check.js';
 import { jobSubject, jobValues } from './job-checks.js';
-import { START_AGENT, successorFinder } from './node-checks.js';
+import { isConnected, START_AGENT, successorFinder } from './node-checks.js';
 
 const THEN = 'The job then starts by itself. A new volume of that name would be empty.';
 const RESTORE = "Copy the data from that machine's disk or a backup to a ready node. Only then";
 
 const REMEDIES = {
   stopped: `${START_AGENT} ${THEN} If the machine is gone for good, run \`steppe node evict NODE_ID\`, and doctor again.`,
+  left: `${START_AGENT} A new volume of that name would be empty. If its data was deleted, restore the volume from a backup: run \`steppe node evict NODE_ID\`, and doctor again for the steps.`,
   draining: `When the node may work again, run \`steppe node drain -disable NODE_ID\`. ${THEN}`,
   ineligible: `When the node may work again, run \`steppe node eligibility -enable NODE_ID\`. ${THEN}`,
   unready: `Follow the remedy of nodes.resources for that node. ${THEN}`,
@@ -19,8 +21,13 @@ const REMEDIES = {
   'lost-static': `${RESTORE} give that node a host_volume block of the same name, and restart its agent.`,
 };
 
-function kindOf({ ID, NodeStatus }: AbsentVolume, successor: NodeListStub | undefined): keyof typeof REMEDIES {
+function kindOf(
+  { ID, NodeStatus }: AbsentVolume,
+  node: NodeListStub | undefined,
+  successor: NodeListStub | undefined,
+): keyof typeof REMEDIES {
   if (NodeStatus === 'removed' || successor !== undefined) return ID === '' ? 'lost-static' : 'lost-dynamic';
+  if (node !== undefined && !isConnected(node) && hasLeft(node)) return 'left';
   if (NodeStatus === 'draining' || NodeStatus === 'ineligible') return NodeStatus;
   if (NodeStatus === 'initializing' || NodeStatus === 'under disk pressure') return 'unready';
   return NodeStatus === 'disconnected' || NodeStatus.startsWith('down') ? 'stopped' : 'excluded';
@@ -36,11 +43,13 @@ export const VOLUME_CHECK: Check = withRemedies('jobs.volumes', REMEDIES, ({ reg
       if (volume === undefined) return [];
       const node = nodes.find(({ ID }) => ID === volume.NodeID);
       const successor = node && successorOf(node);
+      const kind = kindOf(volume, node, successor);
+      const cause = kind === 'left' ? `${reason}. That node has left the cluster` : reason;
       return {
-        kind: kindOf(volume, successor),
+        kind,
         severity: status === 'failing' ? ('critical' as const) : ('warning' as const),
         subject: jobSubject(job),
-        cause: successor === undefined ? reason : `${reason}. The newer node of that name does not have the volume`,
+        cause: successor === undefined ? cause : `${reason}. The newer node of that name does not have the volume`,
         values: { ...jobValues(job), VOLUME_ID: shellWord(volume.ID), NODE_ID: shellWord(volume.NodeID || 'NODE_ID') },
       };
     }),

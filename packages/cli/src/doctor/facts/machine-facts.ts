@@ -1,6 +1,6 @@
 import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
 import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
-import { findAddressProblem } from '@steppe/setup/internal';
+import { findAddressProblem, readDeparture } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -10,7 +10,7 @@ import { jsonField } from '../../shared/json-field.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact } from './fact.js';
 import { isForbidden, isFromSetup, roleOf, type Installation } from './installations.js';
-import { askLocalAgent, type LocalAgent } from './local-agent.js';
+import { askLocalAgent, localConnection, type LocalAgent } from './local-agent.js';
 import { readTlsFiles, type TlsFiles } from './tls-files.js';
 
 /** The program that runs the command. */
@@ -38,6 +38,8 @@ export interface InstalledAgent {
   readonly paths: readonly string[];
   readonly role: 'server' | 'client';
   readonly dataDir: string;
+  /** The URL of its API. */
+  readonly address: string | undefined;
   /** `undefined` if it was configured by hand. */
   readonly setup: SetupFacts | undefined;
   /** Its `bind_addr`, if this machine does not have that address. */
@@ -58,6 +60,7 @@ interface SetupFacts {
   /** The `-dir` that `init` or `join` was given, if any. */
   readonly dir: string | undefined;
   readonly hasLostData: boolean;
+  readonly departure: ReturnType<typeof readDeparture>;
 }
 
 interface SecretFile {
@@ -88,6 +91,7 @@ export async function collectMachineFacts(
       paths,
       role: roleOf(config),
       dataDir: config.dataDir,
+      address: localConnection(config).address,
       setup: inspectSetup(paths, config),
       lostAddress: await findLostAddress(config),
       tls: config.tls.http || config.tls.rpc ? readTlsFiles(config, Date.now()) : undefined,
@@ -115,9 +119,20 @@ function inspectSetup([file = '']: readonly string[], config: AgentConfig): Setu
   const dir = resolve(dirname(file));
   return {
     dir: dirname(dataDir) === dir ? dir : undefined,
+    departure: findDeparture(config),
     // The certificate is there before the first start.
     hasLostData: [tls.certFile, join(dataDir, roleOf(config))].every((path) => valueOf(readMode(path)) === null),
   };
+}
+
+function findDeparture(config: AgentConfig): SetupFacts['departure'] {
+  const { server, client, dataDir } = config;
+  try {
+    return readDeparture((server.enabled ? server.dataDir : client.stateDir) || join(dataDir, roleOf(config)));
+  } catch {
+    // This user may not be allowed to read the agent's state.
+    return undefined;
+  }
 }
 
 async function findLostAddress({ bindAddr }: AgentConfig): Promise<string | undefined> {

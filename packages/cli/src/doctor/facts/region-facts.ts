@@ -1,6 +1,7 @@
 import type { AgentMember, NodeListStub, OperatorHealthReply } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
+import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
@@ -33,6 +34,18 @@ const CONCURRENCY = 16;
 
 /** A name is the node's own choice, and need not be unique. */
 export const nodeSubject = ({ Name, ID }: NodeListStub): string => `node ${shorten(Name)} (${ID.slice(0, 8)})`;
+
+/** The drain's message remains after the node returns, but the node is then eligible. */
+export const hasLeft = ({ LastDrain, SchedulingEligibility }: NodeListStub): boolean =>
+  LastDrain?.Meta?.['message'] === DEPARTURE_MESSAGE && SchedulingEligibility === 'ineligible';
+
+/** The subjects of the nodes that are connected to no server. */
+export const unconnectedIn = (agents: readonly AgentFacts[]): ReadonlySet<string> =>
+  new Set(
+    agents
+      .filter(({ settings }) => 'missing' in settings && settings.missing.includes('No path to node'))
+      .map(({ subject }) => subject),
+  );
 
 /** Servers of earlier releases forget the name of a voter that is absent when they start. */
 export const serverName = ({ ID, Name }: { readonly ID: string; readonly Name: string }): string =>
@@ -80,7 +93,7 @@ export async function collectRegionFacts(
     ),
     sample.then((chosen) => mapLimit(chosen, CONCURRENCY, askNode)),
   ]);
-  return {
+  return withDepartures({
     address,
     health,
     leader: await reading.leader,
@@ -92,6 +105,23 @@ export async function collectRegionFacts(
     seesAllJobs,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
     unaskedNodes: (await connected).length - nodes.length,
+  });
+}
+
+/** Counts a node that has left as down, although it stays `ready` until its heartbeat is overdue. */
+function withDepartures(region: RegionFacts): RegionFacts {
+  const nodes = valueOf(region.nodes);
+  if (nodes === undefined) return region;
+  const unconnected = unconnectedIn(region.agents);
+  const isGone = (node: NodeListStub): boolean =>
+    hasLeft(node) && !node.Drain && (node.Unheard === true || unconnected.has(nodeSubject(node)));
+  const gone = new Set(nodes.filter(isGone).map(nodeSubject));
+  const settle = (node: NodeListStub): NodeListStub =>
+    isGone(node) ? { ...node, Status: 'down', Unheard: false } : node;
+  return {
+    ...region,
+    nodes: { value: nodes.map(settle) },
+    agents: region.agents.filter(({ subject }) => !gone.has(subject)),
   };
 }
 
@@ -118,10 +148,10 @@ function unreachable(address: string, health: Missing): RegionFacts {
   return { address, health, ...facts, agents: [], unaskedNodes: 0 };
 }
 
-/** Those in trouble first. The others stay in the order of their random IDs, so that each run asks the same ones. */
+/** Those that are in trouble or may have left come first. The others stay in the order of their random IDs, so that each run asks the same ones. */
 const connectedNodes = (nodes: readonly NodeListStub[]): readonly NodeListStub[] => [
   ...nodes.filter(({ Status }) => Status === 'initializing'),
-  ...nodes.filter(({ Status }) => Status === 'ready'),
+  ...nodes.filter(({ Status }) => Status === 'ready').toSorted((a, b) => Number(hasLeft(b)) - Number(hasLeft(a))),
 ];
 
 const isElsewhere = ({ settings }: AgentFacts, region: string): boolean =>

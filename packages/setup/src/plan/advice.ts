@@ -1,0 +1,22 @@
+import { shellWord } from '@steppe/command-line';
+import type { SetupHost } from '../machine/setup-host.js';
+import type { Layout } from './layout.js';
+
+/** How the user runs commands for an agent. */
+export interface Invocation {
+  readonly program: string;
+  /** The `-dir` that `init` or `join` was given, if any. */
+  readonly dir: string | undefined;
+}
+
+export const invocationOf = ({ configDir, dataDir }: Layout, { findEtcd }: SetupHost): Invocation => ({
+  program: findEtcd === undefined ? 'steppe-worker' : 'steppe',
+  dir: dataDir.endsWith('-data') ? configDir : undefined,
+});
+
+export const commandLine = ({ program, dir }: Invocation, command: string): string =>
+  `${program} ${command}${dir === undefined ? '' : ` -dir=${shellWord(dir)}`}`;
+
+/** It has -force because a stopped agent cannot confirm the eviction. */
+export const evictionRemedy = (invocation: Invocation): string =>
+  `Copy the data that you need from its volumes. Then run \`${commandLine(invocation, 'leave -force -delete-data')}\`, which also deletes any server beside this client, and \`${commandLine(invocation, 'join')} ADDRESS TOKEN\` with a new token.`;
