@@ -14,9 +14,9 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  { driver: 'raw_exec', tasks: 200, rounds: 21 },
-  { driver: 'raw_exec', tasks: 2_000, rounds: 3 },
-  { driver: 'exec', tasks: 200, rounds: 7 },
+  { driver: 'raw_exec', tasks: 200, rounds: 11 },
+  { driver: 'raw_exec', tasks: 2_000, rounds: 1 },
+  { driver: 'exec', tasks: 200, rounds: 5 },
 ];
 const WARM_UP_TASKS = 20;
 const baseline = process.env['STEPPE_BENCH_BASELINE'];
