@@ -153,10 +153,11 @@ async function recordChecks(method: string, path: string): Promise<ReadonlySet<s
 /** Writes that may store a job ask for Mgmt, which overrides `RejectJobRegistration`. The manual says so above its table. */
 const REGISTRATION_OVERRIDE = /^PUT \/v1\/(jobs|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
 
-/** These need a variable's event, a stored job with volumes, or a failed placement, which other tests set up. */
+/** These need a variable's event, a stored job with volumes, a failed placement, or a node with allocations, which other tests set up. */
 const UNREACHED = [
   'GET /v1/event/stream: list',
   'PUT /v1/job/:id+/plan: read-job',
+  'PUT /v1/node/:id/evict: read-job list',
   ...[
     'deployment/fail/:id',
     'deployment/allocation-health/:id',

@@ -100,4 +100,16 @@ skipUnless(
     expect((await oak.call('/v1/nodes', { token })).json()).toMatchObject([{ Name: 'oak', Status: 'ready' }]);
     expect(await put('/v1/node/birch/evict')).toEqual(eviction);
   });
+
+  test('an eviction names only the jobs and variables that the caller may see', async () => {
+    const Tasks = [{ Name: 'main', Driver: 'node', Config: { module: 'missing.js' } }];
+    await put('/v1/var/nomad/jobs/web', { Items: { password: 'hidden' } });
+    await put('/v1/jobs', { Job: { ID: 'web', TaskGroups: [{ Name: 'web', Tasks }] } });
+    await eventually(async () => expect((await leader.call('/v1/allocations', { token })).json()).not.toEqual([]));
+    await leader.call('/v1/acl/policy/nodes', { token, body: { Name: 'nodes', Rules: 'node { policy = "write" }' } });
+    const { SecretID } = await put('/v1/acl/token', { Type: 'client', Policies: ['nodes'] });
+    const restricted = await leader.call('/v1/node/oak/evict', { token: String(SecretID), body: {} });
+    expect(restricted.json()).toMatchObject({ Exposures: [], HiddenExposures: 2 });
+    expect(await put('/v1/node/oak/evict')).toMatchObject({ Exposures: [{ Name: 'nomad/jobs/web' }, { Name: 'web' }] });
+  });
 });

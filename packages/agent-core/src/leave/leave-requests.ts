@@ -1,5 +1,5 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import { LEAVE_FILES, LEAVE_REQUEST, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/internal';
+import { LEAVE_FILES, LEAVE_REQUEST, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/schema/internal';
 import type { Logger, Startable } from '@steppe/runtime';
 import { replaceFileSync } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -83,5 +83,5 @@ test('a container waits for the details that the checks have not got', async () 
   await subject.driver.fingerprint();
   await subject.start();
   await subject.close();
-  expect(subject.events).toEqual(['the container engine cannot enforce memory, cpu; it runs rootless']);
+  expect(subject.events).toEqual(['the container engine cannot enforce memory, cpu, pids_limit; it runs rootless']);
 });

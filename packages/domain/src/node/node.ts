@@ -279,6 +279,3 @@ export interface Node extends Infer<typeof NODE> {
   readonly createIndex: number;
   readonly modifyIndex: number;
 }
-
-/** The message of the drain with which `steppe leave` takes a node out of its region. */
-export const DEPARTURE_MESSAGE = 'left the cluster';

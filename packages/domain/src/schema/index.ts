@@ -22,3 +22,5 @@ export type { PlainSchema } from './plain-schema.js';
 export { count, fields, fieldsFor, integer, list, name, record, request, text, truncatedText } from './schema-parts.js';
 export type { Fields, Infer, Schema } from './schema-parts.js';
 export { decodeStored } from './stored-value.js';
+export { LEAVE_FILES, LEAVE_REPLY, LEAVE_REQUEST } from '../member/leave-request.js';
+export type { LeaveOutcome, LeaveRequest } from '../member/leave-request.js';

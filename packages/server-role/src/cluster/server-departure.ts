@@ -1,6 +1,6 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import type { Departure } from '@steppe/agent-core/internal';
-import type { LeaveOutcome, LeaveRequest } from '@steppe/domain/internal';
+import type { LeaveOutcome, LeaveRequest } from '@steppe/domain/schema/internal';
 import type { Membership } from '@steppe/gossip';
 import type { RegionServer } from '@steppe/region';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';

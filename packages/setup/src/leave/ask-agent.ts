@@ -1,11 +1,6 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import {
-  EVICTION_REFUSAL,
-  LEAVE_FILES,
-  LEAVE_REPLY,
-  type LeaveOutcome,
-  type LeaveRequest,
-} from '@steppe/domain/internal';
+import { EVICTION_REFUSAL } from '@steppe/domain/internal';
+import { LEAVE_FILES, LEAVE_REPLY, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/schema/internal';
 import { sleep } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
 import { rmSync, statSync } from 'node:fs';

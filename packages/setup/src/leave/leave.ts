@@ -1,4 +1,4 @@
-import type { LeaveOutcome } from '@steppe/domain/internal';
+import type { LeaveOutcome } from '@steppe/domain/schema/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { join } from 'node:path';
 import { printable } from '../cluster/agent-api.js';

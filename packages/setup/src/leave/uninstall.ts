@@ -1,5 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import { LEAVE_FILES } from '@steppe/domain/internal';
+import { LEAVE_FILES } from '@steppe/domain/schema/internal';
 import type { Clock } from '@steppe/runtime';
 import { existsSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -9,7 +9,7 @@ import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specO
 
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {
-  'no room': /(cannot|could not) be placed|No (client )?node/,
+  'no room': /(cannot|could not) be placed|No (client )?node|waits for its data/,
   'late node': /could not be placed|No node has run it/,
   'failed task': /Task "main"|has failed|(?:keep|kept) failing|not healthy|nhealthy/,
   'disconnected node': /disconnected|node is down/,
