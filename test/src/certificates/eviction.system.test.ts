@@ -46,7 +46,7 @@ skipUnless(
       const { IntroductionToken, NodeClass } = await eventually(async () =>
         (await enroll(joinToken['Token'], name)).json(),
       );
-      const client = `client { intro_token = "${IntroductionToken}" node_class = "${NodeClass}" }`;
+      const client = `client { intro_token = "${IntroductionToken}" node_class = "${NodeClass}" options { "driver.allowlist" = "node" } }`;
       return startNode(cluster, ca, follower, { settings: `name = "${name}" acl { enabled = true } ${client}` });
     };
     [birch, oak] = await Promise.all([start('birch'), start('oak')]);
