@@ -222,7 +222,7 @@ cluster.describe('the rows of a database survive the life of its cluster', () =>
     async () => {
       const leftovers = await onAll(
         ['front', 'store', 's4'],
-        'ls /var/lib; ip -o link show type bridge; pgrep -l "steppe|etcd|postgres" || true',
+        'ls /var/lib; ip -o link show type bridge; ps -eo comm | grep -E "steppe|etcd|postgres" || true',
       );
       expect(leftovers).toEqual(['', '', '']);
     },
