@@ -1,4 +1,6 @@
-import { existsSync, rmdirSync } from 'node:fs';
+import { afterAll, beforeAll } from '@jest/globals';
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Removes the cgroups that an agent has made for its `cgroup_parent`, once its tasks have ended. */
@@ -10,4 +12,12 @@ export function removeCgroupParent(parent: string): void {
   for (const path of [...groups, ...slices].map((group) => join('/sys/fs/cgroup', group))) {
     if (existsSync(path)) rmdirSync(path);
   }
+}
+
+/** Keeps `leave -uninstall` in this suite from removing the default parent, which the agents of other tests use. */
+export function holdDefaultCgroupParent(): void {
+  const parent = existsSync('/sys/fs/cgroup/memory') ? 'memory/nomad' : 'nomad.slice';
+  const placeholder = join('/sys/fs/cgroup', parent, `held-${randomUUID()}`);
+  beforeAll(() => void mkdirSync(placeholder, { recursive: true }));
+  afterAll(() => rmdirSync(placeholder));
 }

@@ -1,5 +1,6 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
+import { holdDefaultCgroupParent } from '../e2e/cgroup-parent.js';
 import { FILL_DISK, FREE_DISK, initImpatient, reconfigure, startDrain, submit, WORKER_DATA } from './node-steps.js';
 import { RemedyCluster, type Advice } from './remedy-cluster.js';
 import { edit, joinAsAdvised, RESTART } from './server-steps.js';
@@ -24,6 +25,7 @@ async function returnAsNewNode({ run }: Advice): Promise<void> {
 const EVICT = 'steppe node evict $(steppe node status -quiet)';
 
 cluster.describe('the remedies for nodes', () => {
+  holdDefaultCgroupParent();
   beforeAll(() => initImpatient(cluster));
 
   test('no nodes', () => cluster.cure('nodes.down/none', { follow: (advice) => joinAsAdvised(cluster, advice, 'c1') }));

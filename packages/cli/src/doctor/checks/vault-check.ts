@@ -28,10 +28,12 @@ function serverFindings({ agents }: RegionFacts): readonly Outcome[] {
     }));
 }
 
-function regionFindings({ agents, nodes, unaskedNodes }: RegionFacts): readonly Outcome[] {
+function regionFindings({ agents, nodes }: RegionFacts): readonly Outcome[] {
   if (valueOf(nodes)?.length === 0 || agents.some((agent) => hasVault(agent) && agent.attributes !== undefined))
     return [];
-  if (unaskedNodes > 0 || 'missing' in nodes || agents.some(({ settings }) => 'missing' in settings)) {
+  // The nodes with Vault may be down, or outside the sample.
+  const answers = agents.filter(({ attributes }) => attributes !== undefined).length;
+  if ('missing' in nodes || answers < nodes.value.length || agents.some(({ settings }) => 'missing' in settings)) {
     return [{ subject: '', reason: 'no node that answered has Vault enabled, but not all were asked or answered' }];
   }
   return [
