@@ -78,6 +78,7 @@ cluster.describe('the remedies for a region with one server', () => {
     const backups = '/var/lib/steppe/server/backups';
     return cluster.cure('servers.backups/failing', {
       stage: () => s1(`rm -rf ${backups}; touch ${backups}; ${edit('s/interval = "1h"/interval = "5s"/')}; ${RESTART}`),
+      alongside: ['agents.health'],
       follow: () => s1(`rm ${backups}; mkdir ${backups}`),
     });
   });
