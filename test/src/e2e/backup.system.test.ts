@@ -110,7 +110,7 @@ skipUnless(
     await steppe('elm', 'tls ca rotate');
     await reader.on('elm', 'systemctl poweroff');
     await reader.powerOn('elm');
-    const replace = `${RESTORE}.elm -replace -client`;
+    const replace = `${RESTORE}.elm -replace`;
     const mistyped = await reader.refused('elm', `${replace} -name=a/b -address=10.0.0.99`);
     expect(mistyped).toContain('Nothing was changed, because of these 2 problems');
     expect(await reader.on('elm', replace)).toContain('Try: steppe status');

@@ -5,7 +5,7 @@ import { rmSync } from 'node:fs';
 import { bootstrapAcls, createJoinToken, type Administration } from '../cluster/administration.js';
 import { saveConnection } from '../connection/save-connection.js';
 import { failure, problemsOf, refuseIfAny } from '../errors.js';
-import { readIfPresent } from '../machine/files.js';
+import { isPresent, readIfPresent } from '../machine/files.js';
 import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -23,7 +23,10 @@ import type { InitFlags } from './flags.js';
 const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 
 /** `steppe init`. @param backup - the content of `-restore`. @throws SETUP_REFUSED, SETUP_FAILED */
-export async function initCluster(flags: InitFlags, host: SetupHost, backup?: Backup): Promise<void> {
+export async function initCluster(given: InitFlags, host: SetupHost, backup?: Backup): Promise<void> {
+  // A client on this machine may have another CA than the backup, so it must join again.
+  const hasClient = backup !== undefined && isPresent(layoutOf('client', given.dir, host).record);
+  const flags = { ...given, client: given.client ?? hasClient };
   const layout = layoutOf('server', flags.dir, host);
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {

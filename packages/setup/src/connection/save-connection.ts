@@ -33,6 +33,7 @@ interface Change {
   readonly address: string;
   /** All CAs that the region is known to have had, in PEM. */
   readonly knownCas: string;
+  /** The current CAs; empty if they are not known. */
   readonly ca: string;
 }
 

@@ -152,7 +152,8 @@ function writeSettings({ earlier, contact }: Situation, to: Settings, host: Setu
   const { layout, settings: from } = earlier;
   const recorded = readRecordedSettings(layout);
   const trusted = readTrustedCas(layout);
-  const ca = contact?.issued?.ca ?? trusted;
+  // A client's own CAs may be outdated, and must not replace those of a working connection.
+  const ca = contact?.issued?.ca ?? (layout.role === 'server' ? trusted : '');
   const knownCas = [ca, trusted, readFileSync(layout.ca, 'utf8')].join('\n');
   updateConnection({ formerAddresses: [recorded, from].map(urlOf), address: urlOf(to), knownCas, ca }, host);
 

@@ -32,10 +32,7 @@ const RECOMMENDATIONS: readonly Recommendation[] = [
   {
     isLacking: (attributes) => /process|thread/.test(attributes['driver.node.isolation'] ?? ''),
     cause: "Its node driver runs jobs as the agent's user, without isolation",
-    remedy: set(
-      inPlugin('node', 'allowed_isolation = ["sandbox"]'),
-      'Drain it first. The sandbox needs root; tasks in threads, and modules outside the allocation, then fail.',
-    ),
+    remedy: `Drain it first. ${set(inPlugin('node', 'allowed_isolation = ["sandbox"]'), 'The sandbox needs root; tasks in threads, and modules outside the allocation, then fail.')}`,
   },
   {
     isLacking: (attributes) => /^(default|off)$/.test(attributes['driver.exec.seccomp'] ?? ''),
