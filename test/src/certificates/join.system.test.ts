@@ -115,6 +115,7 @@ test('a client gets no secret, and no name or address of a server', async () => 
     expect(Object.keys(rest)).toEqual([
       'ACLEnabled',
       'CA',
+      'DNSNamespaces',
       'Datacenter',
       'IntroductionToken',
       'NodePool',

@@ -199,7 +199,8 @@ test('the audit log has every request that would change something, without secre
   expect(records).toContainEqual(
     expect.objectContaining({ Method: 'PUT', Path: '/v1/acl/policy/ops', Decision: 'authorised', Status: 200 }),
   );
-  expect(records.at(-1)).toMatchObject({
+  // To explain a denial, the command reads its token, which is recorded too.
+  expect(records.findLast(({ Method }) => Method !== 'GET')).toMatchObject({
     Path: '/v1/agent/force-leave',
     Decision: 'denied',
     Caller: 'token:anonymous',
