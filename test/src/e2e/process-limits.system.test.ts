@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
 import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
-import { writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { startBuiltAgent } from '../kit/cluster.js';
@@ -31,6 +31,11 @@ skipUnless(
     const config = join(createTempDirectory(), 'agent.hcl');
     writeFileSync(config, `client { cgroup_parent = "${PARENT}" task_pids_limit = 20 total_pids_limit = 32 }`);
     agent = await startBuiltAgent(`-config=${config}`);
+  });
+  // The orphans of earlier tasks count towards the total until the machine's init has reaped them.
+  beforeEach(() => {
+    const parent = existsSync('/sys/fs/cgroup/pids') ? `pids/${PARENT}` : `${PARENT}.slice`;
+    return eventually(() => expect(readFileSync(`/sys/fs/cgroup/${parent}/pids.current`, 'utf8')).toBe('0\n'));
   });
   afterAll(async () => {
     await agent.stop('SIGTERM');
