@@ -44,8 +44,7 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
     if (backup !== undefined && flags['no-start'] !== true) await restoreBackup(installation, backup, host);
     const pending = readIfPresent(layout.pendingToken);
     if (flags['no-start'] === true) {
-      if (flags.client === true)
-        host.warn('The client agent is set up only when the server runs: pass -client then too.');
+      if (flags.client) host.warn('The client agent is set up only when the server runs: pass -client then too.');
       if (pending === undefined) return;
       host.print(
         `Repeat this command when the agent runs: it then ${backup ? 'restores the state' : 'bootstraps ACLs'}.`,
@@ -56,7 +55,7 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
     const administration = { api: ownApi(installation), token, clock: host.clock };
     if (pending !== undefined && backup === undefined) await bootstrapAcls(administration);
     const isSaved = connect(installation, administration, host);
-    if (flags.client === true) {
+    if (flags.client) {
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
     }
