@@ -78,9 +78,10 @@ export class Host {
   async run(command: string): Promise<{ readonly code: number | undefined; readonly output: string }> {
     if (this.#processes === undefined) throw new Error(`${this.name} is powered off`);
     const { pid } = this.#processes;
+    // Commands may run concurrently, so the file is replaced atomically.
     const session = `cd; touch ~/.session; source ~/.session; set -aeo pipefail
 ${command}
-{ export -p; echo "cd $PWD"; } > ~/.session`;
+{ export -p; echo "cd $PWD"; } > ~/.session.$$; /bin/mv ~/.session.$$ ~/.session`;
     const enter = [`--target=${pid}`, '--net', '--mount', '--uts', `--pid=/proc/${pid}/ns/pid_for_children`];
     const environment = ['env', '-i', 'HOME=/root', `PATH=${PATH}`];
     const shell = new Program('nsenter', [...enter, ...environment, 'bash', '--norc', '-c', session], { runner: [] });
