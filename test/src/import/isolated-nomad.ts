@@ -1,7 +1,9 @@
 import { Program, programOnPath } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 
 const NOMAD = process.env['STEPPE_TEST_NOMAD'] ?? programOnPath('nomad');
 
@@ -14,14 +16,15 @@ const ISOLATION = ['--pdeathsig=KILL', 'unshare', '--net', '--pid', '--fork', '-
 const PREPARE = 'PATH=$PATH:/usr/sbin; ip link set lo up; umount -R -l /sys/fs/cgroup; exec "$@"';
 const IN_NAMESPACES = [...ISOLATION, 'sh', '-ec', PREPARE, 'sh'];
 
-/** The first process of the namespace: runs Nomad, and relays a Unix socket to its HTTP port. */
+/** The first process of the namespace: runs Nomad, and relays its HTTP port and its peers through Unix sockets. */
 const RELAY = `
-const [socket, nomad, config] = process.argv.slice(1);
+const [socket, nomad, config, ...peers] = process.argv.slice(1);
 const net = require('node:net');
-net.createServer((outer) => {
-  const inner = net.connect({ host: '127.0.0.1', port: 4646, noDelay: true });
-  require('node:stream').pipeline(outer, inner, outer, () => {});
-}).listen(socket, () => {
+const relay = (target) => net.createServer({ noDelay: true }, (from) => {
+  require('node:stream').pipeline(from, net.connect(target), from, () => {});
+});
+peers.forEach((peer, n) => relay({ path: socket + n }).listen(Number(peer.split(':')[1]), peer.split(':')[0]));
+relay({ host: '127.0.0.1', port: 4646, noDelay: true }).listen(socket, () => {
   require('node:child_process').spawn(nomad, ['agent', '-config', config], { stdio: 'inherit' }).on('exit', process.exit);
 });`;
 
@@ -56,20 +59,35 @@ export function nomadObstacle(): string | undefined {
   return spawnSync('setpriv', [...IN_NAMESPACES, 'true']).status === 0 ? undefined : 'cannot create network namespaces';
 }
 
+interface NomadOptions {
+  /** Further HCL. */
+  readonly config?: string;
+  /** `host:port` of the test's servers on loopback, which Nomad reaches at the same addresses. */
+  readonly peers?: readonly string[];
+}
+
 /** A Nomad agent with a server, a client and ACLs, in namespaces of its own. */
 export class IsolatedNomad {
   readonly dataDir: string;
   /** Leads to the HTTP API. */
   readonly socketPath: string;
   readonly #program: Program;
+  readonly #relays: readonly Server[];
 
-  constructor(directory: string) {
+  constructor(directory: string, { config: addition = '', peers = [] }: NomadOptions = {}) {
     this.dataDir = join(directory, 'nomad');
     this.socketPath = join(directory, 'nomad.sock');
-    const config = join(directory, 'nomad.hcl');
+    const config = join(directory, 'nomad.d');
     mkdirSync(this.dataDir);
-    writeFileSync(config, configuration(this.dataDir));
-    const relay = [process.execPath, '-e', RELAY, this.socketPath, NOMAD ?? '', config];
+    mkdirSync(config);
+    writeFileSync(join(config, '1.hcl'), configuration(this.dataDir));
+    writeFileSync(join(config, '2.hcl'), addition);
+    this.#relays = peers.map((peer, n) => {
+      const [host = '', port] = peer.split(':');
+      const target = { host, port: Number(port), noDelay: true };
+      return createServer((from) => pipeline(from, connect(target), from, () => {})).listen(`${this.socketPath}${n}`);
+    });
+    const relay = [process.execPath, '-e', RELAY, this.socketPath, NOMAD ?? '', config, ...peers];
     this.#program = new Program('setpriv', [...IN_NAMESPACES, ...relay], { runner: [] });
   }
 
@@ -80,5 +98,6 @@ export class IsolatedNomad {
   async kill(): Promise<void> {
     this.#program.kill('SIGKILL');
     await this.#program.exit;
+    for (const relay of this.#relays) relay.close();
   }
 }
