@@ -35,8 +35,8 @@ export interface StoreTask {
   readonly allocationId: string;
   readonly name: string;
   readonly record: SecretRecord;
-  /** Runs a request within the share of the task's job. */
-  readonly inTurn: <T>(send: () => Promise<T>, signal: AbortSignal) => Promise<T>;
+  /** Runs a request within the share of the task's job. Renewals have the lane `lease`, and do not wait for reads. */
+  readonly inTurn: <T>(send: () => Promise<T>, signal: AbortSignal, lane?: 'lease') => Promise<T>;
 }
 
 /**

@@ -8,6 +8,8 @@ type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> &
 
 /** Concurrent reads of the node, of a namespace and of a job. */
 const MAX_READS = [128, 96, 32];
+/** In total, in a lane, of a namespace and of a job, whose blocks and templates together must not fill the lane of Vault's client. */
+const MAX_VAULT_REQUESTS = [Infinity, 32, 24, 8];
 
 /** Reads the `secret` blocks of tasks. */
 export class SecretsHook implements AllocationHook {
@@ -18,7 +20,7 @@ export class SecretsHook implements AllocationHook {
   readonly #deps: SecretsHookDeps;
   readonly #reads = new FairSemaphore(MAX_READS);
   /** Separate, so that a slow Vault holds up no other provider. */
-  readonly #vaultReads = new FairSemaphore(MAX_READS);
+  readonly #vaultReads = new FairSemaphore(MAX_VAULT_REQUESTS);
 
   constructor(deps: SecretsHookDeps) {
     this.#deps = deps;
@@ -43,7 +45,7 @@ export class SecretsHook implements AllocationHook {
                 ...this.#deps,
                 allocationId: allocation.id,
                 task,
-                inTurn: (send, signal) => this.#vaultReads.run(owner, send, signal),
+                inTurn: (send, signal, lane) => this.#vaultReads.run([lane ?? 'read', ...owner], send, signal),
               }),
             }),
     };

@@ -49,7 +49,7 @@ export class VaultSource {
       allocationId,
       name: task.name,
       record: this.#records.of(requestKey(request)),
-      inTurn: (send, either) => share.queryVault(send, either),
+      inTurn: (send, either, lane) => share.queryVault(send, either, { task: task.name, lane }),
     });
     const name = requestName(request, { namespace: '', region: '' });
     const listener = {

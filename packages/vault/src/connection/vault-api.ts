@@ -12,8 +12,11 @@ export interface VaultRequest {
   readonly signal?: AbortSignal | undefined;
   /** Counts from when the request has its turn; default one minute. */
   readonly timeoutMs?: number;
-  /** Whether it keeps a token alive or creates one, and so must not queue behind reads of secrets. */
-  readonly isUrgent?: boolean;
+  /**
+   * Requests queue only behind those of their lane: `token` for the tokens of tasks, `lease` for renewals of secrets,
+   * `status` for the fingerprint. Default: `read`.
+   */
+  readonly lane?: 'token' | 'lease' | 'status' | 'read';
   /** Keys of the body whose values errors may contain. */
   readonly publicKeys?: readonly string[];
 }

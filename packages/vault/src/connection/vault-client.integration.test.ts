@@ -102,8 +102,9 @@ test('slow reads of one task leave room for other tasks and for its renewals', a
   );
   await eventually(async () => expect(seen).toHaveLength(16));
   await client.send({ ...READ, path: 'quick', token: 'another' });
-  await client.send({ ...READ, path: 'quick', isUrgent: true });
-  expect(seen).toHaveLength(18);
+  await client.send({ ...READ, path: 'quick', lane: 'token' });
+  await client.send({ ...READ, path: 'quick', lane: 'lease' });
+  expect(seen).toHaveLength(19);
   stop.abort('stopped');
   expect(new Set(await Promise.all(slow))).toEqual(new Set(['stopped']));
 });

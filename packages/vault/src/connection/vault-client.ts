@@ -8,6 +8,7 @@ import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
+import { RateLimitShare } from './rate-limit-share.js';
 import { VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from './vault-api.js';
 import { readTls } from './vault-tls.js';
 
@@ -15,8 +16,8 @@ const TIMEOUT_MS = 60_000;
 const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
 const MAX_REDIRECTS = 2;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308]);
-/** Concurrent requests: in total, for the urgent ones and for the others, and with one token or without any. */
-const MAX_REQUESTS = [64, 32, 16];
+/** Concurrent requests: in total, in one lane, and with one token or without any. */
+const MAX_REQUESTS = [Number.POSITIVE_INFINITY, 32, 16];
 /** Exists only in the root namespace. */
 export const SEAL_STATUS = 'sys/seal-status';
 
@@ -50,6 +51,7 @@ export class VaultClient implements VaultApi {
   readonly #address: URL;
   readonly #clock: Clock;
   readonly #turns = new FairSemaphore(MAX_REQUESTS);
+  readonly #rateLimit: RateLimitShare;
 
   constructor(settings: VaultSettings, { clock }: { readonly clock: Clock }) {
     const address = vaultUrl(settings);
@@ -57,12 +59,14 @@ export class VaultClient implements VaultApi {
     this.#settings = settings;
     this.#address = address;
     this.#clock = clock;
+    this.#rateLimit = new RateLimitShare(clock);
   }
 
   async send(request: VaultRequest): Promise<JsonObject> {
-    const { isUrgent = false, token = '', signal } = request;
+    const { lane = 'read', token = '', signal } = request;
     const target = this.#targetOf(request);
-    return this.#turns.run([`${isUrgent}`, token], () => this.#sendInTime(target, request), signal);
+    const send = (): Promise<JsonObject> => this.#rateLimit.run(request, () => this.#sendInTime(target, request));
+    return this.#turns.run([lane, token], send, signal);
   }
 
   #targetOf({ path, query }: VaultRequest): Target {

@@ -39,7 +39,7 @@ export class VaultFingerprinter implements Fingerprinter {
     const timeoutMs = this.#hasAsked ? TIMEOUT_MS : FIRST_TIMEOUT_MS;
     this.#hasAsked = true;
     const status = await this.#api
-      .send({ method: 'GET', path: SEAL_STATUS, timeoutMs, signal, isUrgent: true })
+      .send({ method: 'GET', path: SEAL_STATUS, timeoutMs, signal, lane: 'status' })
       .catch((error: unknown) => Promise.reject(new Error(causeOf(error))));
     const { sealed, ...found } = decodeValue(STATUS, status);
     const attributes: Record<string, string> = { 'vault.accessible': 'true' };

@@ -38,12 +38,61 @@ const LIST_REPLY = v.object({ data: jsonObject({ keys: v.nullish(v.array(v.strin
 const UNKNOWN_MOUNT: Mount = { engine: 'other', path: '' };
 const NO_SECRET: SecretResponse = { data: undefined, lease: undefined, durationMs: 0 };
 
-/** @throws as {@link VaultApi.send}, and NoSuchSecret */
-export async function fetchSecret(api: VaultApi, request: StoreRequest, access: Access): Promise<Fetched> {
+/** While a secret stays missing or denied, its mount is looked up again after this many attempts. */
+const REFUSALS_PER_LOOKUP = 8;
+/** Some of these endpoints reply with bare values instead of a secret. */
+const BARE_ENDPOINT = /(?:^|\/)(?:sys|\.well-known)\//;
+
+/**
+ * Fetches one secret again and again. Its mount is looked up once for each token, and again when the secret is gone,
+ * because an upgrade of KV to version 2 changes its paths.
+ */
+export class SecretFetcher {
+  readonly #api: VaultApi;
+  readonly #request: StoreRequest;
+  #known: { readonly mount: Mount; readonly token: string | undefined } | undefined;
+  /** Until the next look-up. */
+  #refusalsLeft = 0;
+
+  constructor(api: VaultApi, request: StoreRequest) {
+    this.#api = api;
+    this.#request = request;
+  }
+
+  /** @throws as {@link VaultApi.send}, and NoSuchSecret */
+  async fetch(access: Access): Promise<Fetched> {
+    const fetched = await fetchSecret(this.#api, this.#request, access, (path) => this.#findMount(path, access)).catch(
+      (error: unknown) => {
+        if (!isOutage(error)) this.#refusalsLeft -= 1;
+        throw error;
+      },
+    );
+    // A list at an outdated path is empty, which must not reach a template.
+    const isEmpty = Array.isArray(fetched.json) && fetched.json.length === 0;
+    const isInDoubt = isEmpty && this.#refusalsLeft < REFUSALS_PER_LOOKUP;
+    this.#refusalsLeft = isEmpty ? 0 : 1;
+    return isInDoubt ? this.fetch(access) : fetched;
+  }
+
+  async #findMount(path: string, access: Access): Promise<Mount> {
+    if (this.#known === undefined || this.#known.token !== access.token || this.#refusalsLeft <= 0) {
+      this.#known = { mount: await fetchMount(this.#api, path, access), token: access.token };
+      this.#refusalsLeft = REFUSALS_PER_LOOKUP;
+    }
+    return this.#known.mount;
+  }
+}
+
+async function fetchSecret(
+  api: VaultApi,
+  request: StoreRequest,
+  access: Access,
+  findMount: (path: string) => Promise<Mount>,
+): Promise<Fetched> {
   const { operation, values } = request;
   const [given = '', ...search] = request.path.split('?');
   const query = Object.fromEntries(new URLSearchParams(search.join('?')));
-  const mount = operation === 'issue' ? UNKNOWN_MOUNT : await fetchMount(api, given, access);
+  const mount = operation === 'issue' ? UNKNOWN_MOUNT : await findMount(given);
   const { engine } = mount;
   const path = engine === 'kv2' ? versionedPath(given, mount.path, operation) : given;
   if (operation === 'list') {
@@ -51,8 +100,10 @@ export async function fetchSecret(api: VaultApi, request: StoreRequest, access: 
     return { json: json === undefined ? [] : namesIn(json), response: NO_SECRET, engine };
   }
   if (operation === 'read') {
-    const json = await unlessAbsent(api.send({ ...access, method: 'GET', path, query }));
-    if (json === undefined) throw new NoSuchSecret(request.path);
+    const reply = await unlessAbsent(api.send({ ...access, method: 'GET', path, query }));
+    if (reply === undefined || Object.keys(reply).length === 0) throw new NoSuchSecret(request.path);
+    const isBare = engine === 'other' && BARE_ENDPOINT.test(path) && !('data' in reply);
+    const json = isBare ? { data: reply } : reply;
     const response = decodeResponse(json);
     if (response.data === undefined && response.lease === undefined) throw new Error(noValid('data'));
     return { json, response, engine };
@@ -72,7 +123,7 @@ export async function renewLease(api: VaultApi, { kind, id }: Lease, access: Acc
     kind === 'token'
       ? { path: 'auth/token/renew-self', body: { increment: 0 }, token: id }
       : { path: 'sys/leases/renew', body: { increment: 0, lease_id: id } };
-  return decodeRenewal(await api.send({ ...access, ...request, method: 'PUT' }), kind);
+  return decodeRenewal(await api.send({ ...access, ...request, method: 'PUT', lane: 'lease' }), kind);
 }
 
 async function fetchMount(api: VaultApi, path: string, access: Access): Promise<Mount> {

@@ -20,18 +20,22 @@ let failures: StoreFailure[];
 let record: string | undefined;
 let token: string;
 let doubts: number;
+let lookUps: number;
+/** When the task's batch token ends. */
+let tokenEndMs: number;
 let onReplaced: () => void;
 
 beforeEach(() => {
   [clock, end, record, token] = [new SimClock(), new AbortController(), undefined, 'first'];
   [sent, answers, failures] = [[], [], []];
-  doubts = 0;
+  [doubts, lookUps, tokenEndMs] = [0, 0, Infinity];
 });
 afterEach(() => end.abort());
 
 function open(path: string, operation: StoreRequest['operation'] = 'read', maxBackoffMs = 4_000): VaultSecret {
   const send = async (request: VaultRequest): Promise<JsonObject> => {
     const [, mount] = /^sys\/internal\/ui\/mounts\/(\w+)/.exec(request.path) ?? [];
+    if (mount !== undefined) lookUps += 1;
     if (mount !== undefined) return { data: MOUNTS[mount] ?? { path: `${mount}/`, type: 'database' } };
     sent.push(`${Math.floor(clock.monotonic() / 1_000)} ${request.method} ${request.path}`);
     return respond(request);
@@ -45,6 +49,10 @@ function open(path: string, operation: StoreRequest['operation'] = 'read', maxBa
         onReplaced: (listener) => void (onReplaced = listener),
         current: () => token,
         doubt: () => void (doubts += 1),
+        replaceIfEnding: (withinMs) => {
+          const leftMs = tokenEndMs - clock.monotonic();
+          return leftMs <= withinMs + 2_000 ? leftMs : 0;
+        },
         runBeforeSignal: () => undefined,
       },
       retry: { attempts: 3, backoffMs: 1_000, maxBackoffMs },
@@ -120,6 +128,33 @@ describe('a secret of a template', () => {
     token = 'third';
     await follow('db/creds', 0);
     expect(reads()).toEqual([0, 1, 2]);
+  });
+
+  test('that ends with a batch token is replaced only with the next token', async () => {
+    tokenEndMs = 30_000;
+    respond = () => {
+      const seconds = Math.floor((tokenEndMs - clock.monotonic()) / 1_000);
+      return { lease_id: `db/${sent.length}`, lease_duration: seconds, renewable: true, data: {} };
+    };
+    await follow('db/creds', 27_000);
+    [token, tokenEndMs] = ['second', 57_000];
+    onReplaced();
+    await clock.advance(1_000);
+    expect(reads()).toEqual([0, 27]);
+  });
+
+  test('has its mount looked up once for retries and refreshes, and again when it is gone', async () => {
+    respond = refuse(429);
+    await follow('secret/app', 60_000);
+    respond = refuse(404);
+    await clock.advance(15_000);
+    respond = () => ({ data: { data: {} } });
+    await clock.advance(400_000);
+    expect(lookUps).toBe(1);
+    respond = () => (lookUps === 1 ? refuse(404)() : { data: { data: {} } });
+    failures = [];
+    await clock.advance(300_000);
+    expect([lookUps, failures.length]).toEqual([2, 1]);
   });
 
   test('is not issued in a loop if it may not be renewed', async () => {
@@ -211,7 +246,8 @@ describe('a secret of a template', () => {
   });
 
   test.each<[StoreRequest['operation'], JsonObject, string]>([
-    ['read', {}, 'no valid "data"'],
+    ['read', {}, 'no secret exists'],
+    ['read', { data: null }, 'no valid "data"'],
     ['read', { data: ['hunter2'] }, 'no valid "data"'],
     ['read', { data: {}, lease_duration: -1 }, 'no valid "lease_duration"'],
     ['write', { auth: { client_token: 7 } }, 'no valid "client_token"'],

@@ -23,7 +23,7 @@ import {
   type Moment,
 } from './schedule.js';
 import { SecretAttempts, type SecretAttemptsDeps } from './secret-attempts.js';
-import { fetchSecret, renewLease } from './secret-requests.js';
+import { renewLease, SecretFetcher } from './secret-requests.js';
 import { lifeOf } from './secret-response.js';
 
 export interface VaultSecretDeps extends SecretAttemptsDeps, Pick<StoreTask, 'record' | 'inTurn'> {
@@ -52,6 +52,7 @@ const UNTIL_WOKEN = { waitMs: Number.POSITIVE_INFINITY } as const;
 export class VaultSecret implements StoredSecret {
   readonly #request: StoreRequest;
   readonly #deps: VaultSecretDeps;
+  readonly #fetcher: SecretFetcher;
   /** Turns monotonic time into Unix time, which records need, without following later steps of the clock. */
   readonly #originMs: number;
   readonly #loaded: Promise<void>;
@@ -61,10 +62,13 @@ export class VaultSecret implements StoredSecret {
   /** The retry state of the running loop. */
   #attempts: SecretAttempts | undefined;
   #isIdle = false;
+  /** Whether Vault has stopped renewing the lease, which may therefore have ended early. */
+  #isRevoked = false;
 
   constructor(request: StoreRequest, deps: VaultSecretDeps) {
     this.#request = request;
     this.#deps = deps;
+    this.#fetcher = new SecretFetcher(deps.api, request);
     this.#originMs = deps.clock.now() - deps.clock.monotonic();
     this.#loaded = this.#load();
   }
@@ -107,6 +111,11 @@ export class VaultSecret implements StoredSecret {
       if (held !== undefined && waitMs > 0) {
         await deliver(held);
         return { waitMs };
+      }
+      const tokenLeftMs = held !== undefined && action === 'replace' ? this.#replaceTokenFor(held) : 0;
+      if (held !== undefined && tokenLeftMs > 0) {
+        if (!hasExpired(held.schedule, this.#now())) await deliver(held);
+        return { waitMs: tokenLeftMs };
       }
       try {
         if (held !== undefined && action === 'renew') await this.#renew(held, token, signal);
@@ -192,9 +201,21 @@ export class VaultSecret implements StoredSecret {
     return held.schedule.expiresMs !== undefined && action === 'replace' && waitMs === 0;
   }
 
+  /**
+   * Asks for a new token if the present one cannot replace an expiring secret. Vault cuts a lease to the life of a batch
+   * token, so another lease from that token would end just as soon.
+   * @returns how long to wait for the new token
+   */
+  #replaceTokenFor(held: HeldSecret): number {
+    const { expiresMs } = held.schedule;
+    if (expiresMs === undefined) return 0;
+    const leftMs = leaseOf(held) === undefined || this.#isRevoked ? 0 : Math.max(expiresMs - this.#now(), 0);
+    return this.#deps.session.replaceIfEnding(leftMs);
+  }
+
   async #read(token: Token, signal: AbortSignal): Promise<HeldSecret> {
-    const { api, clock, defaultTermMs, inTurn } = this.#deps;
-    const { json, response, engine } = await inTurn(() => fetchSecret(api, this.#request, { token, signal }), signal);
+    const { clock, defaultTermMs, inTurn } = this.#deps;
+    const { json, response, engine } = await inTurn(() => this.#fetcher.fetch({ token, signal }), signal);
     const life = lifeOf(response, { isKeyValue: engine !== 'other', defaultTermMs, nowMs: clock.now() });
     const before = this.#held?.json;
     const held = {
@@ -212,11 +233,12 @@ export class VaultSecret implements StoredSecret {
     const lease = leaseOf(held);
     const granted =
       lease &&
-      (await inTurn(() => renewLease(api, lease, { token, signal }), signal).catch((error: unknown) => {
+      (await inTurn(() => renewLease(api, lease, { token, signal }), signal, 'lease').catch((error: unknown) => {
         if (isOutage(error)) throw error;
         this.#doubtToken(error);
         return undefined;
       }));
+    this.#isRevoked = granted === undefined && held.schedule.isRenewed;
     const moment = this.#moment();
     const schedule = granted ? afterRenewal(held.schedule, granted, moment) : afterRefusal(held.schedule, moment);
     await this.#hold({ ...held, schedule }, signal);

@@ -16,6 +16,7 @@ const WITHOUT_TOKEN: VaultSession = {
   onReplaced: () => undefined,
   current: () => undefined,
   doubt: () => undefined,
+  replaceIfEnding: () => 0,
   runBeforeSignal: () => undefined,
 };
 

@@ -102,6 +102,8 @@ class Scene {
 }
 
 const NEW_TOKEN = 'Vault: new Vault token acquired';
+const KEY_SEARCH = 'error validating token: error searching for key set with kid k';
+const NO_KEY = `${KEY_SEARCH}: no key found with kid k in any JWKS endpoint`;
 
 test('a task gets its token and the namespace, and keeps the token when it restarts', async () => {
   const scene = new Scene();
@@ -120,7 +122,18 @@ test('a task gets its token and the namespace, and keeps the token when it resta
 
 test.each<[string, () => Promise<JsonObject>]>([
   ['Vault is sealed', refusal(503, 'Vault is sealed')],
-  ['fetching keys', refusal(400, 'error verifying token signature: fetching keys')],
+  [
+    'fetching keys',
+    refusal(
+      400,
+      'error validating token: error verifying token signature: fetching keys oidc: get keys failed: 500 Internal Server Error',
+    ),
+  ],
+  ['no key found', refusal(400, NO_KEY)],
+  [
+    'JWKS caches',
+    refusal(400, `${KEY_SEARCH}: failed to refresh all 2 JWKS caches - check network connectivity and JWKS endpoints`),
+  ],
   ['the response of Vault has no valid auth', async () => ({ auth: null })],
   ['has no valid auth.client_token', async () => ({ auth: { client_token: 'a\nb' } })],
   ['has no valid auth.lease_duration', async () => ({ auth: { client_token: 'a', lease_duration: -1 } })],
@@ -147,8 +160,8 @@ test('a stop ends the wait for a Vault that does not respond', async () => {
 });
 
 test.each([
-  ['unknown role', 1],
-  ['invalid signature', 4],
+  ['role "web" could not be found', 1],
+  ['error validating token: error verifying token signature: failed to verify id token signature', 4],
 ])('the refusal "%s" fails a starting task after %i requests', async (text, requests) => {
   const scene = new Scene();
   scene.fault = refusal(400, text);
@@ -304,3 +317,29 @@ test.each([
   expect(scene.messages).toEqual(afterAgentRestart);
   expect(await scene.start()).toMatchObject({ VAULT_TOKEN: 't2' });
 });
+
+test('an identity whose key Vault does not find is replaced', async () => {
+  const scene = new Scene();
+  scene.fault = ({ body }) => (body?.['jwt'] === 'jwt' ? refusal(400, NO_KEY)() : undefined);
+  const started = scene.start();
+  await scene.clock.advance(5_000);
+  expect(await started).toMatchObject({ VAULT_TOKEN: 't1' });
+});
+
+test.each([
+  [false, 't2'],
+  [true, 't1'],
+])(
+  'with allow_token_expiration %s, a lease that ends with a batch token leads to %s',
+  async (allowTokenExpiration, token) => {
+    const scene = new Scene({ allowTokenExpiration });
+    scene.renewable = false;
+    await scene.start();
+    await scene.clock.advance(40_000);
+    expect([scene.hook.replaceIfEnding(5_000), scene.hook.replaceIfEnding(19_000)]).toEqual([0, 20_000]);
+    await scene.clock.advance(10_000);
+    expect(scene.file).toBe('t1');
+    await scene.clock.advance(9_000);
+    expect(scene.file).toBe(token);
+  },
+);

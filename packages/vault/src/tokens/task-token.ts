@@ -79,6 +79,10 @@ export class TaskToken implements TaskHook, VaultSession {
     this.#keeper?.doubt();
   }
 
+  replaceIfEnding(withinMs: number): number {
+    return this.#keeper?.replaceIfEnding(withinMs) ?? 0;
+  }
+
   runBeforeSignal(catchUp: CatchUp, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#catchUps.set(signal, catchUp);

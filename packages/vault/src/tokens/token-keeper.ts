@@ -6,6 +6,7 @@ import {
   isLive,
   newTokenLife,
   tokenTransition,
+  TOLERANCE_MS,
   toRenew,
   type HeldToken,
   type TokenInput,
@@ -79,6 +80,17 @@ export class TokenKeeper {
     if (this.#checkMs !== NEVER || this.token?.plan === 'keep') return;
     this.#doubtMs = Math.max(this.#deps.clock.monotonic(), this.#doubtMs + DOUBT_GAP_MS);
     this.#checkAt(this.#doubtMs);
+  }
+
+  /** See `VaultSession.replaceIfEnding`. */
+  replaceIfEnding(withinMs: number): number {
+    const { token } = this;
+    if (token?.plan !== 'keep' && token?.plan !== 'replace') return 0;
+    const leftMs = Math.max(token.expiresAtMs - this.#deps.clock.monotonic(), 0);
+    if (leftMs > withinMs + TOLERANCE_MS) return 0;
+    this.#dispatch({ kind: 'needed' });
+    this.#sleep.wake();
+    return leftMs;
   }
 
   stop(): void {

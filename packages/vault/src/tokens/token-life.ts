@@ -36,6 +36,8 @@ export interface Grant {
 export type TokenInput =
   /** The task is about to start, or a restarted agent has found it running. */
   | { readonly kind: 'start' | 'resume' }
+  /** A template needs a token after this one has expired. */
+  | { readonly kind: 'needed' }
   | ({ readonly kind: 'loggedIn'; readonly value: string } & Grant)
   | ({ readonly kind: 'renewed' } & Grant)
   /** Refusals of a renewal. `denied` may mean either of the others: older versions of Vault do not say which. */
@@ -59,7 +61,7 @@ export const MAX_RETRY_MS = 15_000;
 const MIN_MARGIN_MS = 1_000;
 const MAX_MARGIN_MS = 60_000;
 /** Vault rounds lifetimes to seconds, and responses take time. */
-const TOLERANCE_MS = 2_000;
+export const TOLERANCE_MS = 2_000;
 
 /** @param token - from before the agent restarted */
 export const newTokenLife = (token?: HeldToken): TokenLife => ({
@@ -86,6 +88,9 @@ export function tokenTransition(life: TokenLife, input: TokenInput, context: Tok
     case 'start':
     case 'resume':
       return attended(life, { ...context, mayExpire: mayExpire && input.kind === 'resume' });
+    case 'needed':
+      if (mayExpire || life.token?.plan !== 'keep') return life;
+      return scheduled(life, { ...life.token, plan: 'replace' }, context);
     case 'loggedIn': {
       const { value, ttlMs, isRenewable } = input;
       const plan = isRenewable && ttlMs > 0 && !mayExpire ? 'renew' : 'keep';

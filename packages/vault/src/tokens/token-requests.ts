@@ -19,7 +19,9 @@ const LOOKUP_TIMEOUT_MS = 2_000;
 /** It has to fit into a header and into the environment. */
 export const VALID_TOKEN = v.pipe(v.string(), v.regex(/^[!-~]{1,16384}$/));
 /** Vault responds with 400 if it cannot fetch the region's public keys. */
-const KEYS_UNAVAILABLE = /fetching keys|get keys failed|error configuring token validator/i;
+const KEYS_UNAVAILABLE = /fetching keys|get keys failed|error configuring token validator|JWKS caches/i;
+/** With `jwks_pairs`, Vault says this both if the region's address is unreachable and if the key has been removed. */
+const KEY_NOT_FOUND = /no key found with kid|error searching for key set/i;
 /** Refusals that a new JWT may overcome: this one has expired, or its signing key has been removed. */
 const STALE_IDENTITY = /signature|expired|not yet valid|issued in the future/i;
 /** The servers and Vault may need a moment to agree on a new signing key. */
@@ -40,6 +42,7 @@ export class LoginRefused extends VaultRefusal {
 export class TokenRequests {
   readonly #deps: TokenRequestsDeps;
   #staleRefusals = 0;
+  #needsNewIdentity = false;
 
   constructor(deps: TokenRequestsDeps) {
     this.#deps = deps;
@@ -51,32 +54,39 @@ export class TokenRequests {
     const role = task.task().vault?.role || settings.createFromRole;
     const body = { jwt: await this.#obtainIdentity(), role };
     const path = `auth/${settings.jwtAuthBackendPath}/login`;
-    const options = { signal, isUrgent: true, publicKeys: ['role'], timeoutMs: LOGIN_TIMEOUT_MS };
+    const options = { signal, publicKeys: ['role'], timeoutMs: LOGIN_TIMEOUT_MS };
     const response = await api
-      .send({ method: 'PUT', path, body, ...options })
+      .send({ method: 'PUT', lane: 'token', path, body, ...options })
       .catch((error: unknown) => Promise.reject(this.#classify(error)));
     this.#staleRefusals = 0;
+    this.#needsNewIdentity = false;
     const { auth } = decodeValue(LOGIN_REPLY, response, { describe });
     return { value: auth.client_token, ...grantOf(auth) };
   }
 
   async renew({ value, lifetimeMs }: HeldToken, options: { signal: AbortSignal; timeoutMs: number }): Promise<Grant> {
     const body = { increment: Math.ceil(lifetimeMs / 1_000) };
-    const request = { path: 'auth/token/renew-self', token: value, body, isUrgent: true, ...options };
-    const response = await this.#deps.api.send({ method: 'PUT', ...request });
+    const request = { path: 'auth/token/renew-self', token: value, body, ...options };
+    const response = await this.#deps.api.send({ method: 'PUT', lane: 'token', ...request });
     return grantOf(decodeValue(RENEWAL_REPLY, response, { describe }).auth);
   }
 
   /** Resolves if Vault accepts the token. */
   async lookUp({ value }: HeldToken, signal: AbortSignal): Promise<void> {
-    const options = { signal, isUrgent: true, timeoutMs: LOOKUP_TIMEOUT_MS };
-    await this.#deps.api.send({ method: 'GET', path: 'auth/token/lookup-self', token: value, ...options });
+    const options = { signal, timeoutMs: LOOKUP_TIMEOUT_MS };
+    await this.#deps.api.send({
+      method: 'GET',
+      lane: 'token',
+      path: 'auth/token/lookup-self',
+      token: value,
+      ...options,
+    });
   }
 
   /** Agents do not store identities, so a restarted one may have to ask the servers. */
   async #obtainIdentity(): Promise<string> {
     const { task } = this.#deps;
-    const known = this.#staleRefusals === 0 ? task.tokenOf?.(IDENTITY) : undefined;
+    const known = this.#needsNewIdentity ? undefined : task.tokenOf?.(IDENTITY);
     const jwt =
       known ??
       (await task.requestToken?.(IDENTITY).catch((error: unknown) => {
@@ -89,7 +99,12 @@ export class TokenRequests {
 
   #classify(error: unknown): unknown {
     if (!(error instanceof VaultRefusal) || isOutage(error) || KEYS_UNAVAILABLE.test(error.summary)) return error;
+    if (KEY_NOT_FOUND.test(error.summary)) {
+      this.#needsNewIdentity = true;
+      return error;
+    }
     if (STALE_IDENTITY.test(error.summary)) {
+      this.#needsNewIdentity = true;
       this.#staleRefusals += 1;
       if (this.#staleRefusals <= MAX_STALE_REFUSALS) return error;
     }

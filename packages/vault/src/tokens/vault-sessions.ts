@@ -13,6 +13,12 @@ export interface VaultSession {
   current(): string | undefined;
   /** Vault has denied a request, so the token may have been revoked. Has it checked soon, at a limited rate. */
   doubt(): void;
+  /**
+   * If the token is not renewed and ends within this time, a login replaces it shortly before its end, unless the task
+   * has `allow_token_expiration`.
+   * @returns the milliseconds that such a token has left; 0 for any other
+   */
+  replaceIfEnding(withinMs: number): number;
   /** Makes the `change_signal` of a new token wait a limited time for `catchUp`, until the signal is aborted. */
   runBeforeSignal(catchUp: CatchUp, signal: AbortSignal): void;
 }

@@ -96,3 +96,16 @@ test('memory is limited at each level, but small allocations always get theirs',
   held[0]?.quotas.bytes.set(holder, 0);
   expect(() => shareOf('c').quotas.bytes.set({}, 10 * MIB)).not.toThrow();
 });
+
+test("a task's hanging reads of Vault hold up neither its renewals nor other tasks and jobs", async () => {
+  const busy = shareOf('busy');
+  for (let n = 0; n < 50; n += 1) {
+    void busy.queryVault(() => new Promise(() => undefined), new AbortController().signal, { task: 'main' });
+  }
+  const sent: string[] = [];
+  void busy.queryVault(async () => sent.push('renewal'), signal, { task: 'main', lane: 'lease' });
+  void busy.queryVault(async () => sent.push('task'), signal, { task: 'sidecar' });
+  void shareOf('other').queryVault(async () => sent.push('job'), signal, { task: 'main' });
+  await clock.advance(0);
+  expect(sent.toSorted()).toEqual(['job', 'renewal', 'task']);
+});

@@ -23,8 +23,8 @@ const BYTES_PER_READ = 64 * 1_024;
  * its 8,192 concurrent calls.
  */
 const MAX_QUERIES = { node: 512, job: 64, allocation: 32 } as const;
-/** Counted separately, so that a slow Vault holds up no other data. */
-const MAX_VAULT_QUERIES = { node: 32, job: 16, allocation: 8 } as const;
+/** Counted separately, so that a slow Vault holds up no other data, and once each for reads and renewals. */
+const MAX_VAULT_QUERIES = { node: 32, job: 16, allocation: 8, task: 6 } as const;
 const MAX_BLOCKING_QUERIES = { node: 6_000, job: 2_000 } as const;
 
 export interface TemplateSharesDeps {
@@ -48,7 +48,7 @@ export class TemplateShares {
       renderings: new FairSemaphore([MAX_RENDERINGS]),
       slowRenderings: new FairSemaphore([MAX_SLOW_RENDERINGS]),
       queries: new FairSemaphore([MAX_QUERIES.node]),
-      vaultQueries: new FairSemaphore([MAX_VAULT_QUERIES.node]),
+      vaultQueries: new FairSemaphore([Infinity, MAX_VAULT_QUERIES.node]),
       blockingQueries: 0,
     };
   }
@@ -98,7 +98,12 @@ const jobShare = (path: readonly string[], { clock, quotas }: NodeShare): JobSha
   time: new TokenBucket(JOB_TIME, clock),
   slowUntilMs: Number.NEGATIVE_INFINITY,
   queries: new FairSemaphore([MAX_QUERIES.job, MAX_QUERIES.allocation]),
-  vaultQueries: new FairSemaphore([MAX_VAULT_QUERIES.job, MAX_VAULT_QUERIES.allocation]),
+  vaultQueries: new FairSemaphore([
+    Infinity,
+    MAX_VAULT_QUERIES.job,
+    MAX_VAULT_QUERIES.allocation,
+    MAX_VAULT_QUERIES.task,
+  ]),
   fileReads: new FairSemaphore([1]),
   reads: new TokenBucket(JOB_READS, clock),
   blockingQueries: 0,
@@ -148,9 +153,14 @@ export class AllocationShare {
   }
 
   /** Sends a request to Vault. The caller charges the bytes of the response. */
-  queryVault<T>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  queryVault<T>(
+    send: () => Promise<T>,
+    signal: AbortSignal,
+    { task = '', lane = 'read' }: { readonly task?: string; readonly lane?: string | undefined } = {},
+  ): Promise<T> {
     const { path, vaultQueries } = this.#job;
-    return this.#runPaced(vaultQueries, () => this.#node.vaultQueries.run(path, send, signal), signal);
+    const onNode = (): Promise<T> => this.#node.vaultQueries.run([lane, ...path], send, signal);
+    return this.#runPaced(vaultQueries, onNode, signal, [lane, this.#id, task]);
   }
 
   chargeBytes(bytes: number): void {
@@ -207,13 +217,18 @@ export class AllocationShare {
     return reply;
   }
 
-  #runPaced<T>(semaphore: FairSemaphore, read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  #runPaced<T>(
+    semaphore: FairSemaphore,
+    read: () => Promise<T>,
+    signal: AbortSignal,
+    path: readonly string[] = [this.#id],
+  ): Promise<T> {
     const { reads } = this.#job;
     const afterWait = (): Promise<T> => {
       reads.charge(1);
       return reads.wait(signal).then(read);
     };
-    return semaphore.run([this.#id], afterWait, signal);
+    return semaphore.run(path, afterWait, signal);
   }
 
   #charged<T>(result: T, bytes: number): T {
