@@ -39,7 +39,7 @@ export const isSelfSigned = (certificate: X509Certificate): boolean =>
 export interface Chain {
   /** From the certificate itself upwards. */
   readonly certificates: readonly X509Certificate[];
-  /** Whether it ends in a trusted root, as OpenSSL requires. */
+  /** Whether it ends in a trusted certificate, which need not be a root. */
   readonly isTrusted: boolean;
 }
 
@@ -56,7 +56,8 @@ export function chainOf(leaf: X509Certificate, { intermediates, trusted }: Issue
   const visited = new Set<string>();
   const extend = (below: readonly X509Certificate[], last: X509Certificate): Chain => {
     const certificates = [...below, last];
-    if (isSelfSigned(last)) return { certificates, isTrusted: trusted.some(({ raw }) => raw.equals(last.raw)) };
+    const isTrusted = trusted.some(({ raw }) => raw.equals(last.raw));
+    if (isTrusted || isSelfSigned(last)) return { certificates, isTrusted };
     const chains = candidates.flatMap((issuer) => {
       // CAs can sign each other, and files can repeat them.
       const link = `${last.fingerprint256} ${issuer.fingerprint256}`;

@@ -128,17 +128,15 @@ function* checkChain(block: LoadedBlock, leaf: X509Certificate, context: CheckCo
     return;
   }
   const issuer = last === leaf && isSelfSigned(leaf) ? 'it is self-signed' : `its issuer is ${quotedName(last.issuer)}`;
-  const message = trusted.includes(last)
-    ? problemWith(
-        caFile,
-        `has the intermediate CA ${quotedName(last.subject)}; add its root, ${quotedName(last.issuer)}`,
-      )
-    : problemWith(
-        certFile,
-        `is not signed by a CA in ${caFile.setting} ${caFile.path}: ${issuer}; add that CA to ${caFile.setting}, append a missing intermediate to ${certFile.setting}, or replace the certificate`,
-      );
+  const message = problemWith(
+    certFile,
+    `is not signed by a CA in ${caFile.setting} ${caFile.path}: ${issuer}; add that CA to ${caFile.setting}, append a missing intermediate to ${certFile.setting}, or replace the certificate`,
+  );
   // Clients of the API have their own CAs, and servers may trust more CAs than a client agent does.
-  yield { isError: tls.rpc && (server.enabled || wasTrusted || !trusted.some(isSelfSigned)), message };
+  yield {
+    isError: tls.rpc && (server.enabled || wasTrusted || !trusted.some((each) => each.ca || isSelfSigned(each))),
+    message,
+  };
 }
 
 function* checkRole({ certFile }: LoadedBlock, leaf: X509Certificate, { server, region, tls }: AgentConfig): Findings {

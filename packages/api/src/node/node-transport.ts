@@ -96,7 +96,9 @@ export class NodeTransport implements Transport {
     const { proxy, isSecure } = target;
     this.#agent ??= proxy === undefined ? undefined : createProxyAgent(proxy, { isSecure });
     const agent = await this.#agent;
-    const tls = isSecure ? tlsOptions(this.#options) : undefined;
+    // Proxy agents do not pass an IP address on to TLS.
+    const tlsServerName = this.#options.tlsServerName || (proxy && target.options.host) || '';
+    const tls = isSecure ? tlsOptions({ ...this.#options, tlsServerName }) : undefined;
     const options: RequestOptions = {
       ...target.options,
       ...tls,

@@ -11,21 +11,21 @@ type TlsFiles = Pick<
 
 /** Reads the certificates of a connection. @throws an `Error` naming the option whose file cannot be used */
 export function tlsOptions(files: TlsFiles): RequestOptions {
-  const { caCert, caPath, clientCert, clientKey, tlsServerName, tlsSkipVerify } = files;
+  const { clientCert, clientKey, tlsServerName, tlsSkipVerify } = files;
   if ((clientCert === '') !== (clientKey === '')) throw new Error('both client cert and client key must be provided');
-  const authorities = [
-    ...(caCert === '' ? [] : [readPem('-ca-cert', caCert, 'CERTIFICATE')]),
-    ...(caPath === '' ? [] : readDirectory('-ca-path', caPath)),
-  ];
-  return {
-    ...clientTls({
-      ca: authorities.length === 0 ? undefined : authorities,
-      cert: clientCert === '' ? undefined : readPem('-client-cert', clientCert, 'CERTIFICATE'),
-      key: clientKey === '' ? undefined : readPem('-client-key', clientKey, 'PRIVATE KEY'),
-      verify: !tlsSkipVerify,
-    }),
-    ...(tlsServerName === '' ? {} : { servername: tlsServerName }),
-  };
+  return clientTls({
+    ca: readAuthorities(files),
+    cert: clientCert === '' ? undefined : readPem('-client-cert', clientCert, 'CERTIFICATE'),
+    key: clientKey === '' ? undefined : readPem('-client-key', clientKey, 'PRIVATE KEY'),
+    verify: !tlsSkipVerify,
+    serverName: tlsServerName,
+  });
+}
+
+/** As in Nomad, a file takes precedence over a directory. */
+function readAuthorities({ caCert, caPath }: TlsFiles): string | readonly string[] | undefined {
+  if (caCert !== '') return readPem('-ca-cert', caCert, 'CERTIFICATE');
+  return caPath === '' ? undefined : readDirectory('-ca-path', caPath);
 }
 
 /** PEM is ASCII, so dropping all other bytes also decodes a file that was saved as UTF-16. */
@@ -44,11 +44,11 @@ function readPem(option: string, path: string, label: 'CERTIFICATE' | 'PRIVATE K
   throw new Error(`${option}: ${path} contains no ${label.toLowerCase()} in PEM format`);
 }
 
-/** Follows links, of which directories of CAs and mounted secrets mostly consist. */
+/** Includes subdirectories. Follows links, of which directories of CAs and mounted secrets mostly consist. */
 function readDirectory(option: string, path: string): readonly string[] {
   let texts: readonly string[];
   try {
-    texts = readdirSync(path)
+    texts = readdirSync(path, { recursive: true, encoding: 'utf8' })
       .map((name) => join(path, name))
       .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
       .map((file) => asciiOf(readFileSync(file)));

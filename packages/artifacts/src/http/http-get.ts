@@ -16,7 +16,7 @@ export interface HttpRequest {
 }
 
 const MAX_REDIRECTS = 10;
-/** Headers that are dropped on a redirect to another host, or from HTTPS to HTTP. */
+/** Headers that are dropped on a redirect to another host. */
 const PRIVATE = /^(?:authorization|www-authenticate|cookie2?|x-amz-security-token)$/i;
 
 /** A response with a status other than 200. */
@@ -56,12 +56,14 @@ function getOnce(
   url: URL,
   { url: first, headers, insecure, credentials, signal }: HttpRequest,
 ): Promise<IncomingMessage> {
-  const isFirstHost = url.host === first.host && [first.protocol, 'https:'].includes(url.protocol);
+  // Any header may be a credential, and those of a source with TLS never travel without it.
+  const hasLeftTls = first.protocol === 'https:' && url.protocol !== 'https:';
   const sent: OutgoingHttpHeaders = { 'user-agent': 'steppe', accept: '*/*' };
-  for (const [name, value] of Object.entries(headers)) {
-    if (isFirstHost || !PRIVATE.test(name)) sent[name.toLowerCase()] = value;
+  for (const [name, value] of Object.entries(hasLeftTls ? {} : headers)) {
+    if (url.host === first.host || !PRIVATE.test(name)) sent[name.toLowerCase()] = value;
   }
-  const known = url.username === '' ? credentials(url) : userOf(url);
+  const ofNode = hasLeftTls ? undefined : credentials(url);
+  const known = url.username === '' ? ofNode : userOf(url);
   if (known !== undefined) sent['authorization'] ??= `Basic ${Buffer.from(known).toString('base64')}`;
   // The variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
   const proxy = getProxyForUrl(url.href);

@@ -41,7 +41,14 @@ export const CONSUL_SETTINGS = {
   task_identity: noEffect(free()),
 };
 
-export type ConsulSettings = ConfigOf<typeof CONSUL_SETTINGS>;
+export type ConsulSettings = ConfigOf<typeof CONSUL_SETTINGS> & {
+  /** From `CONSUL_CAPATH`. */
+  readonly caPath?: string;
+  /** From `CONSUL_TLS_SERVER_NAME`. */
+  readonly tlsServerName?: string;
+  /** From `CONSUL_HTTP_TOKEN_FILE`. */
+  readonly tokenFile?: string;
+};
 
 /** Default address of the Consul agent. */
 export const CONSUL_ADDRESS = '127.0.0.1:8500';
@@ -59,9 +66,10 @@ export const consulSettings = ({
 
 const PROTOCOLS: ReadonlySet<string> = new Set(['http:', 'https:', 'unix:']);
 
-/** The address as a URL; `undefined` if it is not valid. */
+/** The address as a URL; `undefined` if it is not valid. Either `ssl` or the scheme can turn TLS on. */
 export function consulUrl({ address, ssl }: Pick<ConsulSettings, 'address' | 'ssl'>): URL | undefined {
-  const text = address.includes('://') ? address : `${ssl ? 'https' : 'http'}://${address}`;
+  const given = address.includes('://') ? address.trim() : `http://${address}`;
+  const text = ssl ? given.replace(/^http:/i, 'https:') : given;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   return url !== undefined && PROTOCOLS.has(url.protocol) ? url : undefined;
 }

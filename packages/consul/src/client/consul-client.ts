@@ -2,9 +2,9 @@ import type { ConsulApi, TaskApiReply } from '@steppe/client';
 import { consulUrl, type ConsulSettings } from '@steppe/config';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock, Timer } from '@steppe/runtime';
-import { clientTls, httpRequest, type HttpRequest } from '@steppe/runtime/http/internal';
+import { httpRequest } from '@steppe/runtime/http/internal';
+import { readClientTls } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
-import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 
 /** Consul waits at most ten minutes for changes. */
@@ -125,7 +125,10 @@ export class ConsulClient implements ConsulApi {
     const target =
       protocol === 'unix:' ? { socketPath: pathname } : { host: hostname.replace(/^\[(.*)\]$/, '$1'), port };
     try {
-      const tls = protocol === 'https:' ? await this.#readTls() : undefined;
+      const tls =
+        protocol === 'https:'
+          ? await readClientTls('consul', { ...this.#settings, verify: this.#settings.verifySsl })
+          : undefined;
       const reply = await httpRequest({ ...target, ...request, tls }, limits);
       this.#isResponding = true;
       if (this.#closeTimer !== undefined) this.#closeSoon();
@@ -136,15 +139,6 @@ export class ConsulClient implements ConsulApi {
       const reason = this.#withoutSecrets(errorMessage(error));
       throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
     }
-  }
-
-  /** Reads the files for each connection, because certificates are rotated. */
-  async #readTls(): Promise<HttpRequest['tls']> {
-    const { caFile, certFile, keyFile, verifySsl } = this.#settings;
-    const [ca, cert, key] = await Promise.all(
-      [caFile, certFile, keyFile].map(async (file) => (file === '' ? undefined : readFile(file))),
-    );
-    return clientTls({ ca, cert, key, verify: verifySsl });
   }
 
   #reasonOf(body: string): string {

@@ -1,5 +1,6 @@
 import { checkCertificateNames } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
+import { trustAnchors } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import {
   connect,
@@ -21,16 +22,12 @@ export const contextOptions = ({
   minVersion = 'TLSv1.2',
   ciphers,
 }: TunnelTls): SecureContextOptions => ({
-  ca: splitCertificates(ca),
+  ...trustAnchors(ca),
   cert,
   key,
   minVersion,
   ...(ciphers === undefined ? {} : { ciphers }),
 });
-
-/** Node.js uses only the first certificate in a PEM string. */
-const splitCertificates = (text: string): string[] =>
-  text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [text];
 
 /** Returns why a certificate does not belong to a server of the region, or `undefined` if it does. */
 export function refusedCertificate(

@@ -1,6 +1,7 @@
 import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
 import { PeerTrust } from '@steppe/rpc/internal';
 import { jsonLine, sleep, type Clock, type LogFields } from '@steppe/runtime';
+import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
@@ -83,7 +84,10 @@ export class Tunnels {
     if (before?.tls.ca !== settings.tls.ca) this.#formerCas = before?.tls.ca ?? '';
     if (before?.host !== settings.host || before.port !== settings.port || this.#listener === undefined) {
       await this.#listen(settings);
-    } else this.#listener.setSecureContext(contextOptions(settings.tls));
+    } else {
+      this.#listener.setSecureContext(contextOptions(settings.tls));
+      allowPartialChains(this.#listener);
+    }
     // Without certificates from a CA, connections outlast a rotation of the cluster key.
     if (settings.tls.isNameNeeded) await this.#trust.update(settings.tls.ca);
     if (before?.cluster !== settings.cluster) {
@@ -135,6 +139,7 @@ export class Tunnels {
       },
       (socket) => void this.#accept(socket),
     );
+    allowPartialChains(listener);
     listener.maxConnections = MAX_CONNECTIONS;
     listener.on('connection', (raw: Socket) => this.#handshakes.add(raw));
     listener.on('tlsClientError', (error, socket) => this.#logHandshakeFailure(error, socket));

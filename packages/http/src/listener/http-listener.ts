@@ -1,5 +1,6 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
 import { FairQuota } from '@steppe/runtime/internal';
+import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import {
@@ -9,7 +10,7 @@ import {
   type ServerOptions,
   type ServerResponse,
 } from 'node:http';
-import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
+import { createServer as createHttpsServer, Server as HttpsServer } from 'node:https';
 import { createServer as createTcpServer, type AddressInfo, type Server as TcpServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, TLSSocket, type TlsOptions } from 'node:tls';
@@ -232,6 +233,7 @@ export class HttpListener implements Startable {
     const handler: RequestHandler = (request, response) => this.#serve(request, response);
     const server =
       tls === undefined ? createHttpServer(options, handler) : createHttpsServer({ ...options, ...tls }, handler);
+    if (server instanceof HttpsServer && tls?.requestCert === true) allowPartialChains(server);
     // Node.js silently drops further headers, so one more is kept to detect them.
     server.maxHeadersCount = MAX_HEADERS + 1;
     server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>

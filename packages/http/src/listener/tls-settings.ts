@@ -1,4 +1,5 @@
 import { opensslCiphers } from '@steppe/config';
+import { trustAnchors } from '@steppe/runtime/tls/internal';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
@@ -40,7 +41,7 @@ export async function loadTlsOptions(settings: TlsSettings): Promise<TlsOptions>
   }
   const options: TlsOptions = {
     // Without a list, Node.js would accept the client certificates of public CAs.
-    ca: ca === undefined ? [] : [ca],
+    ...trustAnchors(ca ?? []),
     cert,
     key,
     minVersion: VERSIONS[settings.minVersion] ?? 'TLSv1.2',

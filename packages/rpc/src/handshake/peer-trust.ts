@@ -51,7 +51,7 @@ function isCertified(socket: TLSSocket, bundle: string): boolean {
     let link: DetailedPeerCertificate = socket.getPeerCertificate(true);
     for (let length = 0; length < MAX_CHAIN_LENGTH; length += 1) {
       const certificate = new X509Certificate(link.raw);
-      if (cas.some((ca) => certificate.verify(ca.publicKey))) return true;
+      if (cas.some((ca) => ca.raw.equals(certificate.raw) || certificate.verify(ca.publicKey))) return true;
       link = link.issuerCertificate;
       // Node.js links the certificates by their names alone.
       const issuer = new X509Certificate(link.raw);

@@ -1,3 +1,4 @@
+import { allowPartialChains, trustAnchors } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import type { Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type TLSSocket } from 'node:tls';
@@ -8,8 +9,7 @@ import type { RpcTls } from './security.js';
 export const ALPN = 'steppe-rpc/1';
 
 export const contextOptions = ({ ca, cert, key, minVersion = 'TLSv1.2', ciphers }: RpcTls): SecureContextOptions => ({
-  // A list, because Node.js takes an empty string as a request for its own CAs.
-  ca: [ca],
+  ...trustAnchors(ca),
   cert,
   key,
   minVersion,
@@ -30,6 +30,7 @@ export function acceptTls(raw: Socket, tls: RpcTls): Promise<TLSSocket> {
       ALPNProtocols: [ALPN],
       ...contextOptions(tls),
     });
+    allowPartialChains(server);
     server.once('secureConnection', resolve);
     server.once('tlsClientError', reject);
     raw.once('close', () => reject(new Error('connection closed')));

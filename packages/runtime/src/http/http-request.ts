@@ -6,9 +6,10 @@ import {
   type RequestOptions,
 } from 'node:http';
 import { request as secureRequest } from 'node:https';
+import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
-import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { clientTls, withTrustProblems, type ClientTlsOptions } from '../tls/client-tls.js';
+import type { TLSSocket } from 'node:tls';
+import { clientTls, nameOptions, withTrustProblems, type ClientTlsOptions } from '../tls/client-tls.js';
 import { onAbort, withDeadline, type Deadline } from '../waiting/abort-scope.js';
 
 type NodeOptions = Pick<
@@ -19,8 +20,8 @@ type NodeOptions = Pick<
 export interface HttpRequest extends Readonly<NodeOptions> {
   /** In place of `host`, `port` and `path`. Its scheme decides on TLS; without a URL, the presence of `tls` does. */
   readonly url?: URL;
-  /** The result of `clientTls`, with the name to verify; default: the system's CAs. */
-  readonly tls?: (ClientTlsOptions & Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'>) | undefined;
+  /** The result of `clientTls`; default: the system's CAs. */
+  readonly tls?: ClientTlsOptions | undefined;
   readonly body?: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
   /** Also ends the response body. */
   readonly signal?: AbortSignal | undefined;
@@ -63,7 +64,10 @@ export function openHttpRequest({
     signal?.throwIfAborted();
     const isSecure = url === undefined ? tls !== undefined : url.protocol === 'https:';
     const start = isSecure ? secureRequest : plainRequest;
-    const settings = isSecure ? { ...options, ...(tls ?? clientTls()) } : options;
+    const host = url?.hostname.replace(/^\[|\]$/g, '') ?? '';
+    // Proxy agents do not pass an IP address on to TLS, so Node.js would expect the proxy's name, or `localhost`.
+    const name = options.agent && isIP(host) !== 0 && tls?.servername === undefined ? nameOptions(host) : {};
+    const settings = isSecure ? { ...options, ...name, ...(tls ?? clientTls()) } : options;
     const request = url === undefined ? start(settings) : start(url, settings);
     let response: IncomingMessage | undefined;
     const unsubscribe = onAbort(signal, (reason) => {

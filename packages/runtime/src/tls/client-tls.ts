@@ -1,9 +1,9 @@
 import { LRUCache } from 'lru-cache';
+import { isIP } from 'node:net';
 import tls, { type ConnectionOptions, type SecureContext } from 'node:tls';
 import { UNKNOWN_CA } from './certificate-fault.js';
+import { trustAnchors, type Pem, type TrustAnchors } from './trust-anchors.js';
 import { readTrustedCas, TRUST_VARIABLES, type TrustedCas } from './trusted-cas.js';
-
-type Pem = string | Buffer;
 
 interface ClientTlsSettings {
   /** The only CAs to trust, even if it is empty; default: the system's. */
@@ -12,9 +12,15 @@ interface ClientTlsSettings {
   readonly key?: Pem | undefined;
   /** Default true. */
   readonly verify?: boolean;
+  /** The name or IP address that the certificate must have; default, also if empty: the host of the connection. */
+  readonly serverName?: string | undefined;
 }
 
-export type ClientTlsOptions = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
+type NameOptions = Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'>;
+
+export type ClientTlsOptions = NameOptions &
+  Partial<Pick<TrustAnchors, 'allowPartialTrustChain'>> &
+  Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
 
 interface SystemTrust extends TrustedCas {
   /** The values of the variables when the CAs were read. */
@@ -33,13 +39,18 @@ let system: SystemTrust | undefined;
  * the first connection needs them.
  * @throws if the client certificate is unusable, or the process is out of file descriptors
  */
-export function clientTls({ ca, cert, key, verify = true }: ClientTlsSettings = {}): ClientTlsOptions {
+export function clientTls({ ca, cert, key, verify = true, serverName = '' }: ClientTlsSettings = {}): ClientTlsOptions {
   // HTTP agents pool connections by these options, and not by `secureContext`.
   const own = { ...(cert !== undefined && { cert }), ...(key !== undefined && { key }) };
-  // Always a list: Node.js takes an empty string as a request for its own CAs.
-  if (ca !== undefined || !verify) return { ...own, ca: [ca ?? []].flat(), rejectUnauthorized: verify };
-  return { ...own, secureContext: systemContext(own), rejectUnauthorized: true };
+  const trust = ca !== undefined || !verify ? trustAnchors(ca ?? []) : { secureContext: systemContext(own) };
+  return { ...own, ...trust, ...(serverName !== '' && nameOptions(serverName)), rejectUnauthorized: verify };
 }
+
+/** Options that require a name or an IP address in the server's certificate. SNI does not allow addresses. */
+export const nameOptions = (name: string): NameOptions =>
+  isIP(name) === 0
+    ? { servername: name }
+    : { servername: '', checkServerIdentity: (_, certificate) => tls.checkServerIdentity(name, certificate) };
 
 /** Options for the connection to a proxy itself. */
 export const proxyTls = (proxy: URL): ClientTlsOptions => (proxy.protocol === 'https:' ? clientTls() : {});
@@ -66,7 +77,7 @@ export function trustSystemByDefault(): void {
 function systemContext(own: Pick<ConnectionOptions, 'cert' | 'key'>): SecureContext {
   const { certificates, contexts } = systemTrust();
   const id = JSON.stringify([own.cert, own.key]);
-  const context = contexts.get(id) ?? tls.createSecureContext({ ...own, ca: [...certificates] });
+  const context = contexts.get(id) ?? tls.createSecureContext({ ...own, ...trustAnchors(certificates) });
   contexts.set(id, context);
   return context;
 }

@@ -4,4 +4,6 @@
  */
 export { certificateFault, expiredOn, timestamp } from './certificate-fault.js';
 export { clientTls, proxyTls, trustSystemByDefault, withTrustProblems } from './client-tls.js';
+export { readClientTls } from './client-tls-files.js';
+export { allowPartialChains, trustAnchors } from './trust-anchors.js';
 export { TRUST_VARIABLES } from './trusted-cas.js';

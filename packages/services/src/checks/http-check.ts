@@ -131,8 +131,10 @@ function redirected(request: HttpRequest, status: number, location: string): Htt
     throw new Error(`cannot follow the redirect to ${JSON.stringify(location.slice(0, 200))}`);
   }
   const isSameDomain = `.${url.hostname}`.endsWith(`.${from.hostname}`);
+  // Differs from Nomad, which also sends credentials after a redirect from HTTPS to HTTP.
+  const isSafe = isSameDomain && [from.protocol, 'https:'].includes(url.protocol);
   const isKept = (name: string): boolean =>
-    name.toLowerCase() === 'host' ? url.host === from.host : isSameDomain || !CREDENTIALS.test(name);
+    name.toLowerCase() === 'host' ? url.host === from.host : isSafe || !CREDENTIALS.test(name);
   return {
     ...request,
     url,

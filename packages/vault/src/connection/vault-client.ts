@@ -4,13 +4,13 @@ import { decodeValue, JSON_OBJECT, lenient, tryDecodeJson } from '@steppe/domain
 import type { Clock } from '@steppe/runtime';
 import { openHttpRequest, readBody } from '@steppe/runtime/http/internal';
 import { AbortScope, FairSemaphore, REDACTION_MARK, redactValues } from '@steppe/runtime/internal';
+import { readClientTls } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { RateLimitShare } from './rate-limit-share.js';
 import { VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from './vault-api.js';
-import { readTls } from './vault-tls.js';
 
 const TIMEOUT_MS = 60_000;
 const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
@@ -119,7 +119,10 @@ export class VaultClient implements VaultApi {
       ...(namespace !== '' && path !== SEAL_STATUS && { 'X-Vault-Namespace': namespace }),
       ...(content !== undefined && { 'Content-Type': 'application/json' }),
     };
-    const tls = url.protocol === 'https:' ? await readTls(this.#settings) : undefined;
+    const tls =
+      url.protocol === 'https:'
+        ? await readClientTls('vault', { ...this.#settings, verify: !this.#settings.tlsSkipVerify })
+        : undefined;
     // Requests are minutes apart, so no connection is kept.
     return openHttpRequest({ url, ...socket, method, headers, body: content, tls, signal, agent: false });
   }
