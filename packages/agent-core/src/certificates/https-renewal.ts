@@ -19,11 +19,11 @@ interface HttpsRenewalOptions {
 
 /** Calls `/v1/join/renew`. The node's secret is sent only to a peer that has proved to be a server of the region. */
 export async function renewByHttps(
-  server: { readonly host: string; readonly port: number },
+  server: { readonly host: string; readonly port: number; readonly localAddress?: string },
   { nodeId, secretId, request: csr }: RenewalRequest,
   { ca, region, clock, timeoutMs, signal }: HttpsRenewalOptions,
 ): Promise<IssuedCertificate> {
-  const tls = { ...clientTls({ ca }), servername: `server.${region}.nomad` };
+  const tls = clientTls({ ca, serverName: `server.${region}.nomad` });
   const body = JSON.stringify({ NodeID: nodeId, SecretID: secretId, CSR: csr });
   const response = await httpRequest(
     { ...server, tls, method: 'POST', path: '/v1/join/renew', agent: false, body },

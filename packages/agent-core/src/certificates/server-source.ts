@@ -1,15 +1,18 @@
-import { isHost } from '@steppe/certificates/internal';
+import { certificatesIn, isHost } from '@steppe/certificates/internal';
 import type { ClientRuntime } from '@steppe/client';
 import type { AgentConfig } from '@steppe/config';
 import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
+import { isIP } from 'node:net';
 import { NodeRenewCertificate, type IssuedCertificate, type RenewalRequest } from '../rpc/certificate-methods.js';
 import { hostOf } from './certificate-issuer.js';
 import type { CertificateSource } from './certificate-renewal.js';
 import { readPem } from './pem-files.js';
 
 const CALL_TIMEOUT_MS = 10_000;
+/** Short, because a usable certificate is already there. */
+const REISSUE_TIMEOUT_MS = 2_000;
 const DEFAULT_HTTP_PORT = 4646;
 
 interface ServerSourceDeps {
@@ -19,7 +22,7 @@ interface ServerSourceDeps {
   readonly clock: Clock;
 }
 
-type Attempt = readonly [address: string, ask: () => Promise<IssuedCertificate>];
+type Attempt = readonly [address: string, host: string, ask: () => Promise<IssuedCertificate>];
 
 /** A client asks its servers in turn, because some may have no CA key. */
 export class ServerSource implements CertificateSource {
@@ -36,9 +39,12 @@ export class ServerSource implements CertificateSource {
     const { client } = this.#deps;
     const renewal = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal(), request };
     const problems: string[] = [];
-    for (const [address, ask] of isExpired ? await this.#renewByHttps(renewal, signal) : this.#byRpc(renewal, signal)) {
+    for (const [address, host, ask] of isExpired
+      ? await this.#renewByHttps(renewal, signal)
+      : this.#byRpc(renewal, signal)) {
       try {
-        return await ask();
+        const issued = await ask();
+        return (await this.#reissueForOwnAddress(issued, host, renewal, signal)) ?? issued;
       } catch (error) {
         signal.throwIfAborted();
         const isOld = isSteppeError(error, 'RPC_METHOD_UNKNOWN');
@@ -49,13 +55,41 @@ export class ServerSource implements CertificateSource {
     throw new Error(isExpired ? `it has expired; if this persists, run "steppe join" again (${cause})` : cause);
   }
 
+  /**
+   * A certificate names the address that its request has come from. If that was not the advertised one, this asks again
+   * from there. @returns `undefined` if that is needless or impossible, as behind NAT
+   */
+  async #reissueForOwnAddress(
+    issued: IssuedCertificate,
+    host: string,
+    renewal: RenewalRequest,
+    signal: AbortSignal,
+  ): Promise<IssuedCertificate | undefined> {
+    const { advertise, region, ports } = this.#deps.config();
+    const localAddress = hostOf(advertise.http);
+    const hasAddress = ({ certificate }: IssuedCertificate): boolean =>
+      certificatesIn(certificate)[0]?.checkIP(localAddress) !== undefined;
+    // A certificate cannot name the zone of an IPv6 address, and a client never gets the address of a server.
+    if (isIP(localAddress) === 0 || localAddress.includes('%') || localAddress === host || hasAddress(issued))
+      return undefined;
+    const { renewByHttps } = await import('./https-renewal.js');
+    const options = { ca: issued.ca, region, signal, clock: this.#deps.clock, timeoutMs: REISSUE_TIMEOUT_MS };
+    for (const port of likelyPorts(ports)) {
+      const reissued = await renewByHttps({ host, port, localAddress }, renewal, options).catch(() => undefined);
+      if (reissued !== undefined) return hasAddress(reissued) ? reissued : undefined;
+    }
+    return undefined;
+  }
+
   #byRpc(renewal: RenewalRequest, signal: AbortSignal): readonly Attempt[] {
     const { client, rpc } = this.#deps;
     const options = { signal, timeoutMs: CALL_TIMEOUT_MS };
-    return client.servers().map((server) => [server, () => rpc.call(server, NodeRenewCertificate, renewal, options)]);
+    return client
+      .servers()
+      .map((server) => [server, hostOf(server), () => rpc.call(server, NodeRenewCertificate, renewal, options)]);
   }
 
-  /** RPC refuses an expired certificate. A client knows only the RPC ports of its servers, so it tries the likely HTTP ports. */
+  /** RPC refuses an expired certificate. */
   async #renewByHttps(renewal: RenewalRequest, signal: AbortSignal): Promise<readonly Attempt[]> {
     const { client, region, ports, tls } = this.#deps.config();
     const { renewByHttps } = await import('./https-renewal.js');
@@ -69,8 +103,15 @@ export class ServerSource implements CertificateSource {
     const remembered = (await this.#deps.client.rememberedServers?.()) ?? [];
     const servers = [...this.#deps.client.servers(), ...client.servers, ...client.serverJoin.retryJoin, ...remembered];
     const hosts = [...new Set(servers.map(hostOf).filter(isHost))];
-    return [...new Set([ports.http || DEFAULT_HTTP_PORT, DEFAULT_HTTP_PORT])].flatMap((port) =>
-      hosts.map((host): Attempt => [`${host} port ${port}`, () => renewByHttps({ host, port }, renewal, options)]),
+    return likelyPorts(ports).flatMap((port) =>
+      hosts.map(
+        (host): Attempt => [`${host} port ${port}`, host, () => renewByHttps({ host, port }, renewal, options)],
+      ),
     );
   }
 }
+
+/** A client knows only the RPC ports of its servers, so it guesses their HTTP ports. */
+const likelyPorts = ({ http }: AgentConfig['ports']): readonly number[] => [
+  ...new Set([http || DEFAULT_HTTP_PORT, DEFAULT_HTTP_PORT]),
+];

@@ -4,6 +4,7 @@ import { savedConnection, type SavedConnection } from '@steppe/setup';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
 import type { FailoverTransport } from './failover-transport.js';
+import { warnOfPlainText } from './plain-text-warning.js';
 
 /** A command: its flags, its arguments and its implementation. */
 export interface Command<Flags extends FlagTable = FlagTable> {
@@ -79,7 +80,10 @@ export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions
   const options = connectionOptions(defined, io.environment);
   const isGiven = isAddressGiven({ flags, io });
   const saved = isGiven ? savedFor(options.address, io.environment) : savedConnection(io.environment);
-  if (saved === undefined) return options;
+  if (saved === undefined) {
+    warnOfPlainText(options, io);
+    return options;
+  }
   return {
     ...options,
     address: isGiven ? options.address : saved.address,

@@ -165,7 +165,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** Settings from environment variables; every file overrides them. `STEPPE_X` takes precedence over `NOMAD_X`. */
 export function environmentLayer(environment: Environment): Layer {
   return defined({
-    consul: named({ address: environment['CONSUL_HTTP_ADDR'], token: secretOf(environment['CONSUL_HTTP_TOKEN']) }),
+    consul: named({ address: environment['CONSUL_HTTP_ADDR'] }),
     vault: named({ namespace: environment['VAULT_NAMESPACE'] }),
     server: defined({
       licenseEnv: secretOf(ownVariable(environment, 'LICENSE')),

@@ -15,3 +15,5 @@ export { parseRecursor } from '../validate/dns-block.js';
 export { loadForValidation } from '../load/load-agent-config.js';
 export { DEFAULT_MAX_LOGINS } from '../schema/agent-schema.js';
 export { ConfigEditor } from '../load/config-editor.js';
+export { completeVault } from '../flags/integration-variables.js';
+export { vaultTlsWarnings } from '../validate/unused-tls.js';

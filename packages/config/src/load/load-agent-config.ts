@@ -8,6 +8,7 @@ import type { Layer, NamedLayer } from '../schema/layer.js';
 import { mergeLayers } from '../schema/merge.js';
 import { ignoredSettings } from '../validate/ignored-settings.js';
 import { configWarnings, validateConfig } from '../validate/validate-config.js';
+import { completeIntegrations } from './complete-integrations.js';
 import type { ConfigFiles } from './config-files.js';
 import { DEV_LAYER } from './dev-mode.js';
 import { readSources } from './read-sources.js';
@@ -45,7 +46,7 @@ export function loadAgentConfig(
   { files, interfaces, cpuCount }: LoadDeps,
 ): LoadedConfig {
   const read = readSources(flags.config ?? [], files);
-  return load({ flags, environment }, { ...read, cpuCount }, (config) => resolveAddresses(config, interfaces));
+  return load({ flags, environment }, { ...read, files, cpuCount }, (config) => resolveAddresses(config, interfaces));
 }
 
 /**
@@ -57,11 +58,11 @@ export function loadForValidation(request: LoadRequest, { files, interfaces, cpu
   // A pipe can be read only once.
   const read = readSources(request.flags.config ?? [], files);
   try {
-    return load(request, { ...read, cpuCount }, (config) => resolveAddresses(config, interfaces));
+    return load(request, { ...read, files, cpuCount }, (config) => resolveAddresses(config, interfaces));
   } catch (error) {
     const { config, warnings } = load(
       request,
-      { ...read, cpuCount: Number.POSITIVE_INFINITY },
+      { ...read, files, cpuCount: Number.POSITIVE_INFINITY },
       resolveExampleAddresses,
     );
     return {
@@ -73,7 +74,7 @@ export function loadForValidation(request: LoadRequest, { files, interfaces, cpu
 
 function load(
   { flags, environment }: LoadRequest,
-  { sources, warnings, cpuCount }: ReturnType<typeof readSources> & Pick<LoadDeps, 'cpuCount'>,
+  { sources, warnings, files, cpuCount }: ReturnType<typeof readSources> & Pick<LoadDeps, 'files' | 'cpuCount'>,
   withAddresses: (config: AgentConfig) => AgentConfig,
 ): LoadedConfig {
   const devMode = flags.dev === true;
@@ -91,13 +92,18 @@ function load(
     (base, layer) => mergeLayers(base, layer, AGENT_SCHEMA),
     defaultAgentConfig(),
   );
-  const config = withAddresses({ ...merged, devMode, files: sources.map(({ file }) => file) });
+  const completed = completeIntegrations(merged, { environment, layers, files });
+  const config = withAddresses({ ...completed.settings, devMode, files: sources.map(({ file }) => file) });
   validateConfig(config, { cpuCount });
   const ignored = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(ignoredSettings))];
   const ignoredWarning =
     ignored.length === 0 ? [] : [`WARNING: These settings have no effect in Steppe: ${ignored.join(', ')}`];
   const consulWarning = hasConsul(ofFlags) && consulSettings(config) === undefined ? [UNUSED_CONSUL_FLAGS] : [];
-  return { config, warnings: [...warnings, ...configWarnings(config), ...ignoredWarning, ...consulWarning] };
+  const ofVariables = completed.warnings.map((warning) => `WARNING: ${warning}`);
+  return {
+    config,
+    warnings: [...warnings, ...ofVariables, ...configWarnings(config), ...ignoredWarning, ...consulWarning],
+  };
 }
 
 const UNUSED_CONSUL_FLAGS =

@@ -14,6 +14,7 @@ import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
 import { unreadSettingWarnings } from './unread-settings.js';
+import { unusedTlsWarnings } from './unused-tls.js';
 import { vaultConnectionProblem, vaultConnectionWarnings } from './vault-connection.js';
 import { vaultIdentityProblem, vaultIdentityWarnings } from './vault-identity.js';
 
@@ -161,7 +162,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
   warnings.push(...issuingWarnings(config), ...vaultConnectionWarnings(config), ...vaultIdentityWarnings(config));
-  warnings.push(...statsdWarnings(config), ...dnsWarnings(config));
+  warnings.push(...statsdWarnings(config), ...dnsWarnings(config), ...unusedTlsWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

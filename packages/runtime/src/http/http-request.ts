@@ -14,7 +14,7 @@ import { onAbort, withDeadline, type Deadline } from '../waiting/abort-scope.js'
 
 type NodeOptions = Pick<
   RequestOptions,
-  'host' | 'port' | 'socketPath' | 'path' | 'method' | 'headers' | 'auth' | 'agent'
+  'host' | 'port' | 'localAddress' | 'socketPath' | 'path' | 'method' | 'headers' | 'auth' | 'agent'
 >;
 
 export interface HttpRequest extends Readonly<NodeOptions> {

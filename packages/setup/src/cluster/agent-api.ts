@@ -24,7 +24,7 @@ const MAX_REPLY_BYTES = 262_144;
 
 /** Sends a `GET`, or a `POST` with a body. Uses no proxy and follows no redirect, as the agents themselves. */
 export async function callAgent(
-  { host, port, trust }: AgentApi,
+  { host, port, trust, localAddress }: AgentApi & { readonly localAddress?: string },
   path: string,
   {
     body,
@@ -35,6 +35,7 @@ export async function callAgent(
   const request: HttpRequest = {
     host,
     port,
+    localAddress,
     path,
     method: body === undefined ? 'GET' : 'POST',
     headers: token === undefined ? {} : { 'X-Nomad-Token': token },

@@ -4,8 +4,10 @@ import { secretDigest } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { errorMessage, Secret } from '@steppe/values';
+import { isIP } from 'node:net';
 import * as v from 'valibot';
 import { refusal, refuseIfAny, systemCode, type Problem } from '../errors.js';
+import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { evictionRemedy, type Invocation } from '../plan/advice.js';
 import { skewedClock } from '../plan/clock.js';
@@ -25,6 +27,7 @@ interface Applicant {
   readonly name: string;
   /** Its private key, which is not sent. */
   readonly key: string;
+  /** Its advertised address comes first. */
   readonly hosts: readonly string[];
   /** Its secret is not sent. */
   readonly node?: NodeCredentials | undefined;
@@ -74,7 +77,7 @@ export async function enroll(server: Endpoint, applicant: Applicant, host: Host)
   const { role } = token;
   const CSR = await createCertificateRequest(key);
   const body = { Token: formatJoinToken(token), Role: role, Name: name, CSR, Addresses: hosts, NodeID: node?.id };
-  const reply = await sendEnrollment(api, body, host);
+  const reply = await sendEnrollment(role === 'client' ? await preferSource(api, hosts[0]) : api, body, host);
   if (reply.status !== 200) {
     const problem: ServerRefusal = {
       cause: `The server has refused this machine: ${printable(reply.body)}`,
@@ -91,6 +94,12 @@ export async function enroll(server: Endpoint, applicant: Applicant, host: Host)
   } catch (error) {
     throw refusal({ cause: `Cannot join: ${errorMessage(error)}.`, remedy: 'Use the version of Steppe that it runs.' });
   }
+}
+
+/** A client's certificate names the address that its request comes from, so that is the advertised one if possible. */
+async function preferSource(api: AgentApi, localAddress = ''): Promise<AgentApi> {
+  const bound = { ...api, localAddress };
+  return isIP(localAddress) !== 0 && (await tryConnection(bound)).error === undefined ? bound : api;
 }
 
 /** Whether a problem of {@link enroll} is that another agent has the name. */
@@ -123,10 +132,11 @@ const unanswered = (place: string, error: unknown): Problem =>
 export async function renewCertificate(
   api: Required<AgentApi>,
   { node, key }: Pick<Applicant, 'node' | 'key'>,
+  address: string,
 ): Promise<Issued | 'refused' | undefined> {
   if (node === undefined) return 'refused';
   const body = { NodeID: node.id, SecretID: node.secret, CSR: await createCertificateRequest(key) };
-  const reply = await callAgent(api, '/v1/join/renew', { body }).catch(() => undefined);
+  const reply = await callAgent(await preferSource(api, address), '/v1/join/renew', { body }).catch(() => undefined);
   if (reply?.status === 403) return 'refused';
   const issued = tryDecodeJson(RENEWAL_REPLY, reply?.body ?? '');
   return issued && { ca: issued.CA, certificate: issued.Certificate };

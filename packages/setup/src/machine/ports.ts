@@ -27,7 +27,9 @@ export async function findAddressProblem(address: string): Promise<string | unde
 }
 
 /** Opens a TCP connection, and closes it again. @returns the local address that it used, or the code of its error */
-export function tryConnection(endpoint: Endpoint): Promise<{ readonly from?: string; readonly error?: string }> {
+export function tryConnection(
+  endpoint: Endpoint & { readonly localAddress?: string },
+): Promise<{ readonly from?: string; readonly error?: string }> {
   return new Promise((resolve) => {
     const socket = connect({ ...endpoint, timeout: CONNECT_TIMEOUT_MS });
     const end = (result: Parameters<typeof resolve>[0]): void => {

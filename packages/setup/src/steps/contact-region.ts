@@ -104,7 +104,9 @@ async function continueRefused(
     throw refusal(...problems);
   const canRenew = layout.role === 'client' && (reply.kind === 'answered' || reply.kind === 'unsupported');
   const holder = { node: readAgentData(layout, host).node, key: readFileSync(layout.key, 'utf8') };
-  const issued = canRenew ? await renewCertificate(serverApi(machine, server), holder) : undefined;
+  const issued = canRenew
+    ? await renewCertificate(serverApi(machine, server), holder, machine.settings.address)
+    : undefined;
   if (issued === 'refused') throw refusal(...problems);
   for (const { cause } of problems) host.warn(`Continuing with the certificate that this machine has. ${cause}`);
   return reply.kind === 'unverified' ? undefined : { server, status, ...(issued && { issued }) };

@@ -67,6 +67,10 @@ async function contactAsNode(client: Installation, server: Endpoint, host: Setup
   const { id, node } = readAgentData(client.layout, host);
   const status = answerIn(await fetchJoinStatus(api, id));
   if (status === undefined) return undefined;
-  const issued = await renewCertificate(api, { node, key: readFileSync(client.layout.key, 'utf8') });
+  const issued = await renewCertificate(
+    api,
+    { node, key: readFileSync(client.layout.key, 'utf8') },
+    client.settings.address,
+  );
   return { server, status, ...(typeof issued === 'object' && { issued }) };
 }

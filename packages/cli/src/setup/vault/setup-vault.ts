@@ -82,7 +82,7 @@ async function change(flags: Flags, io: CliIo): Promise<void> {
     throw new UsageError('Without a terminal, this command needs -y');
   const given = { url: flags['jwks-url'], caFile: flags['jwks-ca-file'] };
   const keys = flags.destroy === true ? undefined : await resolveKeySource(given, connectionOf({ flags, io }));
-  const vault = await VaultConnection.open(io.environment);
+  const vault = await VaultConnection.open(io);
   const say = (text: string): void => io.writeOut(`${text}\n`);
   const prompter = new Prompter(io);
   const confirm = async (question: string): Promise<void> => {
@@ -103,12 +103,16 @@ async function change(flags: Flags, io: CliIo): Promise<void> {
 function agentConfiguration(address: string, environment: CliIo['environment']): string {
   // The administrator's client certificate is not for the agents.
   const settings = Object.entries({
-    address,
+    // A Vault Agent usually serves only this machine.
+    address: environment['VAULT_ADDR']?.replace(/\/\/[^/]*@/, '//') || address,
     namespace: environment['VAULT_NAMESPACE'],
     ca_file: environment['VAULT_CACERT'],
     ca_path: environment['VAULT_CAPATH'],
     tls_server_name: environment['VAULT_TLS_SERVER_NAME'],
   }).flatMap(([key, value]) => (value ? [`  ${key} = ${goQuote(value)}`] : []));
+  if (environment['VAULT_CACERT_BYTES'] && !environment['VAULT_CACERT']) {
+    settings.push('  # Save VAULT_CACERT_BYTES in a file, and name that in ca_file.');
+  }
   return `
 Tasks with a vault block may now read secret/data/NAMESPACE/JOB and everything below it.
 Add this to the configuration of the servers and the clients, and restart them:

@@ -1,5 +1,5 @@
 import { defaultAgentConfig } from '@steppe/config';
-import { vaultUrl } from '@steppe/config/internal';
+import { completeVault, vaultTlsWarnings, vaultUrl } from '@steppe/config/internal';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { SystemClock } from '@steppe/runtime';
 import { causeOf, VaultClient, VaultRefusal, type VaultApi, type VaultRequest } from '@steppe/vault/internal';
@@ -29,18 +29,21 @@ export class VaultConnection {
   }
 
   /** Uses the variables of Vault's own command line. Rejects unless Vault answers and is unsealed. */
-  static async open(environment: Environment): Promise<VaultConnection> {
-    const settings = settingsOf(environment);
+  static async open(io: Pick<CliIo, 'environment' | 'writeError'>): Promise<VaultConnection> {
+    const { environment } = io;
+    const source = environment['VAULT_AGENT_ADDR'] ? 'VAULT_AGENT_ADDR' : 'VAULT_ADDR';
+    const { settings, warnings } = settingsOf(environment[source] || DEFAULT_ADDRESS, environment);
+    for (const warning of [...warnings, ...vaultTlsWarnings(settings, source)]) io.writeError(`Warning: ${warning}\n`);
     const address = settings.address.replace(/(^|\/\/)[^/]*@/, '$1');
-    if (vaultUrl(settings) === undefined) throw new Error(`VAULT_ADDR must be a URL, such as ${DEFAULT_ADDRESS}`);
+    if (vaultUrl(settings) === undefined) throw new Error(`${source} must be a URL, such as ${DEFAULT_ADDRESS}`);
     const api = new VaultClient(settings, { clock: new SystemClock() });
     const status = await api
       .send({ method: 'GET', path: 'sys/seal-status', timeoutMs: FIRST_TIMEOUT_MS })
       .catch((error: unknown) => {
-        throw new Error(`Cannot reach Vault: ${causeOf(error)}\nCheck VAULT_ADDR, and VAULT_CACERT for a private CA.`);
+        throw new Error(`Cannot reach Vault: ${causeOf(error)}\nCheck ${source}, and VAULT_CACERT for a private CA.`);
       });
     const { sealed, initialized } = decodeValue(SEAL_STATUS, status, {
-      describe: () => `${address} is not a Vault. Check VAULT_ADDR.`,
+      describe: () => `${address} is not a Vault. Check ${source}.`,
     });
     if (!initialized) {
       throw new Error(`Vault at ${address} is not initialized. Run \`vault operator init\` first.`);
@@ -81,21 +84,11 @@ function failure(action: string, error: unknown): Error {
   return new Error(`Cannot ${action}: ${causeOf(error)}${advice}`, { cause: error });
 }
 
-function settingsOf(environment: Environment) {
-  const variable = (name: string): string => environment[`VAULT_${name}`] ?? '';
+function settingsOf(address: string, environment: Environment): ReturnType<typeof completeVault> {
   const [defaults] = defaultAgentConfig().vault;
   if (defaults === undefined) throw new Error('the default configuration has no vault block');
-  return {
-    ...defaults,
-    address: variable('ADDR') || DEFAULT_ADDRESS,
-    namespace: variable('NAMESPACE'),
-    caFile: variable('CACERT'),
-    caPath: variable('CAPATH'),
-    certFile: variable('CLIENT_CERT'),
-    keyFile: variable('CLIENT_KEY'),
-    tlsServerName: variable('TLS_SERVER_NAME'),
-    tlsSkipVerify: /^(?:1|t|true)$/i.test(variable('SKIP_VERIFY')),
-  };
+  const namespace = environment['VAULT_NAMESPACE'] ?? '';
+  return completeVault({ ...defaults, address, namespace }, { environment, isVerificationSet: false });
 }
 
 /** `vault login` saves its token in the home directory. */
