@@ -3,6 +3,7 @@ import { connectionOptions, createClient, type ConnectionOptions } from '@steppe
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, findLiveConnection } from '../shared/command.js';
+import { warnOfPlainText } from '../shared/plain-text-warning.js';
 
 export const NOMAD_FLAGS = {
   'nomad-address': { kind: 'string', usage: 'address of a Nomad agent; default NOMAD_ADDR or http://127.0.0.1:4646' },
@@ -34,22 +35,22 @@ type Environment = CliIo['environment'];
 const RETRIES = 6;
 
 /** Uses only the `NOMAD_…` variables, so that Steppe's token never goes to Nomad. */
-export function nomadConnection(flags: FlagValues<typeof NOMAD_FLAGS>, environment: Environment): Connection {
+export function nomadConnection(flags: FlagValues<typeof NOMAD_FLAGS>, io: CliIo): Connection {
   const given = { address: flags['nomad-address'], region: flags['nomad-region'], token: flags['nomad-token'] };
-  return connect(connectionOptions(given, without('STEPPE_', environment)));
+  return connect(connectionOptions(given, without('STEPPE_', io.environment)), io);
 }
 
 /** Ignores the `NOMAD_…` variables, so that Nomad's token never goes to Steppe. */
-export const steppeConnection = async (
-  flags: FlagValues<typeof STEPPE_FLAGS>,
-  environment: Environment,
-): Promise<Connection> =>
-  connect(await findLiveConnection({ flags, io: { environment: without('NOMAD_', environment) } }));
+export const steppeConnection = async (flags: FlagValues<typeof STEPPE_FLAGS>, io: CliIo): Promise<Connection> =>
+  connect(await findLiveConnection({ flags, io: { environment: without('NOMAD_', io.environment) } }), io);
 
 const without = (prefix: string, environment: Environment): Environment =>
   Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith(prefix)));
 
-const connect = (options: ConnectionOptions): Connection => ({
-  address: options.address.replace(/\/\/[^/]*@/, '//'),
-  client: createClient({ ...options, retries: RETRIES }, options.environment),
-});
+function connect(options: ConnectionOptions, io: CliIo): Connection {
+  warnOfPlainText(options, io);
+  return {
+    address: options.address.replace(/\/\/[^/]*@/, '//'),
+    client: createClient({ ...options, retries: RETRIES }, options.environment),
+  };
+}

@@ -31,9 +31,9 @@ export const importNomad = defineCommand({
   help: 'Copies the objects of a Nomad region, and holds its jobs until "import release". Repeat it to resume, or to copy what has changed. The NOMAD_… variables name the source, and the STEPPE_… variables the destination. Exits with 2 if something was not copied, or with -check, if a job would not run.',
   run: async ({ flags, io }) => {
     rejectIdleFlags(flags);
-    const nomad = new NomadReader(nomadConnection(flags, io.environment));
+    const nomad = new NomadReader(nomadConnection(flags, io));
     if (flags.check === true) return (await check(nomad, flags, io)) ? 0 : FINDINGS;
-    const steppe = await steppeConnection(flags, io.environment);
+    const steppe = await steppeConnection(flags, io);
     return (await copyRegion({ nomad, steppe, overwrite: flags.overwrite === true, io })) ? 0 : FINDINGS;
   },
 });

@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache';
 import { isIP } from 'node:net';
 import tls, { type ConnectionOptions, type SecureContext } from 'node:tls';
 import { UNKNOWN_CA } from './certificate-fault.js';
-import { trustAnchors, type Pem, type TrustAnchors } from './trust-anchors.js';
+import { trustAnchors, type Pem } from './trust-anchors.js';
 import { readTrustedCas, TRUST_VARIABLES, type TrustedCas } from './trusted-cas.js';
 
 interface ClientTlsSettings {
@@ -19,8 +19,7 @@ interface ClientTlsSettings {
 type NameOptions = Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'>;
 
 export type ClientTlsOptions = NameOptions &
-  Partial<Pick<TrustAnchors, 'allowPartialTrustChain'>> &
-  Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
+  Pick<ConnectionOptions, 'ca' | 'allowPartialTrustChain' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
 
 interface SystemTrust extends TrustedCas {
   /** The values of the variables when the CAs were read. */

@@ -2,7 +2,7 @@ import type { Server } from 'node:tls';
 
 export type Pem = string | Buffer;
 
-export interface TrustAnchors {
+interface TrustAnchors {
   readonly ca: string[];
   readonly allowPartialTrustChain: boolean;
 }
