@@ -47,7 +47,7 @@ export class ConsulServer {
     const response = await fetch(`http://${this.address}/v1/${path}`, {
       method,
       headers: { 'X-Consul-Token': this.rootToken },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
+      ...(body !== undefined && { body: body instanceof Uint8Array ? Uint8Array.from(body) : JSON.stringify(body) }),
     });
     const text = await response.text();
     if (!response.ok) throw new Error(`Consul responded to ${method} ${path} with ${response.status}: ${text}`);

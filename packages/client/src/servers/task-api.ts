@@ -24,10 +24,22 @@ export interface TaskApiReply {
   /** Index for the next blocking query; 0 if there is none. */
   readonly index: number;
   readonly body: string;
+  /** Whether the server says that ACLs have removed entries from the result. */
+  readonly isFiltered?: boolean;
 }
 
 /** Port: the HTTP API of the node's Consul agent. */
 export interface ConsulApi extends Pick<TaskApi, 'get'> {
   /** The agent's own token, which tasks may use if the configuration allows it; `undefined` without one. */
   readonly token: string | undefined;
+  /** Returns the resources that a token may not read; `undefined` if Consul has no ACLs, or does not tell. */
+  findDenied?(
+    resources: readonly ConsulResource[],
+    options: { readonly token: string | undefined; readonly signal: AbortSignal },
+  ): Promise<readonly ConsulResource[] | undefined>;
+}
+
+interface ConsulResource {
+  readonly kind: 'key' | 'node' | 'service';
+  readonly name: string;
 }

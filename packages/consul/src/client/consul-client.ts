@@ -1,7 +1,7 @@
 import type { ConsulApi, TaskApiReply } from '@steppe/client';
 import { consulUrl, type ConsulSettings } from '@steppe/config';
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import type { Clock, Timer } from '@steppe/runtime';
+import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { httpRequest } from '@steppe/runtime/http/internal';
 import { readClientTls } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
@@ -15,9 +15,16 @@ const CLOSING_MS = 1_000;
 /** The same if the last request has failed, or none has been answered yet. */
 const CLOSING_SILENT_MS = 250;
 const CLOSING_STEP_MS = 50;
+/** How long it is assumed that Consul still has no ACLs. */
+const NO_ACLS_MS = 60_000;
+const CONNECTION_LIMIT = "this address may have more connections than Consul's limits.http_max_conns_per_client allows";
+
+const DECISIONS = v.array(v.object({ Allow: v.boolean() }));
+
+type FindDenied = NonNullable<ConsulApi['findDenied']>;
 
 interface Call {
-  readonly method: 'GET' | 'PUT';
+  readonly method: 'GET' | 'POST' | 'PUT';
   /** With the query. */
   readonly path: string;
   readonly body?: object;
@@ -32,15 +39,19 @@ export class ConsulClient implements ConsulApi {
   readonly #url: URL;
   readonly #clock: Clock;
   readonly #closed = new AbortController();
+  readonly #logger: Logger | undefined;
+  #hasWarnedOfToken = false;
+  #noAclsUntilMs = Number.NEGATIVE_INFINITY;
   #isResponding = false;
   #closeTimer: Timer | undefined;
 
-  constructor(settings: ConsulSettings, { clock }: { readonly clock: Clock }) {
+  constructor(settings: ConsulSettings, { clock, logger }: { readonly clock: Clock; readonly logger?: Logger }) {
     const url = consulUrl(settings);
     if (url === undefined) throw new Error('the address of Consul is not valid');
     this.#settings = settings;
     this.#url = url;
     this.#clock = clock;
+    this.#logger = logger;
   }
 
   /** Returns the body of a GET request. Rejects if Consul is unreachable, or responds with a status other than 200. */
@@ -59,9 +70,27 @@ export class ConsulClient implements ConsulApi {
     url: string,
     { signal, token }: { readonly token: string | undefined; readonly signal: AbortSignal },
   ): Promise<TaskApiReply> {
+    if (token === undefined && this.token !== undefined && !this.#hasWarnedOfToken) {
+      this.#hasWarnedOfToken = true;
+      this.#logger?.warn(
+        'templates read Consul without consul.token; client.template.use_client_consul_token gives it to all jobs',
+      );
+    }
     const reply = await this.#send({ method: 'GET', path: url, token, signal, timeoutMs: MAX_WAIT_MS });
     // The text of an error ends up in a task event.
     return reply.status === 200 ? reply : { ...reply, body: this.#reasonOf(reply.body) };
+  }
+
+  /** Asks the endpoint of Consul's web UI, because no other tells a token its own permissions. */
+  async findDenied(...[resources, options]: Parameters<FindDenied>): ReturnType<FindDenied> {
+    if (this.#clock.monotonic() < this.#noAclsUntilMs) return undefined;
+    const path = '/v1/internal/acl/authorize';
+    const body = resources.map(({ kind, name }) => ({ Resource: kind, Segment: name, Access: 'read' }));
+    const reply = await this.#send({ ...options, method: 'POST', path, body, timeoutMs: this.#settings.timeoutMs });
+    if (reply.status === 401) this.#noAclsUntilMs = this.#clock.monotonic() + NO_ACLS_MS;
+    if (reply.status !== 200) return undefined;
+    const decisions = decodeJson(DECISIONS, reply.body, { subject: `Consul's response to POST ${path}` });
+    return resources.filter((_, n) => decisions[n]?.Allow === false);
   }
 
   /** The token of the agent; `undefined` if it has none. */
@@ -132,12 +161,20 @@ export class ConsulClient implements ConsulApi {
       const reply = await httpRequest({ ...target, ...request, tls }, limits);
       this.#isResponding = true;
       if (this.#closeTimer !== undefined) this.#closeSoon();
-      return { status: reply.status, index: Number(reply.headers['x-consul-index']) || 0, body: reply.body.toString() };
+      return {
+        status: reply.status,
+        index: Number(reply.headers['x-consul-index']) || 0,
+        body: reply.status === 429 ? `${reply.body.toString().trim()} (${CONNECTION_LIMIT})` : reply.body.toString(),
+        isFiltered: reply.headers['x-consul-results-filtered-by-acls'] === 'true',
+      };
     } catch (error) {
       signal?.throwIfAborted();
       this.#isResponding = false;
       const reason = this.#withoutSecrets(errorMessage(error));
-      throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
+      // Consul 1.7 closes excess connections without a response.
+      const isReset = error instanceof Object && 'code' in error && error.code === 'ECONNRESET';
+      const hint = isReset ? ` (${CONNECTION_LIMIT})` : '';
+      throw new Error(`Consul did not respond to ${method} ${path}: ${reason}${hint}`, { cause: error });
     }
   }
 

@@ -1,4 +1,4 @@
-import type { TaskApi } from '@steppe/client';
+import type { ConsulApi, TaskApi } from '@steppe/client';
 import { decodeValue, jsonMap, lenient } from '@steppe/domain/decoding/internal';
 import type { DataAnswer, DataReplies, DataRequest, VariableData } from '@steppe/template';
 import * as v from 'valibot';
@@ -7,12 +7,19 @@ import * as v from 'valibot';
 export interface ApiSource {
   /** Path and query. */
   readonly url: string;
-  /** Poll interval if the URL has no blocking queries; default 2 s. */
-  readonly pollMs?: number;
-  /** Wraps the API, for data that takes several requests. */
-  readonly through?: (api: Pick<TaskApi, 'get'>) => Pick<TaskApi, 'get'>;
   /** Converts a reply. @param body - `undefined` if there is no such object */
   convert(body: unknown): DataAnswer<keyof DataReplies>;
+}
+
+export interface ConsulSource extends ApiSource {
+  /** Poll interval if the URL has no blocking queries; default 2 s. */
+  readonly pollMs?: number;
+  /** Wraps the API, to change its replies. */
+  readonly through?: (api: Pick<TaskApi, 'get'>) => Pick<TaskApi, 'get'>;
+  /** What the token must be allowed to read, if Consul filters the result instead of refusing it. */
+  readonly needs?: Parameters<NonNullable<ConsulApi['findDenied']>>[0];
+  /** A URL that many keys share, and whose index changes whenever one of them does. */
+  readonly prefixUrl?: string;
 }
 
 export const known = (value: DataReplies[keyof DataReplies]): DataAnswer<keyof DataReplies> => ({

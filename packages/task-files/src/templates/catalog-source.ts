@@ -2,12 +2,16 @@ import type { TaskApi } from '@steppe/client';
 import { decodeJson, decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { CatalogRequest } from '@steppe/template';
 import * as v from 'valibot';
-import { known, urlOf, type ApiSource } from './api-source.js';
+import { known, urlOf, type ConsulSource } from './api-source.js';
 
 /** Consul has no blocking queries for datacenters, nor for the description of its agent. */
 const DATACENTERS_POLL_MS = 15_000;
 const OWN_NAME_POLL_MS = 300_000;
 const MAX_DATACENTERS = 256;
+
+/** Only a rule for the empty prefix, or the default policy, matches the empty name. */
+export const ALL_NODES = { kind: 'node', name: '' } as const;
+export const ALL_SERVICES = { kind: 'service', name: '' } as const;
 
 // Consul sorts them by distance, which changes.
 const DATACENTERS = v.pipe(v.array(v.string()), v.maxLength(MAX_DATACENTERS), v.sortItems());
@@ -17,7 +21,7 @@ const NODE = v.nullable(v.looseObject({ Node: JSON_OBJECT }));
 const AGENT = v.object({ Config: v.object({ NodeName: v.pipe(v.string(), v.nonEmpty()) }) });
 
 /** Returns where Consul has the data of `node`, `nodes` and `datacenters`. */
-export function catalogSource(request: CatalogRequest): ApiSource {
+export function catalogSource(request: CatalogRequest): ConsulSource {
   switch (request.query) {
     case 'datacenters':
       return {
@@ -28,12 +32,17 @@ export function catalogSource(request: CatalogRequest): ApiSource {
       };
     case 'nodes':
       return {
-        url: urlOf('/v1/catalog/nodes', { dc: request.datacenter, near: request.near }),
+        url: urlOf('/v1/catalog/nodes', { ...request.parameters, dc: request.datacenter, near: request.near }),
+        needs: [ALL_NODES],
         convert: (body) => known(decodeValue(NODES, body, about('nodes'))),
       };
     case 'node':
       return {
-        url: urlOf(`/v1/catalog/node/${encodeURIComponent(request.name)}`, { dc: request.datacenter }),
+        url: urlOf(`/v1/catalog/node/${encodeURIComponent(request.name)}`, {
+          ...request.parameters,
+          dc: request.datacenter,
+        }),
+        needs: [{ kind: 'node', name: request.name }, ALL_SERVICES],
         convert: (body) => known(decodeValue(NODE, body, about('the node')) ?? {}),
       };
     case 'own name':

@@ -1,79 +1,98 @@
-import type { ConsulApi } from '@steppe/client';
-import type { TemplateSettings } from '@steppe/config';
+import type { TaskApi } from '@steppe/client';
 import { decodeValue, jsonMap, lenient } from '@steppe/domain/decoding/internal';
-import { textFromBytes, type CatalogRequest, type DataRequest } from '@steppe/template';
+import { textFromBytes, type CatalogRequest, type DataReplies, type DataRequest } from '@steppe/template';
+import { posix } from 'node:path';
 import * as v from 'valibot';
-import { goList, known, PENDING, RESPONSE, urlOf, type ApiSource } from './api-source.js';
-import { catalogSource } from './catalog-source.js';
-import type { WatchedSourceDeps } from './watched-source.js';
+import { goList, known, PENDING, RESPONSE, urlOf, type ConsulSource } from './api-source.js';
+import { ALL_NODES, ALL_SERVICES, catalogSource } from './catalog-source.js';
 
 const KEY = v.object({
   Key: lenient.text,
   /** Base64; `null` for an empty value. */
   Value: v.nullish(v.string()),
+  CreateIndex: lenient.number,
+  ModifyIndex: lenient.number,
+  LockIndex: lenient.number,
+  Flags: v.fallback(v.pipe(v.string(), v.regex(/^\d+$/)), '0'),
+  Session: lenient.text,
 });
 const KEYS = goList(KEY);
 const TAGS_BY_SERVICE = v.nullish(jsonMap(goList(v.string())), {});
 
-/** How templates query Consul. */
-export type ConsulAccess = Pick<WatchedSourceDeps, 'api' | 'token'> & {
-  readonly consistency: string;
-  readonly retry: TemplateSettings['consulRetry'];
-};
-
-export const consulAccess = (api: ConsulApi, settings: TemplateSettings): ConsulAccess => ({
-  api,
-  // Tasks have no tokens of their own in Consul.
-  token: () => (settings.useClientConsulToken ? api.token : undefined),
-  retry: settings.consulRetry,
-  consistency: settings.maxStaleMs === 0 ? '' : `&stale&max_stale=${settings.maxStaleMs}ms`,
-});
-
 /** Returns where data of Consul comes from; `undefined` for other data. */
-export function consulSource(request: DataRequest | CatalogRequest): ApiSource | undefined {
+export function consulSource(request: DataRequest | CatalogRequest): ConsulSource | undefined {
   switch (request.kind) {
     case 'catalog':
       return catalogSource(request);
-    case 'key':
+    case 'key': {
+      const [key, place] = [cleaned(request.key), { ...request.parameters, dc: request.datacenter }];
       return {
-        url: urlOf(pathOf(request.key), { dc: request.datacenter }),
+        url: urlOf(pathOf(key), place),
+        prefixUrl: prefixUrlOf(key, place),
         convert: (body) => {
           const [found] = decodeValue(KEYS, body, RESPONSE);
-          return found === undefined && request.waits ? PENDING : known(found && valueOf(found));
+          return found === undefined && request.waits ? PENDING : known(found && pairOf(found).value);
         },
       };
-    case 'keys':
+    }
+    case 'keys': {
+      const [prefix, place] = [cleaned(request.prefix), { ...request.parameters, dc: request.datacenter }];
       return {
-        url: urlOf(pathOf(request.prefix), { dc: request.datacenter, recurse: 'true' }),
+        url: urlOf(pathOf(prefix), { ...place, recurse: 'true' }),
+        prefixUrl: prefixUrlOf(prefix, place),
+        // Policies usually name a directory with its slash.
+        needs: [{ kind: 'key', name: cleaned(`${prefix}/`) }],
+        through: withExactFlags,
         convert: (body) => {
           const found = decodeValue(KEYS, body, RESPONSE);
-          if (found.length === 0 && request.waits) return PENDING;
-          return known(found.map((each) => ({ key: each.Key, value: valueOf(each) })));
+          return found.length === 0 && request.waits ? PENDING : known(found.map(pairOf));
         },
       };
+    }
     case 'service': {
-      const { datacenter, name, near, tag } = request;
+      const { datacenter, isConnect = false, name, near, parameters, tag } = request;
+      const path = `/v1/health/${isConnect ? 'connect' : 'service'}/${encodeURIComponent(name)}`;
       return {
-        url: urlOf(`/v1/health/service/${encodeURIComponent(name)}`, { dc: datacenter, near, tag }),
+        url: urlOf(path, { ...parameters, dc: datacenter, near, tag }),
+        needs: [{ kind: 'service', name }, ALL_NODES],
         convert: (body) => known(body ?? []),
       };
     }
     case 'services':
       return {
-        url: urlOf('/v1/catalog/services', { dc: request.datacenter }),
+        url: urlOf('/v1/catalog/services', { ...request.parameters, dc: request.datacenter }),
+        needs: [ALL_SERVICES],
         convert: (body) =>
-          known(
-            Object.entries(decodeValue(TAGS_BY_SERVICE, body, RESPONSE)).map(([name, tags]) => ({
-              name,
-              tags,
-            })),
-          ),
+          known(Object.entries(decodeValue(TAGS_BY_SERVICE, body, RESPONSE)).map(([name, tags]) => ({ name, tags }))),
       };
     default:
       return undefined;
   }
 }
 
+/** Consul redirects `a//b` and `a/../b`. Following that could lead the token out of the KV store. */
+const cleaned = (key: string): string => posix.normalize(`./${key}`).replace(/^\.(?:\/|$)/, '');
+
 const pathOf = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
 
-const valueOf = ({ Value }: v.InferOutput<typeof KEY>): string => textFromBytes(Buffer.from(Value ?? '', 'base64'));
+/** A short listing whose index covers the top directory of a key. */
+const prefixUrlOf = (key: string, place: Readonly<Record<string, string>>): string =>
+  urlOf(pathOf(key.slice(0, Math.max(0, key.indexOf('/')))), { ...place, keys: 'true', separator: '/' });
+
+/** Flags have 64 bits, which `JSON.parse` would round. Inside a JSON string, these quotes would be escaped. */
+const withExactFlags = (api: Pick<TaskApi, 'get'>): Pick<TaskApi, 'get'> => ({
+  async get(url, options) {
+    const reply = await api.get(url, options);
+    return { ...reply, body: reply.body.replace(/"Flags": ?(\d+)/g, '"Flags":"$1"') };
+  },
+});
+
+const pairOf = (found: v.InferOutput<typeof KEY>): DataReplies['keys'][number] => ({
+  key: found.Key,
+  value: textFromBytes(Buffer.from(found.Value ?? '', 'base64')),
+  createIndex: found.CreateIndex,
+  modifyIndex: found.ModifyIndex,
+  lockIndex: found.LockIndex,
+  flags: found.Flags,
+  session: found.Session,
+});

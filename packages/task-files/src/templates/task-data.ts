@@ -9,7 +9,8 @@ import { taskPath } from '../files/task-path.js';
 import { callName, type CallResult } from './agent-functions.js';
 import { apiSource, type ApiSource } from './api-source.js';
 import type { DataChange } from './change-causes.js';
-import { consulSource, type ConsulAccess } from './consul-source.js';
+import { consulSource } from './consul-source.js';
+import type { ConsulWatcher } from './consul-watcher.js';
 import { countedFailure, worstFailure, type DataFailure } from './data-failure.js';
 import {
   MAX_CALLS,
@@ -22,14 +23,14 @@ import {
 import type { AllocationShare } from './shares/template-shares.js';
 import type { VaultSource } from './vault-source.js';
 import { watchCall } from './watched-call.js';
-import { watchSource, type WatchedSourceDeps } from './watched-source.js';
+import { watchSource, type SourceListener, type WatchedSourceDeps } from './watched-source.js';
 
 export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly task: TaskHookContext;
   readonly share: AllocationShare;
   readonly namespace: string;
-  /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
-  readonly consul: ConsulAccess | undefined;
+  /** `undefined` if the node has no Consul. */
+  readonly consul: ConsulWatcher | undefined;
   /** `undefined` if the node has no Vault. */
   readonly vault: VaultSource | undefined;
   /** Whether the agent has restarted, so that the token of the task has yet to arrive. */
@@ -257,12 +258,17 @@ export class TaskData<Reader> {
       followed.secret = this.#deps.vault?.follow(request, listener, followed.end.signal);
       return followed;
     }
-    const { consul, namespace } = this.#deps;
-    const ofConsul = consul === undefined ? undefined : consulSource(request);
+    const { consul, namespace, retries } = this.#deps;
+    const { signal } = followed.end;
+    const ofConsul = consulSource(request);
     const source = request.kind === 'catalog' ? undefined : apiSource(request, namespace);
-    if (ofConsul !== undefined) void this.#followApi(ofConsul, followed, consul);
-    else if (source !== undefined) this.#withToken(followed, () => this.#followApi(source, followed));
-    else if (request.kind === 'file') void this.#followFile(request.path, followed);
+    if (consul !== undefined && ofConsul !== undefined) {
+      const name = requestName(request, { namespace, region: '' });
+      void consul.watch(name, ofConsul, this.#listenerOf(ofConsul, followed, consul.retries), signal);
+    } else if (source !== undefined) {
+      const listener = this.#listenerOf(source, followed, retries);
+      this.#withToken(followed, () => watchSource(source.url, listener, { ...this.#deps, signal }));
+    } else if (request.kind === 'file') void this.#followFile(request.path, followed);
     return followed;
   }
 
@@ -273,14 +279,11 @@ export class TaskData<Reader> {
     else void tokenOf(task, { clock, signal }).then(follow, () => undefined);
   }
 
-  #followApi(source: ApiSource, followed: Followed<Reader>, from?: TaskDataDeps<Reader>['consul']): Promise<void> {
-    const listener = {
-      answered: (body: unknown) => this.#take(followed, encoded(source.convert(body))),
-      failed: (reason: string, attempts: number) =>
-        this.#report(followed, countedFailure(reason, attempts, from?.retry.attempts ?? this.#deps.retries)),
+  #listenerOf(source: ApiSource, followed: Followed<Reader>, retries: number): SourceListener {
+    return {
+      answered: (body) => this.#take(followed, encoded(source.convert(body))),
+      failed: (reason, attempts) => this.#report(followed, countedFailure(reason, attempts, retries)),
     };
-    const deps = { ...this.#deps, ...from, pollMs: source.pollMs, signal: followed.end.signal };
-    return watchSource(source.url, listener, { ...deps, api: source.through?.(deps.api) ?? deps.api });
   }
 
   #followCall(request: CallRequest, followed: Followed<Reader>): Promise<void> {

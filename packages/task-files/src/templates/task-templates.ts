@@ -22,7 +22,7 @@ import { runChangeScript } from './change-modes.js';
 import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
 import { hadConsul, rememberConsul } from './consul-memory.js';
-import { consulAccess } from './consul-source.js';
+import { ConsulWatcher } from './consul-watcher.js';
 import { envVariables } from './env-variables.js';
 import { OutageEvents } from './outage-events.js';
 import { isUnconfigured, type Dependency } from './render/render-messages.js';
@@ -116,7 +116,7 @@ export class TaskTemplates implements TaskHook {
     this.#vault = store && new VaultSource({ store, allocationId: allocation.id, task, share });
     this.#data = new TaskData({
       ...deps,
-      consul: consul && consulAccess(consul, deps.settings),
+      consul: consul && new ConsulWatcher({ ...deps, api: consul, task }),
       vault: this.#vault,
       isRestored: allocation.isRestored,
       retries: deps.settings.nomadRetry.attempts,

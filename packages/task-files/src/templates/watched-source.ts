@@ -3,11 +3,12 @@ import type { TemplateSettings } from '@steppe/config';
 import { Backoff, sleep, type Clock, type Random } from '@steppe/runtime';
 import { withSignals } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import type { ConsulShare } from './shares/consul-shares.js';
 import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {
   readonly api: Pick<TaskApi, 'get' | 'onDidRestore'>;
-  readonly share: Pick<AllocationShare, 'query' | 'blockingQuery'>;
+  readonly share: Pick<AllocationShare, 'query'> & Pick<ConsulShare, 'blockingQuery'>;
   /** The latest token of the task; `undefined` without one. */
   readonly token: () => string | undefined;
   /** Pauses after failures. */
@@ -23,9 +24,13 @@ type WatchDeps = WatchedSourceDeps & {
   readonly pollMs?: number | undefined;
   /** The parameters that say which servers may answer; default: any. */
   readonly consistency?: string;
+  /** Waits between reads that may not block; default: 30 s. @param bytes - of the last reply */
+  readonly waitToPoll?: (bytes: number) => Promise<void>;
+  /** Sees each changed reply before the listener does. */
+  readonly inspect?: (reply: TaskApiReply) => Promise<void>;
 };
 
-interface Listener {
+export interface SourceListener {
   /** @param body - `undefined` if there is no such object */
   readonly answered: (body: unknown) => void;
   /** @param attempts - how many have failed in a row */
@@ -37,7 +42,7 @@ const NO_INDEX_MS = 2_000;
 const POLL_MS = 30_000;
 
 /** Reads one URL of the API, and reads it again whenever it changes, until the signal is aborted. Never rejects. */
-export async function watchSource(url: string, listener: Listener, deps: WatchDeps): Promise<void> {
+export async function watchSource(url: string, listener: SourceListener, deps: WatchDeps): Promise<void> {
   const { api, signal } = deps;
   while (!signal.aborted) {
     await withSignals([signal], async (epoch, scope) => {
@@ -48,21 +53,20 @@ export async function watchSource(url: string, listener: Listener, deps: WatchDe
   }
 }
 
-async function watchInEpoch(
-  url: string,
-  { answered, failed }: Listener,
-  { api, clock, consistency = '&stale', pollMs = NO_INDEX_MS, random, retry, share, signal, token, waitMs }: WatchDeps,
-): Promise<void> {
+async function watchInEpoch(url: string, { answered, failed }: SourceListener, deps: WatchDeps): Promise<void> {
+  const { api, clock, consistency = '&stale', inspect, random, retry, share, signal, token, waitMs } = deps;
+  const { pollMs = NO_INDEX_MS, waitToPoll = () => sleep(clock, POLL_MS, { signal }) } = deps;
   const backoff = new Backoff({ baseMs: retry.backoffMs, maxMs: retry.maxBackoffMs, spread: [1, 1.25] }, random);
   let index = 0;
+  let bytes = 0;
   let attempts = 0;
-  const get = (query: string): Promise<TaskApiReply> =>
-    api.get(`${url}${consistency}${query}`, { token: token(), signal });
+  const get = (query: string, end = signal): Promise<TaskApiReply> =>
+    api.get(`${url}${consistency}${query}`, { token: token(), signal: end });
   const read = async (): Promise<TaskApiReply> => {
     if (index !== 0) {
-      const changed = await share.blockingQuery(() => get(`&index=${index}&wait=${waitMs}ms`), signal);
+      const changed = await share.blockingQuery((end) => get(`&index=${index}&wait=${waitMs}ms`, end), signal);
       if (changed !== undefined) return changed;
-      await sleep(clock, POLL_MS, { signal });
+      await waitToPoll(bytes);
     }
     return share.query(() => get(''), signal);
   };
@@ -72,7 +76,13 @@ async function watchInEpoch(
       if (signal.aborted) return;
       if (reply.status !== 200 && reply.status !== 404) throw new Error(reply.body || `status ${reply.status}`);
       // A lower index is a change too: the servers have been restored from an older state.
-      if (reply.index !== index || index === 0) answered(reply.status === 404 ? undefined : JSON.parse(reply.body));
+      // A change of ACLs filters a list differently at the same index.
+      if (reply.index !== index || index === 0 || reply.body.length !== bytes) {
+        await inspect?.(reply);
+        signal.throwIfAborted();
+        answered(reply.status === 404 ? undefined : JSON.parse(reply.body));
+      }
+      bytes = reply.body.length;
       attempts = 0;
       backoff.reset();
       index = reply.index;

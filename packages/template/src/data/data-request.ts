@@ -1,3 +1,5 @@
+import type { ConsulParameters } from './catalog-request.js';
+
 /** Data from outside a template. {@link requestName} gives each request the name under which users see it. */
 export type DataRequest =
   /** A variable. With `waits`, the template is not rendered until it exists. */
@@ -25,12 +27,27 @@ export type DataRequest =
       readonly near: string;
       /** Statuses of checks, such as `passing`; `any` for all instances. */
       readonly filters: readonly string[];
+      readonly parameters?: ConsulParameters;
+      /** Asks for the instances that accept connections of the service mesh; default false. */
+      readonly isConnect?: boolean;
     }
-  | { readonly kind: 'services'; readonly datacenter: string }
+  | { readonly kind: 'services'; readonly datacenter: string; readonly parameters?: ConsulParameters }
   /** The value of a key in Consul. With `waits`, the template is not rendered until it exists. */
-  | { readonly kind: 'key'; readonly key: string; readonly datacenter: string; readonly waits: boolean }
+  | {
+      readonly kind: 'key';
+      readonly key: string;
+      readonly datacenter: string;
+      readonly parameters?: ConsulParameters;
+      readonly waits: boolean;
+    }
   /** All keys in Consul that begin with `prefix`. */
-  | { readonly kind: 'keys'; readonly prefix: string; readonly datacenter: string; readonly waits: boolean }
+  | {
+      readonly kind: 'keys';
+      readonly prefix: string;
+      readonly datacenter: string;
+      readonly parameters?: ConsulParameters;
+      readonly waits: boolean;
+    }
   /** A secret in Vault, with values to write if there are any. */
   | {
       readonly kind: 'secret';
@@ -81,7 +98,16 @@ export interface DataReplies {
   service: readonly unknown[];
   services: readonly { readonly name: string; readonly tags: readonly string[] }[];
   key: string | undefined;
-  keys: readonly { readonly key: string; readonly value: string }[];
+  keys: readonly {
+    readonly key: string;
+    readonly value: string;
+    readonly createIndex?: number;
+    readonly modifyIndex?: number;
+    readonly lockIndex?: number;
+    /** An unsigned 64-bit integer, in decimal. */
+    readonly flags?: string;
+    readonly session?: string;
+  }[];
   /** Vault's JSON response. */
   secret: unknown;
   secrets: readonly string[];

@@ -1,4 +1,4 @@
-import type { CatalogRequest } from './catalog-request.js';
+import type { CatalogRequest, ConsulParameters } from './catalog-request.js';
 import type { DataRequest, VariablePlace } from './data-request.js';
 
 /**
@@ -19,17 +19,17 @@ export function requestName(request: DataRequest | CatalogRequest, home: Variabl
     case 'nomad services':
       return 'nomad.services';
     case 'service': {
-      const { datacenter, filters, name, near, tag } = request;
-      return `health.service(${before(tag, '.')}${name}${after('@', datacenter)}${after('~', near)}|${filters.join(',')})`;
+      const { filters, isConnect = false, name, near, tag } = request;
+      return `health.${isConnect ? 'connect' : 'service'}(${before(tag, '.')}${name}${scopeName(request)}${after('~', near)}|${filters.join(',')})`;
     }
     case 'services':
-      return `catalog.services${request.datacenter === '' ? '' : `(@${request.datacenter})`}`;
+      return `catalog.services${scopeName(request) && `(${scopeName(request)})`}`;
     case 'catalog':
       return catalogName(request);
     case 'key':
-      return `kv.${request.waits ? 'block' : 'get'}(${request.key}${after('@', request.datacenter)})`;
+      return `kv.${request.waits ? 'block' : 'get'}(${request.key}${scopeName(request)})`;
     case 'keys':
-      return `kv.list(${request.prefix}${after('@', request.datacenter)})`;
+      return `kv.list(${request.prefix}${scopeName(request)})`;
     case 'secret':
       // Written values may be secret.
       if (request.isCertificate === true) return `vault.pki(${request.path})`;
@@ -47,13 +47,23 @@ function catalogName(request: CatalogRequest): string {
     case 'datacenters':
       return named('datacenters', '');
     case 'nodes':
-      return named('nodes', after('@', request.datacenter) + after('~', request.near));
+      return named('nodes', scopeName(request) + after('~', request.near));
     case 'node':
-      return named('node', request.name + after('@', request.datacenter));
+      return named('node', request.name + scopeName(request));
     case 'own name':
       return named('node', '');
   }
 }
+
+const scopeName = ({
+  datacenter,
+  parameters = {},
+}: {
+  readonly datacenter: string;
+  readonly parameters?: ConsulParameters;
+}): string =>
+  after('@', datacenter) +
+  ['partition', 'ns', 'peer', 'sameness-group'].map((name) => after(`@${name}=`, parameters[name] ?? '')).join('');
 
 const placeName = ({ namespace, region }: VariablePlace, home: VariablePlace): string =>
   `${namespace || home.namespace}.${region || home.region}`;

@@ -431,7 +431,11 @@ function sizeOf(value: GoValue): number {
 
 function methodOf(value: GoValue, name: string): GoFunction | undefined {
   const methods =
-    value instanceof GoObject ? value.methods : value instanceof GoMap ? value.members.methods : undefined;
+    value instanceof GoObject
+      ? value.methods
+      : value instanceof GoMap || value instanceof GoList
+        ? value.members?.methods
+        : undefined;
   return methods !== undefined && Object.hasOwn(methods, name) ? methods[name] : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { goFunction, type GoFunctions } from '../values/go-function.js';
-import { anyList, GoList, GoMap, GoObject, typeName, type GoKey, type GoValue } from '../values/go-value.js';
+import { GoList, GoMap, GoObject, typeName, type GoKey, type GoValue } from '../values/go-value.js';
+import { stringOrEmpty } from './data/json-members.js';
 
 /**
  * Groups services by keys; an instance can be in several groups.
@@ -11,7 +12,12 @@ function groupBy(
   {
     keyType,
     keysOf,
-  }: { readonly keyType: string; readonly keysOf: (service: GoObject) => readonly GoKey[] | undefined },
+    itemType = 'interface {}',
+  }: {
+    readonly keyType: string;
+    readonly itemType?: string;
+    readonly keysOf: (service: GoObject) => readonly GoKey[] | undefined;
+  },
 ): GoMap {
   const groups = new Map<GoKey, GoValue[]>();
   for (const item of list instanceof GoList ? list.items : [undefined]) {
@@ -24,9 +30,18 @@ function groupBy(
     }
   }
   return new GoMap(
-    { keyType, valueType: '[]interface {}' },
-    new Map(Array.from(groups, ([key, items]) => [key, anyList(items)])),
+    { keyType, valueType: `[]${itemType}` },
+    new Map(Array.from(groups, ([key, items]) => [key, new GoList(itemType, items)])),
   );
+}
+
+/** With the suffix `|int`, a value is padded so that the groups are in numerical order. @throws an `Error` */
+function metaKey(meta: GoMap, name: string): string {
+  const value = stringOrEmpty(meta.entries.get(name.replace(/\|int$/, '')));
+  if (!name.endsWith('|int')) return value || `_no_${name}_`;
+  if (!/^(?:[+-]?\d{1,19})?$/.test(value)) throw new Error(`cannot parse ${value} as number`);
+  const number = BigInt(value);
+  return number < 0n ? `-${`${-number}`.padStart(4, '0')}` : `${number}`.padStart(5, '0');
 }
 
 /** Functions that group the instances of services. */
@@ -46,14 +61,12 @@ export const SERVICE_GROUPS: GoFunctions = {
   ),
   byMeta: goFunction(['string', 'interface {}'], (names, list) =>
     groupBy('byMeta', list, {
+      itemType: '*dependency.HealthService',
       keyType: 'string',
       keysOf: ({ fields }) => {
         const meta = fields['ServiceMeta'];
         if (!(meta instanceof GoMap)) return undefined;
-        const values = names.split(/[|,]/).map((name) => {
-          const value = meta.entries.get(name);
-          return typeof value === 'string' ? value : `_no_${name}_`;
-        });
+        const values = names.split(',').map((name) => metaKey(meta, name));
         return [values.join('_')];
       },
     }),

@@ -26,10 +26,12 @@ export class GoList {
   /** Go's name of the type of its elements, such as `string` or `interface {}`. */
   readonly elementType: string;
   readonly items: readonly GoValue[];
+  readonly members?: GoMembers;
 
-  constructor(elementType: string, items: readonly GoValue[]) {
+  constructor(elementType: string, items: readonly GoValue[], members?: GoMembers) {
     this.elementType = elementType;
     this.items = items;
+    if (members !== undefined) this.members = members;
   }
 }
 
@@ -131,7 +133,7 @@ export function typeName(value: GoValue): string {
   if (typeof value === 'boolean') return 'bool';
   if (typeof value === 'number') return 'float64';
   if (typeof value === 'bigint') return 'int';
-  if (value instanceof GoList) return `[]${value.elementType}`;
+  if (value instanceof GoList) return value.members?.type ?? `[]${value.elementType}`;
   if (value instanceof GoMap) return value.members.type ?? `map[${value.keyType}]${value.valueType}`;
   return value.type;
 }

@@ -168,6 +168,11 @@ function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: bo
   switch (request.kind) {
     case 'key':
       return hasConsul || !request.waits ? undefined : withoutConsul(request.key);
+    case 'service':
+    case 'services': {
+      const isPlain = request.parameters === undefined && !('isConnect' in request);
+      return hasConsul || isPlain ? undefined : 'the query needs Consul, which this node has not configured';
+    }
     case 'keys':
       return hasConsul ? undefined : withoutConsul(request.prefix);
     default:

@@ -3,6 +3,7 @@ import type { Clock } from '@steppe/runtime';
 import { FairSemaphore, TokenBucket, type Rate } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Renderer, RenderReply, RenderRequest } from '../render/render-messages.js';
+import { ConsulShares, type ConsulShare } from './consul-shares.js';
 import { templateQuotas, type TemplateQuotas } from './template-quotas.js';
 
 /** Milliseconds of rendering. */
@@ -44,6 +45,7 @@ export class TemplateShares {
     this.#node = {
       ...deps,
       quotas: templateQuotas('node'),
+      consul: new ConsulShares(deps.clock),
       turns: new FairSemaphore([1]),
       renderings: new FairSemaphore([MAX_RENDERINGS]),
       slowRenderings: new FairSemaphore([MAX_SLOW_RENDERINGS]),
@@ -68,6 +70,7 @@ export class TemplateShares {
 }
 
 interface NodeShare extends TemplateSharesDeps {
+  readonly consul: ConsulShares;
   readonly quotas: TemplateQuotas;
   readonly renderings: FairSemaphore;
   readonly slowRenderings: FairSemaphore;
@@ -143,6 +146,11 @@ export class AllocationShare {
       return job.renderings.run([this.#id], inJob, signal);
     };
     return this.#renderings.run([task], inAllocation, signal);
+  }
+
+  /** The caller charges the bytes of the responses. */
+  createConsulShare(task: string): ConsulShare {
+    return this.#node.consul.createShare(this.#job, `${this.#id}/${task}`);
   }
 
   /** Sends a non-blocking query. */

@@ -1,4 +1,4 @@
-import { GoList, GoMap, textMap, type GoValue } from '../../values/go-value.js';
+import { GoList, GoMap, type GoValue } from '../../values/go-value.js';
 
 /** Reads a member of a JSON value. */
 export const member = (value: GoValue, ...names: readonly string[]): GoValue =>
@@ -7,7 +7,3 @@ export const member = (value: GoValue, ...names: readonly string[]): GoValue =>
 export const stringOrEmpty = (value: GoValue): string => (typeof value === 'string' ? value : '');
 export const textsOf = (value: GoValue): readonly string[] =>
   value instanceof GoList ? value.items.map(stringOrEmpty) : [];
-export const textsByName = (value: GoValue): GoMap =>
-  textMap(
-    value instanceof GoMap ? Array.from(value.entries, ([key, item]) => [`${key}`, stringOrEmpty(item)] as const) : [],
-  );

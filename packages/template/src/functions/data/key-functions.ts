@@ -1,32 +1,27 @@
-import { goQuote } from '@steppe/values';
-import type { TemplateData } from '../../data/data-request.js';
+import type { DataReplies, TemplateData } from '../../data/data-request.js';
 import { goFunction, type GoFunctions } from '../../values/go-function.js';
-import { GoList, GoMap, GoObject, type GoFunction, type GoValue } from '../../values/go-value.js';
+import { GoInteger, GoList, GoMap, GoObject, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { nestEntries } from '../list-functions.js';
+import { parseConsulQuery } from './consul-query.js';
 import { knownValue } from './known-value.js';
 
 const PAIR = '*dependency.KeyPair';
-
-/** Parses `key` or `key@datacenter`. @throws an `Error` */
-function keyOf(text: string, dependency: string): { readonly key: string; readonly datacenter: string } {
-  const match = /^\/?([^@]*)(?:@([\w.-]+))?$/.exec(text);
-  if (match === null) throw new Error(`${dependency}: invalid format: ${goQuote(text)}`);
-  const [, key = '', datacenter = ''] = match;
-  return { key, datacenter };
-}
+/** A leading slash is dropped, unless it is the whole key. */
+const KEY = /^\/?(?<query>[^?@].*)$/s;
 
 /** Functions for Consul's KV store. */
 export function keyFunctions(data: TemplateData): GoFunctions {
   const read = (text: string, { waits }: { readonly waits: boolean }): string | undefined => {
-    const { key, datacenter } = keyOf(text, 'kv.get');
-    return key === '' ? undefined : knownValue(data.read({ kind: 'key', key, datacenter, waits }), undefined);
+    if (text === '' || text === '/') return undefined;
+    const { subject: key, scope } = parseConsulQuery('kv.get', text, KEY);
+    return knownValue(data.read({ kind: 'key', key, ...scope, waits }), undefined);
   };
   const list = (isShown: (key: string) => boolean, { waits }: { readonly waits: boolean }): GoFunction =>
     goFunction(['string'], (text) => {
-      const { key: prefix, datacenter } = keyOf(text, 'kv.list');
-      if (prefix === '') return new GoList(PAIR, []);
-      const found = knownValue(data.read({ kind: 'keys', prefix, datacenter, waits }), []);
-      const pairs = found.map(({ key, value }) => pair(key, key.slice(prefix.length).replace(/^\/+/, ''), value));
+      if (text === '') return new GoList(PAIR, []);
+      const { subject: prefix, scope } = parseConsulQuery('kv.list', text, KEY);
+      const found = knownValue(data.read({ kind: 'keys', prefix, ...scope, waits }), []);
+      const pairs = found.map((each) => pairOf(each, prefix));
       return new GoList(
         PAIR,
         pairs.filter(({ fields }) => typeof fields['Key'] === 'string' && isShown(fields['Key'])),
@@ -50,8 +45,19 @@ export function keyFunctions(data: TemplateData): GoFunctions {
   };
 }
 
-const pair = (path: string, key: string, value: GoValue): GoObject =>
-  new GoObject(PAIR, { Path: path, Key: key, Value: value });
+const uint64 = (value: number | string = 0): GoInteger => new GoInteger('uint64', BigInt(value));
+
+const pairOf = (found: DataReplies['keys'][number], prefix: string): GoObject =>
+  new GoObject(PAIR, {
+    Path: found.key,
+    Key: found.key.slice(found.key.startsWith(prefix) ? prefix.length : 0).replace(/^\/+/, ''),
+    Value: found.value,
+    CreateIndex: uint64(found.createIndex),
+    ModifyIndex: uint64(found.modifyIndex),
+    LockIndex: uint64(found.lockIndex),
+    Flags: uint64(found.flags),
+    Session: found.session ?? '',
+  });
 
 /** @throws an `Error` if the list has anything else */
 function pairsOf(list: GoList): readonly { readonly key: string; readonly fields: GoObject['fields'] }[] {
