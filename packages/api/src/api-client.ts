@@ -93,11 +93,15 @@ export class ApiClient {
     ...[parameters, options]: Given<ParametersAt<'get', P>, [options?: RequestOptions]>
   ): AsyncGenerator<ItemAt<P>, void, undefined> {
     let next: RequestParameters = { per_page: DEFAULT_PAGE_SIZE, ...(parameters as RequestParameters) };
+    const seen = new Set<string>();
     for (;;) {
       const { value, nextToken } = await this.#read<readonly ItemAt<P>[] | null>(path, next, options);
       if (value !== null && !Array.isArray(value)) throw new Error(`${path} does not return a list`);
       yield* value ?? [];
       if (nextToken === undefined) return;
+      // Nomad's pages can form a cycle, because it compares their tokens as text.
+      if (seen.has(nextToken)) throw new Error(`${path} repeats a page; request the list with per_page 0`);
+      seen.add(nextToken);
       next = { ...next, next_token: nextToken };
     }
   }

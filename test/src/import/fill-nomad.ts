@@ -6,7 +6,7 @@ import { fillJobs } from './fill-jobs.js';
 
 /** Part of every variable's value, and of the OIDC client secret. */
 export const CANARY = 'cAnArY-5eCr3t';
-/** More than one page of the import's lists. */
+/** More than two batches of the import. */
 const VARIABLES = 510;
 
 interface Token {
@@ -37,8 +37,9 @@ export async function fillNomad(nomad: Api): Promise<Filled> {
   return { tokens, jwt, volume, dispatchedId: await fillJobs(nomad) };
 }
 
-async function fillSettings(nomad: Api): Promise<void> {
-  await write(nomad, '/v1/node/pools', { Name: 'gpu', Description: 'Large machines', Meta: { rack: 'r1' } });
+export async function fillSettings(nomad: Api, { hasPools = true } = {}): Promise<void> {
+  if (hasPools)
+    await write(nomad, '/v1/node/pools', { Name: 'gpu', Description: 'Large machines', Meta: { rack: 'r1' } });
   await write(nomad, '/v1/namespace/shop', {
     Name: 'shop',
     Description: 'The shop',
@@ -52,7 +53,7 @@ async function fillSettings(nomad: Api): Promise<void> {
   });
 }
 
-async function fillAcls(nomad: Api): Promise<Filled['tokens']> {
+export async function fillAcls(nomad: Api): Promise<Filled['tokens']> {
   const variables = 'namespace "shop" {\n  variables {\n    path "app/*" { capabilities = ["read"] }\n  }\n}';
   for (const policy of [
     { Name: 'read-shop', Description: 'Reads jobs', Rules: '# For support\nnamespace "shop" { policy = "read" }' },
@@ -74,7 +75,7 @@ async function fillAcls(nomad: Api): Promise<Filled['tokens']> {
 }
 
 /** @returns a JWT for the method `ci` */
-async function fillAuthMethods(nomad: Api): Promise<string> {
+export async function fillAuthMethods(nomad: Api): Promise<string> {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
   const method = (Name: string, Type: string, Config: object): Promise<unknown> =>
     write(nomad, '/v1/acl/auth-method', { Name, Type, TokenLocality: 'local', MaxTokenTTL: '1h', Config });

@@ -28,7 +28,7 @@ relay({ host: '127.0.0.1', port: 4646, noDelay: true }).listen(socket, () => {
   require('node:child_process').spawn(nomad, ['agent', '-config', config], { stdio: 'inherit' }).on('exit', process.exit);
 });`;
 
-const configuration = (dataDir: string): string => `
+const configuration = (dataDir: string, hasClient: boolean): string => `
 name       = "alder"
 region     = "one"
 data_dir   = "${dataDir}"
@@ -44,7 +44,7 @@ disable_anonymous_signature = true
 consul { auto_advertise = false server_auto_join = false client_auto_join = false }
 plugin "docker" { config { endpoint = "unix://${dataDir}/no-engine.sock" } }
 client {
-  enabled           = true
+  enabled           = ${hasClient}
   network_interface = "lo"
   cpu_total_compute = 4000
   options {
@@ -60,6 +60,9 @@ export function nomadObstacle(): string | undefined {
 }
 
 interface NomadOptions {
+  readonly executable?: string;
+  /** Default true. */
+  readonly hasClient?: boolean;
   /** Further HCL. */
   readonly config?: string;
   /** `host:port` of the test's servers on loopback, which Nomad reaches at the same addresses. */
@@ -72,27 +75,32 @@ export class IsolatedNomad {
   /** Leads to the HTTP API. */
   readonly socketPath: string;
   readonly #program: Program;
+  readonly #readyLine: string;
   readonly #relays: readonly Server[];
 
-  constructor(directory: string, { config: addition = '', peers = [] }: NomadOptions = {}) {
+  constructor(
+    directory: string,
+    { config: addition = '', peers = [], executable = NOMAD, hasClient = true }: NomadOptions = {},
+  ) {
+    this.#readyLine = hasClient ? 'node registration complete' : 'cluster leadership acquired';
     this.dataDir = join(directory, 'nomad');
     this.socketPath = join(directory, 'nomad.sock');
     const config = join(directory, 'nomad.d');
     mkdirSync(this.dataDir);
     mkdirSync(config);
-    writeFileSync(join(config, '1.hcl'), configuration(this.dataDir));
+    writeFileSync(join(config, '1.hcl'), configuration(this.dataDir, hasClient));
     writeFileSync(join(config, '2.hcl'), addition);
     this.#relays = peers.map((peer, n) => {
       const [host = '', port] = peer.split(':');
       const target = { host, port: Number(port), noDelay: true };
       return createServer((from) => pipeline(from, connect(target), from, () => {})).listen(`${this.socketPath}${n}`);
     });
-    const relay = [process.execPath, '-e', RELAY, this.socketPath, NOMAD ?? '', config, ...peers];
+    const relay = [process.execPath, '-e', RELAY, this.socketPath, executable ?? '', config, ...peers];
     this.#program = new Program('setpriv', [...IN_NAMESPACES, ...relay], { runner: [] });
   }
 
   started(): Promise<void> {
-    return this.#program.waitFor('node registration complete');
+    return this.#program.waitFor(this.#readyLine);
   }
 
   async kill(): Promise<void> {

@@ -72,6 +72,7 @@ skipUnless(
   let nomad: Api;
   let filled: Filled;
   let main: Destination;
+  let predicted: string | undefined;
 
   const fromNomad = (): readonly string[] => ['nomad', `-nomad-address=${nomad.url}`, `-nomad-token=${nomad.token}`];
   const importInto = ({ proxy, token }: Destination, cut?: Cut): ReturnType<typeof finished> => {
@@ -107,7 +108,8 @@ skipUnless(
     nomadProxy.reset();
     const { code, text } = await command(...fromNomad(), '-check');
     expect(text).toContain('Jobs that run on Steppe: 8 of 8');
-    expect(code).toBe(0);
+    expect(code).toBe(2);
+    predicted = text.split('The import will not copy:\n')[1];
     expect(nomadProxy.requests).not.toEqual([]);
     expect(nomadProxy.writes).toEqual([]);
   });
@@ -123,7 +125,7 @@ skipUnless(
       "  job default/convert lacks version 1: Nomad's current version is 0",
     ]);
     expect(code).toBe(2);
-    expect(nomadProxy.requests).toContainEqual(expect.stringMatching(/^GET \/v1\/vars\?.*next_token=/));
+    expect(text.split('Not copied:\n')[1]?.match(/^ {2}.*/gm)).toEqual(predicted?.match(/^ {2}.*/gm));
     expect(nomadProxy.writes).toEqual([]);
   });
 

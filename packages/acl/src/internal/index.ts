@@ -7,3 +7,4 @@ export { TokenReference } from '../resolution/token-reference.js';
 export { requestInvalid } from '../errors.js';
 export { hashOf } from '../objects/content-hash.js';
 export { isTooLong, OBJECT_NAME, problemList } from '../objects/problems.js';
+export { prepareImportedPolicy } from '../objects/policies.js';

@@ -46,3 +46,18 @@ export function preparePolicy(
   const policy = { ...input, rules: portableRules(input.rules, resources) };
   return { ...policy, hash: hashPolicy(policy), createIndex: existing?.createIndex ?? 0, modifyIndex: 0 };
 }
+
+/**
+ * Prepares a policy that Nomad has stored. Its earlier versions accept unknown and repeated blocks, and refusing such a
+ * policy would change the rights of its tokens.
+ * @throws ACL_REQUEST_INVALID, ACL_POLICY_INVALID
+ */
+export function prepareImportedPolicy(
+  input: AclPolicy,
+  existing: AclPolicy | undefined,
+  resources: readonly AclResource[],
+): AclPolicy {
+  if (policyProblems(input, resources).length === 0) return preparePolicy(input, existing, resources);
+  const policy = { ...preparePolicy({ ...input, rules: '' }, existing), rules: parsePolicy(input.rules).raw };
+  return { ...policy, hash: hashPolicy(policy) };
+}

@@ -1,10 +1,7 @@
-import type { JobKey } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
 import { inOneLine } from './import-report.js';
-import { jobSupport, type JobSupport } from './job-support.js';
-import { UnreadableObject, type NomadReader } from './nomad-reader.js';
-import { readAhead } from './read-ahead.js';
-import { listJobs, readJob } from './source-jobs.js';
+import { jobSupport } from './job-support.js';
+import type { JobStub } from './source-kinds.js';
 
 /** One job in the output of `-check -json`. */
 export interface JobCheck {
@@ -16,40 +13,32 @@ export interface JobCheck {
   readonly Runs: boolean;
   readonly Failures: readonly string[];
   readonly Ignored: readonly string[];
+  readonly Changed: readonly string[];
   readonly Needs: readonly string[];
 }
 
-/** Checks every job that the token can read. A launched job is a copy of its parent, and is left out. */
-export async function checkJobs(nomad: NomadReader): Promise<readonly JobCheck[]> {
-  const checks: JobCheck[] = [];
-  const found = readAhead(listJobs(nomad), async ({ Namespace, ID, Type, Status, ParentID }) => {
-    const support = ParentID === '' ? await checkSupport(nomad, { namespace: Namespace, id: ID }) : undefined;
-    if (support === undefined) return [];
-    const { failures: Failures, ignored: Ignored, needs: Needs } = support;
-    return [{ Namespace, ID, Type, Status, Runs: Failures.length === 0, Failures, Ignored, Needs }];
-  });
-  for await (const check of found) checks.push(...check);
-  return checks;
-}
-
-async function checkSupport(nomad: NomadReader, key: JobKey): Promise<JobSupport | undefined> {
-  try {
-    const job = await readJob(nomad, key);
-    return job && jobSupport(job);
-  } catch (error) {
-    if (!(error instanceof UnreadableObject)) throw error;
-    return { failures: [`it cannot be checked or imported: ${error.message}`], ignored: [], needs: [] };
-  }
+/**
+ * @param json - the current version; `undefined` if it could not be read
+ * @param refusal - why the import refuses the job; empty if it does not
+ */
+export function jobCheck({ Namespace, ID, Type, Status }: JobStub, json: unknown, refusal: string): JobCheck {
+  const support = json === undefined ? undefined : jobSupport(json);
+  const { failures = [], ignored: Ignored = [], changed: Changed = [], needs: Needs = [] } = support ?? {};
+  const Failures = failures.length === 0 && refusal !== '' ? [`it cannot be imported: ${refusal}`] : failures;
+  return { Namespace, ID, Type, Status, Runs: Failures.length === 0, Failures, Ignored, Changed, Needs };
 }
 
 /** A table of all jobs, the findings of each, and the totals. */
 export function checkReport(checks: readonly JobCheck[]): string {
   if (checks.length === 0) return 'Nomad has no jobs that the token can read.\n';
   const rows = checks.map((check) => [check.Namespace, check.ID, check.Type, check.Status, verdictOf(check)]);
-  const details = checks.flatMap(({ Namespace, ID, Failures, Ignored, Needs }) => {
-    const lines = Object.entries({ 'fails:  ': Failures, 'ignored:': Ignored, 'needs:  ': Needs }).flatMap(
-      ([label, texts]) => texts.map((text) => `  ${label} ${inOneLine(text)}\n`),
-    );
+  const details = checks.flatMap(({ Namespace, ID, Failures, Ignored, Changed, Needs }) => {
+    const lines = Object.entries({
+      'fails:  ': Failures,
+      'ignored:': Ignored,
+      'changed:': Changed,
+      'needs:  ': Needs,
+    }).flatMap(([label, texts]) => texts.map((text) => `  ${label} ${inOneLine(text)}\n`));
     return lines.length === 0 ? [] : [`\n${inOneLine(`${Namespace}/${ID}`)}\n`, ...lines];
   });
   const running = checks.filter(({ Runs }) => Runs).length;

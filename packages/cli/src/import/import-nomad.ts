@@ -1,8 +1,6 @@
 import type { FlagTable, FlagValues } from '@steppe/values';
-import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
-import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { checkJobs, checkReport } from './check-jobs.js';
+import { OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { NOMAD_FLAGS, nomadConnection, STEPPE_FLAGS, steppeConnection } from './connections.js';
 import { copyRegion } from './copy-region.js';
 import { NomadReader } from './nomad-reader.js';
@@ -15,7 +13,7 @@ const COPY_FLAGS = {
 const FLAGS = {
   ...COPY_FLAGS,
   ...NOMAD_FLAGS,
-  check: { kind: 'bool', usage: 'only report whether each job runs on Steppe; needs no Steppe cluster' },
+  check: { kind: 'bool', usage: 'only report what would not be copied or run; needs no Steppe cluster' },
   ...OUTPUT_FLAGS,
 } as const satisfies FlagTable;
 
@@ -28,11 +26,15 @@ export const importNomad = defineCommand({
   flags: FLAGS,
   takes: '',
   hasOwnAdvice: true,
-  help: 'Copies the objects of a Nomad region, and holds its jobs until "import release". Repeat it to resume, or to copy what has changed. The NOMAD_… variables name the source, and the STEPPE_… variables the destination. Exits with 2 if something was not copied, or with -check, if a job would not run.',
+  help: 'Copies the objects of a Nomad region, and holds its jobs until "import release". Repeat it to resume, or to copy what has changed. The NOMAD_… variables name the source, and the STEPPE_… variables the destination. Exits with 2 if something was not copied, or with -check, if something would not be copied or run.',
   run: async ({ flags, io }) => {
     rejectIdleFlags(flags);
     const nomad = new NomadReader(nomadConnection(flags, io));
-    if (flags.check === true) return (await check(nomad, flags, io)) ? 0 : FINDINGS;
+    if (flags.check === true) {
+      // Only the check needs the code of the servers.
+      const { checkRegion } = await import('./check-region.js');
+      return (await checkRegion(nomad, flags, io)) ? 0 : FINDINGS;
+    }
     const steppe = await steppeConnection(flags, io);
     return (await copyRegion({ nomad, steppe, overwrite: flags.overwrite === true, io })) ? 0 : FINDINGS;
   },
@@ -50,14 +52,4 @@ function rejectIdleFlags(flags: Flags): void {
   throw new UsageError(
     `-${idle} is about Steppe, but -check reads only Nomad: use the -nomad-… flags or the NOMAD_… variables`,
   );
-}
-
-/** @returns whether all jobs run on Steppe */
-async function check(nomad: NomadReader, flags: Flags, io: CliIo): Promise<boolean> {
-  if ((await nomad.access()) === 'limited') {
-    io.writeError('The token is not a management token, so the report has only the jobs that it can list.\n');
-  }
-  const checks = await checkJobs(nomad);
-  io.writeOut(formatted(flags, checks) ?? checkReport(checks));
-  return checks.every(({ Runs }) => Runs);
 }

@@ -4,9 +4,9 @@ import type { KindReport } from './copy-kind.js';
 const TITLE_WIDTH = 20;
 
 /** One line with the number of objects by outcome. */
-export function countsLine({ source, counts }: KindReport): string {
+export function countsLine({ source, counts, skipped }: KindReport): string {
   const { conflict, refused, ...copied } = counts;
-  const parts = Object.entries({ ...copied, 'not copied': conflict + refused })
+  const parts = Object.entries({ ...copied, skipped: skipped.length, 'not copied': conflict + refused })
     .filter(([, count]) => count > 0)
     .map(([outcome, count]) => `${count} ${outcome}`);
   return `${source.title.padEnd(TITLE_WIDTH)}${parts.join(', ') || 'none'}`;
@@ -24,8 +24,16 @@ export const missingLines = (reports: readonly KindReport[]): readonly string[] 
     ]),
   );
 
+export const skippedLines = (reports: readonly KindReport[]): readonly string[] =>
+  reports
+    .flatMap(({ source: { noun }, skipped }) => skipped.map(({ name, reason }) => `${noun} ${name}: ${reason}`))
+    .toSorted();
+
 export const orphanLines = (reports: readonly KindReport[]): readonly string[] =>
   reports.flatMap(({ source: { noun }, orphans }) => orphans.map((key) => `${noun} ${key}`));
+
+export const tokenAdvice = (address: string): string =>
+  `The import needs a management token of Nomad at ${address}. Set NOMAD_TOKEN or -nomad-token.`;
 
 /** Empty without lines. */
 export const section = (title: string, lines: readonly string[]): string =>

@@ -11,12 +11,12 @@ async function start(script: Script): Promise<ScriptedAgent> {
 }
 
 const variable = (Path: string) => ({ Namespace: 'default', Path, Items: { password: 'sesame' } });
+/** Responds like Nomad 1.4.9. */
 const NOMAD: Script = {
   'GET /v1/acl/tokens': () => ({ status: 400, body: 'ACL support disabled' }),
-  'GET /v1/vars': ({ query }) =>
-    query['next_token'] === undefined
-      ? { body: [variable('a'), variable('deleted')], headers: { 'X-Nomad-NextToken': 'b' } }
-      : { body: [variable('b')] },
+  'GET /v1/node/pools': () => ({ status: 500, body: 'node lookup failed: index error: UUID must be 36 characters' }),
+  'GET /v1/volumes': ({ query }) => ({ body: query['type'] === 'host' ? '' : [] }),
+  'GET /v1/vars': [variable('a'), variable('b'), variable('deleted')],
   'GET /v1/var/a': variable('a'),
   'GET /v1/var/b': variable('b'),
 };
@@ -39,7 +39,7 @@ async function importing(source: Script, destination: Script = STEPPE) {
   return { nomad, steppe, ...(await runInMemory(['import', 'nomad'], '', { environment })) };
 }
 
-test('an import pages through lists, skips what was deleted meanwhile, and names what Nomad no longer has', async () => {
+test('an import skips what was deleted meanwhile, and names what Nomad no longer has', async () => {
   const { code, out, nomad } = await importing(NOMAD);
   expect(out).toMatch(/^Variables +2 created$/m);
   expect(out).toContain('No longer in Nomad, and kept in Steppe:\n  variable old\n');
@@ -63,7 +63,20 @@ test.each(['..', 'web/versions', 'api/versions'])('a job with the ID %s is liste
   const { code, out, nomad } = await importing({ ...NOMAD, ...jobs });
   expect([code, out]).toEqual([2, expect.stringContaining(`Not copied:\n  job default/${ID}: `)]);
   const checked = await runInMemory(['import', 'nomad', '-check', `-nomad-address=${nomad.address}`]);
-  expect(checked).toMatchObject({ code: 2, out: expect.stringContaining('cannot be checked or imported') });
+  expect(checked).toMatchObject({ code: 2, out: expect.stringContaining('cannot be imported') });
+});
+
+test.each([
+  [0, 'will copy everything', {}],
+  [2, 'variable default/a: ', { 'GET /v1/var/a': () => ({ status: 500, body: 'key not found' }) }],
+  [2, 'variable default/a: ', { 'GET /v1/var/a': { ...variable('a'), Namespace: 'deleted' } }],
+  [2, 'needs a management token', { 'GET /v1/acl/tokens': () => ({ status: 403, body: 'Permission denied' }) }],
+  [1, 'Permission denied', { 'GET /v1/vars': () => ({ status: 403, body: 'Permission denied' }) }],
+  [1, 'is a Steppe agent', STEPPE],
+])('-check exits with %i, and says "%s" beside its JSON', async (code, text, script) => {
+  const { address } = await start({ ...NOMAD, ...script });
+  const result = await runInMemory(['import', 'nomad', '-check', '-json', `-nomad-address=${address}`]);
+  expect(result).toMatchObject({ code, out: code === 1 ? '' : '[]\n', error: expect.stringContaining(text) });
 });
 
 test('a refused token gets advice about the flags for Nomad', async () => {
@@ -76,7 +89,7 @@ test('a refused token gets advice about the flags for Nomad', async () => {
 test.each([
   [
     'needs a management token of Nomad',
-    { ...NOMAD, 'GET /v1/acl/tokens': () => ({ status: 403, body: 'no' }) },
+    { ...NOMAD, 'GET /v1/acl/tokens': () => ({ status: 403, body: 'Permission denied' }) },
     STEPPE,
   ],
   ['is not a Nomad agent', {}, STEPPE],

@@ -9,7 +9,12 @@ const template = (EmbeddedTmpl: string, more: object = {}) => ({
 });
 
 test('a job with supported features has no findings', () => {
-  expect(jobSupport(job(template('{{ env "A" | toUpper }}')))).toEqual({ failures: [], ignored: [], needs: [] });
+  expect(jobSupport(job(template('{{ env "A" | toUpper }}')))).toEqual({
+    failures: [],
+    ignored: [],
+    changed: [],
+    needs: [],
+  });
 });
 
 test.each([
@@ -28,6 +33,9 @@ test.each([
   ['needs', 'host network "lan"', job({}, { Networks: [{ DynamicPorts: [{ Label: 'a', HostNetwork: 'lan' }] }] })],
   ['needs', 'Vault', job({ Vault: {} })],
   ['needs', 'Consul, for templates', job(template('{{ keyOrDefault "a" "b" }}'))],
+  ['needs', 'use_client_consul_token', job(template('{{ service "db" }}'))],
+  ['needs', 'a smaller job file', job({ User: 'a'.repeat(2_000) })],
+  ['changed', 'disconnect.lost_after', job({}, { MaxClientDisconnect: 6e10 })],
   ['needs', 'DNS', job({ Env: { DB: 'db.service.consul' } })],
   ['needs', 'host volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'host', Source: 'db' } } })],
 ] as const)('the %s name %s', (field, text, json) => {

@@ -3,8 +3,10 @@ import {
   decodeNomadJob,
   deliveryProblems,
   DRIVER_SETTINGS,
+  jobSizeProblem,
   supportFindings,
   unknownFieldWarnings,
+  type NomadJob,
 } from '@steppe/domain/internal';
 import { isTaskFunction, Template } from '@steppe/template';
 import { errorMessage, goQuote } from '@steppe/values';
@@ -15,9 +17,13 @@ export interface JobSupport {
   readonly failures: readonly string[];
   /** Settings that it would run without. */
   readonly ignored: readonly string[];
+  /** Settings that the import converts, and that its job file needs to change, too. */
+  readonly changed: readonly string[];
   /** Prerequisites that the cluster must provide. */
   readonly needs: readonly string[];
 }
+
+type TaskSupport = Omit<JobSupport, 'changed'>;
 
 /** Keys of `config` that a driver knows, and refuses or ignores. */
 const REFUSED_SETTINGS: readonly string[] = ['docker.isolation'];
@@ -28,26 +34,32 @@ const IGNORED_SETTINGS: readonly string[] = [
 ];
 const DISABLED_FUNCTIONS: ReadonlySet<string> = new Set(['plugin', 'writeToFile']);
 const CONSUL_FUNCTIONS = /^(?:key(?:Exists|OrDefault)?|(?:safeL|l)s|(?:safeT|t)ree|nodes?|datacenters)$/;
+/** These read Consul only on nodes that have it. */
+const SERVICE_FUNCTIONS: ReadonlySet<string> = new Set(['service', 'services']);
 
 /** Decides without a cluster, for one that has Steppe's built-in drivers. @param json - a job as Nomad returns it */
 export function jobSupport(json: unknown): JobSupport {
-  let given: Job;
+  let decoded: NomadJob;
   try {
-    given = decodeNomadJob(json);
+    decoded = decodeNomadJob(json);
   } catch (error) {
-    return { failures: [errorMessage(error)], ignored: [], needs: [] };
+    return { failures: [errorMessage(error)], ignored: [], changed: [], needs: [] };
   }
+  const { job: given, conversions } = decoded;
   const job = canonicalReadJob(given, { priority: given.priority, region: given.region });
   const found = supportFindings(given, job);
   const tasks = job.taskGroups.flatMap((group) => group.tasks).map(taskSupport);
-  const all = (field: keyof JobSupport, own: readonly string[]): readonly string[] => [
+  const all = (field: keyof TaskSupport, own: readonly string[]): readonly string[] => [
     ...new Set([...own, ...tasks.flatMap((task) => task[field])]),
   ];
   const problems = jobProblems(job, { maxPriority: Math.max(100, job.priority), hasVault: true });
+  const tooLarge = jobSizeProblem(json);
+  const toUpdate = tooLarge === undefined ? [] : [`a smaller job file for its next update, because ${tooLarge}`];
   return {
     failures: all('failures', [...problems, ...deliveryProblems(job), ...found.failures]),
     ignored: all('ignored', [...found.ignored, ...unknownFieldWarnings(json)]),
-    needs: all('needs', jobNeeds(job, JSON.stringify(json))),
+    changed: conversions,
+    needs: all('needs', [...jobNeeds(job, JSON.stringify(json)), ...toUpdate]),
   };
 }
 
@@ -70,7 +82,7 @@ const jobNeeds = ({ taskGroups, priority }: Job, text: string): readonly string[
 const hasConsulService = ({ services, tasks }: TaskGroup): boolean =>
   [services, ...tasks.map((task) => task.services)].flat().some(({ provider }) => provider === 'consul');
 
-function taskSupport(task: Task): JobSupport {
+function taskSupport(task: Task): TaskSupport {
   const { driver, config, identities, vault, templates } = task;
   const name = `task ${goQuote(task.name)}`;
   const settings = (listed: readonly string[]): readonly string[] =>
@@ -88,12 +100,15 @@ function taskSupport(task: Task): JobSupport {
     ignored: [
       ...settings(IGNORED_SETTINGS).map((key) => `${name} has ${key} in its config, which is ignored`),
       ...(identities.some((each) => each.name.startsWith('consul_'))
-        ? [`${name} has an identity for Consul, but gets no CONSUL_TOKEN; its templates use the node’s token`]
+        ? [`${name} has an identity for Consul, but gets no CONSUL_TOKEN`]
         : []),
     ],
     needs: [
       ...(vault === undefined ? [] : ['Vault, set up for Steppe’s workload identities']),
       ...(functions.some((each) => CONSUL_FUNCTIONS.test(each)) ? ['Consul, for templates'] : []),
+      ...(functions.some((each) => CONSUL_FUNCTIONS.test(each) || SERVICE_FUNCTIONS.has(each))
+        ? ['client.template.use_client_consul_token, if Consul has ACLs: without it, templates send no token']
+        : []),
     ],
   };
 }

@@ -1,4 +1,4 @@
-import { ConnectionFailed, UnexpectedResponse, type ApiClient, type Page } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -8,12 +8,8 @@ interface Options {
   readonly signal: AbortSignal;
 }
 
-interface PageQuery {
-  readonly per_page: number;
-  readonly next_token?: string;
-}
+export type NomadAccess = 'management' | 'limited' | 'no ACLs';
 
-const PAGE_SIZE = 500;
 const TIMEOUT_MS = 60_000;
 const CONNECTION_ADVICE = 'Check NOMAD_ADDR or -nomad-address, and for TLS, NOMAD_CACERT and NOMAD_CLIENT_CERT.';
 
@@ -30,13 +26,13 @@ export class NomadReader {
     this.#client = client;
   }
 
-  /** @returns `undefined` for the status 404. @throws UnreadableObject if other requests may succeed */
+  /** @returns `undefined` if Nomad lacks the object or the route. @throws UnreadableObject if other requests may succeed */
   find<T>(request: (client: ApiClient, options: Options) => Promise<T>): Promise<T | undefined> {
     return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS }, async (signal) => {
       try {
         return await request(this.#client, { signal });
       } catch (error) {
-        if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
+        if (isNotFound(error)) return undefined;
         const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
         const message = `Error reading from Nomad at ${this.address}: ${reason}`;
         const advice = signal.aborted ? CONNECTION_ADVICE : adviceFor(error);
@@ -47,27 +43,21 @@ export class NomadReader {
     });
   }
 
-  /** Yields the items of a list, page by page; none if this version of Nomad lacks the route. */
-  async *each<T>(
-    request: (client: ApiClient, query: PageQuery, options: Options) => Promise<Page<readonly T[] | null>>,
-  ): AsyncGenerator<T, undefined> {
-    for (let query: PageQuery = { per_page: PAGE_SIZE }; ; ) {
-      const asked = query;
-      const page = await this.find((client, options) => request(client, asked, options));
-      const items = page?.value ?? [];
-      if (!Array.isArray(items)) throw new Error(`${this.address} does not answer like Nomad: a list was expected`);
-      yield* page?.value ?? [];
-      if (page?.nextToken === undefined) return;
-      if (page.nextToken === query.next_token) throw new Error(`Nomad at ${this.address} repeats a page of a list`);
-      query = { per_page: PAGE_SIZE, next_token: page.nextToken };
-    }
+  /**
+   * Reads a whole list in one request; empty if this version of Nomad lacks the route. Nomad's pages repeat or skip items,
+   * because it compares page tokens as text: `shop-dev.a` is before `shop.a`, and the index 100 before 99.
+   */
+  async list<T>(request: (client: ApiClient, options: Options) => Promise<readonly T[] | null>): Promise<readonly T[]> {
+    const items = (await this.find(request)) ?? [];
+    if (Array.isArray(items)) return items;
+    throw new Error(`${this.address} does not answer like Nomad: a list was expected`);
   }
 
   /**
    * Whether the token sees everything. Nomad filters lists by the token's permissions without saying so.
    * @throws if the address is not that of a Nomad agent
    */
-  async access(): Promise<'management' | 'limited' | 'no ACLs'> {
+  async access(): Promise<NomadAccess> {
     const access = await this.find(async (client, options) => {
       try {
         await client.get('/v1/acl/tokens', { per_page: 1 }, options);
@@ -79,10 +69,19 @@ export class NomadReader {
         throw error;
       }
     });
-    if (access !== undefined) return access;
-    throw new Error(`${this.address} is not a Nomad agent. Check -nomad-address or NOMAD_ADDR.`);
+    if (access === undefined)
+      throw new Error(`${this.address} is not a Nomad agent. Check -nomad-address or NOMAD_ADDR.`);
+    if (access === 'limited') return access;
+    if ((await this.find((api, options) => api.get('/v1/operator/import/held', {}, options))) === undefined)
+      return access;
+    throw new Error(`${this.address} is a Steppe agent. Set NOMAD_ADDR or -nomad-address to the address of Nomad.`);
   }
 }
+
+/** Up to 1.5, Nomad takes the `pools` of `/v1/node/pools` as the ID of a node. */
+const isNotFound = (error: unknown): boolean =>
+  error instanceof UnexpectedResponse &&
+  (error.status === 404 || error.body.includes('node lookup failed: index error'));
 
 /** `undefined` for an error that concerns only the requested object. */
 function adviceFor(error: unknown): string | undefined {

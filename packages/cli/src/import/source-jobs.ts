@@ -1,14 +1,12 @@
 import type { Job } from '@steppe/api';
 import type { JobKey } from '@steppe/domain';
+import { jsonField } from '../shared/json-field.js';
 import { UnreadableObject, type NomadReader } from './nomad-reader.js';
 
 const MAX_JOB_READS = 5;
 
-export const listJobs = (nomad: NomadReader) =>
-  nomad.each((api, page, options) => api.page('/v1/jobs', { namespace: '*', ...page }, options));
-
 /** @returns `undefined` if the job has been deleted. @throws UnreadableObject */
-export async function readJob(nomad: NomadReader, key: JobKey): Promise<Job | undefined> {
+async function readJob(nomad: NomadReader, key: JobKey): Promise<Job | undefined> {
   const { namespace, id } = key;
   const job = await nomad.find((api, options) => api.get('/v1/job/{id}', { namespace, id }, options));
   if (job?.ID === id) return job;
@@ -38,8 +36,16 @@ export async function fetchJobWithHistory(nomad: NomadReader, key: JobKey): Prom
       Version: job.Version,
       // The list of versions has the payload in compressed form.
       Versions: versions.map((each) => ({ ...each, Payload: job.Payload, Status: job.Status })),
-      Submissions: sources.filter((each) => each !== undefined),
+      // Up to 1.5, the route of sources returns the job `ID/submission`, if there is one.
+      Submissions: sources.filter((each) => each?.Source !== undefined),
     };
   }
   throw new UnreadableObject('it kept changing while it was read');
+}
+
+/** The current version in a result of {@link fetchJobWithHistory}. */
+export function currentVersionOf(history: unknown): unknown {
+  const versions = jsonField(history, 'Versions');
+  const isCurrent = (each: unknown): boolean => jsonField(each, 'Version') === jsonField(history, 'Version');
+  return Array.isArray(versions) ? versions.find(isCurrent) : undefined;
 }

@@ -1,7 +1,10 @@
 import type { ImportRequest } from '@steppe/api';
 import { BUILT_IN_NODE_POOLS } from '@steppe/domain';
+import { jsonField } from '../shared/json-field.js';
 import type { NomadReader } from './nomad-reader.js';
-import { fetchJobWithHistory, listJobs } from './source-jobs.js';
+import { fetchJobWithHistory } from './source-jobs.js';
+
+export type JobStub = Readonly<Record<'Namespace' | 'ID' | 'ParentID' | 'Type' | 'Status', string>>;
 
 /** An object in one of Nomad's lists. */
 export interface SourceItem {
@@ -9,6 +12,7 @@ export interface SourceItem {
   readonly name: string;
   /** Its key on Steppe, if that is not its name. */
   readonly key?: string;
+  readonly job?: JobStub;
   /** @returns `undefined` if the object has been deleted since it was listed */
   readonly read: () => Promise<unknown>;
 }
@@ -19,12 +23,19 @@ export interface SourceKind {
   /** One object, in a sentence. */
   readonly noun: string;
   readonly needsAcls?: boolean;
+  /** Why an object is not worth copying, if so. */
+  readonly skipReason?: (object: unknown) => string | undefined;
   readonly list: (nomad: NomadReader) => AsyncIterable<SourceItem>;
 }
 
 const ALL = { namespace: '*' } as const;
 
 const complete = (name: string, object: unknown): SourceItem => ({ name, read: async () => object });
+
+function grantsNothing(token: unknown): boolean {
+  const lacks = (name: string): boolean => !jsonField(jsonField(token, name), 'length');
+  return jsonField(token, 'Type') === 'client' && lacks('Policies') && lacks('Roles');
+}
 
 /** In the order of an import: an object may refer to those of earlier kinds. */
 export const SOURCE_KINDS: readonly SourceKind[] = [
@@ -33,7 +44,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     title: 'Node pools',
     noun: 'node pool',
     async *list(nomad) {
-      for await (const pool of nomad.each((api, page, options) => api.page('/v1/node/pools', page, options))) {
+      for (const pool of await nomad.list((api, options) => api.get('/v1/node/pools', {}, options))) {
         if (!BUILT_IN_NODE_POOLS.includes(pool.Name)) yield complete(pool.Name, pool);
       }
     },
@@ -43,7 +54,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     title: 'Namespaces',
     noun: 'namespace',
     async *list(nomad) {
-      for await (const each of nomad.each((api, _, options) => api.page('/v1/namespaces', {}, options))) {
+      for (const each of await nomad.list((api, options) => api.get('/v1/namespaces', {}, options))) {
         yield complete(each.Name, each);
       }
     },
@@ -63,7 +74,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     noun: 'policy',
     needsAcls: true,
     async *list(nomad) {
-      for await (const { Name: name } of nomad.each((api, _, options) => api.page('/v1/acl/policies', {}, options))) {
+      for (const { Name: name } of await nomad.list((api, options) => api.get('/v1/acl/policies', {}, options))) {
         yield { name, read: () => nomad.find((api, options) => api.get('/v1/acl/policy/{name}', { name }, options)) };
       }
     },
@@ -74,7 +85,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     noun: 'role',
     needsAcls: true,
     async *list(nomad) {
-      for await (const role of nomad.each((api, _, options) => api.page('/v1/acl/roles', {}, options))) {
+      for (const role of await nomad.list((api, options) => api.get('/v1/acl/roles', {}, options))) {
         yield complete(role.Name, role);
       }
     },
@@ -83,9 +94,10 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     kind: 'acl-tokens',
     title: 'ACL tokens',
     noun: 'token',
+    skipReason: (token) => (grantsNothing(token) ? 'it grants nothing, because its roles were deleted' : undefined),
     needsAcls: true,
     async *list(nomad) {
-      for await (const token of nomad.each((api, page, options) => api.page('/v1/acl/tokens', page, options))) {
+      for (const token of await nomad.list((api, options) => api.get('/v1/acl/tokens', {}, options))) {
         const { AccessorID: accessor, Name, ExpirationTime } = token;
         if (typeof ExpirationTime === 'string' && Date.parse(ExpirationTime) < Date.now()) continue;
         const read = () => nomad.find((api, options) => api.get('/v1/acl/token/{accessor}', { accessor }, options));
@@ -99,9 +111,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     noun: 'auth method',
     needsAcls: true,
     async *list(nomad) {
-      for await (const { Name: name } of nomad.each((api, _, options) =>
-        api.page('/v1/acl/auth-methods', {}, options),
-      )) {
+      for (const { Name: name } of await nomad.list((api, options) => api.get('/v1/acl/auth-methods', {}, options))) {
         const read = () => nomad.find((api, options) => api.get('/v1/acl/auth-method/{name}', { name }, options));
         yield { name, read };
       }
@@ -113,7 +123,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     noun: 'binding rule',
     needsAcls: true,
     async *list(nomad) {
-      for await (const { ID: id } of nomad.each((api, _, options) => api.page('/v1/acl/binding-rules', {}, options))) {
+      for (const { ID: id } of await nomad.list((api, options) => api.get('/v1/acl/binding-rules', {}, options))) {
         const read = () => nomad.find((api, options) => api.get('/v1/acl/binding-rule/{id}', { id }, options));
         yield { name: id, read };
       }
@@ -124,7 +134,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     title: 'Variables',
     noun: 'variable',
     async *list(nomad) {
-      for await (const stub of nomad.each((api, page, options) => api.page('/v1/vars', { ...ALL, ...page }, options))) {
+      for (const stub of await nomad.list((api, options) => api.get('/v1/vars', ALL, options))) {
         const key = { namespace: stub.Namespace, path: stub.Path };
         const read = () => nomad.find((api, options) => api.get('/v1/var/{path}', key, options));
         yield { name: `${key.namespace}/${key.path}`, read };
@@ -136,10 +146,10 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     title: 'Host volumes',
     noun: 'host volume',
     async *list(nomad) {
+      // Up to 1.9, Nomad responds to the list with an empty body. Claims came with these volumes, and get a clear 404.
+      if ((await nomad.find((api, options) => api.get('/v1/volumes/claims', {}, options))) === undefined) return;
       const query = { ...ALL, type: 'host' } as const;
-      for await (const stub of nomad.each((api, page, options) =>
-        api.page('/v1/volumes', { ...query, ...page }, options),
-      )) {
+      for (const stub of await nomad.list((api, options) => api.get('/v1/volumes', query, options))) {
         const key = { namespace: stub.Namespace, id: stub.ID };
         const read = () => nomad.find((api, options) => api.get('/v1/volume/host/{id}', key, options));
         yield { name: `${key.namespace}/${stub.Name} (${key.id})`, key: key.id, read };
@@ -151,8 +161,9 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     title: 'Jobs',
     noun: 'job',
     async *list(nomad) {
-      for await (const { Namespace: namespace, ID: id } of listJobs(nomad)) {
-        yield { name: `${namespace}/${id}`, read: () => fetchJobWithHistory(nomad, { namespace, id }) };
+      for (const job of await nomad.list((api, options) => api.get('/v1/jobs', ALL, options))) {
+        const { Namespace: namespace, ID: id } = job;
+        yield { name: `${namespace}/${id}`, job, read: () => fetchJobWithHistory(nomad, { namespace, id }) };
       }
     },
   },
@@ -161,9 +172,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     title: 'Volume claims',
     noun: 'volume claim',
     async *list(nomad) {
-      for await (const claim of nomad.each((api, page, options) =>
-        api.page('/v1/volumes/claims', { ...ALL, ...page }, options),
-      )) {
+      for (const claim of await nomad.list((api, options) => api.get('/v1/volumes/claims', ALL, options))) {
         yield complete(`of ${claim.Namespace}/${claim.JobID} on ${claim.VolumeName}`, claim);
       }
     },

@@ -117,7 +117,7 @@ export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.
 export type { ClaimVariables } from '../job/claim-variables.js';
 export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
 export { IDENTITY_WIRE } from '../job/identity.js';
-export { decodeNomadJob } from '../job/nomad-job.js';
+export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth } from '../service/service-health.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';

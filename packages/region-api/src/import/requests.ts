@@ -1,12 +1,10 @@
 import { DEFAULT_NAMESPACE, flag, list, text, wireSchema, type JobKey } from '@steppe/domain';
 import { jsonBody } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName } from '@steppe/http/internal';
+import { MAX_IMPORT_BYTES } from '@steppe/region/internal';
 import { goQuote } from '@steppe/values';
 import { importError } from './errors.js';
 import { IMPORT_KINDS, IMPORT_REQUEST, RELEASE_REQUEST } from './schemas.js';
-
-/** Holds one job with many large versions and their sources. */
-const MAX_BODY_BYTES = 64 * 1_024 * 1_024;
 
 const IMPORT_WIRE = wireSchema({ kind: text('Kind'), overwrite: flag('Overwrite') });
 const RELEASE_WIRE = wireSchema({ jobs: list('Jobs', wireSchema({ namespace: text('Namespace'), id: text('ID') })) });
@@ -21,7 +19,7 @@ export const IMPORT_BODY = decodedBody(
     if (!Array.isArray(objects)) throw importError('IMPORT_REQUEST_INVALID', 'Objects must be a list');
     return { kind, overwrite, objects: objects as readonly unknown[] };
   },
-  { limits: { maxBytes: MAX_BODY_BYTES } },
+  { limits: { maxBytes: MAX_IMPORT_BYTES } },
 );
 
 export const RELEASE_BODY = decodedBody(RELEASE_REQUEST, (body) => {

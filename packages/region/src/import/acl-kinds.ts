@@ -1,5 +1,5 @@
-import { preparePolicy, prepareRole, prepareToken } from '@steppe/acl';
-import { requestInvalid } from '@steppe/acl/internal';
+import { prepareRole, prepareToken } from '@steppe/acl';
+import { prepareImportedPolicy, requestInvalid } from '@steppe/acl/internal';
 import {
   decodeAclPolicy,
   decodeAclRole,
@@ -28,7 +28,7 @@ export const POLICIES: ObjectKind = {
       isShared: true,
       prepare(reader, { resources }) {
         const stored = reader.get(ACL_POLICIES, given.name);
-        const policy = preparePolicy(given, stored, resources);
+        const policy = prepareImportedPolicy(given, stored, resources);
         return { isSame: stored?.hash === policy.hash, write: (tx) => tx.put(ACL_POLICIES, policy) };
       },
     };

@@ -137,7 +137,7 @@ export class JobImports {
   /** An earlier version that is not valid here is omitted, so that no deployment can revert to it. */
   async #admit(
     reader: StateReader,
-    { current, earlier, later, sources, hasEnded }: SourceJob,
+    { current, earlier, later, sources, hasEnded, omissions: settings }: SourceJob,
     author: JobAuthor,
   ): Promise<{ readonly versions: readonly ImportedVersion[]; readonly omissions: readonly string[] }> {
     const { job: valid, problems } = checkJob(reader, current, this.#settings);
@@ -163,7 +163,7 @@ export class JobImports {
       omissions.push(`the source of version ${job.version}, which exceeds job_max_source_size`);
       return { job, source: undefined };
     });
-    return { versions, omissions };
+    return { versions, omissions: [...settings, ...omissions] };
   }
 }
 

@@ -9,6 +9,8 @@ import { regionError } from '../errors.js';
 export interface SourceJob {
   readonly key: string;
   readonly current: Job;
+  /** Settings of the current version that cannot be stored. */
+  readonly omissions: readonly string[];
   /** The oldest first. */
   readonly earlier: readonly Job[];
   /** Setting the stability of an earlier version makes it Nomad's current one. */
@@ -34,9 +36,8 @@ function listIn(json: unknown, name: string): readonly unknown[] {
  * @throws FIELD_INVALID, JOB_INVALID
  */
 export function decodeSourceJob(json: unknown): SourceJob {
-  const versions = listIn(json, 'Versions')
-    .map(decodeNomadJob)
-    .toSorted((a, b) => a.version - b.version);
+  const decoded = listIn(json, 'Versions').map(decodeNomadJob);
+  const versions = decoded.map(({ job }) => job).toSorted((a, b) => a.version - b.version);
   const named: unknown = Reflect.get(Object(json), 'Version');
   const current = versions.findLast(({ version }) => named === undefined || version === named);
   if (current === undefined) throw regionError('JOB_INVALID', 'a job needs at least one version, the current one');
@@ -63,6 +64,7 @@ export function decodeSourceJob(json: unknown): SourceJob {
   return {
     key,
     current,
+    omissions: decoded.flatMap(({ job, omissions }) => (job === current ? omissions : [])),
     earlier: versions.filter(({ version }) => version < current.version),
     later: versions.filter(({ version }) => version > current.version),
     sources,
