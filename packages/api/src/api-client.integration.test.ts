@@ -139,6 +139,12 @@ describe.each(clients)('with %s', (_, connect) => {
     expect(seen).toEqual(['GET /v1/things?per_page=2', 'GET /v1/things?per_page=2&next_token=c']);
   });
 
+  test('stops when the pages of a list form a cycle', async () => {
+    const pages = ['a', 'b', 'a'].map((token) => json([], { 'X-Nomad-NextToken': token }));
+    const client = connect(await listen(answering(pages, [])));
+    await expect(client.each('/v1/things', {}).next()).rejects.toThrow('repeats a page');
+  });
+
   test('watches a value with blocking queries, and starts again when the index goes back', async () => {
     const seen: string[] = [];
     const states = [5, 9, 3, 4].map((index) => json(index, { 'X-Nomad-Index': `${index}` }));

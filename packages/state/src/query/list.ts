@@ -111,8 +111,8 @@ export function* listSteps<Row extends RowIndexes>(
 }
 
 /**
- * Returns one page of rows that are already selected and ordered. The page begins at the start if the first row of the
- * page is gone.
+ * Returns one page of rows that are already selected and ordered. If the first row of the page is gone, the page begins
+ * at the next key, or at the start if the rows are not in key order.
  * @throws FILTER_INVALID, FILTER_NOT_APPLICABLE
  */
 export function pageOf<Row extends RowIndexes>(
@@ -132,8 +132,17 @@ export function pageSteps<Row extends RowIndexes>(
   options: Pick<ListOptions<Row>, 'view'>,
 ): Steps<Pick<ListPage<Row>, 'rows' | 'nextToken'>> {
   const ordered = query.reverse === true ? rows.toReversed() : rows;
-  const start = ordered.findIndex((row) => table.key(row) === query.nextToken);
-  return selectPage(ordered.slice(Math.max(start, 0)), query, options, (row) => table.key(row));
+  const keyOf = (row: Row): string => table.key(row);
+  const start = query.nextToken ? pageStart(ordered.map(keyOf), query.nextToken, query.reverse === true) : 0;
+  return selectPage(ordered.slice(start), query, options, keyOf);
+}
+
+function pageStart(keys: readonly string[], token: string, isReversed: boolean): number {
+  const found = keys.indexOf(token);
+  if (found >= 0) return found;
+  const isBefore = (a: string, b: string): boolean => (isReversed ? a > b : a < b);
+  const isOrdered = keys.every((key, at) => !isBefore(key, keys[at - 1] ?? key));
+  return isOrdered ? keys.filter((key) => isBefore(key, token)).length : 0;
 }
 
 /** Number of rows per step if there is no filter, which can take long for a single row. */
