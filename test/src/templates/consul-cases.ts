@@ -110,7 +110,7 @@ export const CONSUL_CASES: readonly string[] = [
     '{{ § | toJSON }}',
     `keyOrDefault "none" "d" ; keyExists "none" ; key "app/a" | parseInt ; safeTree "app" ; tree "none" ; tree "app" | byKey
     tree "app/" | explode ; service "none" ; service "db~_agent" | len ; connect "db" ; connect "none|any" ; services ; services | byTag
-    services "?partition=default" "@dc1" ; nodes ; nodes "?partition=default@dc1" ; index (nodes "~f") 1 ; node ; node "a" ; node "none"
+    services "?partition=default" "@dc1" ; nodes ; nodes "?partition=default@dc1" ; nodes "~f" | sprig_first ; node ; node "a" ; node "none"
     node "b?partition=default@dc1" ; datacenters ; datacenters true`,
   ),
 ];

@@ -62,9 +62,11 @@ async function watchInEpoch(url: string, { answered, failed }: SourceListener, d
   let attempts = 0;
   const get = (query: string, end = signal): Promise<TaskApiReply> =>
     api.get(`${url}${consistency}${query}`, { token: token(), signal: end });
+  const block = (end = signal, maxWaitMs = waitMs): Promise<TaskApiReply> =>
+    get(`&index=${index}&wait=${Math.min(waitMs, maxWaitMs)}ms`, end);
   const read = async (): Promise<TaskApiReply> => {
     if (index !== 0) {
-      const changed = await share.blockingQuery((end) => get(`&index=${index}&wait=${waitMs}ms`, end), signal);
+      const changed = await share.blockingQuery(block, signal);
       if (changed !== undefined) return changed;
       await waitToPoll(bytes);
     }

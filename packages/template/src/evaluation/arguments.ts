@@ -69,7 +69,8 @@ export function checkedArgument(value: GoValue, type: ParameterType): GoValue {
     throw new Error(`invalid value; expected ${type}`);
   }
   if (CHECKED_BY_FUNCTION.has(type) || typeName(value) === type || (value === null && takesNil(type))) return value;
-  // Maps with a type of their own can still be used as maps.
+  // As in Go, a named type is assignable to its underlying type.
+  if (value instanceof GoList && type === `[]${value.elementType}`) return value;
   if (value instanceof GoMap && type === `map[${value.keyType}]${value.valueType}`) return value;
   throw new Error(`wrong type for value; expected ${type}; got ${value === null ? 'interface {}' : typeName(value)}`);
 }

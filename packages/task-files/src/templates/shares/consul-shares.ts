@@ -6,6 +6,9 @@ import { abortable, FairSemaphore, TokenBucket, type Rate } from '@steppe/runtim
 // own requests, for tasks, and for the blocking queries that the agent's previous process has left behind.
 const MAX_BLOCKING_QUERIES = { node: 64, job: 16 } as const;
 const MAX_QUERIES = { node: 32, job: 16, task: 8 } as const;
+/** Only a few queries wait longer, so that repeated restarts of the agent cannot use up the connections. */
+const SHORT_WAIT_MS = 10_000;
+const MAX_LONG_WAITS = 8;
 const NODE_POLLS: Rate = { burst: 5_000, perSecond: 100 };
 
 /** What the templates of one task may ask of Consul. All methods reject when their signal is aborted. */
@@ -13,7 +16,7 @@ export interface ConsulShare {
   readonly query: <T>(send: () => Promise<T>, signal: AbortSignal) => Promise<T>;
   /** @returns `undefined` if there are too many, so that the caller must poll */
   readonly blockingQuery: (
-    send: (signal?: AbortSignal) => Promise<TaskApiReply>,
+    send: (signal?: AbortSignal, maxWaitMs?: number) => Promise<TaskApiReply>,
     signal: AbortSignal,
   ) => Promise<TaskApiReply | undefined>;
   readonly waitToPoll: (signal: AbortSignal) => Promise<void>;
@@ -22,7 +25,7 @@ export interface ConsulShare {
 /** Divides a node's connections to Consul between the templates of its jobs and tasks. */
 export class ConsulShares {
   readonly #queries = new FairSemaphore([MAX_QUERIES.node, Infinity, MAX_QUERIES.job, MAX_QUERIES.task]);
-  readonly #blockingQueries = new Set<{ readonly job: string }>();
+  readonly #blockingQueries = new Set<{ readonly job: string; readonly isLong: boolean }>();
   readonly #pollTurns = new FairSemaphore([1]);
   readonly #polls: TokenBucket;
 
@@ -36,9 +39,9 @@ export class ConsulShares {
     return {
       query: (send, signal) => this.#queries.run(path, () => pay(job.reads, signal).then(send), signal),
       blockingQuery: async (send, signal) => {
-        // Consul counts the connection of an aborted query until its wait ends, so the query keeps its place until then.
-        const sendToEnd = (): Promise<TaskApiReply> =>
-          pay(job.reads, signal).then(() => send(new AbortController().signal));
+        // Consul 1.7 counts the connection of an aborted query until its wait ends, so the query keeps its place until then.
+        const sendToEnd = (maxWaitMs: number): Promise<TaskApiReply> =>
+          pay(job.reads, signal).then(() => send(new AbortController().signal, maxWaitMs));
         signal.throwIfAborted();
         return abortable(this.#block(job.path.join('/'), sendToEnd), signal);
       },
@@ -46,13 +49,13 @@ export class ConsulShares {
     };
   }
 
-  async #block(job: string, send: () => Promise<TaskApiReply>): Promise<TaskApiReply | undefined> {
+  async #block(job: string, send: (maxWaitMs: number) => Promise<TaskApiReply>): Promise<TaskApiReply | undefined> {
     const all = this.#blockingQueries;
     if (all.size >= MAX_BLOCKING_QUERIES.node) return undefined;
     if ([...all].filter((each) => each.job === job).length >= MAX_BLOCKING_QUERIES.job) return undefined;
-    const query = { job };
+    const query = { job, isLong: [...all].filter(({ isLong }) => isLong).length < MAX_LONG_WAITS };
     all.add(query);
-    return send().finally(() => all.delete(query));
+    return send(query.isLong ? Infinity : SHORT_WAIT_MS).finally(() => all.delete(query));
   }
 }
 
