@@ -17,7 +17,8 @@ interface Prefix {
   /** The signal of each polled key, and the first change that the key has not seen. */
   readonly keys: Map<AbortSignal, Deferred<void> | undefined>;
   readonly end: AbortController;
-  /** `undefined` until there are enough keys. */
+  /** The arrival of the first index. Both are `undefined` until there are enough keys. */
+  firstChange?: Deferred<void>;
   nextChange?: Deferred<void>;
 }
 
@@ -37,7 +38,7 @@ export class KeyPrefixes {
   async waitForChange(url: string, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const prefix = this.#join(url, signal);
-    const change = prefix.keys.get(signal);
+    const change = prefix.keys.get(signal) ?? prefix.firstChange;
     if (change !== undefined) await abortable(change.promise, signal);
     signal.throwIfAborted();
     prefix.keys.set(signal, prefix.nextChange);
@@ -63,6 +64,7 @@ export class KeyPrefixes {
     const { signal } = prefix.end;
     let last = { index: 0, atMs: 0 };
     prefix.nextChange = new Deferred();
+    prefix.firstChange = prefix.nextChange;
     while (!signal.aborted) {
       // The reads of the keys report a failure.
       const index = await readIndex(url, signal).catch(() => 0);
