@@ -2,12 +2,14 @@ import { expect, test } from '@jest/globals';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { vaultSettings } from '../schema/vault-settings.js';
 import { load } from '../testing/load.js';
+import { checkSettings } from '../validate/check-settings.js';
 
 type Variables = Readonly<Record<string, string>>;
 
 function loadWith(text: string, environment: Variables) {
   const files = { '/x.hcl': text, '/token': 'file\n', '/empty': '' };
   const { config, warnings } = load({ args: ['-dev', '-config=/x.hcl'], files, environment });
+  checkSettings(config);
   const own = warnings.filter((warning) => /consul|vault/i.test(warning));
   return { consul: consulSettings(config)!, vault: vaultSettings(config)!, warnings: own.join('\n') };
 }
@@ -59,6 +61,7 @@ test('variables without effect get a warning', () => {
 });
 
 test.each<readonly [string, Variables, string]>([
+  ['consul { address = "c" }', { CONSUL_HTTP_ADDR: 'https://c' }, 'overrides the https://'],
   ['consul {}', { CONSUL_CAPATH: '/c' }, 'plain text'],
   ['consul { address = "http://c" ssl = true }', {}, 'TLS is used'],
   [vault('address = "http://v"'), { VAULT_CACERT_BYTES: 'x' }, 'plain text'],

@@ -2,7 +2,7 @@ import type { Environment } from '@steppe/runtime/internal';
 import { errorMessage, goQuote, parseGoBool, Secret } from '@steppe/values';
 import { configError } from '../errors.js';
 import type { ConfigFiles } from '../load/config-files.js';
-import type { ConsulSettings } from '../schema/consul-settings.js';
+import { consulUrl, type ConsulSettings } from '../schema/consul-settings.js';
 import type { VaultSettings } from '../schema/vault-settings.js';
 
 /** Variables that Go's clients act on, and ours do not. Those that only format a command's output are left out. */
@@ -54,7 +54,11 @@ export function completeConsul(
     ...(tlsServerName !== '' && { tlsServerName }),
     ...(tokenFile !== '' && { tokenFile }),
   };
-  return { settings, warnings: [...warnings, ...ignoredVariables('CONSUL', environment)] };
+  const losesTls = /^https:/i.test(variable('HTTP_ADDR')) && consulUrl(settings)?.protocol === 'http:';
+  const ofAddress = losesTls
+    ? ['consul.address overrides the https:// of CONSUL_HTTP_ADDR. Set consul.ssl for TLS.']
+    : [];
+  return { settings, warnings: [...warnings, ...ofAddress, ...ignoredVariables('CONSUL', environment)] };
 }
 
 /** Fills what a `vault` block leaves open from the TLS variables of Vault's own client. */

@@ -51,7 +51,9 @@ function namedLayer(item: unknown, field: NamedBlocksField, path: string): Named
   const isNested = 'settings' in item;
   if (isNested) refuseUnknownKeys(item, {}, path, ['name', 'settings']);
   const inner = isNested ? `${path}.settings` : path;
-  const settings = blockLayer(isNested ? item['settings'] : item, field.block, inner, ['name']);
+  const settings = blockLayer(isNested ? item['settings'] : item, { ...field.block, ...field.keyless }, inner, [
+    'name',
+  ]);
   const { contents = {} } = field;
   if (Object.hasOwn(contents, name)) checkFreeKeys(settings['config'], contents[name], `${inner}.config`);
   return { name, settings };

@@ -1,6 +1,6 @@
 import { LOG_LEVELS } from '@steppe/runtime';
 import { ARTIFACT_SETTINGS } from './artifact-settings.js';
-import { CONSUL_SETTINGS } from './consul-settings.js';
+import { CONSUL_KEYLESS, CONSUL_SETTINGS } from './consul-settings.js';
 import { DNS_SETTINGS, SERVICE_DISCOVERY_SETTINGS } from './discovery-settings.js';
 import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
@@ -8,7 +8,7 @@ import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-d
 import { DISK_PRESSURE_SETTINGS } from './disk-pressure-settings.js';
 import { ROLLING_RESTART_SETTINGS } from './rolling-restart-settings.js';
 import { TEMPLATE_SETTINGS } from './template-settings.js';
-import { VAULT_SETTINGS } from './vault-settings.js';
+import { VAULT_KEYLESS, VAULT_SETTINGS } from './vault-settings.js';
 import {
   block,
   bool,
@@ -449,8 +449,8 @@ export const AGENT_SCHEMA = {
     implied: { enabled: false },
   }),
   eventlog: noEffect(block({ enabled: bool(), level: string('info') }, OPEN)),
-  consul: namedBlocks(CONSUL_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Consuls' }),
-  vault: namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults' }),
+  consul: namedBlocks(CONSUL_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Consuls', keyless: CONSUL_KEYLESS }),
+  vault: namedBlocks(VAULT_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Vaults', keyless: VAULT_KEYLESS }),
   plugin: namedBlocks(
     { args: noEffect(strings('replace')), config: free() },
     { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },

@@ -41,14 +41,10 @@ export const CONSUL_SETTINGS = {
   task_identity: noEffect(free()),
 };
 
-export type ConsulSettings = ConfigOf<typeof CONSUL_SETTINGS> & {
-  /** From `CONSUL_CAPATH`. */
-  readonly caPath?: string;
-  /** From `CONSUL_TLS_SERVER_NAME`. */
-  readonly tlsServerName?: string;
-  /** From `CONSUL_HTTP_TOKEN_FILE`. */
-  readonly tokenFile?: string;
-};
+/** From `CONSUL_CAPATH`, `CONSUL_TLS_SERVER_NAME` and `CONSUL_HTTP_TOKEN_FILE`, whose path is kept to hide it from tasks. */
+export const CONSUL_KEYLESS = { ca_path: string(), tls_server_name: string(), token_file: string() };
+
+export type ConsulSettings = ConfigOf<typeof CONSUL_SETTINGS> & Partial<ConfigOf<typeof CONSUL_KEYLESS>>;
 
 /** Default address of the Consul agent. */
 export const CONSUL_ADDRESS = '127.0.0.1:8500';

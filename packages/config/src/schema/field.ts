@@ -114,6 +114,8 @@ export interface BlockField<B extends Block = Block> extends FieldBase {
 export interface NamedBlocksField<B extends Block = Block> extends FieldBase {
   readonly kind: 'namedBlocks';
   readonly block: B;
+  /** Optional settings that come from the environment. Code can set them too, but files cannot. */
+  readonly keyless?: Block;
   /** Name of a block without one; if not empty, a block of that name always exists. */
   readonly defaultName: string;
   /** Whether a configuration that was built in code may lack the setting. */

@@ -102,7 +102,7 @@ function mergeNamed(
   const byName = new Map(known.map((item) => [item.name, item as Layer]));
   for (const { name, settings } of layers) {
     const before = byName.get(name) ?? { ...defaultsOf(field.block), name };
-    byName.set(name, { ...mergeLayers(before, settings, field.block, options), name });
+    byName.set(name, { ...mergeLayers(before, settings, { ...field.block, ...field.keyless }, options), name });
   }
   return [...byName.values()];
 }

@@ -24,10 +24,10 @@ export const VAULT_SETTINGS = {
   task_token_ttl: noEffect(string('', { wire: false })),
 };
 
-export type VaultSettings = ConfigOf<typeof VAULT_SETTINGS> & {
-  /** From `VAULT_CACERT_BYTES`. */
-  readonly caPem?: string;
-};
+/** From `VAULT_CACERT_BYTES`. */
+export const VAULT_KEYLESS = { ca_pem: string() };
+
+export type VaultSettings = ConfigOf<typeof VAULT_SETTINGS> & Partial<ConfigOf<typeof VAULT_KEYLESS>>;
 
 /** How to reach Vault; `undefined` if it is not enabled. */
 export const vaultSettings = ({ vault }: { readonly vault: readonly VaultSettings[] }): VaultSettings | undefined =>

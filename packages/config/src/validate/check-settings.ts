@@ -34,7 +34,10 @@ function checkBlock(
     for (const [at, item] of (value as readonly unknown[]).entries()) {
       checkNamed(item, `${path}.${name}[${at}]`);
       // Programs in JavaScript write such blocks with only the settings that they need.
-      checkBlock(item, field.block, `${path}.${name}[${at}]`, { others: ['name'], isPartial: true });
+      checkBlock(item, { ...field.block, ...field.keyless }, `${path}.${name}[${at}]`, {
+        others: ['name'],
+        isPartial: true,
+      });
     }
   }
 }
