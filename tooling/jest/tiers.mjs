@@ -7,6 +7,7 @@ export const TIERS = ['unit', 'integration', 'system'];
 
 /** Files of these tiers that CI runs again on a second version of Node.js. They start the built programs and load extensions. */
 export const SMOKE_TESTS = [
+  'certificates/trust-anchors',
   'e2e/lifecycle',
   'e2e/job-files',
   'e2e/template-renderer',

@@ -15,6 +15,8 @@ export const hasConsul = CONSUL !== undefined;
 interface ConsulServerOptions {
   /** Default: `dc1`. */
   readonly datacenter?: string;
+  /** Opens the port 8501 too, with mutual TLS. */
+  readonly tls?: Readonly<Record<'caFile' | 'certFile' | 'keyFile', string>>;
   /** Whether requests need a token. Default: no. */
   readonly acl?: boolean;
 }
@@ -75,7 +77,7 @@ export class ConsulServer {
   /** Starts a new process, which has no services and no tokens except the root token. */
   async restart(): Promise<void> {
     await this.kill();
-    const { acl = false, datacenter = 'dc1' } = this.#options;
+    const { acl = false, datacenter = 'dc1', tls } = this.#options;
     const tokens = { master: this.rootToken, agent: this.rootToken };
     const file = join(this.#directory, 'consul.json');
     const config = {
@@ -83,7 +85,8 @@ export class ConsulServer {
       datacenter,
       bind_addr: this.host,
       client_addr: this.host,
-      ports: { dns: -1, grpc: -1 },
+      ports: { dns: -1, grpc: -1, ...(tls && { https: 8501 }) },
+      ...(tls && { ca_file: tls.caFile, cert_file: tls.certFile, key_file: tls.keyFile, verify_incoming_https: true }),
       connect: { enabled: false },
       disable_update_check: true,
       log_level: 'warn',

@@ -11,18 +11,25 @@ const VAULT = programOnPath('vault');
 /** Whether Vault is on the path. */
 export const hasVault = VAULT !== undefined;
 
+interface VaultServerOptions {
+  /** Opens the port 8443 too, with mutual TLS. */
+  readonly tls?: Readonly<Record<'caFile' | 'certFile' | 'keyFile', string>>;
+}
+
 /** A real Vault on loopback. Its storage is a directory, so it can be restarted. */
 export class VaultServer {
   readonly host = ownLoopbackHost();
   readonly address: string = `http://${this.host}:8200`;
   readonly #directory = createTempDirectory();
   #program: Program | undefined;
+  #tls: VaultServerOptions['tls'];
   #unsealKey = '';
   #rootToken = '';
 
   /** Resolves when Vault is unsealed, and has KV version 2 at `secret/`. */
-  static async start(): Promise<VaultServer> {
+  static async start({ tls }: VaultServerOptions = {}): Promise<VaultServer> {
     const vault = new VaultServer();
+    vault.#tls = tls;
     await vault.#run();
     const keys = await vault.request<{ keys: [string]; root_token: string }>('PUT', 'sys/init', {
       secret_shares: 1,
@@ -82,9 +89,16 @@ export class VaultServer {
 
   async #run(): Promise<void> {
     const file = join(this.#directory, 'vault.json');
+    const secure = this.#tls && {
+      address: `${this.host}:8443`,
+      tls_cert_file: this.#tls.certFile,
+      tls_key_file: this.#tls.keyFile,
+      tls_client_ca_file: this.#tls.caFile,
+      tls_require_and_verify_client_cert: true,
+    };
     const config = {
       storage: { file: { path: join(this.#directory, 'data') } },
-      listener: { tcp: { address: `${this.host}:8200`, tls_disable: true } },
+      listener: [{ tcp: { address: `${this.host}:8200`, tls_disable: true } }, ...(secure ? [{ tcp: secure }] : [])],
       api_addr: this.address,
       disable_mlock: true,
     };

@@ -44,6 +44,8 @@ test('with auto_renew, a server replaces its expired certificate, and a client o
   const node = await startNode(cluster, authority, server, { ageHours: 6 });
   await isRenewed(node);
   expect(namesIn(read(node, 'cert')).dnsNames).toEqual(['client.global.nomad', 'localhost']);
+  // Its route to the server has another source address.
+  expect(namesIn(read(node, 'cert')).addresses).toContain(node.host);
 });
 
 test('a renewal keeps the key and the mode, and does not read the configuration', async () => {

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { MockServer } from '@steppe/testing';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer as createHttp2Server, type Http2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
@@ -57,6 +58,18 @@ describe('an HTTP check', () => {
     });
     expect((await runHttpCheck(check, target(port))).status).toBe('success');
     expect(seen).toEqual(['PUT /a web.example 1, 2', 'PUT /b web.example 1, 2', 'GET /c web.example 1, 2']);
+  });
+
+  test('does not send its credentials after a redirect from HTTPS to HTTP', async () => {
+    const [cert, key] = ['', '-key'].map((end) =>
+      readFileSync(new URL(`../../../agent/test-fixtures/tls/server-global${end}.pem`, import.meta.url)),
+    );
+    const plain = await MockServer.start(({ headers }, response) => response.writeHead(401).end(headers.authorization));
+    const secure = await MockServer.start((_, response) => response.writeHead(302, { Location: plain.url }).end(), {
+      tls: { cert, key },
+    });
+    const check = checkOf({ Protocol: 'https', TLSSkipVerify: true, Header: { Authorization: ['secret'] } });
+    expect(await runHttpCheck(check, target(secure.port))).toMatchObject({ statusCode: 401, output: '' });
   });
 
   test('does not send its host name and credentials to another host', async () => {

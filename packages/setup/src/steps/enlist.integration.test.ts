@@ -45,7 +45,7 @@ async function startCluster(
     if (request.method === 'GET') return { RegionID: id, EtcdClusterID: '', Problem: '', Servers };
     const body = (await json(request)) as { Role?: AgentRole; CSR: string };
     const { Role = 'client', CSR } = body;
-    received.push(body);
+    received.push({ ...body, from: request.socket.remoteAddress });
     const order = { request: CSR, ...agentNames(Role, 'global', []), nowMs: Date.now(), lifetimeMs: YEAR_MS };
     return {
       ...common,
@@ -126,6 +126,11 @@ test.each([
   other.refusals.clear();
   await joinAs('client', other, { 'trust-region': true });
   expect(read(layout.config)).toContain(`:${other.endpoint.port}"`);
+});
+
+test('a client asks for its certificate from its own address', async () => {
+  const { cluster } = await createNode();
+  expect(cluster.received).toMatchObject([{ from: address }]);
 });
 
 test('only a node that the region knows can do without a valid token', async () => {
