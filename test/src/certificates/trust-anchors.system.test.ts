@@ -10,7 +10,7 @@ import { finished, runProgram, steppePath } from '../kit/programs.js';
 import { newCa, writeTlsFiles } from './issuing-agents.js';
 
 const NAME = 'server.global.nomad';
-const DAMAGED = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+const CORRUPT = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
 
 const cluster = new Cluster();
 const root = await newCa();
@@ -57,7 +57,7 @@ afterAll(() => cluster.stop());
 
 test.each([
   ['an intermediate CA', { NOMAD_CACERT: ofClient.caFile }],
-  ['a CA after a damaged one', { NOMAD_CACERT: cluster.write('damaged.pem', DAMAGED + issuer.certificate) }],
+  ['a CA after a corrupt one', { NOMAD_CACERT: cluster.write('corrupt.pem', CORRUPT + issuer.certificate) }],
   ['a subdirectory', { NOMAD_CAPATH: caPath }],
   ["the system's CAs", { SSL_CERT_FILE: ofClient.caFile }],
   ['an address as the server name', { NOMAD_CACERT: ofClient.caFile, NOMAD_TLS_SERVER_NAME: '127.0.0.1' }],

@@ -12,7 +12,7 @@ interface TrustAnchors {
  * chains that end in a self-signed one. A server also needs {@link allowPartialChains}.
  */
 export const trustAnchors = (bundles: Pem | readonly Pem[]): TrustAnchors => ({
-  // A list of single blocks: Node.js stops reading a text at a damaged block, and takes an empty one for its own CAs.
+  // A list of single blocks: Node.js stops reading a text at a corrupt block, and takes an empty one for its own CAs.
   ca: [bundles].flat().flatMap((bundle) => String(bundle).split(/(?=-----BEGIN )/)),
   allowPartialTrustChain: true,
 });
