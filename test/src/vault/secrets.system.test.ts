@@ -76,7 +76,7 @@ async function mountEngines(): Promise<void> {
     const connection = { connection_uri: proxyAddress, username: 'u', password: 'p', verify_connection: false };
     await write(`${mount}/config/connection`, connection);
     await write(`${mount}/config/lease`, lease);
-    for (const role of ['template', 'block', 'login']) await write(`${mount}/roles/${role}`, { tags: 'none' });
+    for (const role of ['template', 'block', 'login', 'batch']) await write(`${mount}/roles/${role}`, { tags: 'none' });
   }
 }
 
@@ -261,6 +261,38 @@ skipUnless(
       await stop('ending');
     });
 
+    test.concurrent('a lease under a batch token is replaced after a new login', async () => {
+      const role = await vault.request<{ data: object }>('GET', 'auth/jwt-nomad/role/nomad-workloads');
+      await write('auth/jwt-nomad/role/batch', { ...role.data, token_period: 0, token_ttl: '8s', token_type: 'batch' });
+      const Vault = { Role: 'batch', ChangeMode: 'noop' };
+      await run('batch', ['{{ (secret "long/creds/batch").LeaseID }}'], { Vault }, 'noop');
+      await waitForFile('batch', 'starts');
+      const [token, lease] = [await waitForFile('batch', '../secrets/vault_token'), await waitForFile('batch', 0)];
+      await waitForFile('batch', '../secrets/vault_token', token);
+      await waitForFile('batch', 0, lease);
+      await stop('batch');
+    });
+
+    test.concurrent('a mount is looked up once, and again after an upgrade of KV', async () => {
+      await write('sys/mounts/old', { type: 'kv' });
+      await write('old/a', { ttl: '1s' });
+      await run('upgrade', ['{{ (secret "old/a").Data | len }}', '{{ secrets "old" }}'], {}, 'noop');
+      await isRunning('upgrade', 0);
+      await eventually(async () => expect(proxy.count('GET /v1/old/a')).toBeGreaterThan(2));
+      expect(proxy.count('mounts/old/a')).toBe(1);
+      await write('sys/mounts/old/tune', { options: { version: '2' } });
+      await eventually(() => write('old/data/b', { data: {} }));
+      expect(await waitForFile('upgrade', 0, '1')).toBe('2');
+      await eventually(async () => expect(await waitForFile('upgrade', 1)).toBe('[a b]'));
+      await stop('upgrade');
+    });
+
+    test.concurrent('a template reads an endpoint that replies with bare values', async () => {
+      await run('bare', ['{{ (secret "sys/seal-status").Data.sealed }}']);
+      expect(await waitForFile('bare', 0)).toBe('false');
+      await stop('bare');
+    });
+
     test.concurrent('a new login replaces the leases of templates', async () => {
       const Vault = { Role: 'brief', ChangeMode: 'noop' };
       const role = await vault.request<{ data: object }>('GET', 'auth/jwt-nomad/role/nomad-workloads');
@@ -353,6 +385,21 @@ skipUnless(
       expect(await waitForFile('slow', 0)).toBe('at last');
       await stop('slow');
     });
+  });
+
+  test("a task logs in and reads beside a template that exhausts Vault's rate limit", async () => {
+    await run('busy', ['{{ range loop 200 }}{{ secrets (printf "kv/busy-%d" .) }}{{ end }}'], {}, 'noop');
+    await isRunning('busy', 0);
+    await write('sys/quotas/config', { rate_limit_exempt_paths: ['sys/quotas/rate-limit/all', 'sys/seal-status'] });
+    await write('sys/quotas/rate-limit/all', { rate: 5 });
+    try {
+      await hasEvent('busy', 'rate limit');
+      await run('modest', ['{{ (secret "kv/app").Data.password }}']);
+      expect(await waitForFile('modest', 0)).toBe('one');
+    } finally {
+      await Promise.all([stop('busy'), stop('modest')]);
+      await eventually(() => vault.request('DELETE', 'sys/quotas/rate-limit/all'));
+    }
   });
 
   test('restarts of the task, of the agent and of Vault replace no secret, and renewals go on', async () => {

@@ -3,6 +3,7 @@ import {
   addWorkloadRole,
   eventually,
   hasVault,
+  MockServer,
   ownLoopbackHost,
   skipUnless,
   trustWorkloads,
@@ -286,6 +287,24 @@ skipUnless(
     // The poststop task logs in, although its job was stopped while the agent was down.
     await eventually(() => lookUp(read(rotated, 'local/t').trim()));
     await eventually(async () => expect(existsSync(join(rotated, 'private/vault_token'))).toBe(false));
+  });
+
+  test('with jwks_pairs, a task waits while Vault cannot fetch the keys', async () => {
+    const { keys } = await getJson<{ keys: object[] }>(`${url}/.well-known/jwks.json`);
+    const sets = { '/nomad': [{ ...keys[0], kid: 'of-nomad' }], '/steppe': keys };
+    const served = new Map(Object.entries(sets));
+    const source = await MockServer.start(({ url: path = '' }, response) =>
+      served.has(path) ? response.end(JSON.stringify({ keys: served.get(path) })) : response.destroy(),
+    );
+    const jwks_pairs = Object.keys(sets).map((path) => ({ jwks_url: source.url + path }));
+    await vault.request('PUT', 'auth/jwt-nomad/config', { jwks_pairs });
+    served.delete('/steppe');
+    // Vault forgets the keys, as in a failover.
+    await vault.request('PUT', 'sys/plugins/reload/backend', { mounts: ['auth/jwt-nomad/'] });
+    await run('pairs', taskOf({}));
+    await hasEvent('pairs', 'no key found with kid');
+    served.set('/steppe', keys);
+    await validToken('pairs');
   });
 
   test("no token is in logs, events, metrics or the server's files", async () => {

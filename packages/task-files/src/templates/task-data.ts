@@ -141,7 +141,7 @@ export class TaskData<Reader> {
     return this.#followed.get(requestKey(request))?.data !== undefined;
   }
 
-  /** Resolves when a read has completed or failed since the last call, or when the signal of any caller aborts. */
+  /** Resolves when data has arrived or a failure needs action since the last call, or when the signal of any caller aborts. */
   async waitForNews(signal: AbortSignal): Promise<void> {
     const news = this.#changed;
     // A promise that stayed pending would retain every caller that has given up.
@@ -336,9 +336,12 @@ export class TaskData<Reader> {
   }
 
   #fail(followed: Followed<Reader>, failure: DataFailure): void {
+    const wasLoading = followed.isLoading;
     followed.isLoading = false;
     this.#failures.set(followed, failure);
-    this.#changed.resolve();
+    // A waiting task goes through all its data for each notification, which thousands of retries must not cause.
+    const mayRender = wasLoading && [...followed.readers].some((reader) => !this.isLoading(reader));
+    if (mayRender || failure.verdict !== undefined) this.#changed.resolve();
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VaultRefusal, type VaultRequest } from './vault-api.js';
 
 const TOO_MANY_REQUESTS = 429;
@@ -37,6 +38,8 @@ export class RateLimitShare {
     const known = this.#senders.get(key);
     if (known !== undefined && lane === 'read') {
       if (this.#isAhead(known)) {
+        // Thousands of queued reads would otherwise fail in one turn of the event loop.
+        await nextTurn();
         throw new VaultRefusal(TOO_MANY_REQUESTS, "Vault's rate limit is exceeded, and other requests go first");
       }
       known.reads += 1;

@@ -21,7 +21,7 @@ export const VALID_TOKEN = v.pipe(v.string(), v.regex(/^[!-~]{1,16384}$/));
 /** Vault responds with 400 if it cannot fetch the region's public keys. */
 const KEYS_UNAVAILABLE = /fetching keys|get keys failed|error configuring token validator|JWKS caches/i;
 /** With `jwks_pairs`, Vault says this both if the region's address is unreachable and if the key has been removed. */
-const KEY_NOT_FOUND = /no key found with kid|error searching for key set/i;
+const KEY_NOT_FOUND = /no key found with kid/i;
 /** Refusals that a new JWT may overcome: this one has expired, or its signing key has been removed. */
 const STALE_IDENTITY = /signature|expired|not yet valid|issued in the future/i;
 /** The servers and Vault may need a moment to agree on a new signing key. */

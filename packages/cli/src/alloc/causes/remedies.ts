@@ -36,6 +36,8 @@ export function remedies({ kind, reason }: AllocationCause, namespace: string): 
 
 function vaultRemedy(reason: string): readonly string[] {
   if (reason.includes('Vault is sealed')) return ['Unseal Vault with: vault operator unseal'];
+  if (/no key found with kid|JWKS caches|fetching keys/.test(reason))
+    return ["Check that jwks_url or jwks_pairs of Vault's auth method names this cluster, and that Vault reaches it."];
   return /role (?:"[^"]*" |\S+ )?could not be found|missing role/.test(reason)
     ? ['Create the role in Vault, or name another one as role in the vault block of the job.']
     : [];
