@@ -35,12 +35,12 @@ const commandsOf = (block: string): readonly Command[] =>
     .split(/^\$ /m)
     .slice(1)
     .map((command) => {
-      const [line = '', ...output] = command.trimEnd().split('\n');
+      const [line = '', ...output] = command.trimEnd().split(/(?<!\\)\n/);
       return { line, output };
     });
 
 function saving(paragraph: string, contents: string): Command {
-  const path = /save \w+ as `(.+?)`/.exec(paragraph)?.[1];
+  const path = /[Ss]ave \w+ as `(.+?)`/.exec(paragraph)?.[1];
   if (path === undefined) throw new Error(`no file name in: ${paragraph}`);
   return { line: `cat > ${path} <<'END_OF_FILE'\n${contents}END_OF_FILE`, output: [] };
 }

@@ -176,20 +176,20 @@ describe('complete-auth', () => {
     expect(await attempt({ BoundAudiences: ['steppe'], BoundIssuer: [provider.issuer] })).toBe('ok');
     expect(await attempt({ BoundAudiences: ['other'] })).toContain('invalid audience (aud) claim');
     expect(await attempt({ BoundIssuer: ['other'] })).toContain('invalid JWT issuer');
-    expect(await attempt({ SigningAlgs: ['ES256'] })).toContain('"alg"');
+    expect(await attempt({ SigningAlgs: ['ES256'] })).toContain('invalid algorithm (alg)');
     provider.editIdToken = (claims) => provider.sign({ ...claims, exp: inSeconds(-600) });
     expect(await attempt({ ClockSkewLeeway: '1h' })).toBe('ok');
     provider.editIdToken = async (claims) => (await provider.sign(claims)).replace(/.{8}$/, 'AAAAAAAA');
     expect(await attempt({})).toContain('no known key successfully validated the token signature');
   });
 
-  test('the user info adds claims of the same subject, and replaces none', async () => {
+  test('the user info adds and replaces claims of the same subject', async () => {
     const selector = '"admins" in list.groups and value.email == "alice@example.com"';
     expect(await attempt({}, selector)).toBe('ok');
     expect(await attempt({ OIDCDisableUserInfo: true }, selector)).toBe('400 no role or policy bindings matched');
     expect(await attempt({ OIDCScopes: ['email'] }, selector)).toBe('400 no role or policy bindings matched');
     provider.interceptors.set('/me', answer(200, { sub: 'alice', email: 'other', groups: ['admins'] }));
-    expect(await attempt({}, selector)).toBe('ok');
+    expect(await attempt({}, 'value.email == "other"')).toBe('ok');
     provider.interceptors.set('/me', answer(200, { sub: 'bob' }));
     expect(await attempt({})).toMatch(/^500 failed to retrieve the user info claims: .*"sub"/);
   });

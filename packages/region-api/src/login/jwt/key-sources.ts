@@ -47,10 +47,17 @@ export function fetchKeys(url: URL, link: ProviderLink): Promise<readonly Public
 function decodeKey(value: unknown): readonly PublicKey[] {
   if (typeof value !== 'object' || value === null) return [];
   const jwk: JsonWebKey = { ...value };
-  if ((jwk['use'] ?? 'sig') !== 'sig') return [];
+  // Some providers send empty fields instead of omitting them.
+  if ((jwk['use'] || 'sig') !== 'sig') return [];
   try {
     // Refuses symmetric keys, which would be public here.
-    return [{ key: createPublicKey({ key: jwk, format: 'jwk' }), id: jwk['kid'], algorithm: jwk['alg'] }];
+    return [
+      {
+        key: createPublicKey({ key: jwk, format: 'jwk' }),
+        id: jwk['kid'] || undefined,
+        algorithm: jwk['alg'] || undefined,
+      },
+    ];
   } catch {
     return [];
   }

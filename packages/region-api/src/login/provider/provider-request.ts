@@ -28,7 +28,7 @@ interface ProviderRequest {
   readonly body?: string | undefined;
 }
 
-interface ProviderReply {
+export interface ProviderReply {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
