@@ -109,6 +109,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Node.WatchAllocs': { ...proof, minIndex: 0, maxWaitMs: 0, count: 0 },
     'Alloc.GetAllocs': { ...proof, ids: [allocId], minIndex: 0 },
     'Alloc.SignIdentities': signing,
+    'Alloc.Read': { ...proof, allocId, minIndex: 0 },
     'Alloc.GetPredecessors': { ...proof, allocId, minIndex: 0, maxWaitMs: 0 },
     'Alloc.AcquireRestartSlot': { ...proof, allocId },
     'Alloc.RenewRestartSlot': { ...proof, allocId },

@@ -9,9 +9,19 @@ const NODE = { id: 'n', secret: new Secret('s') };
 const options = { signal: new AbortController().signal };
 const tooLarge = (): Error => new SteppeError({ code: 'RPC_MESSAGE_TOO_LARGE' }, 'too large');
 
-function linkTo(answer: (request: never) => unknown): { link: RpcAllocLink; logger: RecordingLogger } {
+/** @param chunks - the reply to a stream; without them, the server is of an earlier release */
+function linkTo(
+  answer: (request: never) => unknown,
+  chunks?: readonly Buffer[],
+): { link: RpcAllocLink; logger: RecordingLogger } {
   const logger = new RecordingLogger();
-  const rpc = { call: async (_server: string, _method: unknown, request: never) => answer(request) };
+  const rpc = {
+    call: async (_server: string, _method: unknown, request: never) => answer(request),
+    async *stream() {
+      if (chunks === undefined) throw new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown');
+      yield* chunks;
+    },
+  };
   return { link: new RpcAllocLink(rpc as unknown as RpcClient, logger), logger };
 }
 
@@ -35,4 +45,10 @@ test('a report that does not fit into a message is reduced to its status, and th
   const reports = ['a', 'huge', 'b'].map((id) => ({ id, ...status, services: [] }));
   await link.updateAllocs('server', NODE, reports, options);
   expect(received).toEqual([reports[0], { id: 'huge', ...status }, reports[2]]);
+});
+
+test('an allocation that does not fit into a message is streamed', async () => {
+  const bytes = Buffer.from('["€"]');
+  const { link } = linkTo(() => Promise.reject(tooLarge()), [bytes.subarray(0, 3), bytes.subarray(3)]);
+  expect(await link.allocations('server', NODE, { ids: ['huge'], minIndex: 0 }, options)).toEqual(['€']);
 });

@@ -11,7 +11,14 @@ import type {
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
 import { isSteppeError } from '@steppe/values';
-import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAlloc } from '../rpc/cluster-methods.js';
+import { json } from 'node:stream/consumers';
+import {
+  AllocGetAllocs,
+  AllocRead,
+  AllocSignIdentities,
+  NodeGetClientAllocs,
+  NodeUpdateAlloc,
+} from '../rpc/cluster-methods.js';
 import { AllocationStream, type AllocationsRequest } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
 import { rpcSlotLink } from './rpc-slot-link.js';
@@ -68,8 +75,20 @@ export class RpcAllocLink {
       const request = { ...proof(node), ...query, ids };
       fetched.push((await this.#rpc.call(server, AllocGetAllocs, request, { signal })).allocations);
     };
-    await callInBatches(query.ids, fetch, async (id) => {
-      this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: id });
+    const { ids: wanted, ...rest } = query;
+    await callInBatches(wanted, fetch, async (allocId) => {
+      try {
+        const request = { ...proof(node), ...rest, allocId };
+        // Like every reply, it comes from a server, and has the type that its method declares.
+        fetched.push(
+          (await json(
+            this.#rpc.stream(server, AllocRead, request, { signal, timeoutMs: RESPONSE_TIMEOUT_MS }),
+          )) as AssignedAllocation[],
+        );
+      } catch (error) {
+        if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
+        this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: allocId });
+      }
     });
     return fetched.flat();
   }

@@ -17,6 +17,7 @@ export { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 export { NAMED_AGENT, NAMED_AGENT_QUERY } from '../routes/named-agent.js';
 export {
   AllocGetAllocs,
+  AllocRead,
   AllocSignIdentities,
   NodeGetClientAllocs,
   NodeGetVolumes,

@@ -110,6 +110,13 @@ export const AllocGetAllocs = defineRpcMethod<
   callers,
   schema: ALLOCATIONS_REQUEST,
 });
+const ALLOCATION_REQUEST = nodeRequest({ allocId: name, minIndex: count, onlyDeclaredTokens: option });
+/** One allocation that does not fit into a message, as the JSON of a list. Earlier releases lack it. */
+export const AllocRead = defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
+  callers,
+  items: 'bytes',
+  schema: ALLOCATION_REQUEST,
+});
 export const AllocSignIdentities = defineRpcMethod<
   NodeProof & IdentityQuery,
   { readonly identities: readonly SignedIdentity[] }

@@ -125,7 +125,8 @@ export class NodeAllocations {
     const options = { timeoutMs: STATE_TIMEOUT_MS, signal, clock: this.#clock };
     await awaitIndex(minIndex, () => this.#state.index, options);
     const found = this.#find(node.id, [...new Set(ids)]);
-    requireOneMessage(found.map(({ job }) => job));
+    // A single allocation can also be streamed.
+    if (found.length > 1) requireOneMessage(found.map(({ job }) => job));
     return this.#withTokens(found, query);
   }
 

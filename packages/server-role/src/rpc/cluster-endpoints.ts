@@ -1,5 +1,6 @@
 import {
   AllocGetAllocs,
+  AllocRead,
   AllocSignIdentities,
   NodeGetClientAllocs,
   NodeGetVolumes,
@@ -146,6 +147,10 @@ export class ClusterEndpoints implements RpcContribution {
       rpcEndpoint(AllocGetAllocs, async (request, { signal }) => ({
         allocations: await allocations.allocations(credentials(request), { signal, ...request }),
       })),
+      rpcStreamEndpoint(AllocRead, async function* (request, { signal }) {
+        const query = { ...request, ids: [request.allocId], signal };
+        yield Buffer.from(JSON.stringify(await allocations.allocations(credentials(request), query)));
+      }),
       rpcEndpoint(AllocSignIdentities, async ({ allocId, names, minIndex, ...proof }, { signal }) => ({
         identities: await allocations.signIdentities(credentials(proof), { allocId, names, minIndex, signal }),
       })),
