@@ -62,12 +62,13 @@ export function changeDeployment(
   id: string,
   decide: Decide,
   stamp: ChangeStamp,
+  options?: { readonly canSplit: boolean },
 ): Promise<Indexed<DeploymentChange | undefined>> {
   return state.transact((tx) => {
     const { view, change } = decided(tx, id, decide);
     if (view !== undefined && change !== undefined) putDeploymentChange(tx, view, change, stamp);
     return change;
-  });
+  }, options);
 }
 
 /**
@@ -81,13 +82,13 @@ export async function changeDeploymentInBatches(
   stamp: ChangeStamp,
 ): Promise<Indexed<DeploymentChange | undefined>> {
   try {
-    return await changeDeployment(state, id, decide, stamp);
+    return await changeDeployment(state, id, decide, stamp, { canSplit: true });
   } catch (error) {
     if (!isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
   }
   const allocationsIn = (tx: StateTransaction) => decided(tx, id, decide).change?.allocations ?? [];
   const { value: ids } = await state.transact((tx) => allocationsIn(tx).map((each) => each.id));
-  await writeInBatches(ids, async (part) => {
+  await writeInBatches(ids, async (part, options) => {
     const { index } = await state.transact((tx) => {
       const wanted = new Set(part);
       const allocations = allocationsIn(tx).filter((each) => wanted.has(each.id));
@@ -95,7 +96,7 @@ export async function changeDeploymentInBatches(
         tx,
         allocations.map((each) => changedAt(each, stamp.nowMs)),
       );
-    });
+    }, options);
     return index;
   });
   return state.transact((tx) => {

@@ -45,13 +45,16 @@ export class StateBackedDeploymentStore implements DeploymentStore {
     const { state } = this.#deps;
     const stamped = ids.map((id) => ({ id, stamp: this.#stamp() }));
     try {
-      await state.transact((tx) => {
-        for (const { id, stamp } of stamped) {
-          const view = readDeployment(tx, id);
-          const change = view && decide(view, tx);
-          if (view !== undefined && change !== undefined) putDeploymentChange(tx, view, change, stamp);
-        }
-      });
+      await state.transact(
+        (tx) => {
+          for (const { id, stamp } of stamped) {
+            const view = readDeployment(tx, id);
+            const change = view && decide(view, tx);
+            if (view !== undefined && change !== undefined) putDeploymentChange(tx, view, change, stamp);
+          }
+        },
+        { canSplit: true },
+      );
       return;
     } catch (error) {
       if (!isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;

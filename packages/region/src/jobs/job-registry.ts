@@ -305,14 +305,14 @@ export class JobRegistry {
   ): Promise<void> {
     const { state } = this.#deps;
     const matching = [...allocationsOfJob(state.snapshot(), key)].filter(matches);
-    await writeInBatches(matching, async (batch) => {
+    await writeInBatches(matching, async (batch, options) => {
       const { index } = await state.transact((tx) => {
         const current = batch.map(({ id }) => tx.get(ALLOCATIONS, id)).filter((each) => each !== undefined);
         putDesiredAllocations(
           tx,
           current.filter(matches).map((each) => withTransition(each, transition)),
         );
-      });
+      }, options);
       return index;
     });
   }

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { Evaluation } from '@steppe/domain';
-import { ALLOCATIONS, EVALUATIONS, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, MemoryEngine, SCALING_EVENTS } from '@steppe/state';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobRegistry } from './job-registry.js';
@@ -49,4 +49,18 @@ test('an evaluation cancels more blocked ones than fit in one commit', async () 
   await startWith('blocked');
   await region.store.writeEvaluations([evaluationRow('successful')]);
   expect([idsWith('blocked').length, idsWith('canceled').length]).toEqual([0, 600]);
+});
+
+test.each([true, false])('deletes a job with more scaled groups than fit in one commit; purge: %p', async (purge) => {
+  region = new RegionFixture({ engine: new SmallEngine(), isScheduling: false });
+  await region.start();
+  await region.run();
+  const key = { namespace: 'default', id: 'web' };
+  for (let at = 0; at < 200; at += 1) {
+    await region.state.transact((tx) => tx.put(SCALING_EVENTS, { ...key, group: `g${at}`, events: [] }));
+  }
+  await new JobRegistry(SETTINGS, region).deregister(key, { purge, evalPriority: 0, noShutdownDelay: false });
+  await region.store.writeEvaluations(region.evaluations().map((each) => ({ ...each, status: 'complete' })));
+  await region.store.deleteJobs([key]);
+  expect([region.job(), region.state.snapshot().count(SCALING_EVENTS)]).toEqual([undefined, 0]);
 });

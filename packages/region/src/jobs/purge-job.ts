@@ -1,9 +1,17 @@
 import type { Evaluation, JobKey } from '@steppe/domain';
-import { DEPLOYMENTS, EVALUATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import {
+  DEPLOYMENTS,
+  EVALUATIONS,
+  SCALING_EVENTS,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob, deleteJob, deploymentsOfJob, readJob } from '../scheduling/job-rows.js';
+import { scalingEventKeys } from '../scheduling/scaling-events.js';
 import { claimsOfJob, purgeClaim } from '../volumes/volume-claims.js';
 
 /** A purge of more rows would block the event loop for too long. */
@@ -21,6 +29,10 @@ const PARTS: readonly JobPart[] = [
   { rows: deploymentsOfJob, remove: (tx, id) => tx.delete(DEPLOYMENTS, id) },
   { rows: allocationsOfJob, remove: (tx, id) => deleteAllocations(tx, [{ id }]) },
   { rows: claimsOfJob, remove: purgeClaim },
+  {
+    rows: (reader, key) => scalingEventKeys(reader, key).map((id) => ({ id })),
+    remove: (tx, id) => tx.delete(SCALING_EVENTS, id),
+  },
   {
     rows: (reader, key) => waitingEvaluations(reader, key, 'pending'),
     remove: (tx, id, nowMs) => complete(tx, tx.get(EVALUATIONS, id), nowMs),
@@ -51,10 +63,10 @@ export async function purgeJobParts(state: StateStore, key: JobKey, nowMs: numbe
   for (const part of PARTS) {
     await writeInBatches(
       [...part.rows(state.snapshot(), key)],
-      async (batch) => {
+      async (batch, options) => {
         const { index } = await state.transact((tx) => {
           for (const { id } of batch) part.remove(tx, id, nowMs);
-        });
+        }, options);
         return index;
       },
       batchSizeOf(state),

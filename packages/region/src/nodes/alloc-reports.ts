@@ -103,7 +103,7 @@ export class AllocReports {
   async #write(reported: readonly Reported[]): Promise<void> {
     const { state, logger } = this.#deps;
     const store = async (part: readonly Reported[]): Promise<number> =>
-      (await state.transact((tx) => this.#apply(tx, part))).index;
+      (await state.transact((tx) => this.#apply(tx, part), { canSplit: part.length > 1 })).index;
     await writeInBatches(
       reported,
       async (part) => {

@@ -160,7 +160,8 @@ export class NodeDrainer implements Startable {
     const { state, clock, random } = this.#deps;
     await writeInBatches(
       allocations.map(({ id }) => id),
-      async (ids) => (await state.transact((tx) => markMigrations(tx, ids, { nowMs: clock.now(), random }))).index,
+      async (ids, options) =>
+        (await state.transact((tx) => markMigrations(tx, ids, { nowMs: clock.now(), random }), options)).index,
     );
   }
 }

@@ -1,5 +1,6 @@
 import type { Logger } from '@steppe/runtime';
 import type { RowIndexes, StateReader, StateStore, Table, Unindexed } from '@steppe/state';
+import { writeInBatches } from '../scheduling/write-in-batches.js';
 
 /** The result of a read in another region, and the index for the next blocking query. */
 export interface RegionRead {
@@ -89,8 +90,11 @@ export class TableReplica<Row extends RowIndexes> implements Replica {
       for (const row of batch) {
         whole.push(fetchPath === undefined ? row : decode((await source.get(fetchPath(table.key(row)), signal)).value));
       }
-      await state.transact((tx) => {
-        for (const row of whole) tx.put(table, row);
+      await writeInBatches(whole, async (part, options) => {
+        const { index } = await state.transact((tx) => {
+          for (const row of part) tx.put(table, row);
+        }, options);
+        return index;
       });
     }
   }

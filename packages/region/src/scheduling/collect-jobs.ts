@@ -1,13 +1,16 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { isJobOver } from '@steppe/scheduler/internal';
-import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { SCALING_EVENTS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
 import { storeStoppedJob } from '../jobs/store-job.js';
 import { deleteAllocations } from './allocation-deletes.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { allocationsOfJob, deleteJob, readJob } from './job-rows.js';
+import { scalingEventKeys } from './scaling-events.js';
 
 /** A job with more allocations is not deleted in one transaction. */
 const MAX_ALLOCATIONS_AT_ONCE = 16;
+/** The keys of more groups' scaling events may not fit into one commit. */
+const MAX_SCALED_GROUPS_AT_ONCE = 100;
 
 /** Deletes those of the jobs that are still over. If that is interrupted, no finished work runs again. */
 export async function collectJobs(state: StateStore, keys: readonly JobKey[]): Promise<void> {
@@ -15,8 +18,15 @@ export async function collectJobs(state: StateStore, keys: readonly JobKey[]): P
     items: readonly T[],
     write: (tx: StateTransaction, batch: readonly T[]) => void,
   ): Promise<number> =>
-    writeInBatches(items, async (batch) => (await state.transact((tx) => write(tx, batch))).index, batchSizeOf(state));
+    writeInBatches(
+      items,
+      async (batch, options) => (await state.transact((tx) => write(tx, batch), options)).index,
+      batchSizeOf(state),
+    );
   for (const key of keys) {
+    await writeAll(scalingEventKeys(state.snapshot(), key).slice(MAX_SCALED_GROUPS_AT_ONCE), (tx, batch) => {
+      if (jobIfOver(tx, key) !== undefined) for (const each of batch) tx.delete(SCALING_EVENTS, each);
+    });
     const allocations = [...allocationsOfJob(state.snapshot(), key)];
     if (allocations.length <= MAX_ALLOCATIONS_AT_ONCE) continue;
     await state.transact((tx) => {

@@ -97,17 +97,17 @@ export async function writeEvaluations(state: StateStore, evaluations: readonly 
   }
   await writeInBatches(
     evaluations,
-    async (batch) => (await state.transact((tx) => putEvaluations(tx, batch))).index,
+    async (batch, options) => (await state.transact((tx) => putEvaluations(tx, batch), options)).index,
     batchSizeOf(state),
   );
 }
 
 async function cancelBlocked(state: StateStore, canceled: readonly Evaluation[]): Promise<void> {
-  await writeInBatches(canceled, async (batch) => {
+  await writeInBatches(canceled, async (batch, options) => {
     const { index } = await state.transact((tx) => {
       const unchanged = batch.filter(({ id, modifyIndex }) => tx.get(EVALUATIONS, id)?.modifyIndex === modifyIndex);
       putEvaluations(tx, unchanged);
-    });
+    }, options);
     return index;
   });
 }

@@ -23,10 +23,11 @@ export function putScalingEvent(
   tx.put(SCALING_EVENTS, { ...job, group, events });
 }
 
+/** Keys of the rows with a job's scaling events. */
+export const scalingEventKeys = (reader: StateReader, job: JobKey): readonly string[] =>
+  Array.from(reader.find(SCALING_EVENTS, 'job', jobKey(job)), ({ group }) => scalingEventsKey(job, group));
+
 /** Deletes all scaling events of a job. */
 export function deleteScalingEvents(tx: StateTransaction, job: JobKey): void {
-  const rows = [...tx.find(SCALING_EVENTS, 'job', jobKey(job))];
-  for (const { group } of rows) {
-    tx.delete(SCALING_EVENTS, scalingEventsKey(job, group));
-  }
+  for (const key of scalingEventKeys(tx, job)) tx.delete(SCALING_EVENTS, key);
 }

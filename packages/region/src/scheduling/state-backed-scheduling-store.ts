@@ -110,7 +110,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
     return writeInBatches(
       stepsOf(result),
-      async (steps) => {
+      async (steps, options) => {
         const { index, value: isWritten } = await this.#state.transact((tx) => {
           requireReadableInputs(tx, plan);
           const view = new SchedulingStateView(tx);
@@ -128,7 +128,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           const evaluation = tx.get(EVALUATIONS, plan.evalId);
           if (evaluation !== undefined) tx.put(EVALUATIONS, evaluation);
           return true;
-        });
+        }, options);
         if (!isWritten) throw planOutdated();
         return index;
       },
@@ -167,7 +167,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     ];
     await writeInBatches(
       rows,
-      async (part) => {
+      async (part, options) => {
         const { index } = await this.#state.transact((tx) => {
           const jobs = new Map<string, JobKey>();
           const keys = new Set(part.map(({ key }) => key));
@@ -184,7 +184,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
             tx.delete(table, key);
           }
           for (const job of jobs.values()) deletePurgedVersions(tx, job);
-        });
+        }, options);
         return index;
       },
       batchSizeOf(this.#state),

@@ -13,19 +13,20 @@ export const batchSizeOf = ({ limits }: Pick<StateStore, 'limits'>): number =>
 /**
  * Writes items in transactions of at most `maxItems`. A batch that is too large for the state engine is reduced in
  * proportion, and so are the next ones.
- * @param write - writes a batch and returns the index of the write
+ * @param write - writes a batch and returns the index of the write. If its rows can be large, it passes `options` to
+ * `transact`, so that the engine takes its slow path only for a single item
  * @returns index of the last write; 0 if there are no items
  */
 export async function writeInBatches<T>(
   items: readonly T[],
-  write: (batch: readonly T[]) => Promise<number>,
+  write: (batch: readonly T[], options: { readonly canSplit: boolean }) => Promise<number>,
   maxItems: number = MAX_ITEMS,
 ): Promise<number> {
   let index = 0;
   for (let start = 0, size = maxItems; start < items.length; ) {
     const batch = items.slice(start, start + size);
     try {
-      index = await write(batch);
+      index = await write(batch, { canSplit: batch.length > 1 });
       start += batch.length;
       // A few large items must not leave all others with tiny batches.
       size = Math.min(maxItems, size + 1);

@@ -21,8 +21,9 @@ describe('LogTail', () => {
   test('keeps fewer commits if they are large', () => {
     const tail = new LogTail(1, { commits: 100, bytes: 1_000 });
     for (let index = 2; index < 6; index += 1) tail.add(commit(index));
-    expect(tail.add(commit(6, 'x'.repeat(2_000)))).toEqual([2, 3, 4, 5, 6]);
-    expect(tail.after(6)).toEqual([]);
+    expect(tail.add(commit(6, 'x'.repeat(2_000)))).toEqual([2, 3, 4, 5]);
+    expect(tail.after(5)).toHaveLength(1);
+    expect(tail.add(commit(7))).toEqual([6]);
   });
 
   test('starts again after a reset', () => {

@@ -36,7 +36,9 @@ export class LogTail {
     // Trimming at twice the limit amortizes its cost.
     if (this.#commits.length <= commits * 2 && this.#bytes <= bytes * 2) return [];
     let drop = 0;
-    for (; this.#commits.length - drop > commits || this.#bytes > bytes; drop += 1) {
+    const { length } = this.#commits;
+    // The newest commit stays even if it is too large, because no subscriber has read it yet.
+    for (; drop < length - 1 && (length - drop > commits || this.#bytes > bytes); drop += 1) {
       this.#bytes -= bytesOf(this.#commits[drop] as Commit);
     }
     const dropped = this.#commits.splice(0, drop).map(({ index }) => index);

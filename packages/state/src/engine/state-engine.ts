@@ -4,6 +4,8 @@ import type { Commit, Mutation, StateImage } from '../change/commit.js';
 export interface EngineLimits {
   readonly mutations: number;
   readonly bytes: number;
+  /** Higher limits for one transaction that cannot be split, which the engine commits at a higher cost; default: none. */
+  readonly ceiling?: { readonly mutations: number; readonly bytes: number };
 }
 
 /** A problem with an engine's storage. */
@@ -57,9 +59,9 @@ export interface StateEngine {
   /**
    * Commits all of `mutations` or none. Resolves with the commit's index once it is durable and the sink has received
    * it.
-   * @param mutations - at least one, at most one per row, within the limits
-   * @throws STATE_NOT_LEADER, STATE_DEPOSED, STATE_CONFLICT if nothing was written; STATE_OUTCOME_UNKNOWN,
-   * STATE_STORAGE_FAILED if it may have been
+   * @param mutations - at least one, at most one per row, within the limits or their ceiling
+   * @throws STATE_NOT_LEADER, STATE_DEPOSED, STATE_CONFLICT, STATE_TRANSACTION_TOO_LARGE if nothing was written;
+   * STATE_OUTCOME_UNKNOWN, STATE_STORAGE_FAILED if it may have been
    */
   append(mutations: readonly Mutation[]): Promise<number>;
   /**

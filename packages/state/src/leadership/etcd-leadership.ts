@@ -2,6 +2,7 @@ import { Backoff, type Clock, type Logger, type Metrics, type Phase, type Starta
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
+import { NEWEST_FORMAT } from '../engine/etcd/etcd-format.js';
 import type { Fence } from '../engine/etcd/etcd-writer.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
 import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION, type KeyValue } from '../engine/etcd/wire/etcd-messages.js';
@@ -243,7 +244,7 @@ export class EtcdLeadership implements Leadership, Startable {
 
   #record(): string {
     const record: ServerRecord = { id: this.#options.serverId, rpcAddress: this.#options.rpcAddress() };
-    return JSON.stringify(record);
+    return JSON.stringify({ ...record, format: NEWEST_FORMAT });
   }
 
   /** Reads the leader and the other servers, and follows their changes from then on. */

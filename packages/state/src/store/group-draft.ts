@@ -1,6 +1,7 @@
 import type { Mutation } from '../change/commit.js';
 import type { EngineLimits } from '../engine/state-engine.js';
 import { stateError } from '../errors.js';
+import { isLongKey } from '../table/table.js';
 import type { TableData } from '../table/table-data.js';
 import { StateDraft, rowId } from './state-draft.js';
 
@@ -12,6 +13,8 @@ export class GroupDraft {
   readonly #written = new Set<string>();
   #head: StateDraft;
   #bytes = 0;
+  #isEmpty = true;
+  #hasLongKey = false;
   readonly mutations: Mutation[] = [];
 
   /** @param base - the tables that the group builds on */
@@ -38,14 +41,18 @@ export class GroupDraft {
   take(draft: StateDraft): boolean {
     const { mutations, bytes } = draft;
     const ids = mutations.map(({ table, key }) => rowId(table, key));
-    const isFirst = this.mutations.length === 0;
+    const hasLongKey = mutations.some(({ key }) => isLongKey(key));
     const isFull =
       this.mutations.length + mutations.length > this.#limits.mutations || this.#bytes + bytes > this.#limits.bytes;
-    if (!isFirst && (isFull || ids.some((id) => this.#written.has(id)))) return false;
+    // During an upgrade, the engine may refuse a large transaction or a long key, which must not fail others.
+    const isApart = isFull || hasLongKey || this.#hasLongKey;
+    if (!this.#isEmpty && (isApart || ids.some((id) => this.#written.has(id)))) return false;
     for (const id of ids) this.#written.add(id);
     this.mutations.push(...mutations);
     this.#bytes += bytes;
     this.#head = draft;
+    this.#isEmpty = false;
+    this.#hasLongKey = hasLongKey;
     return true;
   }
 }

@@ -212,7 +212,7 @@ describe('transactions', () => {
     expect([...store.snapshot().find(BOOKS, 'isbn', 'isbn-a')]).toMatchObject([{ id: 'b' }]);
   });
 
-  test.each([[''], ['a\0b'], ['x'.repeat(1_025)]])('reject keys that an engine could not store', async (id) => {
+  test.each([[''], ['a\0b'], ['x'.repeat(8_193)]])('reject keys that an engine could not store', async (id) => {
     const { add } = await setUp();
     await expect(add(id)).rejects.toMatchObject({ code: 'STATE_KEY_INVALID' });
   });

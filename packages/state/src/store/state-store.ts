@@ -47,10 +47,12 @@ export interface StateStore {
    * Transactions requested at the same time may be committed together and then share an index, but no two of them
    * change the same row. A transaction that writes nothing resolves with the index that it read.
    * @param work - synchronous and without side effects: it may run again if a commit fails
+   * @param options - `canSplit`: whether the caller retries a transaction that is too large in smaller parts. It then
+   * gets the engine's limits instead of their ceiling
    * @throws what `work` throws; STATE_NOT_LEADER, STATE_DEPOSED, STATE_TRANSACTION_TOO_LARGE, STATE_CLOSED if nothing
    * was written; STATE_OUTCOME_UNKNOWN, STATE_STORAGE_FAILED if it may have been
    */
-  transact<T>(work: (tx: StateTransaction) => T): Promise<Indexed<T>>;
+  transact<T>(work: (tx: StateTransaction) => T, options?: { readonly canSplit?: boolean }): Promise<Indexed<T>>;
   /**
    * Resolves with true once one of the targets has changed beyond `index`, or with false on timeout or abort. It
    * resolves at once if the {@link changeIndex} of a target is higher.
@@ -91,6 +93,7 @@ export interface StateStoreDeps {
 
 interface Waiting {
   readonly work: (tx: StateTransaction) => unknown;
+  readonly canSplit: boolean;
   resolve(result: Indexed<unknown>): void;
   reject(error: unknown): void;
 }
@@ -213,13 +216,13 @@ export class EngineStateStore implements StateStore, Startable {
     return this.#projection.snapshot;
   }
 
-  transact<T>(work: (tx: StateTransaction) => T): Promise<Indexed<T>> {
+  transact<T>(work: (tx: StateTransaction) => T, options?: { readonly canSplit?: boolean }): Promise<Indexed<T>> {
     return new Promise((resolve, reject) => {
       if (!this.#isOpen) {
         reject(closed());
         return;
       }
-      this.#queue.push({ work, resolve: resolve as Waiting['resolve'], reject });
+      this.#queue.push({ work, canSplit: options?.canSplit === true, resolve: resolve as Waiting['resolve'], reject });
       if (this.#isDraining) return;
       this.#isDraining = true;
       void this.#exclusive.run(() => this.#drain());
@@ -352,7 +355,7 @@ export class EngineStateStore implements StateStore, Startable {
       try {
         const value = waiting.work(draft);
         if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
-        assertWithin(draft, limits);
+        assertWithin(draft, waiting.canSplit ? limits : (limits.ceiling ?? limits));
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });
       } catch (error) {

@@ -73,7 +73,7 @@ test('prepares a row exactly as it will be read, apart from its indexes', () => 
     value: '{"id":"a","parts":["b"]}',
     content: { id: 'a', parts: ['b'] },
   });
-  expect(() => prepareRow(things, { id: '', parts: [] })).toThrow('a key of things must have 1 to 1024 bytes');
+  expect(() => prepareRow(things, { id: '', parts: [] })).toThrow('a key of things must have 1 to 8192 bytes');
 });
 
 test.each(['', 'Things', '1st', 'a-b', 'x'.repeat(64)])('rejects the table name %j', (name) => {

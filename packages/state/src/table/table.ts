@@ -57,8 +57,14 @@ export type TableDefinition<Row extends RowIndexes> = Pick<Table<Row>, 'name' | 
     readonly indexedPart?: keyof Row & string;
   };
 
-/** Maximum length of a key in bytes: the limit of lmdb, less the table's name. */
-const MAX_KEY_BYTES = 1_024;
+/** Holds a namespace, the ID of a dispatched job and the name of a group at their limits, in any script. */
+const MAX_KEY_BYTES = 8_192;
+/** The limit of the first storage format. LMDB's keys can hold this, and the table's name. */
+const SHORT_KEY_BYTES = 1_024;
+
+/** Whether a key needs the second storage format. A character takes at most three bytes, so few are measured. */
+export const isLongKey = (key: string): boolean =>
+  3 * key.length > SHORT_KEY_BYTES && Buffer.byteLength(key) > SHORT_KEY_BYTES;
 
 /**
  * Declares a table. Default codec: {@link jsonCodec}; default indexes: none.

@@ -156,6 +156,23 @@ export const ENGINE_CONFORMANCE: readonly ConformanceCase[] = [
     },
   },
   {
+    title: 'keeps keys of up to 8192 bytes apart',
+    async run(place) {
+      const keys = ['\u0001'.repeat(1_024), 'a'.repeat(1_025), `${'€'.repeat(2_730)}/a`, `${'€'.repeat(2_730)}/b`];
+      const { engine } = await opened(place);
+      await engine.append([...keys, 'b'.repeat(8_192)].map((key, at) => put(key, `${at}`)));
+      await engine.append([remove('b'.repeat(8_192))]);
+      await engine.close();
+      if (!place.isDurable) return;
+      const again = await opened(place);
+      assert.deepEqual(
+        sortedRows(again.sink.image).map(({ key, value }) => [key, value]),
+        keys.map((key, at) => [key, `${at}`]),
+      );
+      await again.engine.close();
+    },
+  },
+  {
     title: 'replaces everything in one commit above both indexes, and keeps the indexes of rows',
     async run(place) {
       const { engine, sink } = await opened(place);

@@ -176,12 +176,12 @@ suite('EtcdEngine', () => {
   test('refuses a prefix of a newer version, and says what to do', async () => {
     const prefix = engines.newPrefix();
     const client = engines.newClient();
-    const put_ = { put: { key: etcdKeys(prefix).format, value: 'steppe-state 2' } };
+    const put_ = { put: { key: etcdKeys(prefix).format, value: 'steppe-state 3' } };
     await client.txn({ compare: [], success: [put_], failure: [] });
     client.close();
     const engine = engines.engineAt(prefix, () => undefined);
     await expect(engine.open(new Recorder())).rejects.toThrow(
-      `etcd's key ${prefix}/format holds "steppe-state 2": a newer version of Steppe or something else uses this prefix; upgrade, or set another prefix`,
+      `etcd's key ${prefix}/format holds "steppe-state 3": a newer version of Steppe or something else uses this prefix; upgrade, or set another prefix`,
     );
     await engine.close();
   });

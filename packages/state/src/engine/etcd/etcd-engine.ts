@@ -1,21 +1,24 @@
 import { Backoff, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { FIRST_INDEX, type Commit, type Mutation, type StateImage } from '../../change/commit.js';
-import { packRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { RevisionWaiter } from './revision-waiter.js';
+import { EtcdBlobs, type BlobChanges } from './etcd-blobs.js';
 import type { CallOptions, EtcdClient } from './etcd-client.js';
 import { EtcdFollower } from './etcd-follower.js';
+import { formatChange, NEWEST_FORMAT, requireFormat, requireUpgradedServers } from './etcd-format.js';
 import { EtcdHousekeeping, type EtcdSpaceOptions } from './etcd-housekeeping.js';
-import type { EtcdHead, EtcdKeys } from './etcd-keys.js';
+import type { EtcdKeys } from './etcd-keys.js';
 import { isOtherHistory, readState } from './etcd-reader.js';
-import { batches, EMPTY_POSITION, ETCD_LIMITS, settledTables, toPosition, type Position } from './etcd-rows.js';
+import { batches, ETCD_LIMITS } from './etcd-requests.js';
+import { EMPTY_POSITION, settledTables, toPosition, type Position } from './etcd-rows.js';
+import { planCommit, planReplacement, type WritePlan } from './etcd-write-plan.js';
 import { EtcdWriter, type EtcdWriterDeps } from './etcd-writer.js';
 import { CompactionGuard } from './compaction-guard.js';
-import { COMPARE_CREATE_REVISION, type RequestOp, type ResponseHeader } from './wire/etcd-messages.js';
+import type { ResponseHeader } from './wire/etcd-messages.js';
 
 export interface EtcdEngineDeps extends EtcdWriterDeps {
   readonly client: EtcdClient;
@@ -31,7 +34,6 @@ export interface EtcdEngineDeps extends EtcdWriterDeps {
   readonly logCommits?: number | undefined;
 }
 
-const FORMAT = 'steppe-state 1';
 /**
  * How long startup waits for etcd before it continues without it, in milliseconds. Also the timeout of each later
  * attempt.
@@ -61,6 +63,8 @@ export class EtcdEngine implements StateEngine {
   readonly #closing = new AbortController();
   #sink: EngineSink | undefined;
   #head = EMPTY_POSITION;
+  /** Always changes together with `#head`. */
+  #blobs: EtcdBlobs;
   /** Header of etcd's latest reply to a request for the newest commit. */
   #header: ResponseHeader = { clusterId: 0n, revision: 0 };
   #isLoaded = false;
@@ -75,6 +79,7 @@ export class EtcdEngine implements StateEngine {
     this.#deps = deps;
     this.#tail = new LogTail(FIRST_INDEX, logTailLimits(deps.logCommits));
     this.#contactAt = deps.clock.monotonic();
+    this.#blobs = new EtcdBlobs(deps.keys);
     this.#writer = new EtcdWriter(deps);
     this.#revisionWaiter = new RevisionWaiter(deps);
     this.#compactionGuard = new CompactionGuard(deps);
@@ -86,7 +91,8 @@ export class EtcdEngine implements StateEngine {
     this.#follower = new EtcdFollower({
       ...deps,
       position: () => this.#head,
-      onCommit: (commit, head) => this.#apply(commit, head),
+      blobs: () => this.#blobs,
+      onCommit: (commit, head, blobs) => this.#apply(commit, head, blobs),
       onProgress: () => this.#revisionWaiter.didProgress(),
       onGap: (reason) => this.#resync(reason),
     });
@@ -129,18 +135,40 @@ export class EtcdEngine implements StateEngine {
 
   async append(mutations: readonly Mutation[]): Promise<number> {
     this.#assertOpen();
-    const { revision: known, ...before } = this.#head;
+    const { keys, random } = this.#deps;
+    const old = this.#head;
+    const plan = planCommit(mutations, keys.rows(old.generation), { blobs: this.#blobs, random });
+    const isOversized = plan.oversizedBytes !== undefined;
+    if (isOversized) await this.#stage(old, plan);
     const touched = Object.fromEntries(mutations.map(({ table }) => [table, 0]));
-    const head: EtcdHead = { ...before, id: this.#deps.random.uuid(), tables: { ...before.tables, ...touched } };
-    const rows = this.#deps.keys.rows(head.generation);
-    const changes = mutations.map((mutation): Partial<RequestOp> => {
-      const key = `${rows}${mutation.table}/${mutation.key}`;
-      if (mutation.op === 'delete') return { deleteRange: { key } };
-      return { put: { key, value: packRow({ ...mutation, modifyIndex: 0 }) } };
-    });
-    const revision = await this.#writer.commit(known, head, changes);
-    this.#apply({ index: revision + head.offset, mutations }, { ...head, revision });
-    return revision + head.offset;
+    const format = isOversized ? NEWEST_FORMAT : old.format;
+    const head = await this.#commit(old, { format, tables: { ...old.tables, ...touched } }, plan);
+    const index = head.revision + head.offset;
+    this.#apply({ index, mutations }, head, plan);
+    return index;
+  }
+
+  /** @returns revision of the last write */
+  async #stage(old: Position, { staged, oversizedBytes }: Omit<WritePlan, 'rows'>): Promise<number> {
+    if (oversizedBytes !== undefined && old.format < NEWEST_FORMAT)
+      await requireUpgradedServers(this.#deps, oversizedBytes);
+    let { revision } = old;
+    for (const batch of batches(staged)) revision = await this.#writer.stage(old.revision, batch);
+    return revision;
+  }
+
+  async #commit(
+    old: Position,
+    next: Partial<Position>,
+    { changes, deleted }: Omit<WritePlan, 'rows'>,
+  ): Promise<Position> {
+    const { keys, random } = this.#deps;
+    const head = { ...old, ...next, id: random.uuid() };
+    const all = head.format === old.format ? changes : [...changes, formatChange(keys, head.format)];
+    const revision = await this.#writer.commit(old.revision, head, all);
+    // The watch may deliver the commit first, and it has no event for a blob whose chunks were never written.
+    this.#blobs.didDelete(deleted);
+    return { ...head, revision };
   }
 
   /**
@@ -163,13 +191,12 @@ export class EtcdEngine implements StateEngine {
     const { keys, random, logger } = this.#deps;
     const old = this.#head;
     const generation = 1 + Math.floor(random.next() * 2 ** 48);
-    const rows = keys.rows(generation);
-    let { revision } = old;
-    for (const batch of batches(image, rows)) revision = await this.#writer.stage(old.revision, batch);
+    const plan = planReplacement(image, keys.rows(generation), { blobs: this.#blobs, random });
+    const revision = await this.#stage(old, plan);
     const offset = Math.max(old.offset, image.index - revision);
     const tables = Object.fromEntries([...image.tables.keys()].map((name) => [name, 0]));
-    const next: EtcdHead = { id: random.uuid(), generation, offset, tables };
-    const head = { ...next, revision: await this.#writer.commit(old.revision, next, []) };
+    const format = plan.oversizedBytes === undefined ? 1 : NEWEST_FORMAT;
+    const head = await this.#commit(old, { format, generation, offset, tables }, plan);
     this.#resync();
     await this.#revisionWaiter.until(() => this.#has(head.revision));
     // The next replacement can delete them as well.
@@ -248,7 +275,7 @@ export class EtcdEngine implements StateEngine {
 
   /** Reads the whole state, and follows changes from there. */
   async #read(options?: CallOptions): Promise<void> {
-    await this.#requireFormat(options);
+    await requireFormat(this.#deps, options);
     const { client, keys } = this.#deps;
     const reader = {
       client,
@@ -257,9 +284,10 @@ export class EtcdEngine implements StateEngine {
       onProgress: () => this.#revisionWaiter.didProgress(),
       prepare: async (image: StateImage) => this.#sink?.prepare?.(image),
     };
-    const { header, position, image } = await readState(reader, options);
+    const { header, position, image, blobs } = await readState(reader, options);
     if (this.#sink === undefined) return;
     this.#head = { ...position, tables: settledTables(position) };
+    this.#blobs = blobs;
     this.#header = header;
     this.#tail.reset(image.index);
     this.#sink.reset(image);
@@ -302,35 +330,11 @@ export class EtcdEngine implements StateEngine {
     void this.#readUntilDone();
   }
 
-  async #requireFormat(options?: CallOptions): Promise<void> {
-    const { client, keys } = this.#deps;
-    const read = { range: { key: keys.format } };
-    // Reads first, because a full etcd rejects any transaction that might write.
-    let [stored] = (await client.range(read.range, options)).kvs;
-    if (stored === undefined) {
-      const { succeeded, responses } = await client.txn(
-        {
-          compare: [{ target: COMPARE_CREATE_REVISION, key: keys.format, createRevision: 0 }],
-          success: [{ put: { key: keys.format, value: FORMAT } }],
-          failure: [read],
-        },
-        options,
-      );
-      if (succeeded) return;
-      stored = responses[0]?.range?.kvs[0];
-    }
-    const found = stored?.value.toString('utf8');
-    if (found === FORMAT) return;
-    throw stateError(
-      { code: 'STATE_FORMAT_UNSUPPORTED', found: found ?? '', place: keys.format },
-      `etcd's key ${keys.format} holds "${found}": a newer version of Steppe or something else uses this prefix; upgrade, or set another prefix`,
-    );
-  }
-
-  #apply(commit: Commit, head: Position): void {
+  #apply(commit: Commit, head: Position, blobs: BlobChanges): void {
     // The leader receives its own commits twice: in the reply to its write, and from the watch.
     if (this.#sink === undefined || head.revision <= this.#head.revision) return;
     this.#head = { ...head, tables: settledTables(head) };
+    this.#blobs.didCommit(blobs);
     this.#tail.add(commit);
     this.#sink.commit(commit);
     this.#revisionWaiter.didArrive();

@@ -1,6 +1,7 @@
 import { Backoff, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
-import type { Commit } from '../../change/commit.js';
+import type { Commit, Mutation } from '../../change/commit.js';
+import type { BlobChanges, EtcdBlobs } from './etcd-blobs.js';
 import type { EtcdClient } from './etcd-client.js';
 import { EventGroups } from './etcd-events.js';
 import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
@@ -14,7 +15,8 @@ export interface EtcdFollowerDeps {
   readonly logger: Logger;
   /** Position of the newest commit applied here. */
   readonly position: () => Position;
-  onCommit(commit: Commit, head: Position): void;
+  readonly blobs: () => EtcdBlobs;
+  onCommit(commit: Commit, head: Position, blobs: BlobChanges): void;
   /** Called when data arrives, even if only part of a commit. */
   onProgress(): void;
   /** Called when the watch has a gap, so that the whole state has to be read again. */
@@ -83,27 +85,36 @@ export class EtcdFollower {
   #findGap(response: WatchResponse, groups: EventGroups): string | undefined {
     if (response.compactRevision > 0) return 'the required revision was compacted';
     try {
-      return this.#deliver(response, groups) ? undefined : 'the state was replaced';
+      return this.#deliver(response, groups);
     } catch (error) {
       this.#deps.logger.error('failed to decode state change', { error: errorMessage(error) });
       return 'a change could not be decoded';
     }
   }
 
-  /** @returns false when the state was replaced */
-  #deliver(response: WatchResponse, groups: EventGroups): boolean {
+  /** @returns the reason if there is a gap */
+  #deliver(response: WatchResponse, groups: EventGroups): string | undefined {
+    const blobs = this.#deps.blobs();
     const { keys, position } = this.#deps;
     for (const { revision, events } of groups.take(response)) {
       const { generation, revision: known } = position();
       if (revision <= known) continue;
       const stored = events.find(({ kv, type }) => type === EVENT_PUT && kv?.key.toString('utf8') === keys.head);
-      // These rows belong to a generation that is not in use yet, or no longer.
-      if (stored?.kv === undefined) continue;
+      if (stored?.kv === undefined) {
+        // These are chunks, or rows of a generation that is not in use yet, or no longer.
+        for (const { type, kv } of events) if (type === EVENT_PUT && kv !== undefined) blobs.addChunk(kv);
+        continue;
+      }
       const head = toPosition(stored.kv);
-      if (head.generation !== generation) return false;
-      const mutations = events.flatMap((event) => toMutation(event, keys.rows(generation)));
-      this.#deps.onCommit({ index: revision + head.offset, mutations }, head);
+      if (head.generation !== generation) return 'the state was replaced';
+      const mutations: Mutation[] = [];
+      for (const { type, kv: row } of events) {
+        const kv = row && blobs.resolve(row);
+        if (kv === undefined) return 'a chunk of a large row was missed';
+        mutations.push(...toMutation({ type, kv }, keys.rows(generation)));
+      }
+      this.#deps.onCommit({ index: revision + head.offset, mutations }, head, blobs.changesIn(events));
     }
-    return true;
+    return undefined;
   }
 }

@@ -13,6 +13,8 @@ export interface EtcdKeys {
   readonly generations: string;
   /** Prefix of one generation's rows, followed by `<table>/<key>`. */
   rows(generation: number): string;
+  /** Prefix of the chunks of large rows, followed by `<blob id>/<number>`. */
+  readonly blobs: string;
   /** Prefix of the compaction holds: each lagging server stores the oldest revision that it still needs. */
   readonly holds: string;
   /** Prefix of the leader and the servers, whose keys are kept alive by leases. */
@@ -32,6 +34,7 @@ export function etcdKeys(prefix: string): EtcdKeys {
     head: `${base}/state/head`,
     generations: `${base}/state/row/`,
     rows: (generation) => `${base}/state/row/${generation}/`,
+    blobs: `${base}/state/blob/`,
     holds: `${base}/hold/`,
     cluster: `${base}/cluster/`,
     leader: `${base}/cluster/leader`,

@@ -1,4 +1,5 @@
 import { FIRST_INDEX, type StateImage, type StoredRow } from '../../change/commit.js';
+import { EtcdBlobs } from './etcd-blobs.js';
 import { grpcCodeOf, type CallOptions, type EtcdClient } from './etcd-client.js';
 import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
@@ -11,6 +12,7 @@ export interface StoredState {
   readonly header: ResponseHeader;
   readonly position: Position;
   readonly image: StateImage;
+  readonly blobs: EtcdBlobs;
 }
 
 /** Rows per page: at first few enough for the largest rows that Steppe writes, then as many as fit into this many bytes. */
@@ -37,12 +39,13 @@ export async function readState(deps: ReaderDeps, options?: CallOptions): Promis
     const position = toPosition(kvs[0]);
     try {
       const index = kvs.length === 0 ? FIRST_INDEX : position.revision + position.offset;
+      const blobs = new EtcdBlobs(keys);
       const image = await hold.holdDuring(header.revision, async () => {
-        const read = { index, tables: await readTables(deps, position, header.revision, options) };
+        const read = { index, tables: await readTables({ ...deps, blobs }, position, header.revision, options) };
         await prepare(read);
         return read;
       });
-      return { header, position, image };
+      return { header, position, image, blobs };
     } catch (error) {
       if (grpcCodeOf(error) !== GrpcStatus.outOfRange) throw error;
     }
@@ -50,18 +53,22 @@ export async function readState(deps: ReaderDeps, options?: CallOptions): Promis
 }
 
 async function readTables(
-  { client, keys, onProgress }: ReaderDeps,
+  { client, keys, onProgress, blobs }: ReaderDeps & { readonly blobs: EtcdBlobs },
   position: Position,
   revision: number,
   options?: CallOptions,
 ): Promise<StateImage['tables']> {
   const tables = new Map<string, { index: number; rows: StoredRow[] }>();
   for (const [name, at] of Object.entries(settledTables(position))) tables.set(name, { index: at, rows: [] });
+  for await (const page of fetchPages(client, keys.blobs, revision, options)) {
+    onProgress();
+    for (const kv of page.kvs) blobs.addChunk(kv);
+  }
   const prefix = keys.rows(position.generation);
   for await (const page of fetchPages(client, prefix, revision, options)) {
     onProgress();
     for (const kv of page.kvs) {
-      const mutation = readPut(kv, prefix);
+      const mutation = readPut(blobs.load(kv), prefix);
       if (mutation === undefined) continue;
       const { table, key, value, createIndex, modifyIndex } = mutation;
       const at = kv.modRevision + position.offset;

@@ -1,33 +1,25 @@
 import { decodeStored } from '@steppe/domain/schema/internal';
-import { mutationBytes, type Mutation, type StateImage } from '../../change/commit.js';
-import { packRow, unpackRow } from '../../change/row-envelope.js';
+import type { Mutation } from '../../change/commit.js';
+import { unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
-import type { EngineLimits } from '../state-engine.js';
+import type { EtcdFormat } from './etcd-format.js';
 import { ETCD_HEAD, type EtcdHead } from './etcd-keys.js';
-import { EVENT_PUT, type KeyValue, type RequestOp, type WatchEvent } from './wire/etcd-messages.js';
+import { EVENT_PUT, type KeyValue, type WatchEvent } from './wire/etcd-messages.js';
 
-/** Limits of one commit. etcd accepts requests of 1.5 MiB, with keys and comparisons. */
-export const ETCD_LIMITS: EngineLimits = { mutations: 512, bytes: 1_048_576 };
-/** etcd accepts 128 operations in one transaction, one of which is the head. */
-const FLAT_CHANGES = 127;
-/** Each nested transaction may have as many operations as its parent leaves unused. */
-const NESTED_CHANGES = 64;
-
-/** Nests changes that are too many for one transaction. etcd still applies them atomically, with one revision. */
-export function withinOperationLimit(changes: readonly Partial<RequestOp>[]): readonly Partial<RequestOp>[] {
-  if (changes.length <= FLAT_CHANGES) return changes;
-  return Array.from({ length: Math.ceil(changes.length / NESTED_CHANGES) }, (_, i) => ({
-    txn: { success: changes.slice(i * NESTED_CHANGES, (i + 1) * NESTED_CHANGES) },
-  }));
-}
+/**
+ * Begins the head of format 2, which is then no JSON. A running server of an earlier release does not read the format
+ * key again, but fails on this head, so it neither applies the commit nor becomes the leader.
+ */
+const SECOND_FORMAT = '2;';
 
 /** The newest commit, and its revision. */
 export interface Position extends EtcdHead {
   /** etcd's revision of the newest commit, 0 before the first. */
   readonly revision: number;
+  readonly format: EtcdFormat;
 }
 
-export const EMPTY_POSITION: Position = { id: '', generation: 0, offset: 0, tables: {}, revision: 0 };
+export const EMPTY_POSITION: Position = { id: '', generation: 0, offset: 0, tables: {}, revision: 0, format: 1 };
 
 /** @param stored - value of the head's key, if it exists @throws STATE_STORAGE_FAILED */
 export function toPosition(stored: KeyValue | undefined): Position {
@@ -38,13 +30,16 @@ export function toPosition(stored: KeyValue | undefined): Position {
 export const settledTables = ({ tables, revision, offset }: Position): Record<string, number> =>
   Object.fromEntries(Object.entries(tables).map(([name, index]) => [name, index === 0 ? revision + offset : index]));
 
+export const encodeHead = ({ format, id, generation, offset, tables }: Omit<Position, 'revision'>): string =>
+  (format === 1 ? '' : SECOND_FORMAT) + JSON.stringify({ id, generation, offset, tables });
+
 /** @throws STATE_STORAGE_FAILED */
-export function parseHead({ key, value }: KeyValue): EtcdHead {
+export function parseHead({ key, value }: KeyValue): Omit<Position, 'revision'> {
+  const text = value.toString('utf8');
+  const format = text.startsWith(SECOND_FORMAT) ? 2 : 1;
   try {
-    return decodeStored(ETCD_HEAD, JSON.parse(value.toString('utf8')), {
-      name: 'head',
-      required: ['generation', 'offset', 'tables'],
-    });
+    const json: unknown = JSON.parse(format === 1 ? text : text.slice(SECOND_FORMAT.length));
+    return { ...decodeStored(ETCD_HEAD, json, { name: 'head', required: ['generation', 'offset', 'tables'] }), format };
   } catch (error) {
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd's key ${key.toString('utf8')} is corrupt`, error);
   }
@@ -74,23 +69,4 @@ export function toMutation({ type, kv }: WatchEvent, prefix: string): Mutation[]
   if (put === undefined) return [];
   const { table, key, value, createIndex } = put;
   return [{ op: 'put', table, key, value, createIndex }];
-}
-
-/** Splits the rows of an image into batches that etcd accepts at once, with keys below `prefix`. */
-export function* batches(image: StateImage, prefix: string): Generator<Partial<RequestOp>[]> {
-  let batch: Partial<RequestOp>[] = [];
-  let bytes = 0;
-  for (const [table, { rows }] of image.tables) {
-    for (const row of rows) {
-      const size = mutationBytes({ op: 'put', table, ...row });
-      if (batch.length === FLAT_CHANGES || (batch.length > 0 && bytes + size > ETCD_LIMITS.bytes)) {
-        yield batch;
-        batch = [];
-        bytes = 0;
-      }
-      batch.push({ put: { key: `${prefix}${table}/${row.key}`, value: packRow(row) } });
-      bytes += size;
-    }
-  }
-  if (batch.length > 0) yield batch;
 }

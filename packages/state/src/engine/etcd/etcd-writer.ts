@@ -1,14 +1,10 @@
 import { isSteppeError } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import type { EtcdClient } from './etcd-client.js';
-import { rangeEnd, type EtcdHead, type EtcdKeys } from './etcd-keys.js';
-import { parseHead, withinOperationLimit, type Position } from './etcd-rows.js';
-import {
-  COMPARE_CREATE_REVISION,
-  COMPARE_MOD_REVISION,
-  type RequestOp,
-  type TxnRequest,
-} from './wire/etcd-messages.js';
+import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
+import { withinOperationLimit, type Change } from './etcd-requests.js';
+import { encodeHead, parseHead, type Position } from './etcd-rows.js';
+import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION, type TxnRequest } from './wire/etcd-messages.js';
 
 /** Fencing token: etcd accepts a write only while this exact leader key exists. */
 export interface Fence {
@@ -25,7 +21,7 @@ export interface EtcdWriterDeps {
   readonly onDeposed: () => void;
 }
 
-type Changes = readonly Partial<RequestOp>[];
+type Changes = readonly Change[];
 
 /**
  * The leader's writes. The client may retry a write, and etcd may execute an attempt much later, for example after a
@@ -44,13 +40,13 @@ export class EtcdWriter {
    * @returns revision of the new commit
    * @throws STATE_NOT_LEADER, STATE_DEPOSED, STATE_CONFLICT, STATE_OUTCOME_UNKNOWN, STATE_STORAGE_FAILED
    */
-  async commit(known: number, head: EtcdHead, changes: Changes): Promise<number> {
-    const put = { put: { key: this.#deps.keys.head, value: JSON.stringify(head) } };
+  async commit(known: number, head: Omit<Position, 'revision'>, changes: Changes): Promise<number> {
+    const put = { put: { key: this.#deps.keys.head, value: encodeHead(head) } };
     return this.#write(known, [...withinOperationLimit(changes), put], head.id);
   }
 
   /**
-   * Writes rows that are not read until a commit points to their generation. A late attempt after that commit would
+   * Writes rows and chunks that have no effect until a commit points to them. A late attempt after that commit would
    * bring back old rows, but it fails, because `known` is no longer the newest commit.
    * @throws as {@link commit}
    */

@@ -149,10 +149,10 @@ describe('LmdbEngine', () => {
     const newer = newDir();
     mkdirSync(newer);
     const database = open({ path: join(newer, 'state.mdb'), noSubdir: true, maxDbs: 4, encoding: 'string' });
-    await database.openDB({ name: 'meta', encoding: 'string' }).put('format', 'steppe-state 2');
+    await database.openDB({ name: 'meta', encoding: 'string' }).put('format', 'steppe-state 3');
     await database.close();
     await expect(opened(engineIn(newer))).rejects.toThrow(
-      `${newer}/state.mdb holds "steppe-state 2"; a newer version of Steppe has written it: upgrade, or restore a snapshot into an empty directory`,
+      `${newer}/state.mdb holds "steppe-state 3"; a newer version of Steppe has written it: upgrade, or restore a snapshot into an empty directory`,
     );
 
     const other = newDir();

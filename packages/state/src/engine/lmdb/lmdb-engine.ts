@@ -3,13 +3,12 @@ import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { FIRST_INDEX, type Commit, type Mutation, type StateImage, type StoredRow } from '../../change/commit.js';
-import { packRow, unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import { partsOf, runYielding, type Steps } from '../../steps.js';
-import { isKey, isTableName } from '../../table/table.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
+import { parseRow, putRow, storedKey } from './lmdb-rows.js';
 import {
   commitFailure,
   compactLmdb,
@@ -197,7 +196,7 @@ export class LmdbEngine implements StateEngine {
       for (const key of meta.getKeys({ start: 'table/', end: 'table0' })) void meta.remove(key);
       for (const [name, table] of image.tables) {
         for (const part of partsOf(table.rows)) {
-          for (const row of part) void rows.put(`${name}/${row.key}`, packRow(row));
+          for (const row of part) putRow(storage, name, row);
           await nextTurn();
         }
         void meta.put(`table/${name}`, `${index}`);
@@ -256,17 +255,15 @@ export class LmdbEngine implements StateEngine {
     }
     for (const part of partsOf(storage.rows.getRange())) {
       for (const { key, value } of part) {
-        const slash = key.indexOf('/');
-        const name = key.slice(0, slash);
-        if (!isTableName(name) || !isKey(key.slice(slash + 1)) || slash < 0) {
+        const row = parseRow(key, value);
+        if (row === undefined) {
           this.#logger.error('state row belongs to no table; it is kept, but not used', { key });
           continue;
         }
-        const table = tables.get(name) ?? { index, rows: [] };
-        tables.set(name, table);
-        const row = unpackRow(value);
+        const table = tables.get(row.table) ?? { index, rows: [] };
+        tables.set(row.table, table);
         const indexes = { createIndex: row.createIndex || table.index, modifyIndex: row.modifyIndex || table.index };
-        table.rows.push({ key: key.slice(slash + 1), value: row.value, ...indexes });
+        table.rows.push({ key: row.key, value: row.value, ...indexes });
       }
       yield;
     }
@@ -280,17 +277,20 @@ interface Opened {
 }
 
 /** @param expired - log entries to delete */
-function putCommit({ meta, rows, log }: LmdbStorage, { index, mutations }: Commit, expired: readonly number[]): void {
+function putCommit(storage: LmdbStorage, { index, mutations }: Commit, expired: readonly number[]): void {
+  const { meta, rows, log } = storage;
   const tables = new Set<string>();
   for (const mutation of mutations) {
-    const id = `${mutation.table}/${mutation.key}`;
-    tables.add(mutation.table);
-    if (mutation.op === 'delete') void rows.remove(id);
+    const { table, key } = mutation;
+    tables.add(table);
+    if (mutation.op === 'delete') void rows.remove(storedKey(table, key));
     else
-      void rows.put(
-        id,
-        packRow({ createIndex: mutation.createIndex || index, modifyIndex: index, value: mutation.value }),
-      );
+      putRow(storage, table, {
+        key,
+        value: mutation.value,
+        createIndex: mutation.createIndex || index,
+        modifyIndex: index,
+      });
   }
   for (const table of tables) void meta.put(`table/${table}`, `${index}`);
   for (const old of expired) void log.remove(old);

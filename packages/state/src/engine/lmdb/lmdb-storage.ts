@@ -10,6 +10,8 @@ import { loadLmdb } from './load-lmdb.js';
 
 /** Version of the storage format; later versions can read older ones. */
 const FORMAT = 'steppe-state 1';
+/** Set with the first key that is stored as a digest, because earlier releases would overlook its row. */
+export const LONG_KEY_FORMAT = 'steppe-state 2';
 const FILE = 'state.mdb';
 /** Below this much free space, commits are likely to fail. */
 const MIN_FREE_BYTES = 1_024 * 1_024;
@@ -60,7 +62,7 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
     const meta = root.openDB<string, string>({ name: 'meta', encoding: 'string' });
     const format = meta.get('format');
     if (format === undefined && names.length > 0 && meta.getCount() > 0) throw foreign(file, 'another database');
-    if (format !== undefined && format !== FORMAT) throw unsupported(file, format);
+    if (format !== undefined && format !== FORMAT && format !== LONG_KEY_FORMAT) throw unsupported(file, format);
     const rows = root.openDB<string, string>({ name: 'rows', encoding: 'string' });
     const log = root.openDB<string, number>({ name: 'log', encoding: 'string' });
     if (format === undefined) {

@@ -70,7 +70,7 @@ export const RangeResponse = new MessageCodec<RangeResponse>({
 
 interface PutRequest {
   key: string;
-  value: string;
+  value: string | Buffer;
   lease: bigint;
 }
 const PutRequest = new MessageCodec<PutRequest>({ key: bytes(1), value: bytes(2), lease: int64(3) });
