@@ -49,11 +49,11 @@ export class VaultServer {
   }
 
   /** Sends a request with the root token. Rejects for an error status. @param path - below `/v1/` */
-  async request<T = unknown>(method: string, path: string, body?: object): Promise<T> {
+  async request<T = unknown>(method: string, path: string, body?: object | string): Promise<T> {
     const response = await fetch(`${this.address}/v1/${path}`, {
       method,
       headers: { 'X-Vault-Token': this.#rootToken },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
+      ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
     });
     const text = await response.text();
     if (!response.ok) throw new Error(`Vault responded to ${method} ${path} with ${response.status}: ${text}`);

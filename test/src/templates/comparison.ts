@@ -126,7 +126,9 @@ export class Comparison {
       const parts = output.split(SEPARATOR);
       return Object.fromEntries(templates.map((template, n) => [template, parts[n] ?? '']));
     }
-    const failed = templates[Number(/template: :(\d+)/.exec(events)?.[1]) - 1];
+    // Nomad also redacts an empty value, which it finds between all characters.
+    const line = /: :(\d+):/.exec(events.replaceAll('[redacted]', ''))?.[1];
+    const failed = templates[Number(line) - 1];
     if (failed === undefined) throw new Error(`the task has failed on ${agent.url}: ${events}`);
     const others = templates.filter((template) => template !== failed);
     return { ...(await this.#render(agent, others)), [failed]: FAILS };

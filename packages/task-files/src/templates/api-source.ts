@@ -42,6 +42,8 @@ export const VARIABLE = v.object({
   Path: text,
   CreateIndex: number,
   ModifyIndex: number,
+  CreateTime: number,
+  ModifyTime: number,
   Items: TEXT_MAP,
 });
 const VARIABLES = goList(VARIABLE);
@@ -136,12 +138,16 @@ const variableOf = ({
   Path,
   CreateIndex,
   ModifyIndex,
+  CreateTime,
+  ModifyTime,
   Items,
 }: v.InferOutput<typeof VARIABLE>): VariableData => ({
   namespace: Namespace,
   path: Path,
   createIndex: CreateIndex,
   modifyIndex: ModifyIndex,
+  createTimeMs: Math.round(CreateTime / 1e6),
+  modifyTimeMs: Math.round(ModifyTime / 1e6),
   items: Items,
 });
 

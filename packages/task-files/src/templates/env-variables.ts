@@ -5,11 +5,11 @@ import type { TemplateFile } from './template-file.js';
 
 /** The variables in the files with `env`. @throws CLIENT_HOOK_FAILED */
 export function envVariables(files: readonly TemplateFile[]): Variables {
-  const variables: Record<string, string> = {};
+  let variables: Variables = {};
   for (const { block, content } of files) {
     if (!block.env || content === undefined) continue;
     try {
-      Object.assign(variables, parseEnvFile(textFromBytes(content)));
+      variables = { ...variables, ...parseEnvFile(textFromBytes(content)) };
     } catch (error) {
       const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
       const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);

@@ -55,6 +55,8 @@ export type DataRequest =
       readonly values: Readonly<Record<string, string>>;
       /** Whether it is a write, also without values, that must return a certificate; default false. */
       readonly isCertificate?: boolean;
+      /** Whether it is a write although it has no values; default false. */
+      readonly isEmptyWrite?: boolean;
     }
   | { readonly kind: 'secrets'; readonly path: string }
   /** The content of a file. */
@@ -72,6 +74,9 @@ export interface VariableData {
   readonly path: string;
   readonly createIndex: number;
   readonly modifyIndex: number;
+  /** Both are Unix times; default 0. */
+  readonly createTimeMs?: number;
+  readonly modifyTimeMs?: number;
   readonly items: Readonly<Record<string, string>>;
 }
 

@@ -33,7 +33,7 @@ export function requestName(request: DataRequest | CatalogRequest, home: Variabl
     case 'secret':
       // Written values may be secret.
       if (request.isCertificate === true) return `vault.pki(${request.path})`;
-      return `vault.${Object.keys(request.values).length === 0 ? 'read' : 'write'}(${request.path})`;
+      return `vault.${Object.keys(request.values).length === 0 && request.isEmptyWrite !== true ? 'read' : 'write'}(${request.path})`;
     case 'secrets':
       return `vault.list(${request.path})`;
     case 'file':

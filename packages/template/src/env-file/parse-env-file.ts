@@ -1,5 +1,6 @@
 import { SteppeError, trimSpace } from '@steppe/values';
 import type { TemplateErrorDetail } from '../syntax/template-error.js';
+import { hasRawBytes } from '../values/bytes.js';
 
 /**
  * Parses the environment variables that a template has rendered, one `KEY=value` per line.
@@ -57,6 +58,7 @@ function parseValue(source: string): string {
   }
   const value = parts.join('');
   if (value.includes('\0')) throw invalidCharacter('\0');
+  if (hasRawBytes(value)) throw new Problem('the value is not valid UTF-8');
   return value;
 }
 
@@ -90,7 +92,7 @@ function unescape(text: string): string {
     if (replacement === undefined) throw new Problem(`invalid escape sequence: "${character}"`);
     return replacement;
   });
-  if (/\p{Cs}/u.test(result)) throw new Problem('incomplete Unicode surrogate pair');
+  if (hasRawBytes(result) && !hasRawBytes(text)) throw new Problem('incomplete Unicode surrogate pair');
   return result;
 }
 

@@ -9,7 +9,8 @@ import {
   type TemplateNode,
 } from '../syntax/nodes.js';
 import { executionError, isTemplateError, tooLarge } from '../syntax/template-error.js';
-import { printValue } from '../values/format-value.js';
+import { bytesFromText, hasRawBytes, textFromBytes } from '../values/bytes.js';
+import { formatValue, printValue } from '../values/format-value.js';
 import { goVariadic, type GoFunctions } from '../values/go-function.js';
 import {
   GoInteger,
@@ -119,7 +120,7 @@ export class Evaluator {
       case 'action': {
         const value = this.#evaluatePipeline(node.pipeline, dot);
         if (node.pipeline.variables.length === 0) {
-          this.#write(value === undefined || value === null ? '<no value>' : printValue(value));
+          this.#write(value === undefined || value === null ? '<no value>' : formatValue(value));
         }
         return undefined;
       }
@@ -341,7 +342,8 @@ export class Evaluator {
       const result = called.call(values.map((value, n) => passedArgument(value, typeAt(n))) as readonly GoValue[]);
       if (typeof result === 'string' && result.length > this.#maxOutput) throw this.#tooLong();
       this.#step(Math.floor(((size % SIZE_OF_STEP) + sizeOf(result)) / SIZE_OF_STEP));
-      return result;
+      // Bytes that a function has joined may form characters.
+      return typeof result === 'string' && hasRawBytes(result) ? textFromBytes(bytesFromText(result)) : result;
     } catch (error) {
       if (isTemplateError(error)) throw error;
       this.#place = place;

@@ -1,4 +1,6 @@
 import { MONTHS, WEEKDAYS } from '@steppe/values';
+import { goFunction } from '../values/go-function.js';
+import { GoInteger, GoObject, type GoFunction } from '../values/go-value.js';
 
 const PARTS =
   /January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST|002|0[1-6]|15|1|2006|2|__2|_2(?!006)|[345]|PM|pm|[-Z]07(?::00:00|0000|:00|00)?|[.,](?:0+|9+)(?!\d)/g;
@@ -14,6 +16,24 @@ export function formatGoTime(layout: string, milliseconds: number): string {
     if (part.startsWith('-')) return part.replace('-', '+').replace('7', '0');
     return formatPart(part, time);
   });
+}
+
+/** Go's `time.Time` in UTC, with the methods that format it. */
+export function timeObject(milliseconds: number): GoObject {
+  const iso = new Date(milliseconds).toISOString();
+  const seconds = iso.slice(0, 19) + fraction('.999', new Date(milliseconds));
+  const text = `${seconds.replace('T', ' ')} +0000 UTC`;
+  const since1970 = (perSecond: bigint): GoFunction =>
+    goFunction([], () => new GoInteger('int64', (BigInt(milliseconds) * perSecond) / 1_000n));
+  const methods = {
+    Format: goFunction(['string'], (layout) => formatGoTime(layout, milliseconds)),
+    String: goFunction([], () => text),
+    UTC: goFunction([], () => timeObject(milliseconds)),
+    Unix: since1970(1n),
+    UnixMilli: since1970(1_000n),
+    UnixNano: since1970(1_000_000_000n),
+  };
+  return new GoObject('time.Time', {}, { methods, text, json: `${seconds}Z` });
 }
 
 function formatPart(part: string, time: Date): string {

@@ -1,5 +1,7 @@
 import { compareBytes, quoteJson } from '@steppe/values';
-import { GoInteger, GoList, GoMap, typeName, type GoValue } from '../values/go-value.js';
+import { GoInteger, GoList, GoMap, NilList, typeName, type GoValue } from '../values/go-value.js';
+import { JsonNumber } from '../values/json-number.js';
+import { quoteWithBytes } from '../values/quote-text.js';
 import { StringBuilder } from '../values/string-builder.js';
 
 export interface JsonStyle {
@@ -28,7 +30,11 @@ class JsonWriter {
 
   /** @param line - starts a line at the level of the value */
   write(value: GoValue, line: string): void {
-    if (value instanceof GoList) {
+    if (value instanceof NilList) {
+      this.parts.push('null');
+    } else if (value instanceof JsonNumber) {
+      this.parts.push(value.text);
+    } else if (value instanceof GoList) {
       this.#writeAll('[]', line, value.items, (item, inner) => this.write(item, inner));
     } else if (value instanceof GoMap) {
       if (value.keyType === 'interface {}') throw unsupported(value);
@@ -71,12 +77,12 @@ class JsonWriter {
   }
 
   #quote(text: string): string {
-    // Bytes that are not valid UTF-8.
-    const valid = text.replace(/\p{Cs}/gu, '\ufffd');
-    if (!this.#isRaw) return quoteJson(valid);
-    return JSON.stringify(valid).replace(/[\u2028\u2029]/g, (char) => (char === '\u2028' ? '\\u2028' : '\\u2029'));
+    return quoteWithBytes(text, this.#isRaw ? quoteRaw : quoteJson, () => '\\ufffd');
   }
 }
+
+const quoteRaw = (text: string): string =>
+  JSON.stringify(text).replace(/[\u2028\u2029]/g, (char) => (char === '\u2028' ? '\\u2028' : '\\u2029'));
 
 function scalarText(value: undefined | null | boolean | number | bigint | GoInteger): string {
   if (value === undefined || value === null) return 'null';

@@ -1,7 +1,8 @@
 import { compareBytes, trimSpace } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
-import { GoInteger, GoList, GoMap, GoObject, type GoValue } from '../values/go-value.js';
+import { GoInteger, GoList, GoMap, GoObject, integerOf, type GoValue } from '../values/go-value.js';
 import { JsonNumber } from '../values/json-number.js';
+import { quoteWithBytes } from '../values/quote-text.js';
 import { StringBuilder } from '../values/string-builder.js';
 
 /**
@@ -18,7 +19,8 @@ type Table = GoMap | GoObject;
 type Entry = readonly [string, GoValue];
 
 const isTable = (value: GoValue): value is Table =>
-  value instanceof GoMap || (value instanceof GoObject && !(value instanceof JsonNumber));
+  value instanceof GoMap ||
+  (value instanceof GoObject && !(value instanceof JsonNumber) && integerOf(value) === undefined);
 
 /** The elements of an array of tables. @throws an `Error` if an element is nil */
 function tablesOf(value: GoValue): readonly Table[] | undefined {
@@ -70,6 +72,8 @@ function writeTable(table: Table, path: readonly string[], parts: StringBuilder)
 
 function writeValue(value: GoValue, parts: StringBuilder): void {
   if (value instanceof JsonNumber) return writeValue(value.json, parts);
+  const integer = integerOf(value);
+  if (integer !== undefined) return parts.push(`${integer}`);
   if (value instanceof GoList) return writeAll('[]', value.items, parts, (item) => writeValue(item, parts));
   if (isTable(value)) {
     const { plain, tables } = entriesOf(value);
@@ -104,4 +108,5 @@ function scalarText(value: Exclude<GoValue, GoList | Table>): string {
 const tomlKey = (key: string): string => (/^[\w-]+$/.test(key) ? key : quoted(key));
 
 /** JSON quotes strings in the same way, except for this character. */
-const quoted = (text: string): string => JSON.stringify(text).replaceAll('\x7f', '\\u007f');
+const quoted = (text: string): string =>
+  quoteWithBytes(text, JSON.stringify, (byte) => byte).replaceAll('\x7f', '\\u007f');

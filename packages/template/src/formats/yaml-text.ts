@@ -1,6 +1,7 @@
 import { needsYamlEscapes, quoteYaml, trimSpace, yamlBlock } from '@steppe/values';
+import { bytesFromText, hasRawBytes } from '../values/bytes.js';
 import { formatFloat } from '../values/format-float.js';
-import { GoInteger, GoList, GoObject, type GoKey, type GoMap, type GoValue } from '../values/go-value.js';
+import { GoList, GoObject, integerOf, type GoKey, type GoMap, type GoValue } from '../values/go-value.js';
 import { JsonNumber } from '../values/json-number.js';
 import { StringBuilder } from '../values/string-builder.js';
 import { needsQuotes } from './yaml-scalar.js';
@@ -86,6 +87,7 @@ class YamlWriter {
   #writeScalar(value: GoValue, indent: number): void {
     if (this.#column > 0) this.#push(' ');
     if (typeof value !== 'string') return this.#push(scalarText(value));
+    if (hasRawBytes(value)) return this.#push(binaryText(value, ' '.repeat(indent)));
     const block = yamlBlock(value, ' '.repeat(indent));
     if (block !== undefined) return this.#push(`${block}\n`);
     this.#push(foldYamlLine(yamlLine(value, needsQuotes(value)), this.#column, indent));
@@ -111,7 +113,8 @@ const isMap = (value: GoValue): value is GoMap => typeof value === 'object' && v
 function scalarText(value: Exclude<GoValue, string>): string {
   if (value === undefined || value === null) return 'null';
   if (value instanceof GoList) return '[]';
-  if (value instanceof GoInteger) return `${value.value}`;
+  const integer = integerOf(value);
+  if (integer !== undefined) return `${integer}`;
   if (typeof value === 'object') return '{}';
   if (typeof value !== 'number') return `${value}`;
   if (Number.isNaN(value)) return '.nan';
@@ -166,8 +169,19 @@ function compareNumbers(a: string, b: string, at: number): number {
  * @param isAmbiguous - whether the plain text would be a number, a date or the like, which needs double quotes
  */
 function yamlLine(text: string, isAmbiguous: boolean): string {
+  if (hasRawBytes(text)) return `!!binary ${bytesFromText(text).toString('base64')}`;
   if (isAmbiguous || text.includes('\n') || needsYamlEscapes(text)) return quoteYaml(text);
   return INDICATOR.test(text) ? `'${text.replaceAll("'", "''")}'` : text;
+}
+
+function binaryText(text: string, indent: string): string {
+  const lines =
+    bytesFromText(text)
+      .toString('base64')
+      .match(/.{1,70}/g) ?? [];
+  return lines.length === 1
+    ? yamlLine(text, false)
+    : `!!binary |\n${lines.map((line) => `${indent}${line}\n`).join('')}`;
 }
 
 /** Folds a string that {@link yamlLine} has written. @param column - where it begins */

@@ -1,6 +1,7 @@
 import { decodeBase64 } from '@steppe/values';
 import type { ScalarTag } from 'yaml' with { 'resolution-mode': 'require' };
 import { isInt64 } from '../values/based-integer.js';
+import { textFromBytes } from '../values/bytes.js';
 import { anyList, GoInteger, GoMap, type GoKey, type GoValue } from '../values/go-value.js';
 import loadYaml from './load-yaml.cjs';
 import { yamlScalar, type YamlScalar } from './yaml-scalar.js';
@@ -56,7 +57,10 @@ const TAGS: ScalarTag[] = [
   tagged('bool', yamlScalar),
   tagged('null', yamlScalar),
   tagged('timestamp', String),
-  tagged('binary', (source) => decodeBase64(source)?.toString() ?? source),
+  tagged('binary', (source) => {
+    const bytes = decodeBase64(source);
+    return bytes === undefined ? source : textFromBytes(bytes);
+  }),
 ];
 
 /** @param known - nodes that are already converted, because aliases can repeat large parts */

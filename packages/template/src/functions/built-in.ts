@@ -2,16 +2,27 @@ import { bytesFromText, textFromBytes } from '../values/bytes.js';
 import { isEqual, isLess } from '../values/comparison.js';
 import { printValue } from '../values/format-value.js';
 import { goFunction, goVariadic, type GoFunctions } from '../values/go-function.js';
-import { GoInteger, GoList, GoMap, integerOf, missingValue, typeName, type GoValue } from '../values/go-value.js';
+import {
+  GoInteger,
+  GoList,
+  GoMap,
+  integerOf,
+  missingValue,
+  typeName,
+  type GoFunction,
+  type GoValue,
+} from '../values/go-value.js';
 import { JsonNumber } from '../values/json-number.js';
 import { goPrintf } from '../values/printf.js';
 import { isTrue } from '../values/truth.js';
+
+const isString = (value: GoValue): boolean => typeof value === 'string' || value instanceof JsonNumber;
 
 /** Joins values like Go's `fmt.Sprint`: with a space between two values if neither is a string. */
 const printAll = (...values: readonly GoValue[]): string =>
   values
     .map((value, n) => {
-      const isApart = n > 0 && typeof value !== 'string' && typeof values[n - 1] !== 'string';
+      const isApart = n > 0 && !isString(value) && !isString(values[n - 1]);
       return `${isApart ? ' ' : ''}${printValue(value)}`;
     })
     .join('');
@@ -84,18 +95,21 @@ const escapeHtml = (text: string): string => text.replace(/[&<>"'\0]/g, (char) =
 
 /** Escapes a string for a JavaScript string literal. */
 const escapeScript = (text: string): string =>
-  text.replace(/[\\'"]/g, '\\$&').replace(/[<>&=]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, (char) =>
+  text.replace(/[\\'"]/g, '\\$&').replace(/[<>&=]|[^\p{L}\p{M}\p{N}\p{P}\p{S}\p{Cs} \x7f]/gu, (char) =>
     // Characters outside the BMP need two escapes.
     Array.from({ length: char.length }, (_, n) => `\\u${hex(char.charCodeAt(n), 4)}`).join(''),
   );
 
 const escapeQuery = (text: string): string =>
-  // A lone surrogate cannot be encoded.
-  encodeURIComponent(Buffer.from(text).toString())
-    .replace(/[!'()*]/g, (char) => `%${hex(char.charCodeAt(0), 2)}`)
+  bytesFromText(text)
+    .toString('latin1')
+    .replace(/[^\w.~-]/g, (char) => `%${hex(char.charCodeAt(0), 2)}`)
     .replaceAll('%20', '+');
 
 const hex = (value: number, digits: number): string => value.toString(16).toUpperCase().padStart(digits, '0');
+
+const escaper = (escape: (text: string) => string): GoFunction =>
+  goVariadic([], 'interface {}', (...values) => escape(printAll(...values.map((value) => value ?? '<no value>'))));
 
 const less = (a: GoValue, b: GoValue): boolean => isLess(a, b);
 
@@ -123,9 +137,9 @@ export const BUILT_IN_FUNCTIONS: GoFunctions = {
   print: goVariadic([], 'interface {}', printAll),
   println: goVariadic([], 'interface {}', (...values) => `${values.map(printValue).join(' ')}\n`),
   printf: goVariadic(['string'], 'interface {}', (format, ...values) => goPrintf(format, values)),
-  html: goVariadic([], 'interface {}', (...values) => escapeHtml(printAll(...values))),
-  js: goVariadic([], 'interface {}', (...values) => escapeScript(printAll(...values))),
-  urlquery: goVariadic([], 'interface {}', (...values) => escapeQuery(printAll(...values))),
+  html: escaper(escapeHtml),
+  js: escaper(escapeScript),
+  urlquery: escaper(escapeQuery),
   call: goVariadic(['interface {}'], 'interface {}', (value) => {
     throw new Error(`non-function ${printValue(value)} of type ${typeName(value)}`);
   }),

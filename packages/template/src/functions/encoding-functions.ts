@@ -1,5 +1,6 @@
 import { decodeBase64 } from '@steppe/values';
 import { createHash, createHmac } from 'node:crypto';
+import { parseJson } from '../formats/json-parse.js';
 import { jsonText } from '../formats/json-text.js';
 import { tomlText } from '../formats/toml-text.js';
 import { yamlText } from '../formats/yaml-text.js';
@@ -7,7 +8,6 @@ import { parseYaml } from '../formats/yaml-value.js';
 import { bytesFromText, textFromBytes } from '../values/bytes.js';
 import { goFunction, type GoFunctions } from '../values/go-function.js';
 import { anyMap, GoMap, GoObject, type GoFunction, type GoValue } from '../values/go-value.js';
-import { fromJson } from '../values/json-value.js';
 
 const hash = (algorithm: 'md5' | 'sha256'): GoFunction =>
   goFunction(['string'], (text) => createHash(algorithm).update(bytesFromText(text)).digest('hex'));
@@ -29,7 +29,7 @@ function toToml(value: GoValue): string {
 
 /** Functions that encode and decode data formats. */
 export const ENCODING_FUNCTIONS: GoFunctions = {
-  parseJSON: goFunction(['string'], (text) => (text === '' ? anyMap([]) : fromJson(JSON.parse(text)))),
+  parseJSON: goFunction(['string'], (text) => (text === '' ? anyMap([]) : parseJson(text))),
   parseYAML: goFunction(['string'], (text) => (text === '' ? anyMap([]) : parseYaml(text))),
   toJSON: json(),
   toJSONPretty: json({ indent: 2 }),

@@ -1,5 +1,6 @@
 import { goFunction, type GoFunctions } from '../values/go-function.js';
 import { anyMap, GoList, GoMap, integerOf, type GoFunction, type GoValue } from '../values/go-value.js';
+import { JsonNumber } from '../values/json-number.js';
 import { mergeInto, setEntry } from '../values/map-changes.js';
 import { sortedEntries } from '../values/map-order.js';
 import { printValue } from '../values/format-value.js';
@@ -14,7 +15,7 @@ function isIn(list: GoValue, wanted: GoValue): boolean {
 
 const comparable = (value: GoValue): string | number | bigint | undefined => {
   if (typeof value === 'string' || typeof value === 'number') return value;
-  return integerOf(value);
+  return value instanceof JsonNumber ? value.text : integerOf(value);
 };
 
 /** Defines a function that looks for several values in one list, which comes last. */

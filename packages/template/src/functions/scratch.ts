@@ -1,5 +1,5 @@
 import { goFunction, type GoFunctions } from '../values/go-function.js';
-import { anyList, anyMap, GoMap, GoObject, type GoValue } from '../values/go-value.js';
+import { anyList, anyMap, GoMap, GoObject, nilIfEmpty, type GoValue } from '../values/go-value.js';
 import { setEntry } from '../values/map-changes.js';
 import { sortedEntries } from '../values/map-order.js';
 
@@ -32,7 +32,7 @@ export function scratchFunctions(): GoFunctions {
     ),
     MapValues: goFunction(['string'], (name) => {
       const map = store.get(name);
-      return anyList(map instanceof GoMap ? sortedEntries(map).map(([, value]) => value) : []);
+      return nilIfEmpty(anyList(map instanceof GoMap ? sortedEntries(map).map(([, value]) => value) : []));
     }),
   };
   const scratch = new GoObject('*template.Scratch', {}, { methods });

@@ -1,3 +1,5 @@
+import { bytesFromText, textFromBytes } from '../values/bytes.js';
+
 const NAMED: Readonly<Record<string, string>> = {
   a: '\u0007',
   b: '\b',
@@ -19,7 +21,7 @@ export function unquoteGo(inside: string, quote: '"' | "'"): string | undefined 
   const parts: Buffer[] = [];
   for (let at = 0; at < inside.length; ) {
     const next = inside.indexOf('\\', at);
-    parts.push(Buffer.from(inside.slice(at, next === -1 ? undefined : next)));
+    parts.push(bytesFromText(inside.slice(at, next === -1 ? undefined : next)));
     if (next === -1) break;
     ESCAPE.lastIndex = next;
     const match = ESCAPE.exec(inside);
@@ -28,8 +30,9 @@ export function unquoteGo(inside: string, quote: '"' | "'"): string | undefined 
     parts.push(bytes);
     at = next + match[0].length;
   }
-  // Several byte escapes may form one character.
-  return Buffer.concat(parts).toString('utf8');
+  const all = Buffer.concat(parts);
+  // In a character constant, a byte is a code point. In a string, several bytes may form one character.
+  return quote === "'" && all.length === 1 ? all.toString('latin1') : textFromBytes(all);
 }
 
 function escaped([, byte, short, long, octal, other = '']: RegExpExecArray, quote: string): Buffer | undefined {

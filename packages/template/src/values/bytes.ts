@@ -9,6 +9,9 @@ const BYTES = /([\udc80-\udcff]+)/u;
 const SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]{2}|\xed[\x80-\x9f][\x80-\xbf]|\xf0[\x90-\xbf][\x80-\xbf]{2}|[\xf1-\xf3][\x80-\xbf]{3}|\xf4[\x80-\x8f][\x80-\xbf]{2}|[\x80-\xff]/g;
 
+/** Whether a string has bytes that are not UTF-8. */
+export const hasRawBytes = (text: string): boolean => /\p{Cs}/u.test(text);
+
 /** Converts bytes, such as the content of a file, to a string for a template. Keeps bytes that are not UTF-8. */
 export function textFromBytes(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -7,6 +7,7 @@ export const formatFloat = (value: number): string => formatGeneral(value, undef
 /** Go's `%g`. @param precision - number of significant digits; `undefined` for as many as needed */
 export function formatGeneral(value: number, precision: number | undefined): string {
   if (!Number.isFinite(value)) return formatSpecial(value);
+  if (Object.is(value, -0)) return '-0';
   const places = precision === undefined ? undefined : Math.min(Math.max(precision, 1), 100);
   const text = places === undefined ? value.toExponential() : value.toExponential(places - 1);
   const [digits = '', exponentText = '0'] = text.split('e');

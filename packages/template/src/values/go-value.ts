@@ -35,6 +35,12 @@ export class GoList {
   }
 }
 
+/** A nil slice, which differs from an empty one only in JSON. */
+export class NilList extends GoList {}
+
+export const nilIfEmpty = (list: GoList): GoList =>
+  list.items.length === 0 ? new NilList(list.elementType, []) : list;
+
 /** Members of a value other than its content. */
 export interface GoMembers {
   /** The Go type name, for named types. */
@@ -153,7 +159,9 @@ export const textMap = (entries: Iterable<readonly [string, string]>): GoMap =>
 /** The value of an integer of any type; `undefined` for all others. */
 export function integerOf(value: GoValue): bigint | undefined {
   if (typeof value === 'bigint') return value;
-  return value instanceof GoInteger ? value.value : undefined;
+  // An integer with methods is an object that is encoded as that integer.
+  const plain = value instanceof GoObject ? value.json : value;
+  return plain instanceof GoInteger ? plain.value : undefined;
 }
 
 /** The result of looking up a missing key. */

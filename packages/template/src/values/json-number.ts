@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import { NumberLiteral } from '@steppe/values/internal';
 import { isInt64 } from './based-integer.js';
 import { goFunction } from './go-function.js';
 import { anyList, anyMap, GoInteger, GoObject, type GoValue } from './go-value.js';
@@ -8,9 +9,9 @@ export class JsonNumber extends GoObject {
   declare readonly text: string;
   declare readonly json: bigint | number;
 
-  constructor(value: number) {
-    const text = `${value}`;
-    const integer = /^-?\d+$/.test(text) && isInt64(BigInt(text)) ? BigInt(text) : undefined;
+  constructor(text: string) {
+    const value = Number(text);
+    const integer = /^-?\d{1,19}$/.test(text) && isInt64(BigInt(text)) ? BigInt(text) : undefined;
     const methods = {
       String: goFunction([], () => text),
       Float64: goFunction([], () => value),
@@ -23,13 +24,11 @@ export class JsonNumber extends GoObject {
   }
 }
 
-/** The number in a `json.Number`; other values stay as they are. */
-export const asNumber = (value: GoValue): GoValue => (value instanceof JsonNumber ? value.json : value);
-
 /** Converts a decoded JSON value, whose numbers become `json.Number`s. */
 export function withJsonNumbers(value: unknown): GoValue {
   if (Array.isArray(value)) return anyList(value.map(withJsonNumbers));
-  if (typeof value === 'number') return new JsonNumber(value);
+  if (typeof value === 'number') return new JsonNumber(`${value}`);
+  if (value instanceof NumberLiteral) return new JsonNumber(value.text);
   if (typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value !== 'object' || value === null) return null;
   return anyMap(Object.entries(value).map(([key, item]) => [key, withJsonNumbers(item)] as const));

@@ -1,8 +1,10 @@
 import { goQuote } from '@steppe/values';
 import { bytesFromText } from './bytes.js';
 import { formatExponent, formatFixed, formatGeneral } from './format-float.js';
-import { formatValue, printValue } from './format-value.js';
-import { GoInteger, GoList, GoMap, GoObject, integerOf, typeName, type GoValue } from './go-value.js';
+import { formatValue, pointerSign, printValue, type FormatScalar } from './format-value.js';
+import { GoInteger, GoObject, integerOf, typeName, type GoValue } from './go-value.js';
+import { JsonNumber } from './json-number.js';
+import { quoteText } from './quote-text.js';
 
 /** Larger widths and precisions are errors in Go, too. */
 const MAX_SIZE = 1_000_000;
@@ -111,19 +113,29 @@ function formatArgument(value: GoValue, directive: Directive): string {
   const { verb } = directive;
   if (verb === 'T') return pad(typeName(value), directive);
   if (value === undefined || value === null) return verb === 'v' ? pad('<nil>', directive) : `%!${verb}(<nil>)`;
-  if (value instanceof GoList || value instanceof GoMap)
-    return formatValue(value, (item) => formatOne(item, directive));
-  if (value instanceof GoObject) {
-    return value.text === undefined
-      ? formatValue(value, (item) => formatOne(item, directive))
-      : formatOne(value.text, directive);
-  }
-  return formatOne(value, directive);
+  if (value instanceof JsonNumber && verb !== 'v') return formatOne(value.text, directive, value.type);
+  if (value instanceof GoObject && value.json instanceof GoInteger && verb === 'd')
+    return formatOne(value.json, directive);
+  if (verb !== 'v') return pointerSign(value) + formatValue(value, (item) => formatOne(item, directive));
+  // With this verb, `+` and `#` choose a notation instead of adding signs and prefixes.
+  const flag = (['#', '+'] as const).find((each) => directive.flags.has(each));
+  const flags = new Set([...directive.flags].filter((each) => each !== '#' && each !== '+'));
+  const scalar: FormatScalar = (item) => {
+    if (flag === '#' && item instanceof GoInteger && item.type.startsWith('u'))
+      return formatOne(item, { ...directive, verb: 'x' });
+    return formatOne(item, { ...directive, flags, verb: flag === '#' && typeof item === 'string' ? 'q' : 'v' });
+  };
+  return pointerSign(value) + formatValue(value, scalar, flag);
 }
 
-function formatOne(value: string | boolean | number | bigint | GoInteger, directive: Directive): string {
+function formatOne(
+  value: string | boolean | number | bigint | GoInteger,
+  directive: Directive,
+  type: string = typeName(value),
+): string {
   const text = formatScalar(value, directive);
-  return text === undefined ? `%!${directive.verb}(${describe(value)})` : pad(text, directive);
+  if (text !== undefined) return pad(text, directive);
+  return `%!${directive.verb}(${type}=${formatOne(value, { ...directive, verb: 'v' })})`;
 }
 
 /** The value without padding; `undefined` if the verb does not fit its type. */
@@ -143,7 +155,8 @@ function formatText(value: string, { flags, precision, verb }: Directive): strin
     case 'v':
       return text;
     case 'q':
-      return flags.has('#') && !/[`\p{Cc}]/u.test(text) ? `\`${text}\`` : goQuote(text);
+      if (flags.has('#') && !/[`\ufeff\p{Cs}]|(?![\t\x80-\x9f])\p{Cc}/u.test(text)) return `\`${text}\``;
+      return flags.has('+') ? quoteText(text).replace(/\P{ASCII}/gu, escapeCharacter) : quoteText(text);
     case 'x':
     case 'X': {
       const bytes = [...bytesFromText(value)].slice(0, precision).map((byte) => byte.toString(16).padStart(2, '0'));
@@ -154,6 +167,11 @@ function formatText(value: string, { flags, precision, verb }: Directive): strin
     default:
       return undefined;
   }
+}
+
+function escapeCharacter(character: string): string {
+  const digits = (character.codePointAt(0) ?? 0).toString(16);
+  return digits.length > 4 ? `\\U${digits.padStart(8, '0')}` : `\\u${digits.padStart(4, '0')}`;
 }
 
 const BASES: Readonly<Record<string, { readonly base: number; readonly prefix: string }>> = {

@@ -5,5 +5,5 @@ export function isTrue(value: GoValue): boolean {
   if (value instanceof GoList) return value.items.length > 0;
   if (value instanceof GoMap) return value.entries.size > 0;
   if (value instanceof GoInteger) return value.value !== 0n;
-  return value instanceof GoObject || Boolean(value);
+  return value instanceof GoObject || Number.isNaN(value) || Boolean(value);
 }

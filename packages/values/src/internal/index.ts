@@ -12,3 +12,4 @@ export { bracketHost, joinHostPort } from '../addresses/host-port.js';
 export { formatDurationMs } from '../time/go-duration.js';
 export { isObject } from '../types/is-object.js';
 export { LRUCache } from '../cache/lru-cache.js';
+export { NumberLiteral, parseExactJson } from '../json/exact-json.js';

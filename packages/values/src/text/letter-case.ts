@@ -9,9 +9,9 @@ export const lowerCase = (text: string): string =>
     .replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
     .replace(OTHER_THAN_ASCII, (letter) => String.fromCodePoint(letter.toLowerCase().codePointAt(0) ?? 0));
 
-/** Capitalizes letters after everything that is not a letter, a digit or `_`: `It'S`. */
+/** Capitalizes letters after white space, and after ASCII characters other than letters, digits and `_`: `It'S`. */
 export const capitalize = (text: string): string =>
-  text.replace(/(?<![\p{L}\p{Nd}_])\p{L}/gu, (letter) => upperLetter(letter));
+  text.replace(/(?<!\w|[^\p{ASCII}\p{White_Space}])\p{L}/gu, (letter) => upperLetter(letter));
 
 function upperLetter(letter: string): string {
   const upper = letter.toUpperCase();

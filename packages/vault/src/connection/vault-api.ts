@@ -31,6 +31,9 @@ export interface VaultApi {
   send(request: VaultRequest): Promise<JsonObject>;
 }
 
+/** The text of each response, which has the digits that decoding has rounded. */
+export const RESPONSE_TEXTS: WeakMap<object, string> = new WeakMap();
+
 /** Vault has responded with an error status. */
 export class VaultRefusal extends Error {
   readonly status: number;

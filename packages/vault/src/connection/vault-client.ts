@@ -10,7 +10,7 @@ import { formatDurationMs } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { RateLimitShare } from './rate-limit-share.js';
-import { VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from './vault-api.js';
+import { RESPONSE_TEXTS, VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from './vault-api.js';
 
 const TIMEOUT_MS = 60_000;
 const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
@@ -146,6 +146,7 @@ async function readContent(response: IncomingMessage, url: URL, request: VaultRe
     const hint = text.includes('HTTP request to an HTTPS server') ? '; vault.address needs https' : '';
     throw new Error(`it has status ${status} and is not a JSON object${hint}`);
   }
+  if (status !== 204) RESPONSE_TEXTS.set(content, text);
   if (status < 300) return content;
   if (status < 400) throw new Error(`it has status ${status}`);
   throw refusalOf(request, { url: `${url.origin}${url.pathname}${url.search}`, status, errors: content['errors'] });

@@ -1,5 +1,6 @@
-import { JSON_OBJECT, tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';
-import { isObject } from '@steppe/values/internal';
+import { JSON_OBJECT, tryDecodeValue } from '@steppe/domain/decoding/internal';
+import { compareBytes } from '@steppe/values';
+import { isObject, NumberLiteral, parseExactJson } from '@steppe/values/internal';
 import * as v from 'valibot';
 import type { HeldSecret } from './held-secret.js';
 
@@ -12,7 +13,7 @@ const VERSIONED_DATA = v.object({ data: JSON_OBJECT, metadata: JSON_OBJECT });
  * @param engine - `config.engine` of the block
  */
 export function blockValues(held: HeldSecret, engine: string | undefined): Readonly<Record<string, string>> {
-  const data = tryDecodeJson(RESPONSE, held.json)?.data ?? {};
+  const data = tryDecodeValue(RESPONSE, parseExactJson(held.json))?.data ?? {};
   const mayBeVersioned = (engine || 'kv_v2') === 'kv_v2' && held.engine !== 'kv1';
   const values = mayBeVersioned ? (tryDecodeValue(VERSIONED_DATA, data)?.data ?? data) : data;
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value === null ? '' : goText(value)]));
@@ -21,8 +22,9 @@ export function blockValues(held: HeldSecret, engine: string | undefined): Reado
 /** Formats a JSON value as Go prints it. */
 function goText(value: unknown): string {
   if (typeof value === 'string') return value;
+  if (value instanceof NumberLiteral) return value.text;
   if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;
   if (!isObject(value)) return value === null ? '<nil>' : JSON.stringify(value);
-  const keys = Object.keys(value).toSorted();
+  const keys = Object.keys(value).toSorted(compareBytes);
   return `map[${keys.map((key) => `${key}:${goText(value[key])}`).join(' ')}]`;
 }

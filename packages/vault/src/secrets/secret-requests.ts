@@ -1,5 +1,6 @@
 import { decodeValue, jsonObject, lenient } from '@steppe/domain/decoding/internal';
 import type { StoreRequest } from '@steppe/extension/internal';
+import { compareBytes } from '@steppe/values';
 import * as v from 'valibot';
 import { isOutage, VaultRefusal, type JsonObject, type VaultApi, type VaultRequest } from '../connection/vault-api.js';
 import type { Life } from './schedule.js';
@@ -90,7 +91,9 @@ async function fetchSecret(
   findMount: (path: string) => Promise<Mount>,
 ): Promise<Fetched> {
   const { operation, values } = request;
-  const [given = '', ...search] = request.path.split('?');
+  const [encoded = '', ...search] = request.path.split('?');
+  // Nomad: only the path of a list is not a URL.
+  const given = operation === 'list' ? encoded : decodePath(encoded);
   const query = Object.fromEntries(new URLSearchParams(search.join('?')));
   const mount = operation === 'issue' ? UNKNOWN_MOUNT : await findMount(given);
   const { engine } = mount;
@@ -142,6 +145,15 @@ async function fetchMount(api: VaultApi, path: string, access: Access): Promise<
   }
 }
 
+/** A path that is not validly encoded, such as `100%`, is taken as it is. */
+function decodePath(path: string): string {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
+}
+
 /** Inserts the part of the API that KV version 2 needs after its mount, unless the path has one. */
 function versionedPath(path: string, mount: string, operation: StoreRequest['operation']): string {
   const rest = path.slice(mount.length);
@@ -157,4 +169,4 @@ const unlessAbsent = (sent: Promise<JsonObject>): Promise<JsonObject | undefined
   });
 
 const namesIn = (json: JsonObject): readonly string[] =>
-  decodeValue(LIST_REPLY, json, { describe: () => noValid('keys') }).data.keys.toSorted();
+  decodeValue(LIST_REPLY, json, { describe: () => noValid('keys') }).data.keys.toSorted(compareBytes);

@@ -1,4 +1,3 @@
-import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type {
   Staleness,
   StoredSecret,
@@ -8,9 +7,7 @@ import type {
   StoreTask,
 } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
-import { isObject } from '@steppe/values/internal';
-import { isDeepStrictEqual } from 'node:util';
-import { isOutage, VaultRefusal, type VaultApi } from '../connection/vault-api.js';
+import { isOutage, RESPONSE_TEXTS, VaultRefusal, type VaultApi } from '../connection/vault-api.js';
 import { blockValues } from './block-values.js';
 import { decodeHeld, encodeHeld, leaseOf, ownerOf, type HeldSecret } from './held-secret.js';
 import {
@@ -218,8 +215,9 @@ export class VaultSecret implements StoredSecret {
     const { json, response, engine } = await inTurn(() => this.#fetcher.fetch({ token, signal }), signal);
     const life = lifeOf(response, { isKeyValue: engine !== 'other', defaultTermMs, nowMs: clock.now() });
     const before = this.#held?.json;
+    const text = RESPONSE_TEXTS.get(json) ?? JSON.stringify(json);
     const held = {
-      json: before !== undefined && isSameResponse(before, json) ? before : JSON.stringify(json),
+      json: before !== undefined && withoutRequestId(before) === withoutRequestId(text) ? before : text,
       engine,
       owner: ownerOf(token),
       schedule: firstSchedule(life, this.#moment()),
@@ -274,6 +272,4 @@ const isStoredValue = ({ operation }: StoreRequest, { engine }: HeldSecret): boo
   operation === 'list' || (operation === 'read' && engine !== 'other');
 
 /** Each response has an id of its own, which must not count as a change. */
-const isSameResponse = (before: string, after: unknown): boolean =>
-  isObject(after) &&
-  isDeepStrictEqual({ ...tryDecodeJson(JSON_OBJECT, before), request_id: '' }, { ...after, request_id: '' });
+const withoutRequestId = (json: string): string => json.replace(/"request_id": ?"[^"]*"/, '');

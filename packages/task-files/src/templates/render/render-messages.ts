@@ -62,7 +62,8 @@ export const requestKey = (request: Dependency): string => JSON.stringify(reques
 
 /** Whether a request changes something in Vault. */
 export const isWrite = (request: Dependency): boolean =>
-  request.kind === 'secret' && (request.isCertificate === true || Object.keys(request.values).length > 0);
+  request.kind === 'secret' &&
+  (request.isCertificate === true || request.isEmptyWrite === true || Object.keys(request.values).length > 0);
 
 /** Maximum number of variables, services, keys and files that the templates of an allocation read. */
 export const MAX_DEPENDENCIES = 5_000;

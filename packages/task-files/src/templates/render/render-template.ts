@@ -11,6 +11,7 @@ import {
   type TemplateData,
 } from '@steppe/template';
 import { decodeText, errorMessage } from '@steppe/values';
+import { parseExactJson } from '@steppe/values/internal';
 import { stringsIn } from '../../calls/task-caller.js';
 import {
   isWrite,
@@ -156,12 +157,13 @@ class ReceivedData implements TemplateData {
     if (request.kind === 'key' && this.#request.hasLostConsul === true) throw new Error(withoutConsul(request.key));
     if (request.kind === 'key' && !hasConsul) return { state: 'known', value: undefined };
     const encoded = data.get(key);
-    return encoded === undefined ? { state: 'pending' } : { state: 'known', value: decoded(encoded) };
+    if (encoded === undefined) return { state: 'pending' };
+    return { state: 'known', value: decoded(encoded, request.kind === 'secret' ? parseExactJson : JSON.parse) };
   }
 }
 
-const decoded = (data: EncodedData): unknown =>
-  typeof data === 'string' ? ((JSON.parse(data) as unknown) ?? undefined) : textFromBytes(data);
+const decoded = (data: EncodedData, parse: (json: string) => unknown = JSON.parse): unknown =>
+  typeof data === 'string' ? (parse(data) ?? undefined) : textFromBytes(data);
 
 /** Why data can never be read on this node; `undefined` if it can. */
 function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: boolean }): string | undefined {
@@ -194,7 +196,7 @@ function redacted(message: string, { data, otherData, secretValues = [] }: Rende
 /** The values of variables, keys and Vault secrets, and the results of calls. */
 function secretsIn(key: string, data: EncodedData): readonly string[] {
   const request = JSON.parse(key) as Dependency;
-  if (request.kind === 'secret') return [...Object.values(request.values), ...scalarsIn(decoded(data))];
+  if (request.kind === 'secret') return [...Object.values(request.values), ...scalarsIn(decoded(data, parseExactJson))];
   const { kind } = request;
   if (kind === 'call') return stringsIn(decoded(data));
   if (kind === 'variable') return Object.values((decoded(data) as DataReplies['variable'])?.items ?? {});

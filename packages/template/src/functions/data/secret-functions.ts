@@ -1,5 +1,7 @@
+import { trimSpace } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import type { TemplateData } from '../../data/data-request.js';
+import { hasRawBytes } from '../../values/bytes.js';
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
 import { GoList, GoMap, GoObject, textList, textMap, type GoValue } from '../../values/go-value.js';
 import { withJsonNumbers } from '../../values/json-number.js';
@@ -11,7 +13,10 @@ type Fields = Readonly<Record<string, unknown>>;
 export const secretFunctions = (data: TemplateData): GoFunctions => ({
   secret: goVariadic(['string'], 'string', (path, ...pairs) => {
     if (path === '') return null;
-    return secretFrom(knownValue(data.read({ kind: 'secret', path: trimmed(path), values: valuesOf(pairs) }), null));
+    const values = valuesOf(pairs);
+    // Other requests leave the flag out, because their JSON is the key of stored records.
+    const flag = pairs.length > 0 && Object.keys(values).length === 0 && { isEmptyWrite: true };
+    return secretFrom(knownValue(data.read({ kind: 'secret', path: trimmed(path), values, ...flag }), null));
   }),
   pkiCert: goVariadic(['string'], 'string', (path, ...pairs) => {
     if (path === '') return null;
@@ -38,7 +43,8 @@ function valuesOf(pairs: readonly string[]): Readonly<Record<string, string>> {
     if (pair === '') return [];
     const at = pair.indexOf('=');
     if (at === -1) throw new Error(`not k=v pair: argument ${n + 2}`);
-    return [[pair.slice(0, at).trim(), pair.slice(at + 1).trim()] as const];
+    if (hasRawBytes(pair)) throw new Error(`argument ${n + 2} is not valid UTF-8; encode it with base64Encode`);
+    return [[trimSpace(pair.slice(0, at)), trimSpace(pair.slice(at + 1))] as const];
   });
   return Object.fromEntries(entries.toSorted(([a], [b]) => Number(a > b) - Number(a < b)));
 }
@@ -67,7 +73,7 @@ function certificateFrom(response: unknown): GoValue {
   const data = objectOrUndefined(objectOrUndefined(response)?.['data']);
   if (data === undefined) return null;
   const fields = {
-    Cert: pemOf(data['certificate']),
+    Cert: pemOf(leafOf(stringOrEmpty(data['certificate']))),
     Key: pemOf(data['private_key']),
     CA: pemOf(data['issuing_ca']),
     CAChain: textList(textsOf(data['ca_chain']).map(pemOf)),
@@ -121,3 +127,7 @@ const integerOf = (value: unknown): bigint => (Number.isSafeInteger(value) ? Big
 
 /** Ends with a line break, so that blocks can be concatenated. */
 const pemOf = (value: unknown): string => (stringOrEmpty(value) === '' ? '' : `${stringOrEmpty(value).trimEnd()}\n`);
+
+/** With `format=pem_bundle`, Vault puts the private key before the certificate, and the chain after it. */
+const leafOf = (bundle: string): string =>
+  /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/.exec(bundle)?.[0] ?? bundle;

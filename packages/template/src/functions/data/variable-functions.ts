@@ -1,5 +1,6 @@
-import { goQuote } from '@steppe/values';
+import { compareBytes, goQuote } from '@steppe/values';
 import type { TemplateData, VariableData, VariablePlace } from '../../data/data-request.js';
+import { timeObject } from '../../formats/go-time.js';
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
 import { GoInteger, GoList, GoMap, GoObject, textList, textMap, type GoValue } from '../../values/go-value.js';
 import { knownValue } from './known-value.js';
@@ -49,11 +50,30 @@ export function variableFunctions(data: TemplateData): GoFunctions {
 
 const uint64 = (value: number): GoInteger => new GoInteger('uint64', BigInt(value));
 
-const metadataFields = ({ namespace, path, createIndex, modifyIndex }: Omit<VariableData, 'items'>) => ({
+function nanoTime(milliseconds: number): GoObject {
+  const time = timeObject(milliseconds);
+  const methods = { Time: goFunction([], () => time), String: goFunction([], () => time.text) };
+  return new GoObject(
+    'dependency.nanoTime',
+    {},
+    { methods, text: time.text, json: new GoInteger('int64', BigInt(milliseconds) * 1_000_000n) },
+  );
+}
+
+const metadataFields = ({
+  namespace,
+  path,
+  createIndex,
+  modifyIndex,
+  createTimeMs = 0,
+  modifyTimeMs = 0,
+}: Omit<VariableData, 'items'>) => ({
   Namespace: namespace,
   Path: path,
   CreateIndex: uint64(createIndex),
   ModifyIndex: uint64(modifyIndex),
+  CreateTime: nanoTime(createTimeMs),
+  ModifyTime: nanoTime(modifyTimeMs),
 });
 
 const metadata = (variable: Omit<VariableData, 'items'>): GoObject =>
@@ -62,14 +82,18 @@ const metadata = (variable: Omit<VariableData, 'items'>): GoObject =>
 /** The variable's items as a map, with its metadata as methods. */
 function itemsOf(variable: VariableData | undefined): GoMap {
   const { items = {} } = variable ?? {};
-  const names = Object.keys(items).toSorted();
+  const names = Object.keys(items).toSorted(compareBytes);
   const texts = names.map((name) => items[name] ?? '');
   const parts = (): GoFunctions => ({
     Metadata: goFunction([], () => (variable === undefined ? null : metadata(variable))),
     Parent: goFunction([], () =>
       variable === undefined
         ? null
-        : new GoObject('*dependency.NomadVariable', { ...metadataFields(variable), Items: map }),
+        : new GoObject(
+            '*dependency.NomadVariable',
+            { ...metadataFields(variable), Items: map },
+            { methods: { Metadata: goFunction([], () => metadata(variable)) } },
+          ),
     ),
   });
   const item = (name: string, value: string): GoObject =>
@@ -82,7 +106,7 @@ function itemsOf(variable: VariableData | undefined): GoMap {
     { valueType: 'dependency.NomadVarItem' },
     new Map<string, GoValue>(names.map((name) => [name, item(name, items[name] ?? '')])),
     {
-      type: 'dependency.NomadVarItems',
+      type: '*dependency.NomadVarItems',
       missing: item('', ''),
       methods: {
         ...parts(),

@@ -1,17 +1,20 @@
+import { parseGoInt } from '@steppe/values';
 import { printValue } from '../../values/format-value.js';
 import { basedInteger, isInt64 } from '../../values/based-integer.js';
 import { parseGoFloat } from '../../values/parse-float.js';
 import { GoInteger, GoList, integerOf, type GoValue } from '../../values/go-value.js';
-import { asNumber } from '../../values/json-number.js';
+import { JsonNumber } from '../../values/json-number.js';
+
+const MIN_INT64 = -(2n ** 63n);
 
 export const int64 = (value: bigint): GoInteger => new GoInteger('int64', BigInt.asIntN(64, value));
 
 /** Converts anything to an integer; non-numeric values become 0. */
 export function integerFrom(given: GoValue): bigint {
-  const value = asNumber(given);
+  const value = given instanceof JsonNumber ? given.text : given;
   const integer = integerOf(value);
-  if (integer !== undefined) return integer;
-  if (typeof value === 'number') return BigInt.asIntN(64, Number.isFinite(value) ? BigInt(Math.trunc(value)) : 0n);
+  if (integer !== undefined) return BigInt.asIntN(64, integer);
+  if (typeof value === 'number') return Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : MIN_INT64;
   if (typeof value === 'boolean') return value ? 1n : 0n;
   if (typeof value !== 'string') return 0n;
   const [, whole] = /^([-+]?\d*)\.\d*$/.exec(value) ?? [];
@@ -19,15 +22,23 @@ export function integerFrom(given: GoValue): bigint {
   return isInt64(parsed) ? parsed : 0n;
 }
 
+/** Parses decimal digits to the nearest `int64`; other strings become 0. */
+export function decimalInteger(text: string): bigint {
+  if (!/^[-+]?\d+$/.test(text)) return 0n;
+  return parseGoInt(text.replace(/^([-+]?)0+(?=\d)/, '$1')) ?? (text.startsWith('-') ? MIN_INT64 : -MIN_INT64 - 1n);
+}
+
 /** Converts anything to a float; non-numeric values become 0. */
 export function floatFrom(given: GoValue): number {
-  const value = asNumber(given);
+  const value = given instanceof JsonNumber ? given.text : given;
   const integer = integerOf(value);
   if (integer !== undefined) return Number(integer);
   if (typeof value === 'number') return value;
   if (typeof value === 'boolean') return value ? 1 : 0;
-  const parsed = typeof value === 'string' ? parseGoFloat(value) : undefined;
-  return parsed ?? 0;
+  if (typeof value !== 'string') return 0;
+  const parsed = parseGoFloat(value) ?? 0;
+  // Digits that overflow are an error, unlike `inf`.
+  return Number.isFinite(parsed) || !/\d/.test(value) ? parsed : 0;
 }
 
 /** Converts anything to a string. */

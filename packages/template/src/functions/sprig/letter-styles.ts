@@ -2,13 +2,16 @@ import { lowerCase, upperCase } from '@steppe/values';
 
 /** `first_name` becomes `FirstName`. */
 export const pascalCase = (text: string): string =>
-  text.replace(/(?<![-_\s])([-_\s]*)([^-_\s]+)/gu, (_, gap: string, word: string, at: number) => {
-    const [first = '', ...rest] = word;
-    // The rest of `NAME` is lowercased, but `firstNAME` keeps its capitals.
-    const capitals = /^\p{Lu}/u.test(word) ? (/^\p{Lu}*/u.exec(rest.join(''))?.[0] ?? '') : '';
-    const kept = rest.join('').slice(capitals.length);
-    return `${at === 0 ? gap : gap.slice(1)}${upperCase(first)}${lowerCase(capitals)}${kept}`;
-  });
+  text.replace(
+    /(?<![-_\p{White_Space}])([-_\p{White_Space}]*)([^-_\p{White_Space}]+)/gu,
+    (_, gap: string, word: string, at: number) => {
+      const [first = '', ...rest] = word;
+      // The rest of `NAME` is lowercased, but `firstNAME` keeps its capitals.
+      const capitals = /^\p{Lu}/u.test(word) ? (/^\p{Lu}*/u.exec(rest.join(''))?.[0] ?? '') : '';
+      const kept = rest.join('').slice(capitals.length);
+      return `${at === 0 ? gap : gap.slice(0, -1)}${upperCase(first)}${lowerCase(capitals)}${kept}`;
+    },
+  );
 
 type Kind = 'gap' | 'sign' | 'capitals' | 'letters' | 'digits' | 'other';
 
@@ -20,13 +23,13 @@ interface Token {
 const CASELESS = '\\p{Script=Han}\\p{Script=Hiragana}\\p{Script=Katakana}\\p{Script=Hangul}';
 const SMALL = `(?![${CASELESS}\\p{Lu}])\\p{L}`;
 const WORDS: readonly (readonly [Kind, RegExp])[] = [
-  ['gap', /[-_\s]+/uy],
+  ['gap', /[-_\p{White_Space}]+/uy],
   ['sign', /(?:(?![-_])\p{P})+/uy],
   // `HTTPServer` has the words `HTTP` and `Server`.
   ['capitals', new RegExp(`\\p{Lu}+(?=\\p{Lu}${SMALL})|\\p{Lu}{2,}|\\p{Lu}(?:${SMALL})*`, 'uy')],
   ['letters', new RegExp(`(?:${SMALL})+`, 'uy')],
   ['digits', /\p{N}+/uy],
-  ['other', new RegExp(`(?:(?!${SMALL})[^-_\\s\\p{P}\\p{N}\\p{Lu}])+`, 'uy')],
+  ['other', new RegExp(`(?:(?!${SMALL})[^-_\\p{White_Space}\\p{P}\\p{N}\\p{Lu}])+`, 'uy')],
 ];
 
 function* tokensOf(text: string): Generator<Token> {
@@ -52,7 +55,7 @@ export function separateWords(text: string, separator: string): string {
   const isWord = (token: Token | undefined): boolean =>
     token !== undefined && token.kind !== 'gap' && token.kind !== 'sign';
   const write = ({ kind, text: word }: Token): void => {
-    if (kind === 'gap') written.push(word.replace(/[-_\s]/gu, separator));
+    if (kind === 'gap') written.push(word.replace(/[-_\p{White_Space}]/gu, separator));
     else written.push(kind === 'capitals' ? lowerCase(word) : word);
   };
   let n = 0;

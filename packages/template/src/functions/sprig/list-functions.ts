@@ -1,6 +1,6 @@
 import { compareBytes } from '@steppe/values';
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
-import { anyList, GoList, textList, type GoFunction, type GoValue } from '../../values/go-value.js';
+import { anyList, GoList, nilIfEmpty, textList, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { checkCount } from '../../values/string-builder.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';
@@ -14,12 +14,14 @@ const newList = (items: readonly GoValue[]): GoList => {
   return anyList(items);
 };
 
+const NIL = nilIfEmpty(anyList([]));
+
 const append = goFunction(['list', 'interface {}'], ({ items }, value) => newList([...items, value]));
 const prepend = goFunction(['list', 'interface {}'], ({ items }, value) => newList([value, ...items]));
 const first = ofItems((items) => items[0] ?? null);
 const last = ofItems((items) => items.at(-1) ?? null);
-const rest = ofItems((items) => anyList(items.slice(1)));
-const initial = ofItems((items) => anyList(items.slice(0, -1)));
+const rest = ofItems((items) => (items.length === 0 ? NIL : anyList(items.slice(1))));
+const initial = ofItems((items) => (items.length === 0 ? NIL : anyList(items.slice(0, -1))));
 const reverse = ofItems((items) => anyList(items.toReversed()));
 const compact = ofItems((items) => anyList(items.filter(isTrue)));
 const uniq = ofItems((items) => {
@@ -90,6 +92,6 @@ export const SPRIG_LISTS: GoFunctions = {
   mustSlice: slice,
   chunk,
   mustChunk: chunk,
-  concat: goVariadic([], 'list', (...lists) => newList(lists.flatMap(({ items }) => items))),
-  sortAlpha: goFunction(['interface {}'], (value) => textList(textsFrom(value).toSorted(compareBytes))),
+  concat: goVariadic([], 'list', (...lists) => nilIfEmpty(newList(lists.flatMap(({ items }) => items)))),
+  sortAlpha: goFunction(['interface {}'], (value) => textList(textsFrom(value ?? '<nil>').toSorted(compareBytes))),
 };

@@ -1,7 +1,7 @@
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
 import { GoList, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { checkCount } from '../../values/string-builder.js';
-import { floatFrom, int64, integerFrom, textFrom } from './casts.js';
+import { decimalInteger, floatFrom, int64, integerFrom, textFrom } from './casts.js';
 
 /** A decimal number: `digits` times ten to the power of `-places`. */
 interface Decimal {
@@ -74,9 +74,7 @@ const maximum = fold((a, b) => (b > a ? b : a));
 
 /** Sprig's number functions. They also accept strings. */
 export const SPRIG_NUMBERS: GoFunctions = {
-  atoi: goFunction(['string'], (text) =>
-    /^[-+]?\d+$/.test(text) ? integerFrom(text.replace(/^([-+]?)0+(?=\d)/, '$1')) : 0n,
-  ),
+  atoi: goFunction(['string'], decimalInteger),
   int: convert(integerFrom),
   int64: convert((value) => int64(integerFrom(value))),
   float64: convert(floatFrom),

@@ -1,6 +1,6 @@
 import { compilePattern } from '@steppe/values';
 import { goFunction, type GoFunctions } from '../../values/go-function.js';
-import { textList } from '../../values/go-value.js';
+import { nilIfEmpty, textList } from '../../values/go-value.js';
 import { compiled } from '../texts.js';
 
 /** @param limit - maximum number of results; negative means all */
@@ -31,7 +31,7 @@ function split(expression: string, text: string, limit: bigint): readonly string
 const match = goFunction(['string', 'string'], (expression, text) => compiled(expression).test(text));
 const find = goFunction(['string', 'string'], (expression, text) => findAll(expression, text, 1n)[0] ?? '');
 const all = goFunction(['string', 'string', 'int'], (expression, text, limit) =>
-  textList(findAll(expression, text, limit)),
+  nilIfEmpty(textList(findAll(expression, text, limit))),
 );
 const replace = goFunction(['string', 'string', 'string'], (expression, text, replacement) =>
   compiled(expression).replaceAll(text, replacement),

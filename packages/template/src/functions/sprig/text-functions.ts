@@ -1,8 +1,9 @@
-import { capitalize, goQuote, lowerCase, trimCharacters, trimSpace, upperCase } from '@steppe/values';
+import { capitalize, lowerCase, trimCharacters, trimSpace, upperCase } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../values/bytes.js';
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
 import { anyList, textList, textMap, type GoFunction, type GoValue } from '../../values/go-value.js';
+import { quoteText } from '../../values/quote-text.js';
 import { joinTexts, repeatText, replaceText, splitText, withoutPrefix, withoutSuffix } from '../texts.js';
 import { indexFrom, textFrom, textsFrom } from './casts.js';
 import { pascalCase, separateWords } from './letter-styles.js';
@@ -107,7 +108,7 @@ export const SPRIG_TEXTS: GoFunctions = {
   contains: compare((text, part) => text.includes(part)),
   hasPrefix: compare((text, part) => text.startsWith(part)),
   hasSuffix: compare((text, part) => text.endsWith(part)),
-  quote: goVariadic([], 'interface {}', (...values) => textsOf(values).map(goQuote).join(' ')),
+  quote: goVariadic([], 'interface {}', (...values) => textsOf(values).map(quoteText).join(' ')),
   squote: goVariadic([], 'interface {}', (...values) =>
     textsOf(values)
       .map((text) => `'${text}'`)
@@ -133,15 +134,16 @@ export const SPRIG_TEXTS: GoFunctions = {
 };
 
 /**
- * Wraps text at spaces.
+ * Wraps text at spaces. The width counts bytes.
  * @param options - `breaksWords`: also breaks words that are longer than a line
  */
 function wrapText(
-  text: string,
+  given: string,
   width: number,
   lineEnd: string,
   { breaksWords }: { readonly breaksWords: boolean },
 ): string {
+  const text = bytesFromText(given).toString('latin1');
   const size = Math.max(width, 1);
   const lines: string[] = [];
   let at = 0;
@@ -162,5 +164,8 @@ function wrapText(
       at = next + 1;
     }
   }
-  return joinTexts([...lines, text.slice(at)], lineEnd);
+  return joinTexts(
+    [...lines, text.slice(at)].map((line) => textFromBytes(Buffer.from(line, 'latin1'))),
+    lineEnd,
+  );
 }

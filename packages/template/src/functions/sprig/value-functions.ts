@@ -1,20 +1,19 @@
 import { decodeBase64, formatGoDuration, parseGoDuration } from '@steppe/values';
+import { parseJson } from '../../formats/json-parse.js';
 import { jsonText } from '../../formats/json-text.js';
 import { bytesFromText, textFromBytes } from '../../values/bytes.js';
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
 import { GoInteger, GoList, GoMap, GoObject, typeName, type GoFunction, type GoValue } from '../../values/go-value.js';
 import { JsonNumber } from '../../values/json-number.js';
-import { fromJson } from '../../values/json-value.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';
-import { integerFrom } from './casts.js';
+import { decimalInteger, integerFrom } from './casts.js';
 
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 const json = (style: Parameters<typeof jsonText>[1] = {}): GoFunction =>
   goFunction(['interface {}'], (value) => jsonText(value, style));
 const [toJson, toPrettyJson, toRawJson] = [json(), json({ indent: 2 }), json({ isRaw: true })];
-const parseJson = (text: string): GoValue => fromJson(JSON.parse(text));
 
 const kindOf = (value: GoValue): string => {
   if (value === undefined || value === null) return 'invalid';
@@ -88,7 +87,14 @@ export const SPRIG_VALUES: GoFunctions = {
   b64dec: goFunction(['string'], (text) => decoded(decodeBase64(text), 64)),
   b32enc: goFunction(['string'], (text) => encodeBase32(bytesFromText(text))),
   b32dec: goFunction(['string'], (text) => decoded(decodeBase32(text), 32)),
-  duration: goFunction(['interface {}'], (seconds) => formatGoDuration(integerFrom(seconds) * 1_000_000_000n)),
+  duration: goFunction(['interface {}'], (seconds) =>
+    formatGoDuration(
+      BigInt.asIntN(
+        64,
+        (typeof seconds === 'string' ? decimalInteger(seconds) : integerFrom(seconds)) * 1_000_000_000n,
+      ),
+    ),
+  ),
   durationRound: goFunction(['interface {}'], (duration) =>
     roughDuration(typeof duration === 'string' ? durationFrom(duration) : integerFrom(duration)),
   ),
