@@ -26,16 +26,24 @@ export async function fillCluster(agent: ApiClient): Promise<void> {
   for (const [Path, Items] of Object.entries(variables)) await agent.put(`/v1/var/${Path}`, { Path, Items });
   const service = { Provider: 'nomad', PortLabel: 'http', Address: '127.0.0.9' };
   const group = {
-    Networks: [{ ReservedPorts: [{ Label: 'http', Value: 18_080 }] }],
+    Networks: [
+      {
+        ReservedPorts: [
+          { Label: 'http', Value: 18_080 },
+          { Label: 'admin', Value: 18_081 },
+        ],
+      },
+    ],
     Services: [
       { ...service, Name: 'web', Tags: ['b', '😀', '\uffee', 'a', 'x.y=1'] },
       { ...service, Name: 'bare' },
+      { ...service, Name: 'bare', PortLabel: 'admin' },
     ],
   };
   await agent.put('/v1/jobs', { Job: jobSpec('services', { group }) });
   await eventually(async () => {
-    for (const name of ['web', 'bare']) {
-      if ((await agent.json<unknown[]>(`/v1/service/${name}`)).length === 0)
+    for (const [name, count] of Object.entries({ web: 1, bare: 2 })) {
+      if ((await agent.json<unknown[]>(`/v1/service/${name}`)).length < count)
         throw new Error(`${name} is not registered`);
     }
   });
@@ -43,7 +51,7 @@ export async function fillCluster(agent: ApiClient): Promise<void> {
 
 /** IDs, indexes and times differ between the agents. */
 const NO_IDS = 'regexReplaceAll "[0-9a-f]{8}-[0-9a-f-]{27}" "ID"';
-const NO_NUMBERS = 'print | regexReplaceAll "[0-9][0-9.]*" "0"';
+const NO_NUMBERS = 'print | regexReplaceAll " [-+][0-9]{4} .+" " ZONE" | regexReplaceAll "[0-9][0-9.]*" "0"';
 
 const METADATA =
   pipelines(`. ; .Namespace ; .Path ; .CreateIndex ; .ModifyIndex ; .CreateTime ; .ModifyTime ; .ModifyTime.Time

@@ -10,7 +10,7 @@ export const FAILS = '(fails)';
 
 const SEPARATOR = '\n~~next case~~';
 
-export interface Both<T> {
+interface Both<T> {
   readonly nomad: T;
   readonly steppe: T;
 }

@@ -157,6 +157,9 @@ const OTHERS = pipelines(String.raw`
   with sprig_semver "v1.2.3-a+b" }}{{ println .Major .Minor .Patch .Prerelease .Metadata .Original (.Compare .) }}{{ end
   sprig_semverCompare "^1.2 || 3.x" "1.9.0" ; sprig_urlParse "https://u:p@example.test:8/a%20b?q=1#f"
   sprig_urlParse "https://u:p@example.test:8/a%20b?q=1#f" | sprig_urlJoin
+  file (print (env "NOMAD_SECRETS_DIR") "/vault_token") | sprig_trunc 4 ; printf "%.0e %.1g %.2g %.0f %.2f" 2.5 0.25 125.0 0.5 1.005
+  with sprig_semver "v1.2.3-a+b" }}{{ println .IncMajor .IncMinor .IncPatch (.Equal .) (.LessThan .) (.GreaterThan .) }}{{ end
+  printf "%#08x % d %.0d|%+q %#x" 255 1 0 'é' "" ; printf "%#04o %#o % 05d" 8 0 1 ; sprig_round -2.5 0 ; sprig_maxf 1 "2" ; sprig_untilStep 0 0 1 | toJSON
   sprig_repeat 500000 "é😀" | toJSON | parseJSON | base64Encode | base64Decode | sha256Hex
   print (sprig_repeat 500 "[") (sprig_repeat 500 "]") | parseJSON | toJSON | len`);
 

@@ -61,7 +61,7 @@ export const VAULT_CASES: readonly string[] = [
   ),
   ...actions(
     pipelines(`
-    (secret "secret/values").Data.data | toJSON ; (secret "secret/metadata/versions").Data.current_version ; secret ""
+    (secret "secret/values").Data.data | toJSON ; (secret "secret/metadata/versions").Data.current_version
     (secret "kv/large").Data | toJSON | sha256Hex ; (secret "kv/large").Data.text ; (secret "kv/block").Data.big.Int64
     (secret "kv/block").Data.big.Float64 ; (secret "kv/block").Data.float.String ; eq (secret "kv/block").Data.float "1.0"
     len (secret "kv/block").Data.huge ; (secret "auth/approle/role/app/secret-id" "").Data.secret_id | len

@@ -62,7 +62,8 @@ export class TaskApiCalls implements TaskApi {
     const chunks: Uint8Array[] = [];
     for await (const chunk of body) chunks.push(chunk);
     const index = Number(headers['X-Nomad-Index'] ?? 0);
-    return { status, index, body: Buffer.concat(chunks).toString('utf8') };
+    const isFiltered = headers['X-Steppe-Filtered'] === 'true';
+    return { status, index, body: Buffer.concat(chunks).toString('utf8'), ...(isFiltered && { isFiltered }) };
   }
 
   onDidRestore(listener: () => void): () => void {

@@ -74,7 +74,13 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     );
     const redact = lockFilter(request, acl);
     const shown = shownAs(page, (row) => encodeVariable(redact(variableMetadata(row))));
-    return jsonList(request, read, shown);
+    const reply = await jsonList(request, read, shown);
+    if (workload === undefined || common.prefix === '' || namespace === '*') return reply;
+    // Only the permissions decide, because the header must not reveal that hidden variables exist.
+    const isListable = [common.prefix, `${common.prefix}/`].some((path) =>
+      mayList({ namespace, path, claim: workload }),
+    );
+    return isListable ? reply : { ...reply, headers: { ...reply.headers, 'X-Steppe-Filtered': 'true' } };
   }
 
   async read(request: ApiRequest): Promise<Reply> {

@@ -1,15 +1,25 @@
-import { hookFailure, TASK_EVENTS, type Variables } from '@steppe/client';
+import { hookFailure, TASK_EVENTS, type TaskHookContext, type Variables } from '@steppe/client';
 import { parseEnvFile, textFromBytes } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
 import type { TemplateFile } from './template-file.js';
 
-/** The variables in the files with `env`. @throws CLIENT_HOOK_FAILED */
-export function envVariables(files: readonly TemplateFile[]): Variables {
+/**
+ * The variables in the files with `env`.
+ * @param starting - the task, unless it is already running
+ * @throws CLIENT_HOOK_FAILED
+ */
+export function envVariables(files: readonly TemplateFile[], starting?: Pick<TaskHookContext, 'note'>): Variables {
   let variables: Variables = {};
   for (const { block, content } of files) {
     if (!block.env || content === undefined) continue;
     try {
-      variables = { ...variables, ...parseEnvFile(textFromBytes(content)) };
+      // An earlier release may have started the task in spite of bytes that are not UTF-8.
+      const text = starting === undefined ? Buffer.from(content).toString() : textFromBytes(content);
+      const lines: number[] = [];
+      variables = { ...variables, ...parseEnvFile(text, (line) => lines.push(line)) };
+      if (lines.length === 0) continue;
+      const place = `Line ${lines[0]} of env template "${block.destination}"`;
+      starting?.note(TASK_EVENTS.template(`${place} loses quotes or the text after a #; quote the value with toJSON`));
     } catch (error) {
       const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
       const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);

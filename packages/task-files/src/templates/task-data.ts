@@ -1,4 +1,4 @@
-import type { TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS, type TaskApiReply, type TaskHookContext } from '@steppe/client';
 import type { CatchUp, Staleness, StoredSecret } from '@steppe/extension/internal';
 import { Deferred, sleep, type Clock } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
@@ -66,6 +66,8 @@ interface Followed<Reader> {
 const FILE_POLL_MS = 2_000;
 /** From this many first reads on, a template waits for them instead of being rendered after each one. */
 const MANY_LOADING = 32;
+/** More would displace the other events of the task. */
+const MAX_FILTER_WARNINGS = 3;
 
 /**
  * The dependencies of one task's templates. They are fetched in the background, and again whenever they change. The
@@ -80,6 +82,8 @@ export class TaskData<Reader> {
   readonly #calls = new Set<Followed<Reader>>();
   /** Readers whose secrets are renewed, but not watched. */
   readonly #frozen = new Set<Reader>();
+  /** The prefixes of variables that the task has been warned about. */
+  readonly #filtered = new Set<string>();
   #changed = new Deferred<void>();
 
   constructor(deps: TaskDataDeps<Reader>) {
@@ -267,9 +271,20 @@ export class TaskData<Reader> {
       void consul.watch(name, ofConsul, this.#listenerOf(ofConsul, followed, consul.retries), signal);
     } else if (source !== undefined) {
       const listener = this.#listenerOf(source, followed, retries);
-      this.#withToken(followed, () => watchSource(source.url, listener, { ...this.#deps, signal }));
+      const inspect = async ({ isFiltered }: TaskApiReply): Promise<void> => {
+        if (isFiltered === true && request.kind === 'variables') this.#warnOfFilter(request.prefix);
+      };
+      this.#withToken(followed, () => watchSource(source.url, listener, { ...this.#deps, inspect, signal }));
     } else if (request.kind === 'file') void this.#followFile(request.path, followed);
     return followed;
+  }
+
+  #warnOfFilter(prefix: string): void {
+    if (this.#filtered.has(prefix) || this.#filtered.size === MAX_FILTER_WARNINGS) return;
+    this.#filtered.add(prefix);
+    const call = `nomadVarList ${JSON.stringify(prefix.slice(0, 128))}`;
+    const cause = 'no policy of the job grants "list" for all variables below this path';
+    this.#deps.task.note(TASK_EVENTS.template(`ACLs may have filtered ${call}: ${cause}`));
   }
 
   /** Only this data waits for the servers after a restart of the agent, so that leases are renewed without them. */

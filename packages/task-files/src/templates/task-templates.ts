@@ -172,7 +172,7 @@ export class TaskTemplates implements TaskHook {
     await this.#runInGeneration(signal, (either) => this.#replaceStale(either));
     await this.#notices.drop();
     this.#secrets.keep('start');
-    return envVariables(this.#files);
+    return envVariables(this.#files, this.#task);
   }
 
   async resume({ env }: TaskStartContext): Promise<Variables> {

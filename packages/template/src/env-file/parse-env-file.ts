@@ -4,9 +4,10 @@ import { hasRawBytes } from '../values/bytes.js';
 
 /**
  * Parses the environment variables that a template has rendered, one `KEY=value` per line.
+ * @param onLoss - called for each line with a quote or `#` inside an unquoted word, where it is rarely meant as syntax
  * @throws TEMPLATE_ENV_INVALID with the line
  */
-export function parseEnvFile(text: string): Readonly<Record<string, string>> {
+export function parseEnvFile(text: string, onLoss?: (line: number) => void): Readonly<Record<string, string>> {
   const variables = new Map<string, string>();
   for (const [n, line] of text.split('\n').entries()) {
     const source = trimSpace(line);
@@ -14,6 +15,7 @@ export function parseEnvFile(text: string): Readonly<Record<string, string>> {
     try {
       const [key, value] = parseLine(source);
       variables.set(key, value);
+      if (LOSSY.test(source)) onLoss?.(n + 1);
     } catch (error) {
       if (!(error instanceof Problem)) throw error;
       const { message: reason } = error;
@@ -23,6 +25,8 @@ export function parseEnvFile(text: string): Readonly<Record<string, string>> {
   }
   return Object.fromEntries(variables);
 }
+
+const LOSSY = /^[^=]*=(?:#|[^"'#]*[^\s"'#]["'#])/;
 
 class Problem extends Error {}
 

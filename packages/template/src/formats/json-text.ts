@@ -1,5 +1,5 @@
 import { compareBytes, quoteJson } from '@steppe/values';
-import { GoInteger, GoList, GoMap, NilList, typeName, type GoValue } from '../values/go-value.js';
+import { GoInteger, GoList, GoMap, NilList, NilMap, typeName, type GoValue } from '../values/go-value.js';
 import { JsonNumber } from '../values/json-number.js';
 import { quoteWithBytes } from '../values/quote-text.js';
 import { StringBuilder } from '../values/string-builder.js';
@@ -30,7 +30,7 @@ class JsonWriter {
 
   /** @param line - starts a line at the level of the value */
   write(value: GoValue, line: string): void {
-    if (value instanceof NilList) {
+    if (value instanceof NilList || (value instanceof NilMap && value.entries.size === 0)) {
       this.parts.push('null');
     } else if (value instanceof JsonNumber) {
       this.parts.push(value.text);

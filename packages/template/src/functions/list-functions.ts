@@ -15,7 +15,8 @@ function isIn(list: GoValue, wanted: GoValue): boolean {
 
 const comparable = (value: GoValue): string | number | bigint | undefined => {
   if (typeof value === 'string' || typeof value === 'number') return value;
-  return value instanceof JsonNumber ? value.text : integerOf(value);
+  // The prefix is in no string, which a `json.Number` never equals.
+  return value instanceof JsonNumber ? `\ud800${value.text}` : integerOf(value);
 };
 
 /** Defines a function that looks for several values in one list, which comes last. */

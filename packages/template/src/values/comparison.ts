@@ -1,4 +1,4 @@
-import { compareBytes } from '@steppe/values';
+import { bytesFromText } from './bytes.js';
 import { printValue } from './format-value.js';
 import { GoInteger, GoList, GoMap, integerOf, typeName, type GoValue } from './go-value.js';
 import { JsonNumber } from './json-number.js';
@@ -48,6 +48,6 @@ export function isLess(a: GoValue, b: GoValue): boolean {
   if (left.kind !== right.kind) throw incompatible(a, b);
   if (left.kind === 'boolean') throw new Error('invalid type for comparison');
   if (typeof left.value === 'string' && typeof right.value === 'string')
-    return compareBytes(left.value, right.value) < 0;
+    return Buffer.compare(bytesFromText(left.value), bytesFromText(right.value)) < 0;
   return left.value < right.value;
 }

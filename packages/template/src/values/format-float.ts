@@ -9,7 +9,7 @@ export function formatGeneral(value: number, precision: number | undefined): str
   if (!Number.isFinite(value)) return formatSpecial(value);
   if (Object.is(value, -0)) return '-0';
   const places = precision === undefined ? undefined : Math.min(Math.max(precision, 1), 100);
-  const text = places === undefined ? value.toExponential() : value.toExponential(places - 1);
+  const text = places === undefined ? value.toExponential() : toExponential(value, places - 1);
   const [digits = '', exponentText = '0'] = text.split('e');
   const exponent = Number(exponentText);
   const significant = digits.includes('.') ? digits.replace(/\.?(?<!0)0+$/, '') : digits;
@@ -20,7 +20,7 @@ export function formatGeneral(value: number, precision: number | undefined): str
 /** Go's `%e`. */
 export function formatExponent(value: number, precision = 6): string {
   if (!Number.isFinite(value)) return formatSpecial(value);
-  const [digits = '', exponent = '0'] = value.toExponential(Math.min(precision, 100)).split('e');
+  const [digits = '', exponent = '0'] = toExponential(value, Math.min(precision, 100)).split('e');
   return `${digits}e${signedExponent(Number(exponent))}`;
 }
 
@@ -35,6 +35,16 @@ export function formatFixed(value: number, precision = 6): string {
   const isHalf = /^50*$/.test(rest.slice(places));
   if (!isHalf || Number(rounded.at(-1)) % 2 === 0) return rounded;
   return places === 0 ? whole : `${whole}.${rest.slice(0, places)}`;
+}
+
+/** Rounds half to even. */
+function toExponential(value: number, places: number): string {
+  const [digits = '', exponent] = value.toExponential(100).split('e');
+  const end = digits.indexOf('.') + 1 + places;
+  const kept = digits.slice(0, places === 0 ? end - 1 : end);
+  return /^50*$/.test(digits.slice(end)) && Number(kept.at(-1)) % 2 === 0
+    ? `${kept}e${exponent}`
+    : value.toExponential(places);
 }
 
 function formatSpecial(value: number): string {

@@ -4,7 +4,7 @@ import { sortedEntries } from './map-order.js';
 import { StringBuilder } from './string-builder.js';
 
 /** Formats one value that is not a list, a map or a struct. */
-export type FormatScalar = (value: string | boolean | number | bigint | GoInteger) => string;
+export type FormatScalar = (value: string | boolean | number | bigint | GoInteger, type?: string) => string;
 
 const PLAIN: FormatScalar = (value) => {
   if (typeof value === 'number') return formatFloat(value);
@@ -22,7 +22,7 @@ export function formatValue(root: GoValue, scalar: FormatScalar = PLAIN, flag: '
   const write = (value: GoValue): void => {
     if (value === undefined || value === null) return parts.push(isSyntax ? 'interface {}(nil)' : '<nil>');
     if (typeof value !== 'object' || value instanceof GoInteger) return parts.push(scalar(value));
-    if (value instanceof GoObject && value.text !== undefined) return parts.push(scalar(value.text));
+    if (value instanceof GoObject && value.text !== undefined) return parts.push(scalar(value.text, value.type));
     const [open, close] = isSyntax ? [`${typeName(value).replace(/^\*/, '')}{`, '}'] : bracketsOf(value);
     let before = '';
     const writeMember = (label: string, member: GoValue): void => {

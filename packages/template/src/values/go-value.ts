@@ -38,9 +38,6 @@ export class GoList {
 /** A nil slice, which differs from an empty one only in JSON. */
 export class NilList extends GoList {}
 
-export const nilIfEmpty = (list: GoList): GoList =>
-  list.items.length === 0 ? new NilList(list.elementType, []) : list;
-
 /** Members of a value other than its content. */
 export interface GoMembers {
   /** The Go type name, for named types. */
@@ -67,6 +64,13 @@ export class GoMap {
     this.entries = entries;
     this.members = members;
   }
+}
+
+export class NilMap extends GoMap {}
+
+export function nilIfEmpty(value: GoList | GoMap): GoList | GoMap {
+  if (value instanceof GoMap) return value.entries.size === 0 ? new NilMap(value, new Map(), value.members) : value;
+  return value.items.length === 0 ? new NilList(value.elementType, [], value.members) : value;
 }
 
 /** A struct, or a pointer to one. */

@@ -1,9 +1,7 @@
-import { goQuote } from '@steppe/values';
 import { bytesFromText } from './bytes.js';
 import { formatExponent, formatFixed, formatGeneral } from './format-float.js';
 import { formatValue, pointerSign, printValue, type FormatScalar } from './format-value.js';
 import { GoInteger, GoObject, integerOf, typeName, type GoValue } from './go-value.js';
-import { JsonNumber } from './json-number.js';
 import { quoteText } from './quote-text.js';
 
 /** Larger widths and precisions are errors in Go, too. */
@@ -113,10 +111,9 @@ function formatArgument(value: GoValue, directive: Directive): string {
   const { verb } = directive;
   if (verb === 'T') return pad(typeName(value), directive);
   if (value === undefined || value === null) return verb === 'v' ? pad('<nil>', directive) : `%!${verb}(<nil>)`;
-  if (value instanceof JsonNumber && verb !== 'v') return formatOne(value.text, directive, value.type);
   if (value instanceof GoObject && value.json instanceof GoInteger && verb === 'd')
     return formatOne(value.json, directive);
-  if (verb !== 'v') return pointerSign(value) + formatValue(value, (item) => formatOne(item, directive));
+  if (verb !== 'v') return pointerSign(value) + formatValue(value, (item, type) => formatOne(item, directive, type));
   // With this verb, `+` and `#` choose a notation instead of adding signs and prefixes.
   const flag = (['#', '+'] as const).find((each) => directive.flags.has(each));
   const flags = new Set([...directive.flags].filter((each) => each !== '#' && each !== '+'));
@@ -156,11 +153,11 @@ function formatText(value: string, { flags, precision, verb }: Directive): strin
       return text;
     case 'q':
       if (flags.has('#') && !/[`\ufeff\p{Cs}]|(?![\t\x80-\x9f])\p{Cc}/u.test(text)) return `\`${text}\``;
-      return flags.has('+') ? quoteText(text).replace(/\P{ASCII}/gu, escapeCharacter) : quoteText(text);
+      return quote(text, flags);
     case 'x':
     case 'X': {
       const bytes = [...bytesFromText(value)].slice(0, precision).map((byte) => byte.toString(16).padStart(2, '0'));
-      const prefix = flags.has('#') ? '0x' : '';
+      const prefix = flags.has('#') && bytes.length > 0 ? '0x' : '';
       const joined = flags.has(' ') ? bytes.map((byte) => prefix + byte).join(' ') : prefix + bytes.join('');
       return verb === 'X' ? joined.toUpperCase() : joined;
     }
@@ -168,6 +165,9 @@ function formatText(value: string, { flags, precision, verb }: Directive): strin
       return undefined;
   }
 }
+
+const quote = (text: string, flags: ReadonlySet<string>): string =>
+  flags.has('+') ? quoteText(text).replace(/\P{ASCII}/gu, escapeCharacter) : quoteText(text);
 
 function escapeCharacter(character: string): string {
   const digits = (character.codePointAt(0) ?? 0).toString(16);
@@ -184,15 +184,19 @@ const BASES: Readonly<Record<string, { readonly base: number; readonly prefix: s
   X: { base: 16, prefix: '0X' },
 };
 
-function formatInteger(value: bigint, { flags, precision, verb }: Directive): string | undefined {
+function formatInteger(value: bigint, { flags, precision, verb, width = 0 }: Directive): string | undefined {
   if (verb === 'c') return characterOf(value);
-  if (verb === 'q') return `'${goQuote(characterOf(value)).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
+  if (verb === 'q') return `'${quote(characterOf(value), flags).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
   if (verb === 'U') return formatCodePoint(value, flags);
   const kind = BASES[verb];
   if (kind === undefined) return undefined;
   const sign = signOf(value < 0n, flags);
-  const digits = (value < 0n ? -value : value).toString(kind.base).padStart(precision ?? 0, '0');
-  const prefix = flags.has('#') || verb === 'O' ? kind.prefix : '';
+  if (value === 0n && precision === 0) return '';
+  // Zeros fill the width without counting the prefix.
+  const least = precision ?? (flags.has('0') && !flags.has('-') ? width - sign.length : 0);
+  const digits = (value < 0n ? -value : value).toString(kind.base).padStart(least, '0');
+  const hasPrefix = verb === 'o' && digits.startsWith('0');
+  const prefix = (flags.has('#') && !hasPrefix) || verb === 'O' ? kind.prefix : '';
   return `${sign}${prefix}${verb === 'X' ? digits.toUpperCase() : digits}`;
 }
 

@@ -36,3 +36,7 @@ test('the parts of a certificate end with a line break', () => {
   const source = '{{ with pkiCert "a" }}{{ .Cert }}{{ .Data.Key }}{{ .CA }}{{ index .CAChain 1 }}{{ end }}';
   expect(render(source, { data })).toBe('cert\nkey\nca\nroot\n');
 });
+
+test('bytes that JSON would replace are not written to Vault', () => {
+  expect(() => render(String.raw`{{ secret "a" "b=\xff" }}`, {})).toThrow('argument 2 is not valid UTF-8');
+});

@@ -3,7 +3,7 @@ import { isObject } from '@steppe/values/internal';
 import type { TemplateData } from '../../data/data-request.js';
 import { hasRawBytes } from '../../values/bytes.js';
 import { goFunction, goVariadic, type GoFunctions } from '../../values/go-function.js';
-import { GoList, GoMap, GoObject, textList, textMap, type GoValue } from '../../values/go-value.js';
+import { anyMap, GoObject, nilIfEmpty, textList, textMap, type GoValue } from '../../values/go-value.js';
 import { withJsonNumbers } from '../../values/json-number.js';
 import { knownValue } from './known-value.js';
 
@@ -24,7 +24,7 @@ export const secretFunctions = (data: TemplateData): GoFunctions => ({
     return certificateFrom(knownValue(data.read(request), null));
   }),
   secrets: goFunction(['string'], (path) =>
-    textList(path === '' ? [] : knownValue(data.read({ kind: 'secrets', path: trimmed(path) }), [])),
+    nilIfEmpty(textList(path === '' ? [] : knownValue(data.read({ kind: 'secrets', path: trimmed(path) }), []))),
   ),
 });
 
@@ -60,12 +60,12 @@ function secretFrom(response: unknown): GoValue {
     LeaseID: stringOrEmpty(fields['lease_id']),
     LeaseDuration: integerOf(fields['lease_duration']),
     Renewable: fields['renewable'] === true,
-    Data: withJsonNumbers(data ?? {}),
-    Warnings: textList(warnings),
+    Data: data === undefined ? nilIfEmpty(anyMap([])) : withJsonNumbers(data),
+    Warnings: nilIfEmpty(textList(warnings)),
     Auth: auth === undefined ? null : authFrom(auth),
     WrapInfo: wrap === undefined ? null : wrapFrom(wrap),
   };
-  return struct('*dependency.Secret', members, ['Data', 'Warnings']);
+  return new GoObject('*dependency.Secret', members);
 }
 
 /** Converts the response that has issued a certificate; nil until there is one. */
@@ -90,12 +90,12 @@ function authFrom(auth: Fields): GoObject {
   const members = {
     ClientToken: stringOrEmpty(auth['client_token']),
     Accessor: stringOrEmpty(auth['accessor']),
-    Policies: textList(textsOf(auth['policies'])),
-    Metadata: textMap(metadata.map(([key, value]) => [key, stringOrEmpty(value)])),
+    Policies: nilIfEmpty(textList(textsOf(auth['policies']))),
+    Metadata: nilIfEmpty(textMap(metadata.map(([key, value]) => [key, stringOrEmpty(value)]))),
     LeaseDuration: integerOf(auth['lease_duration']),
     Renewable: auth['renewable'] === true,
   };
-  return struct('*dependency.SecretAuth', members, ['Policies', 'Metadata']);
+  return new GoObject('*dependency.SecretAuth', members);
 }
 
 const wrapFrom = (wrap: Fields): GoObject =>
@@ -105,17 +105,6 @@ const wrapFrom = (wrap: Fields): GoObject =>
     CreationTime: stringOrEmpty(wrap['creation_time']),
     WrappedAccessor: stringOrEmpty(wrap['wrapped_accessor']),
   });
-
-/** @param nilIfEmpty - maps and lists that can be read when they are nil, but are encoded as `null` */
-function struct(type: string, fields: Readonly<Record<string, GoValue>>, nilIfEmpty: readonly string[]): GoObject {
-  const encoded = Object.entries(fields).map(
-    ([name, value]) => [name, nilIfEmpty.includes(name) && isEmpty(value) ? null : value] as const,
-  );
-  return new GoObject(type, fields, { json: new GoObject(type, Object.fromEntries(encoded)) });
-}
-
-const isEmpty = (value: GoValue): boolean =>
-  (value instanceof GoList && value.items.length === 0) || (value instanceof GoMap && value.entries.size === 0);
 
 const objectOrUndefined = (value: unknown): Fields | undefined => (isObject(value) ? { ...value } : undefined);
 

@@ -125,6 +125,8 @@ function versionObject(text: string): GoObject {
       return work(compareVersions({ numbers, pre }, parseVersion(other.text)));
     });
   const uint64 = (value: bigint) => goFunction([], () => new GoInteger('uint64', value));
+  const next = (...parts: Numbers) =>
+    goFunction([], () => versionObject(`${text.startsWith('v') ? 'v' : ''}${parts.join('.')}`));
   return new GoObject(
     '*semver.Version',
     {},
@@ -139,6 +141,9 @@ function versionObject(text: string): GoObject {
         Metadata: goFunction([], () => metadata),
         Original: goFunction([], () => text),
         String: goFunction([], () => shown),
+        IncMajor: next(major + 1n, 0n, 0n),
+        IncMinor: next(major, minor + 1n, 0n),
+        IncPatch: next(major, minor, pre === '' ? patch + 1n : patch),
         Compare: compare((order) => BigInt(Math.sign(order))),
         Equal: compare((order) => order === 0),
         LessThan: compare((order) => order < 0),
