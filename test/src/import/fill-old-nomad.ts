@@ -59,6 +59,9 @@ export async function fillOldNomad(nomad: Api, minor: number): Promise<readonly 
   for (const Name of NAMESPACES) await write(nomad, `/v1/namespace/${Name}`, { Name });
   const { reader, byRole } = await fillAcls(nomad);
   if (minor >= 5) await fillAuthMethods(nomad);
+  const api = new ApiClient(nomad.url, nomad.token);
+  // These versions may hide its client secret, so it cannot be imported in full.
+  if (minor >= 8) await api.json('/v1/acl/auth-method/staff', { method: 'DELETE' });
   const Rules = 'node { policy = "deny" }\nnode { policy = "read" }\nunknown { policy = "read" }';
   await write(nomad, '/v1/acl/policy/lax', { Name: 'lax', Rules });
   const lax = await write<typeof reader>(nomad, '/v1/acl/token', { Type: 'client', Policies: ['lax'] });
@@ -67,7 +70,7 @@ export async function fillOldNomad(nomad: Api, minor: number): Promise<readonly 
     Policies: [{ Name: 'lax' }],
   });
   await write(nomad, '/v1/acl/token', { Name: 'idle', Type: 'client', Roles: [{ ID }] });
-  await new ApiClient(nomad.url, nomad.token).json(`/v1/acl/role/${ID}`, { method: 'DELETE' });
+  await api.json(`/v1/acl/role/${ID}`, { method: 'DELETE' });
   const putVariable = (at: number): Promise<unknown> =>
     write(nomad, `/v1/var/app/${at}?namespace=${NAMESPACES[at % 2]}`, { Items: { at: `${at}` } });
   // The first write fails until Nomad has created its root key.

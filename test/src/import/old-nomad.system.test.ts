@@ -58,7 +58,7 @@ skipUnless(
 
   afterAll(() => cluster.stop());
 
-  test('-check names what changes, and the import copies everything but a token without rights', async () => {
+  test('-check names what changes, and the import copies everything but what grants nothing', async () => {
     const checked = await check();
     expect(checked).toEqual({
       code: 0,
@@ -67,7 +67,10 @@ skipUnless(
     expect(checked.text).not.toContain('ignored');
     const copied = await copy();
     expect(copied).toEqual({ code: 0, text: expect.stringContaining(` ${VARIABLES} created`) });
-    expect(linesBelow('Skipped:', copied)).toEqual([expect.stringContaining('(idle): it grants nothing')]);
+    expect(linesBelow('Skipped:', copied)).toEqual([
+      ...(minor >= 8 ? [expect.stringContaining('its auth method was deleted')] : []),
+      expect.stringContaining('(idle): it grants nothing'),
+    ]);
   });
 
   test('settings that Nomad has since replaced are converted', async () => {
@@ -92,7 +95,8 @@ skipUnless(
       /namespace=shop \.TaskGroups\.0\.Constraints/,
     ];
     const lost = differences(await readAll(nomad), await readAll(server)).filter(
-      ({ place, left }) => Boolean(left) && !expected.some((pattern) => pattern.test(place)),
+      ({ place, left }) =>
+        Boolean(Array.isArray(left) ? left.length : left) && !expected.some((pattern) => pattern.test(place)),
     );
     expect(lost).toEqual([]);
   });

@@ -53,7 +53,7 @@ export async function checkRegion(
       // A launched job is a copy of its parent.
       if (job?.ParentID === '') checks.push(jobCheck(job, currentVersionOf(object), Reason));
     },
-  }).finally(() => dryRun.stop());
+  }).finally(() => void dryRun.stop());
   const needs = [
     ...(access === 'management' ? ['ACLs'] : []),
     ...(region === 'global' ? [] : [`the region name ${goQuote(region)}`]),

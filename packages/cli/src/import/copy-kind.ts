@@ -40,7 +40,7 @@ export async function copyKind(source: SourceKind, options: CopyOptions): Promis
   const skipped: KindReport['skipped'][number][] = [];
   const items = readAhead(source.list(nomad), async (listed) => {
     const item = await readItem(listed);
-    const reason = source.skipReason?.(item.object);
+    const reason = item.skipReason?.(item.object);
     if (reason === undefined) return item;
     skipped.push({ name: item.name, reason });
     seen.add(item.key ?? item.name);

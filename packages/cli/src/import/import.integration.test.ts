@@ -79,6 +79,20 @@ test.each([
   expect(result).toMatchObject({ code, out: code === 1 ? '' : '[]\n', error: expect.stringContaining(text) });
 });
 
+test('a binding rule of a deleted auth method is skipped', async () => {
+  const rule = { ID: 'a', AuthMethod: 'staff' };
+  const acls = {
+    'GET /v1/acl/tokens': [],
+    'GET /v1/acl/auth-methods': [],
+    'GET /v1/acl/binding-rules': [rule],
+    'GET /v1/acl/binding-rule/a': rule,
+  };
+  expect(await importing({ ...NOMAD, ...acls })).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('Skipped:\n  binding rule a: it grants nothing'),
+  });
+});
+
 test('a refused token gets advice about the flags for Nomad', async () => {
   const denied = () => ({ status: 403, body: 'Permission denied' });
   const nomad = await start({ 'GET /v1/acl/tokens': denied, 'GET /v1/jobs': denied });

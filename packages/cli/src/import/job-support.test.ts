@@ -36,6 +36,7 @@ test.each([
   ['needs', 'use_client_consul_token', job(template('{{ service "db" }}'))],
   ['needs', 'a smaller job file', job({ User: 'a'.repeat(2_000) })],
   ['changed', 'disconnect.lost_after', job({}, { MaxClientDisconnect: 6e10 })],
+  ['needs', 'vault.default_identity', job({ Vault: { Policies: ['db'] } })],
   ['needs', 'DNS', job({ Env: { DB: 'db.service.consul' } })],
   ['needs', 'host volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'host', Source: 'db' } } })],
 ] as const)('the %s name %s', (field, text, json) => {

@@ -4,6 +4,7 @@ import {
   deliveryProblems,
   DRIVER_SETTINGS,
   jobSizeProblem,
+  lacksVaultIdentity,
   supportFindings,
   unknownFieldWarnings,
   type NomadJob,
@@ -105,6 +106,7 @@ function taskSupport(task: Task): TaskSupport {
     ],
     needs: [
       ...(vault === undefined ? [] : ['Vault, set up for Steppe’s workload identities']),
+      ...(lacksVaultIdentity(task) ? ['vault.default_identity on the servers, before the import'] : []),
       ...(functions.some((each) => CONSUL_FUNCTIONS.test(each)) ? ['Consul, for templates'] : []),
       ...(functions.some((each) => CONSUL_FUNCTIONS.test(each) || SERVICE_FUNCTIONS.has(each))
         ? ['client.template.use_client_consul_token, if Consul has ACLs: without it, templates send no token']

@@ -15,6 +15,8 @@ export interface SourceItem {
   readonly job?: JobStub;
   /** @returns `undefined` if the object has been deleted since it was listed */
   readonly read: () => Promise<unknown>;
+  /** Why the object that was read is not worth copying, if so. */
+  readonly skipReason?: (object: unknown) => string | undefined;
 }
 
 export interface SourceKind {
@@ -23,8 +25,6 @@ export interface SourceKind {
   /** One object, in a sentence. */
   readonly noun: string;
   readonly needsAcls?: boolean;
-  /** Why an object is not worth copying, if so. */
-  readonly skipReason?: (object: unknown) => string | undefined;
   readonly list: (nomad: NomadReader) => AsyncIterable<SourceItem>;
 }
 
@@ -32,9 +32,10 @@ const ALL = { namespace: '*' } as const;
 
 const complete = (name: string, object: unknown): SourceItem => ({ name, read: async () => object });
 
-function grantsNothing(token: unknown): boolean {
+function tokenSkipReason(token: unknown): string | undefined {
   const lacks = (name: string): boolean => !jsonField(jsonField(token, name), 'length');
-  return jsonField(token, 'Type') === 'client' && lacks('Policies') && lacks('Roles');
+  const grantsNothing = jsonField(token, 'Type') === 'client' && lacks('Policies') && lacks('Roles');
+  return grantsNothing ? 'it grants nothing, because its roles were deleted' : undefined;
 }
 
 /** In the order of an import: an object may refer to those of earlier kinds. */
@@ -94,14 +95,18 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     kind: 'acl-tokens',
     title: 'ACL tokens',
     noun: 'token',
-    skipReason: (token) => (grantsNothing(token) ? 'it grants nothing, because its roles were deleted' : undefined),
     needsAcls: true,
     async *list(nomad) {
       for (const token of await nomad.list((api, options) => api.get('/v1/acl/tokens', {}, options))) {
         const { AccessorID: accessor, Name, ExpirationTime } = token;
         if (typeof ExpirationTime === 'string' && Date.parse(ExpirationTime) < Date.now()) continue;
         const read = () => nomad.find((api, options) => api.get('/v1/acl/token/{accessor}', { accessor }, options));
-        yield { name: Name === '' ? accessor : `${accessor} (${Name})`, key: accessor, read };
+        yield {
+          name: Name === '' ? accessor : `${accessor} (${Name})`,
+          key: accessor,
+          read,
+          skipReason: tokenSkipReason,
+        };
       }
     },
   },
@@ -123,9 +128,13 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     noun: 'binding rule',
     needsAcls: true,
     async *list(nomad) {
-      for (const { ID: id } of await nomad.list((api, options) => api.get('/v1/acl/binding-rules', {}, options))) {
+      const rules = await nomad.list((api, options) => api.get('/v1/acl/binding-rules', {}, options));
+      const methods = await nomad.list((api, options) => api.get('/v1/acl/auth-methods', {}, options));
+      for (const { ID: id, AuthMethod } of rules) {
+        const hasMethod = methods.some(({ Name }) => Name === AuthMethod);
+        const reason = hasMethod ? undefined : 'it grants nothing, because its auth method was deleted';
         const read = () => nomad.find((api, options) => api.get('/v1/acl/binding-rule/{id}', { id }, options));
-        yield { name: id, read };
+        yield { name: id, read, skipReason: () => reason };
       }
     },
   },

@@ -74,6 +74,14 @@ describe('a variable', () => {
   });
 });
 
+test.each([
+  ['created', 'node { policy = "read" }\nunknown { policy = "read" }'],
+  ['refused', 'namespace { policy = "read" }'],
+  ['refused', 'namespace "a" { variables { path "/a" { capabilities = ["read"] } } }'],
+])('a policy that only earlier versions of Nomad accept is %s: %s', async (outcome, Rules) => {
+  expect(await region.import('acl-policies', { Name: 'old', Rules })).toMatchObject({ outcome });
+});
+
 describe('a token', () => {
   test('keeps its IDs and an expiry beyond the limit of the region', async () => {
     await region.import('acl-tokens', { ...TOKEN, ExpirationTime: '2036-01-01T00:00:00Z' });
