@@ -54,12 +54,12 @@ test('the command line trusts them for a proxy too', async () => {
 });
 
 test('a CA for the command line excludes those of the system', async () => {
-  expect(await ask({ SSL_CERT_DIR: directory, STEPPE_CACERT: tlsFixture('stranger') })).toContain('unable to verify');
+  expect(await ask({ SSL_CERT_DIR: directory, STEPPE_CACERT: tlsFixture('stranger') })).toContain('local issuer');
 });
 
 test('the command line names a file of CAs that it cannot read, but only if it uses TLS', async () => {
   const variables = { SSL_CERT_FILE: tlsFixture('missing') };
-  expect(await ask(variables)).toMatch(/SSL_CERT_FILE: cannot read .*missing\.pem.*unable to verify/s);
+  expect(await ask(variables)).toMatch(/SSL_CERT_FILE: cannot read .*missing\.pem.*local issuer/s);
   expect(await ask({ ...variables, STEPPE_ADDR: `http://127.0.0.1:${server.port}` })).not.toContain('SSL_CERT_FILE');
 });
 

@@ -45,7 +45,7 @@ test.each(['http', 'grpc'] as const)("%s checks trust the system's CAs", async (
   expect(await runCheck(type, TRUSTING, { TLSServerName: 'other.example' })).toContain('does not match');
   expect(await runCheck(type, {}, { TLSSkipVerify: true })).toBe(`nomad: ${type} ok`);
   expect(await runCheck(type, { SSL_CERT_FILE: fixture('missing') })).toMatch(
-    /unable to verify the first certificate.*; SSL_CERT_FILE: cannot read .*missing\.pem/,
+    /unable to get local issuer certificate.*; SSL_CERT_FILE: cannot read .*missing\.pem/,
   );
 });
 
