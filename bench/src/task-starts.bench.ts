@@ -1,8 +1,7 @@
 // Measures what the isolation of tasks costs: the time for many short tasks, beside another build of Steppe.
 import { steppePath } from '@steppe/test/kit';
 import { createTempDirectory, removeDirectory } from '@steppe/testing';
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { prepareBaseline } from './baseline-build.js';
 import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
 import { median, table } from './statistics.js';
 import { runBatch, WITHIN_MS } from './task-jobs.js';
@@ -19,7 +18,6 @@ const CASES: readonly Case[] = [
   { driver: 'exec', tasks: 200, rounds: 5 },
 ];
 const WARM_UP_TASKS = 20;
-const baseline = process.env['STEPPE_BENCH_BASELINE'];
 
 /** @returns seconds, or `Infinity` after a timeout */
 async function timeBatch(agent: ComparedAgent, name: string, tasks: number): Promise<number> {
@@ -60,20 +58,14 @@ async function measure({ driver, tasks, rounds }: Case, builds: readonly string[
 }
 
 export async function run(): Promise<string> {
-  const builds = [steppePath, ...(baseline === undefined ? [] : [join(baseline, 'apps/server/dist/bundle/main.mjs')])];
+  const baseline = prepareBaseline();
   const rows: string[][] = [];
   for (const each of CASES.filter(({ driver }) => driver !== 'exec' || process.getuid?.() === 0)) {
-    const [ours = 0, theirs] = await measure(each, builds);
-    const ratio = ours / (theirs ?? ours);
-    const compared = theirs === undefined ? ['', ''] : [timeCell(theirs), ratio > 0 ? ratio.toFixed(2) : ''];
+    const [ours = 0, theirs = 0] = await measure(each, [steppePath, baseline.main]);
+    const ratio = ours / theirs;
     const name = `${each.tasks} short tasks with \`${each.driver}\`, median of ${each.rounds}`;
-    rows.push([name, timeCell(ours), ...compared]);
+    rows.push([name, timeCell(ours), timeCell(theirs), ratio > 0 ? ratio.toFixed(2) : '']);
   }
-  return `${table(['from registering until all have ended', 'Steppe', 'baseline', 'ratio'], rows)}\n\n${method()}`;
-}
-
-function method(): string {
-  if (baseline === undefined) return 'Without a baseline: `STEPPE_BENCH_BASELINE` names no built checkout.';
-  const { stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: baseline, encoding: 'utf8' });
-  return `The baseline is the build of commit \`${stdout.trim()}\`. Both agents have a data directory, and take turns.`;
+  const method = `The baseline is the build of commit \`${baseline.commit}\`. Both agents have a data directory, and take turns.`;
+  return `${table(['from registering until all have ended', 'Steppe', 'baseline', 'ratio'], rows)}\n\n${method}`;
 }
