@@ -17,6 +17,7 @@ import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';
 
+const FLUSH_WAIT_MS = 1_000;
 const DEFAULT_NAME = 'nomad.log';
 /** Readable by the agent's group only, because logs may contain internal addresses. */
 const MODE = 0o640;
@@ -63,6 +64,7 @@ export class RotatingLogFile implements LogSink {
   readonly #onStatus: LogFileDeps['onStatus'];
   readonly #closing = new Set<Promise<void>>();
   #file: SonicBoom;
+  #fd = -1;
   #written = 0;
   #openedAt = 0;
   #hasRotationFailed = false;
@@ -83,7 +85,7 @@ export class RotatingLogFile implements LogSink {
     try {
       mkdirSync(dirname(this.currentPath), { recursive: true });
       this.#file = this.#open();
-      if (endsMidLine(this.currentPath, this.#written)) this.#file.write('\n');
+      if (endsMidLine(this.currentPath, this.#written)) this.#append('\n');
     } catch (error) {
       const detail = { code: 'LOG_FILE_UNWRITABLE', path: this.currentPath } as const;
       throw logStreamError(detail, `open ${this.currentPath}: ${errorMessage(error)}`, error);
@@ -94,8 +96,7 @@ export class RotatingLogFile implements LogSink {
   write(line: string): void {
     if (this.#closed) return;
     if (this.#isDue()) this.#rotate();
-    this.#written += Buffer.byteLength(line);
-    this.#file.write(line);
+    this.#append(line);
   }
 
   /** Reopens the path after another program has moved the file. Earlier lines stay in the old file. */
@@ -105,7 +106,12 @@ export class RotatingLogFile implements LogSink {
 
   /** Writes buffered lines before returning, for use just before the process exits. */
   flushSync(): void {
-    if (!this.#closed) this.#file.flushSync();
+    if (this.#closed) return;
+    this.#file.flushSync();
+    // The writer skips what it has already passed to the thread pool.
+    const never = new Int32Array(new SharedArrayBuffer(4));
+    for (let ms = 0; ms < FLUSH_WAIT_MS && fstatSync(this.#fd).size < this.#written; ms += 1)
+      Atomics.wait(never, 0, 0, 1);
   }
 
   /** Resolves when all lines are written and the file is closed, or writing has failed. Idempotent. */
@@ -115,6 +121,13 @@ export class RotatingLogFile implements LogSink {
       this.#end(this.#file);
     }
     await Promise.all(this.#closing);
+  }
+
+  #append(text: string): void {
+    const bytes = Buffer.from(text);
+    this.#written += bytes.length;
+    // @ts-expect-error The library's types lack its buffer mode.
+    this.#file.write(bytes);
   }
 
   #isDue(): boolean {
@@ -146,9 +159,11 @@ export class RotatingLogFile implements LogSink {
   #open(): SonicBoom {
     // Opened here instead of by the writer, so that an invalid path fails immediately and the first lines need not wait.
     const fd = openSync(this.currentPath, 'a', MODE);
+    this.#fd = fd;
     this.#written = fstatSync(fd).size;
     this.#openedAt = this.#clock.monotonic();
-    const file = new sonic.SonicBoom({ fd, sync: false, maxLength: MAX_PENDING_BYTES });
+    // In text mode, each write would copy and measure all pending text again.
+    const file = new sonic.SonicBoom({ fd, sync: false, contentMode: 'buffer', maxLength: MAX_PENDING_BYTES });
     const count = (): void => {
       this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'file' });
       this.#onStatus?.(false);

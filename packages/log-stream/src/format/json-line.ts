@@ -1,5 +1,6 @@
-import type { LineFormat, LogRecord } from '../record/log-record.js';
-import { encodeJsonValue, quoteJson, sortBytewise } from './json-value.js';
+import type { LineFormat } from '../record/log-record.js';
+import { encodeJsonValue, quoteJson } from './json-value.js';
+import { KeyLayouts } from './key-layouts.js';
 import type { LocalTime } from './local-time.js';
 
 /**
@@ -7,41 +8,33 @@ import type { LocalTime } from './local-time.js';
  * start with `@`. A field with the name of such a key replaces it, and the last field with a name wins.
  */
 export function jsonFormat(time: LocalTime): LineFormat {
+  const layouts = new KeyLayouts();
   return (record, { location, sequence }) => {
-    const members = ownMembers(record, time, location);
+    const keys = ['@level', '@message', '@timestamp'];
+    const values = [`"${record.level}"`, quoteJson(record.message), `"${time.json(record.time)}"`];
+    const add = (key: string, value: unknown): void => {
+      // No field may imitate the report of a gap.
+      if (sequence !== undefined && key === '@gap') return;
+      values.push(encodeJsonValue(value));
+      keys.push(key);
+    };
+    if (record.name !== '') add('@module', record.name);
+    const caller = location ? record.callSite?.position : undefined;
+    if (caller !== undefined) add('@caller', `${caller.file}:${caller.line}`);
+    const ownCount = keys.length;
     try {
-      const all = new Map(members);
-      for (const [key, value] of record.implied) all.set(key, encodeJsonValue(value));
-      for (const key in record.fields) all.set(key, encodeJsonValue(record.fields[key]));
-      return encodeMembers(addSequenceNumber(all, sequence));
+      for (const [key, value] of record.implied) add(key, value);
+      for (const key in record.fields) add(key, record.fields[key]);
     } catch {
       // Whatever the cause, including a `toJSON` that throws: a log call must not fail because of its values.
-      members.set('@warn', '"logging contained values that don\'t serialize to json"');
-      return encodeMembers(addSequenceNumber(members, sequence));
+      keys.length = ownCount;
+      values.length = ownCount;
+      add('@warn', "logging contained values that don't serialize to json");
     }
+    // It comes last, so that no field replaces it.
+    if (sequence !== undefined) add('@seq', sequence);
+    let line = '';
+    for (const { prefix, position } of layouts.get(keys)) line += `${prefix}${values[position]}`;
+    return `${line}}\n`;
   };
-}
-
-function ownMembers(record: LogRecord, time: LocalTime, location: boolean): Map<string, string> {
-  const members = new Map([
-    ['@level', `"${record.level}"`],
-    ['@message', quoteJson(record.message)],
-    ['@timestamp', `"${time.json(record.time)}"`],
-  ]);
-  if (record.name !== '') members.set('@module', quoteJson(record.name));
-  const position = location ? record.callSite?.position : undefined;
-  if (position !== undefined) members.set('@caller', quoteJson(`${position.file}:${position.line}`));
-  return members;
-}
-
-/** Adds the sequence number last, so that no field can imitate it or the report of a gap. */
-function addSequenceNumber(members: Map<string, string>, sequence: number | undefined): Map<string, string> {
-  if (sequence === undefined) return members;
-  members.delete('@gap');
-  return members.set('@seq', `${sequence}`);
-}
-
-function encodeMembers(members: ReadonlyMap<string, string>): string {
-  const body = sortBytewise([...members.keys()]).map((key) => `${quoteJson(key)}:${members.get(key)}`);
-  return `{${body.join(',')}}\n`;
 }

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/values';
+import { compareBytes, errorMessage } from '@steppe/values';
 import { types } from 'node:util';
 import { isLogDuration } from '../record/log-duration.js';
 import { RenderedValue } from './rendered-value.js';
@@ -14,7 +14,7 @@ export function encodeJsonValue(value: unknown, ancestors: readonly object[] = [
     case 'string':
       return quoteJson(value);
     case 'number':
-      return Number.isFinite(value) ? JSON.stringify(value) : `"${nonFiniteText(value)}"`;
+      return Number.isFinite(value) ? `${value}` : `"${nonFiniteText(value)}"`;
     case 'bigint':
     case 'boolean':
       return `${value}`;
@@ -81,10 +81,5 @@ export function quoteJson(text: string): string {
   );
 }
 
-const BEYOND_ORDER = /[\ud800-\uffff]/;
-
-/** Sorts keys by their UTF-8 bytes, in place. JavaScript's own order differs only for text with surrogates. */
-export function sortBytewise(keys: string[]): string[] {
-  if (!keys.some((key) => BEYOND_ORDER.test(key))) return keys.sort();
-  return keys.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
-}
+/** Sorts keys by their UTF-8 bytes, in place. */
+export const sortBytewise = (keys: string[]): string[] => keys.sort(compareBytes);
