@@ -12,11 +12,16 @@ import { Catalog } from './catalog/catalog.js';
 import type { ServiceSource } from './catalog/service-source.js';
 import { NodeSource } from './nodes/node-source.js';
 import { Responder } from './responder.js';
+import { Forwarder, type Recursor } from './tasks/forwarder.js';
+import { readRecursors } from './tasks/recursors.js';
+import { readLocalSubnets, TaskAddresses } from './tasks/task-addresses.js';
 import { TaskPort } from './tasks/task-port.js';
 import { Listener } from './transport/listener.js';
 import { Zone } from './zone/zone.js';
 
 const RETRY_MS = 5_000;
+/** How long the node's name servers and addresses are taken to be unchanged. */
+const REFRESH_MS = 10_000;
 const PORT_FAULT = 'DNS cannot open the port of dns.address and dns.port; tasks do not need it';
 
 interface NodeAccess {
@@ -40,10 +45,14 @@ export class DnsServer {
   readonly #config: AgentConfig;
   readonly #deps: DnsServerDeps;
   readonly #catalog: Catalog;
-  readonly #zone: Zone;
+  readonly #gateway: DnsGateway;
+  readonly #forwarder: Forwarder;
+  readonly #responder: Responder;
   readonly #taskPort: TaskPort | undefined;
   readonly #unsubscribe: ((() => void) | undefined)[] = [];
   #token: Secret;
+  #recursors: readonly Recursor[] = [];
+  #refresh: Timer | undefined;
   #listener: Listener | undefined;
   #opening: Promise<void> | undefined;
   #retry: Timer | undefined;
@@ -60,10 +69,20 @@ export class DnsServer {
     const catalog = new Catalog(settings.namespaces, { ...deps, source, isDisconnected });
     const options = { ...settings, ttlSeconds: settings.ttlMs / 1_000 };
     this.#catalog = catalog;
-    this.#zone = new Zone(options, { ...deps, catalog });
-    if (client === undefined || !settings.serveTasks) return;
     const { bridgeNetworkName: name, bridgeNetworkSubnet: subnet } = config.client;
     const gateway = new DnsGateway({ name, subnet }, { logger });
+    const taskSubnets = client === undefined ? [] : gateway.taskSubnets();
+    const local = new TaskAddresses(() => [...taskSubnets, ...readLocalSubnets()], deps.clock, REFRESH_MS);
+    this.#gateway = gateway;
+    this.#forwarder = new Forwarder({ ...deps, recursors: () => this.#recursors });
+    this.#responder = new Responder({
+      ...deps,
+      zone: new Zone(options, { ...deps, catalog }),
+      forwarder: this.#forwarder,
+      isLocal: (address) => address.startsWith('127.') || address === '::1' || local.includes(address),
+      servesTasks: false,
+    });
+    if (client === undefined || !settings.serveTasks) return;
     const stateDir = config.devMode ? undefined : clientDir(config);
     const allocIds = (): readonly string[] => client.allocations().map(({ allocation }) => allocation.id);
     this.#taskPort = new TaskPort(
@@ -74,7 +93,8 @@ export class DnsServer {
 
   /** A port that cannot be opened is a fault, and is tried again. */
   async start(): Promise<void> {
-    this.#opening = this.#open();
+    this.#refresh = this.#deps.clock.setTicker(REFRESH_MS, () => void this.#readRecursors());
+    this.#opening = this.#readRecursors().then(() => this.#open());
     await this.#opening;
     await this.#taskPort?.resume();
   }
@@ -94,6 +114,8 @@ export class DnsServer {
   async stop(): Promise<void> {
     for (const unsubscribe of this.#unsubscribe) unsubscribe?.();
     this.#catalog.stop();
+    this.#forwarder.stop();
+    this.#refresh?.cancel();
     await this.#opening;
     this.#retry?.cancel();
     await Promise.all([this.#listener?.close(), this.#taskPort?.stop()]);
@@ -117,14 +139,18 @@ export class DnsServer {
     });
   }
 
+  async #readRecursors(): Promise<void> {
+    const { recursors } = dnsServerSettings(this.#config);
+    this.#recursors = await readRecursors(recursors, this.#gateway).catch(() => this.#recursors);
+  }
+
   async #open(): Promise<void> {
-    const { clock, logger, metrics } = this.#deps;
+    const { clock, logger } = this.#deps;
     const { address: host, port, namespaces } = dnsServerSettings(this.#config);
-    const responder = new Responder({ zone: this.#zone, metrics });
     try {
       this.#listener = await Listener.open(
         { host, port },
-        { respond: responder.respond.bind(responder), clock, logger },
+        { respond: (message, client) => this.#responder.respond(message, client), clock, logger },
       );
       logger.info('serving DNS', { address: host, port: this.#listener.port, namespaces: namespaces.join() });
     } catch (error) {

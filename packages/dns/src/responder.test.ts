@@ -1,8 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import type { OptAnswer } from 'dns-packet';
+import { SimClock } from '@steppe/runtime/simulation';
+import dnsPacket, { type OptAnswer } from 'dns-packet';
 import { exampleResponder, instance, queryFor, summaryOf } from './testing/example-zone.js';
 import type { Protocol } from './transport/messages.js';
 
+const instances = (length: number) => Array.from({ length }, (_, n) => instance(`10.1.${n >> 8}.${n % 256}`));
 const SERVICES = {
   web: [instance('10.0.0.5', { tags: ['v1', 'a.b'] }), instance('fd00::1', { port: 81, datacenter: 'dc2' })],
   'team/web': [instance('10.0.1.5')],
@@ -13,11 +15,13 @@ const SERVICES = {
   alias: [instance('v1.web.service.consul')],
   loop: [instance('loop.service.consul')],
   odd: [instance('not a name'), instance('fe80::1%eth0'), instance('10.0.0.8', { port: 70_000 })],
-  many: Array.from({ length: 100 }, (_, n) => instance(`10.0.2.${n}`)),
+  many: instances(500),
+  huge: instances(5_000),
   away: undefined,
 };
 const responder = exampleResponder(SERVICES);
-const send = (message: Buffer, protocol: Protocol = 'udp') => responder.respond(message, { address: '::1', protocol });
+const send = (message: Buffer, protocol: Protocol = 'udp') =>
+  responder.respond(message, { address: '::1', protocol, serverAddress: '10.0.0.53' });
 const ask = async (name: string, type?: string) => summaryOf(await send(queryFor(name, type)));
 const edns = (changes: Partial<OptAnswer>) => ({ additionals: [{ type: 'OPT', name: '.', ...changes } as OptAnswer] });
 
@@ -39,6 +43,10 @@ test.each([
   ['outside.service.consul', 'SRV', ['SRV 80 db.example.com']],
   ['mixed.service.consul', 'A', ['A 10.0.0.7']],
   ['alias.service.consul', 'A', ['A 10.0.0.5', 'CNAME v1.web.service.consul']],
+  ['_web._tcp.dc1.consul', 'SRV', ['SRV 80 0a000005.addr.dc1.consul']],
+  ['_web._tcp.team.ns.dc1.dc.consul', 'A', ['A 10.0.1.5']],
+  ['consul', 'NS', ['NS ns.consul']],
+  ['ns.consul', 'A', ['A 10.0.0.53']],
   ['consul', 'SOA', ['SOA']],
 ])('%s %s', async (name, type, expected) => {
   const { rcode, answers, packet } = await ask(name, type);
@@ -53,6 +61,10 @@ test.each([
   ['odd.service.consul', 'SRV', 'NOERROR'],
   ['service.consul', 'A', 'NOERROR'],
   ['_tcp.service.consul', 'A', 'NOERROR'],
+  ['_tcp.dc1.consul', 'A', 'NOERROR'],
+  ['b.web.service.consul', 'A', 'NOERROR'],
+  ['_web._tcp.dc9.consul', 'SRV', 'NXDOMAIN'],
+  ['größe.service.consul', 'A', 'NXDOMAIN'],
   ['dc1.consul', 'NS', 'NOERROR'],
   ['none.service.consul', 'A', 'NXDOMAIN'],
   ['v2.web.service.consul', 'A', 'NXDOMAIN'],
@@ -81,16 +93,79 @@ test('the targets of SRV records resolve, and come with their addresses', async 
   expect(additionals.toSorted()).toEqual(['A 10.0.0.5', 'AAAA fd00::1']);
 });
 
-test('answers are shuffled, and truncated to what the client accepts', async () => {
-  const sizeOf = async (rest: object, protocol?: Protocol) => {
-    const reply = await send(queryFor('many.service.consul', 'A', rest), protocol);
-    const { answers, packet } = summaryOf(reply);
-    return [reply?.length, answers.length, packet.flag_tc];
+test.each([
+  ['::1', 'udp', undefined, 29],
+  ['::1', 'udp', 100, 29],
+  ['::1', 'udp', 4_096, 253],
+  ['::1', 'udp', 65_535, 4_091],
+  ['10.0.0.9', 'udp', 65_535, 509],
+  ['fd00::9', 'udp', 4_096, 253],
+  ['203.0.113.9', 'udp', 65_535, 74],
+  ['2001:db8::9', 'udp', 65_535, 74],
+  ['203.0.113.9', 'tcp', 512, 4_091],
+] as const)('%s over %s with the EDNS size %s gets %i addresses', async (address, protocol, udpPayloadSize, count) => {
+  const query = queryFor('huge.service.consul', 'A', udpPayloadSize === undefined ? {} : edns({ udpPayloadSize }));
+  const reply = await responder.respond(query, { address, protocol });
+  const { answers, packet } = summaryOf(reply);
+  expect([new Set(answers).size, reply?.length, packet.flag_tc]).toEqual([
+    count,
+    query.length + 16 * count,
+    protocol === 'udp',
+  ]);
+});
+
+test.each([
+  ['Web.Service.Consul', 'AAAA', 28],
+  ['twice.service.consul', 'SRV', 2 * 44 + 16],
+  ['alias.service.consul', 'A', 21 + 16],
+  ['none.service.CONSUL', 'A', 50],
+  // Pointers reach only the first 372 targets.
+  ['many.service.consul', 'SRV', 500 * 44 + 372 * 16 + 128 * 25],
+])('the names in the records of %s %s are compressed', async (name, type, bytes) => {
+  const query = queryFor(name, type);
+  expect((await send(query, 'tcp'))?.length).toBe(query.length + bytes);
+});
+
+test('each target of a large service has its address, but missing addresses are no truncation', async () => {
+  const { answers, packet } = summaryOf(await send(queryFor('many.service.consul', 'SRV'), 'tcp'));
+  expect(packet.additionals?.map(({ name }) => `SRV 80 ${name}`)).toEqual(answers);
+  const tight = summaryOf(await send(queryFor('many.service.consul', 'SRV', edns({ udpPayloadSize: 22_048 }))));
+  expect([tight.answers.length, tight.additionals, tight.packet.flag_tc]).toEqual([500, ['OPT'], false]);
+});
+
+test('truncated addresses are a random sample', async () => {
+  const sample = async () => (await ask('many.service.consul')).answers.toSorted();
+  expect(await sample()).not.toEqual(await sample());
+});
+
+test('a client keeps its truncated SRV records, in random order, while other instances change', async () => {
+  const services = { web: instances(100) };
+  const changing = exampleResponder(services);
+  const from = async (address: string) =>
+    summaryOf(await changing.respond(queryFor('web.service.consul', 'SRV'), { address, protocol: 'udp' }));
+  const { answers, packet } = await from('10.0.0.1');
+  expect([answers.length, packet.flag_tc]).toEqual([10, true]);
+  services.web = instances(101).toReversed();
+  const later = (await from('10.0.0.1')).answers;
+  expect(later).not.toEqual(answers);
+  expect(later.toSorted()).toEqual(answers.toSorted());
+  expect((await from('10.0.0.2')).answers.toSorted()).not.toEqual(answers.toSorted());
+  services.web = instances(1);
+  expect((await from('10.0.0.1')).answers).toHaveLength(1);
+});
+
+test('the port of the agent returns a bare alias if the recursors are silent', async () => {
+  const clock = new SimClock();
+  const forwarder = {
+    forward: async () => undefined,
+    resolveAddresses: () => new Promise<undefined>(() => void clock.advance(3_000)),
   };
-  expect(await sizeOf({})).toEqual([492, 13, true]);
-  expect(await sizeOf(edns({ udpPayloadSize: 4_096 }))).toEqual([1_203, 33, true]);
-  expect(await sizeOf({}, 'tcp')).toEqual([3_537, 100, false]);
-  expect((await ask('many.service.consul')).answers).not.toEqual((await ask('many.service.consul')).answers);
+  const query = queryFor('outside.service.consul', 'A', { flags: dnsPacket.RECURSION_DESIRED });
+  const reply = await exampleResponder(SERVICES, { clock, forwarder }).respond(query, {
+    address: '::1',
+    protocol: 'udp',
+  });
+  expect(summaryOf(reply)).toMatchObject({ rcode: 'NOERROR', answers: ['CNAME db.example.com'] });
 });
 
 test('replies get no reply, and malformed queries an error', async () => {
@@ -108,7 +183,8 @@ test('replies get no reply, and malformed queries an error', async () => {
 describe('on the port for tasks', () => {
   const upstream = queryFor('example.com', 'A', { type: 'response' });
   const forTasks = exampleResponder(SERVICES, {
-    includes: (address) => address === '172.26.64.2',
+    servesTasks: true,
+    isLocal: (address) => address === '172.26.64.2',
     forwarder: {
       forward: async () => upstream,
       resolveAddresses: async ({ name }) => [{ name, type: 'A', data: '192.0.2.1' }],

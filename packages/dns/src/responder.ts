@@ -1,24 +1,34 @@
-import type { Metrics } from '@steppe/runtime';
+import type { Clock, Metrics, Random } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { Question } from 'dns-packet';
+import { hostname } from 'node:os';
 import { DNS_METRICS } from './metrics.js';
 import type { Forwarder } from './tasks/forwarder.js';
 import type { Client } from './transport/listener.js';
-import { decodeQuery, encodeReply, type Query, type Resolution } from './transport/messages.js';
+import { decodeQuery, encodeReply, wantsRecursion, type Query, type Resolution } from './transport/messages.js';
+import { recordSetOf } from './transport/records.js';
+import { maxReplyBytes } from './transport/reply-size.js';
 import type { Zone } from './zone/zone.js';
+
+/** Enough to ask a second recursor, and less than resolvers wait. */
+const ALIAS_MS = 3_000;
 
 export interface ResponderDeps {
   readonly zone: Zone;
   readonly metrics: Pick<Metrics, 'incrCounter'>;
-  /** Only on the port for tasks, which refuses all other clients, and resolves all names. */
-  readonly tasks?: {
-    readonly includes: (address: string) => boolean;
-    readonly forwarder: Pick<Forwarder, 'forward' | 'resolveAddresses'>;
-  };
+  readonly forwarder: Pick<Forwarder, 'forward' | 'resolveAddresses'>;
+  /** Whether an address belongs to this machine or one of its tasks. */
+  readonly isLocal: (address: string) => boolean;
+  /** The port for tasks refuses clients that are not local, and resolves all names. */
+  readonly servesTasks: boolean;
+  readonly clock: Clock;
+  readonly random: Random;
 }
 
 /** Turns a message into its reply. */
 export class Responder {
   readonly #deps: ResponderDeps;
+  readonly #hostname = hostname();
 
   constructor(deps: ResponderDeps) {
     this.#deps = deps;
@@ -26,15 +36,15 @@ export class Responder {
 
   /** @returns `undefined` for a message that is not a query */
   async respond(message: Buffer, client: Client): Promise<Buffer | undefined> {
-    const { zone, tasks, metrics } = this.#deps;
+    const { zone, forwarder, isLocal, servesTasks, metrics } = this.#deps;
     const query = decodeQuery(message);
     if (query === undefined) {
       metrics.incrCounter(DNS_METRICS.dropped);
       return undefined;
     }
-    if (tasks?.includes(client.address) === false) return this.#reply(query, { rcode: 'REFUSED' }, client);
-    if (tasks !== undefined && query.name !== undefined && zone.domainOf(query.name) === undefined) {
-      const reply = await tasks.forwarder.forward(message, client);
+    if (servesTasks && !isLocal(client.address)) return this.#reply(query, { rcode: 'REFUSED' }, client);
+    if (servesTasks && query.name !== undefined && zone.domainOf(query.name) === undefined) {
+      const reply = await forwarder.forward(message, client);
       if (reply === undefined) return this.#reply(query, { rcode: 'SERVFAIL' }, client);
       metrics.incrCounter(DNS_METRICS.forwarded);
       return reply;
@@ -42,23 +52,36 @@ export class Responder {
     const { question, problem } = query;
     if (question === undefined || problem !== undefined)
       return this.#reply(query, { rcode: problem ?? 'FORMERR' }, client);
-    return this.#reply(query, await this.#resolve(question, client), client);
+    const resolution = await zone.resolve(question, client.serverAddress);
+    const { outsideName: name } = resolution;
+    if (name === undefined || !(servesTasks || wantsRecursion(query))) return this.#reply(query, resolution, client);
+    return this.#reply(query, await this.#followAlias(resolution, { name, type: question.type }, client), client);
   }
 
-  /** The resolvers of C libraries do not follow aliases themselves. */
-  async #resolve(question: Question, client: Client): Promise<Resolution> {
-    const { zone, tasks } = this.#deps;
-    const resolution = await zone.resolve(question);
-    const { outsideName: name, answers = [] } = resolution;
-    if (name === undefined || tasks === undefined) return resolution;
-    const rest = await tasks.forwarder.resolveAddresses({ name, type: question.type }, client);
-    return rest === undefined ? { rcode: 'SERVFAIL' } : { ...resolution, answers: [...answers, ...rest] };
+  /** C libraries and dnsmasq do not follow aliases themselves. */
+  async #followAlias(alias: Resolution, target: Question, client: Client): Promise<Resolution> {
+    const { forwarder, servesTasks, clock } = this.#deps;
+    const asking = forwarder.resolveAddresses(target, client);
+    const rest = await (servesTasks
+      ? asking
+      : raceDeadline({ clock, timeoutMs: ALIAS_MS }, () => asking).catch(() => undefined));
+    // A client of the agent's port may be a resolver that can follow the alias.
+    if (rest === undefined) return servesTasks ? { rcode: 'SERVFAIL' } : alias;
+    return { ...alias, answers: [...(alias.answers ?? []), ...rest.map(recordSetOf)] };
   }
 
-  #reply(query: Query, resolution: Resolution, { protocol }: Client): Buffer {
-    const { metrics, tasks } = this.#deps;
+  #reply(query: Query, resolution: Resolution, client: Client): Buffer {
+    const { metrics, servesTasks, random } = this.#deps;
     const { rcode } = resolution;
+    const isLocal = this.#deps.isLocal(client.address);
     metrics.incrCounter(DNS_METRICS.answered, 1, { rcode });
-    return encodeReply(query, resolution, { protocol, recurses: tasks !== undefined && rcode !== 'REFUSED' });
+    return encodeReply(query, resolution, {
+      protocol: client.protocol,
+      recurses: servesTasks && rcode !== 'REFUSED',
+      maxBytes: maxReplyBytes(client, query.udpBytes, isLocal),
+      // Local addresses repeat on every machine, whereas a remote client should get the same records from every agent.
+      clientKey: isLocal ? this.#hostname + client.address : client.address,
+      random,
+    });
   }
 }

@@ -18,13 +18,13 @@ test.each([
   expect(dnsProblem(withSettings(defaultAgentConfig(), { dns }))?.[1]).toBe(problem);
 });
 
-test('recursors have port 53 by default, and are only for tasks', () => {
+test('recursors have port 53 by default, and need no tasks', () => {
   expect(['10.0.0.2', '[fd00::2]:54'].map(parseRecursor)).toEqual([
     { host: '10.0.0.2', port: 53 },
     { host: 'fd00::2', port: 54 },
   ]);
   const config = withSettings(defaultAgentConfig(), { dns: { enabled: true, recursors: ['10.0.0.2'] } });
-  expect(dnsWarnings(config)).toEqual([expect.stringContaining('dns.recursors has no effect')]);
+  expect(dnsWarnings(config)).toEqual([]);
 });
 
 test('a configuration that was built in code may lack the blocks', () => {

@@ -34,7 +34,7 @@ export function dnsProblem(config: AgentConfig): readonly [key: string, message:
 }
 
 export function dnsWarnings(config: AgentConfig): readonly string[] {
-  const { enabled, token, nodeNamespaces, recursors, serveTasks } = dnsServerSettings(config);
+  const { enabled, token, nodeNamespaces } = dnsServerSettings(config);
   const warnings: string[] = [];
   if (!config.server.enabled && nodeNamespaces.length > 0) {
     warnings.push('WARNING: dns.node_namespaces has no effect on a client agent: set it on the servers');
@@ -42,9 +42,6 @@ export function dnsWarnings(config: AgentConfig): readonly string[] {
   if (!enabled) return warnings;
   if (config.server.enabled && !token.isEmpty) {
     warnings.push('WARNING: dns.token has no effect on a server, which reads services from its own state');
-  }
-  if (recursors.length > 0 && !(serveTasks && config.client.enabled)) {
-    warnings.push('WARNING: dns.recursors has no effect: only the queries of tasks are forwarded');
   }
   return warnings;
 }

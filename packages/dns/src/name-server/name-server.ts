@@ -1,6 +1,7 @@
 import { silentLogger, type Clock, type Random } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { LRUCache } from '@steppe/values/internal';
 import type { Instance } from '../catalog/service-source.js';
 import { Responder } from '../responder.js';
 import { Forwarder } from '../tasks/forwarder.js';
@@ -12,6 +13,8 @@ import { ServiceCopy } from './service-copy.js';
 
 /** How long a lookup waits for the agent, if the copy has the service and if it does not. */
 const AGENT_WAIT_MS = { known: 250, unknown: 4_500 };
+/** Measured as JSON. */
+const MAX_RECENT_BYTES = 2 * 2 ** 20;
 
 interface NameServerDeps {
   readonly clock: Clock;
@@ -19,6 +22,7 @@ interface NameServerDeps {
 }
 
 type Found = readonly Instance[] | undefined;
+type AgentReply = Extract<FromAgent, { kind: 'found' }>;
 
 /** Answers the queries of tasks. It asks the agent for services, and uses its own copy when the agent cannot answer. */
 export class NameServer {
@@ -26,7 +30,12 @@ export class NameServer {
   readonly #copy = new ServiceCopy();
   readonly #forwarder: Forwarder;
   readonly #queue = new SerialQueue();
-  readonly #lookups = new Map<number, (found?: Found) => void>();
+  readonly #lookups = new Map<number, (reply?: AgentReply) => void>();
+  /** The current agent's last replies, so that it need not send a large service for each query. */
+  readonly #recent = new LRUCache<string, AgentReply>({
+    maxSize: MAX_RECENT_BYTES,
+    sizeCalculation: (reply) => JSON.stringify(reply).length,
+  });
   #lastId = 0;
   #send: ((message: ToAgent) => void) | undefined;
   #settings: NameServerSettings | undefined;
@@ -41,13 +50,14 @@ export class NameServer {
   /** @param send - reaches the current agent; `undefined` while there is none */
   setAgent(send: ((message: ToAgent) => void) | undefined): void {
     this.#send = send;
+    this.#recent.clear();
     for (const finish of this.#lookups.values()) finish();
   }
 
   receive(message: FromAgent): void {
     if (message.kind === 'names') this.#copy.setNames(message.namespace, message.names);
     else if (message.kind === 'service') this.#copy.setService(message.namespace, message);
-    else if (message.kind === 'found') this.#lookups.get(message.id)?.(message.instances);
+    else if (message.kind === 'found') this.#lookups.get(message.id)?.(message);
     else if (message.kind === 'listen') {
       void this.#queue
         .run(() => this.#listen(message.settings))
@@ -73,9 +83,12 @@ export class NameServer {
     this.#settings = settings;
     const addresses = new TaskAddresses(() => [...settings.subnets, ...readLocalSubnets()], clock);
     this.#responder = new Responder({
+      ...this.#deps,
       zone: new Zone(settings, { ...this.#deps, catalog: { lookup: (name, only) => this.#lookUp(name, only) } }),
       metrics: { incrCounter: (metric, _, labels) => this.#send?.({ kind: 'count', metric, labels }) },
-      tasks: { includes: (address) => addresses.includes(address), forwarder: this.#forwarder },
+      forwarder: this.#forwarder,
+      isLocal: (address) => addresses.includes(address),
+      servesTasks: true,
     });
     this.#listener ??= await Listener.open(settings, {
       respond: async (message, client) => this.#responder?.respond(message, client),
@@ -89,15 +102,19 @@ export class NameServer {
     const copied = (): Found => this.#copy.lookup(name, namespaces ?? []);
     if (this.#send === undefined) return copied();
     const id = (this.#lastId += 1);
+    const key = `${only ?? ''}.${name}`;
+    const recent = this.#recent.get(key);
     return new Promise((resolve) => {
-      const finish = (found?: Found): void => {
+      const finish = (reply?: AgentReply): void => {
         timer.cancel();
         this.#lookups.delete(id);
-        resolve(found ?? copied());
+        if (reply?.instances !== undefined && reply.instances.length > 0) this.#recent.set(key, reply);
+        const isUnchanged = reply?.version !== undefined && reply.version === recent?.version;
+        resolve((isUnchanged ? recent : reply)?.instances ?? copied());
       };
       const timer = this.#deps.clock.setTimer(AGENT_WAIT_MS[copied() === undefined ? 'unknown' : 'known'], finish);
       this.#lookups.set(id, finish);
-      this.#send?.({ kind: 'lookup', id, name, namespace: only });
+      this.#send?.({ kind: 'lookup', id, name, namespace: only, version: recent?.version });
     });
   }
 }

@@ -29,7 +29,13 @@ export const FROM_AGENT = v.variant('kind', [
   v.object({ kind: v.literal('listen'), settings: SETTINGS }),
   v.object({ kind: v.literal('names'), namespace: v.string(), names: v.optional(TEXTS) }),
   v.object({ kind: v.literal('service'), namespace: v.string(), name: v.string(), instances: INSTANCES }),
-  v.object({ kind: v.literal('found'), id: v.number(), instances: v.optional(INSTANCES) }),
+  // It has no instances if they are unknown, or still have the version that the lookup has named.
+  v.object({
+    kind: v.literal('found'),
+    id: v.number(),
+    version: v.optional(v.number()),
+    instances: v.optional(INSTANCES),
+  }),
   v.object({ kind: v.literal('allocations'), ids: TEXTS }),
   // The agent stops, and starts no further task.
   v.object({ kind: v.literal('stopping') }),
@@ -38,7 +44,13 @@ export const FROM_AGENT = v.variant('kind', [
 export const TO_AGENT = v.variant('kind', [
   v.object({ kind: v.literal('listening'), error: v.optional(v.string()) }),
   // Answered with `found`.
-  v.object({ kind: v.literal('lookup'), id: v.number(), name: v.string(), namespace: v.optional(v.string()) }),
+  v.object({
+    kind: v.literal('lookup'),
+    id: v.number(),
+    name: v.string(),
+    namespace: v.optional(v.string()),
+    version: v.optional(v.number()),
+  }),
   v.object({ kind: v.literal('count'), metric: v.string(), labels: v.optional(v.record(v.string(), v.string())) }),
 ]);
 
@@ -67,5 +79,11 @@ export function receiveMessages<T>(
 
 export function sendMessage(socket: Socket, message: FromAgent | ToAgent): void {
   if (socket.writableLength > MAX_UNREAD_BYTES) socket.destroy();
-  else if (socket.writable) socket.write(jsonLine(message));
+  if (!socket.writable) return;
+  // The messages for a burst of queries share one system call.
+  if (socket.writableCorked === 0) {
+    socket.cork();
+    setImmediate(() => socket.uncork());
+  }
+  socket.write(jsonLine(message));
 }

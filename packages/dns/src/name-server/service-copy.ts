@@ -32,6 +32,8 @@ export class ServiceCopy implements CatalogMirror {
       const names = this.#names.get(namespace);
       if (names === undefined) return undefined;
       const found = names.get(name)?.map((spelling) => this.#instances.get(`${namespace}/${spelling}`));
+      // The zone reuses its records as long as it gets the same list.
+      if (found?.length === 1) return found[0];
       if (found !== undefined) return found.every((each) => each !== undefined) ? found.flat() : undefined;
     }
     return [];

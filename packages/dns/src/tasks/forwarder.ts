@@ -6,7 +6,8 @@ import { on, once } from 'node:events';
 import { connect, isIPv6 } from 'node:net';
 import { framed, readMessages } from '../transport/framing.js';
 import type { Client } from '../transport/listener.js';
-import { decodePacket, isReplyTo, isServerFailure } from '../transport/messages.js';
+import { decodePacket, isReplyTo, isServerFailure, isTruncated } from '../transport/messages.js';
+import { isHostName } from '../transport/records.js';
 
 /** Before the next recursor is asked. The last one has the time that resolvers wait. */
 const ATTEMPT_MS = 2_000;
@@ -27,7 +28,7 @@ export interface ForwarderDeps {
 }
 
 /**
- * Passes the queries of tasks to the node's recursors. It has no cache, so one task cannot affect the answers that
+ * Passes queries to the node's recursors. It has no cache, so one task cannot affect the answers that
  * another gets, and each query has a source port of its own.
  */
 export class Forwarder {
@@ -58,12 +59,16 @@ export class Forwarder {
   }
 
   /** The address records of a name, with the aliases that lead to them; `undefined` if no recursor knows. */
-  async resolveAddresses(question: Question, client: Client): Promise<readonly Answer[] | undefined> {
+  async resolveAddresses(question: Question, { address }: Client): Promise<readonly Answer[] | undefined> {
     const id = Math.floor(this.#deps.random.next() * 0x1_0000);
     const query = dnsPacket.encode({ type: 'query', id, flags: dnsPacket.RECURSION_DESIRED, questions: [question] });
-    const reply = await this.forward(query, client);
+    let reply = await this.forward(query, { address, protocol: 'udp' });
+    if (reply !== undefined && isTruncated(reply)) reply = await this.forward(query, { address, protocol: 'tcp' });
     if (reply === undefined || isServerFailure(reply)) return undefined;
-    return decodePacket(reply)?.answers?.filter(({ type }) => type === question.type || type === 'CNAME');
+    return decodePacket(reply)?.answers?.filter(
+      (record) =>
+        isHostName(record.name) && (record.type === 'CNAME' ? isHostName(record.data) : record.type === question.type),
+    );
   }
 
   stop(): void {
@@ -73,7 +78,9 @@ export class Forwarder {
 
   async #askInTurn(query: Buffer, ask: typeof askByUdp): Promise<Buffer | undefined> {
     const { clock, recursors } = this.#deps;
-    const ordered = recursors().toSorted((a, b) => Number(b === this.#preferred) - Number(a === this.#preferred));
+    const isPreferred = ({ host, port }: Recursor): boolean =>
+      host === this.#preferred?.host && port === this.#preferred.port;
+    const ordered = recursors().toSorted((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)));
     let failure: Buffer | undefined;
     for (const recursor of ordered) {
       if (this.#isStopped) break;

@@ -1,6 +1,8 @@
 import type { Clock } from '@steppe/runtime';
-import { BlockList } from 'node:net';
+import { LRUCache } from '@steppe/values/internal';
+import { BlockList, isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { readMachineAddresses } from '../transport/machine-addresses.js';
 
 /** The default networks of Docker, and of Podman with netavark and with CNI. */
 const ENGINE_BRIDGES: ReadonlySet<string> = new Set(['docker0', 'podman0', 'cni-podman0']);
@@ -13,26 +15,37 @@ const MAX_AGE_MS = 10_000;
 export class TaskAddresses {
   readonly #subnets: () => readonly string[];
   readonly #clock: Clock;
+  readonly #minRefreshMs: number;
+  /** A check of the list costs as much as the rest of a query. */
+  readonly #checked = new LRUCache<string, boolean>({ max: 1_024 });
   #list = new BlockList();
   #readMs = Number.NEGATIVE_INFINITY;
 
   /** @param subnets - IPv4, in CIDR notation; engines create their networks at any time */
-  constructor(subnets: () => readonly string[], clock: Clock) {
+  constructor(subnets: () => readonly string[], clock: Clock, minRefreshMs = MIN_REFRESH_MS) {
+    this.#minRefreshMs = minRefreshMs;
     this.#subnets = subnets;
     this.#clock = clock;
   }
 
   includes(address: string): boolean {
     const nowMs = this.#clock.monotonic();
-    const isKnown = this.#list.check(address);
-    if (nowMs - this.#readMs < (isKnown ? MAX_AGE_MS : MIN_REFRESH_MS)) return isKnown;
+    const isKnown = this.#check(address);
+    if (nowMs - this.#readMs < (isKnown ? MAX_AGE_MS : this.#minRefreshMs)) return isKnown;
     this.#readMs = nowMs;
     this.#list = new BlockList();
     for (const subnet of this.#subnets()) {
       const [network = '', bits] = subnet.split('/');
       this.#list.addSubnet(network, Number(bits));
     }
-    return this.#list.check(address);
+    this.#checked.clear();
+    return this.#check(address);
+  }
+
+  #check(address: string): boolean {
+    const isIncluded = this.#checked.get(address) ?? this.#list.check(address);
+    this.#checked.set(address, isIncluded);
+    return isIncluded;
   }
 }
 
@@ -40,9 +53,11 @@ export class TaskAddresses {
  * The IPv4 subnets that the default networks of container engines have now, and the node's own addresses. Tasks in the
  * node's network get one of those, because the bridge's subnet is masqueraded.
  */
-export const readLocalSubnets = (): readonly string[] =>
-  Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
-    addresses
-      .filter(({ family }) => family === 'IPv4')
-      .map(({ address, cidr }) => (ENGINE_BRIDGES.has(name) && cidr !== null ? cidr : `${address}/32`)),
-  );
+export const readLocalSubnets = (): readonly string[] => [
+  ...readMachineAddresses()
+    .filter(isIPv4)
+    .map((address) => `${address}/32`),
+  ...Object.entries(networkInterfaces())
+    .flatMap(([name, addresses = []]) => (ENGINE_BRIDGES.has(name) ? addresses : []))
+    .flatMap(({ family, cidr }) => (family === 'IPv4' && cidr !== null ? [cidr] : [])),
+];

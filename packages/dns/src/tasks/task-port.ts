@@ -1,18 +1,17 @@
 import type { DnsGateway } from '@steppe/client/internal';
-import { parseRecursor } from '@steppe/config/internal';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Catalog } from '../catalog/catalog.js';
+import { versionOf } from '../catalog/versions.js';
 import { nameServerConnector, type NameServerLink } from '../name-server/link.js';
 import type { NameServerSettings, ToAgent } from '../name-server/protocol.js';
+import { readRecursors } from './recursors.js';
 
 /** `resolv.conf` cannot name another. */
 const PORT = 53;
 const RECONCILE_MS = 10_000;
 const REPLY_MS = 5_000;
-/** As in the C library. */
-const MAX_NODE_SERVERS = 3;
 const FAULT = 'tasks cannot resolve services';
 const REMEDY = `run the agent as root with the program ip, and keep port ${PORT} of its bridge free; or set dns.serve_tasks = false`;
 
@@ -107,8 +106,7 @@ export class TaskPort {
   async #readSettings(): Promise<NameServerSettings> {
     const { gateway } = this.#deps;
     const { recursors: configured, domains, namespaces, ttlSeconds } = this.#options;
-    const servers = configured.length > 0 ? configured : (await gateway.readNodeServers()).slice(0, MAX_NODE_SERVERS);
-    const recursors = servers.flatMap((server) => parseRecursor(server) ?? []);
+    const recursors = await readRecursors(configured, gateway);
     return {
       host: gateway.address,
       port: PORT,
@@ -140,12 +138,18 @@ export class TaskPort {
     const { catalog, metrics } = this.#deps;
     if (message.kind === 'listening') this.#onListening?.(message.error);
     else if (message.kind === 'count') metrics.incrCounter(message.metric, 1, message.labels);
-    else
-      this.#link?.send({
+    else {
+      // A name server that is started meanwhile uses the same ids for other lookups.
+      const link = this.#link;
+      const found = await catalog.lookup(message.name, message.namespace);
+      const version = found && versionOf(found);
+      link?.send({
         kind: 'found',
         id: message.id,
-        instances: await catalog.lookup(message.name, message.namespace),
+        version,
+        instances: version === message.version ? undefined : found,
       });
+    }
   }
 
   #handleClose(): void {

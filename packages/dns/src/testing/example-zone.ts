@@ -16,7 +16,7 @@ export const instance = (address: string, changes: Partial<Instance> = {}): Inst
 /** @param services - by name, or by `namespace/name`; `undefined` for one that the agent cannot read */
 export function exampleResponder(
   services: Readonly<Record<string, readonly Instance[] | undefined>>,
-  tasks?: ResponderDeps['tasks'],
+  changes: Partial<ResponderDeps> = {},
 ): Responder {
   const lookup = async (name: string, namespace?: string): Promise<readonly Instance[] | undefined> => {
     const key = namespace === undefined ? name : `${namespace}/${name}`;
@@ -24,7 +24,15 @@ export function exampleResponder(
   };
   const deps = { catalog: { lookup }, clock: new SimClock(), random: new SeededRandom(1) };
   const zone = new Zone({ domains: ['consul', 'Nomad.'], ttlSeconds: 5 }, deps);
-  return new Responder({ zone, metrics: noMetrics, ...(tasks && { tasks }) });
+  return new Responder({
+    ...deps,
+    zone,
+    metrics: noMetrics,
+    forwarder: { forward: async () => undefined, resolveAddresses: async () => undefined },
+    isLocal: (address) => address === '::1',
+    servesTasks: false,
+    ...changes,
+  });
 }
 
 export const queryFor = (name: string, type = 'A', rest: Packet = {}): Buffer =>

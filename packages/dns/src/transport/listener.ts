@@ -1,12 +1,13 @@
 import type { Clock, Logger } from '@steppe/runtime';
 import { FairQuota } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dgram';
+import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, isIPv6, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { framed, readMessages } from './framing.js';
 import type { Protocol } from './messages.js';
+import { UdpSockets } from './udp-sockets.js';
 
 const MAX_QUERY_BYTES = 4_096;
 /** For a client to send a whole query and take its reply. */
@@ -20,6 +21,8 @@ const MAX_PENDING_PER_CLIENT = 1_024;
 export interface Client {
   readonly address: string;
   readonly protocol: Protocol;
+  /** The address that the client has asked. */
+  readonly serverAddress?: string;
 }
 
 export interface ListenerDeps {
@@ -32,7 +35,7 @@ export interface ListenerDeps {
 /** One address and port, over UDP and TCP. */
 export class Listener {
   readonly #deps: ListenerDeps;
-  readonly #udp: UdpSocket;
+  readonly #udp: UdpSockets;
   readonly #tcp: Server;
   readonly #connections = new Set<Socket>();
   readonly #quota = new FairQuota(CONNECTIONS);
@@ -42,10 +45,10 @@ export class Listener {
 
   private constructor(host: string, deps: ListenerDeps) {
     this.#deps = deps;
-    this.#udp = createSocket(isIPv6(host) ? 'udp6' : 'udp4', (message, from) => void this.#receive(message, from));
+    this.#udp = new UdpSockets(host, { ...deps, receive: (...datagram) => void this.#receive(...datagram) });
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => void this.#serve(socket));
-    // Errors of single packets and connections, such as EMFILE, must not end the agent.
-    for (const each of [this.#udp, this.#tcp]) each.on('error', (error: Error) => this.#note(error));
+    // Errors of single connections, such as EMFILE, must not end the agent.
+    this.#tcp.on('error', (error: Error) => this.#note(error));
   }
 
   /** Rejects with the system's error if a port cannot be opened. */
@@ -56,9 +59,7 @@ export class Listener {
     const listener = new Listener(host, deps);
     try {
       await once(listener.#tcp.listen({ host, port }), 'listening');
-      const bound = once(listener.#udp, 'listening');
-      listener.#udp.bind({ address: host, port: listener.port });
-      await bound;
+      await listener.#udp.open(listener.port);
       return listener;
     } catch (error) {
       await listener.close();
@@ -75,20 +76,22 @@ export class Listener {
     if (this.#isClosed) return;
     this.#isClosed = true;
     for (const socket of this.#connections) socket.destroy();
-    await Promise.all([
-      new Promise((resolve) => void this.#tcp.close(resolve)),
-      new Promise<void>((resolve) => void this.#udp.close(resolve)),
-    ]);
+    await Promise.all([new Promise((resolve) => void this.#tcp.close(resolve)), this.#udp.close()]);
   }
 
-  async #receive(message: Buffer, { address, port }: RemoteInfo): Promise<void> {
-    const isBusy = this.#pending + this.#udp.getSendQueueCount() >= MAX_PENDING_DATAGRAMS;
+  async #receive(
+    message: Buffer,
+    { address, port }: RemoteInfo,
+    socket: UdpSocket,
+    serverAddress: string,
+  ): Promise<void> {
+    const isBusy = this.#pending + socket.getSendQueueCount() >= MAX_PENDING_DATAGRAMS;
     const isGreedy = (this.#pendingByClient.get(address) ?? 0) >= MAX_PENDING_PER_CLIENT;
     if (isBusy || isGreedy || message.length > MAX_QUERY_BYTES) return;
     this.#countPending(address, 1);
     try {
-      const reply = await this.#deps.respond(message, { address, protocol: 'udp' });
-      if (reply !== undefined && !this.#isClosed) this.#udp.send(reply, port, address);
+      const reply = await this.#deps.respond(message, { address, protocol: 'udp', serverAddress });
+      if (reply !== undefined && !this.#isClosed) socket.send(reply, port, address);
     } catch (error) {
       this.#note(error);
     } finally {
@@ -98,7 +101,8 @@ export class Listener {
 
   async #serve(socket: Socket): Promise<void> {
     const { clock, respond } = this.#deps;
-    const address = socket.remoteAddress ?? '';
+    const address = unmapped(socket.remoteAddress);
+    const serverAddress = unmapped(socket.localAddress);
     socket.on('error', () => socket.destroy());
     this.#connections.add(socket);
     const share = this.#quota.open(address, () => socket.destroy());
@@ -106,7 +110,7 @@ export class Listener {
     let deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
     try {
       for await (const message of readMessages(socket, MAX_QUERY_BYTES)) {
-        const reply = await respond(message, { address, protocol: 'tcp' });
+        const reply = await respond(message, { address, protocol: 'tcp', serverAddress });
         if (reply === undefined || socket.destroyed) break;
         await new Promise((resolve) => void socket.write(framed(reply), resolve));
         deadline.cancel();
@@ -137,3 +141,6 @@ export class Listener {
     this.#deps.logger.debug('DNS exchange failed', { error: errorMessage(error) });
   }
 }
+
+/** A socket on `::` reports IPv4 addresses in the form of IPv6. */
+const unmapped = (address = ''): string => (address.includes('.') ? address.replace('::ffff:', '') : address);

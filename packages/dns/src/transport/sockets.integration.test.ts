@@ -35,7 +35,7 @@ async function connected(address: Recursor): Promise<Socket> {
 const closed = (socket: Socket): Promise<unknown> => new Promise((resolve) => socket.resume().once('close', resolve));
 
 const forwarderTo = (...recursors: readonly Recursor[]): Forwarder =>
-  new Forwarder({ recursors: () => recursors, clock, random: new SeededRandom(1) });
+  new Forwarder({ recursors: () => structuredClone(recursors), clock, random: new SeededRandom(1) });
 
 test('a TCP client may send several queries, in any pieces, and then close its side', async () => {
   const socket = await connected(await listen());
@@ -116,6 +116,14 @@ test('a silent recursor delays only the first query', async () => {
   expect(summaryOf(await first).rcode).toBe('NOERROR');
   const records = await forwarder.resolveAddresses({ name: 'web.service.consul', type: 'A' }, client);
   expect([records, asked]).toMatchObject([[{ data: '10.0.0.5' }], 1]);
+});
+
+test('the addresses of an alias are read over TCP if they do not fit a datagram', async () => {
+  const large = exampleResponder({ web: Array.from({ length: 100 }, (_, n) => instance(`10.0.0.${n}`)) });
+  const forwarder = forwarderTo(await listen(large.respond.bind(large)));
+  expect(
+    await forwarder.resolveAddresses({ name: 'web.service.consul', type: 'A' }, { address: 'task', protocol: 'udp' }),
+  ).toHaveLength(100);
 });
 
 test('one task cannot take all sockets of the forwarder', async () => {

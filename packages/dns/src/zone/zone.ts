@@ -1,12 +1,13 @@
-import { isIP } from 'node:net';
 import type { Clock, Random } from '@steppe/runtime';
-import type { Answer, Question } from 'dns-packet';
+import { LRUCache } from '@steppe/values/internal';
+import type { Question } from 'dns-packet';
 import type { Catalog } from '../catalog/catalog.js';
-import type { Instance } from '../catalog/service-source.js';
+import { versionOf } from '../catalog/versions.js';
 import type { Resolution } from '../transport/messages.js';
+import { recordSetOf, type EncodedRecord, type RecordSet } from '../transport/records.js';
+import { addressRecords, serviceRecords, type ServiceRecords } from './service-records.js';
 
-/** More than fit into a UDP reply. Bounds the work for one query over TCP. */
-const MAX_RECORDS = 256;
+const MAX_CACHED_RECORDS = 32_768;
 /** Services may have the name of another as their address. */
 const MAX_ALIASES = 3;
 
@@ -14,11 +15,11 @@ const MAX_ALIASES = 3;
 const SERVICE = /^(.+)\.service(?:\.([^.]+)|(?:\.([^.]+)\.ns)?(?:\.([^.]+)\.dc)?)$/;
 /** RFC 2782: `_NAME._TAG`. */
 const SRV_SUBJECT = /^_([^.]+)\._([^.]+)$/;
+/** That form needs no `service` before the datacenter or namespace. */
+const SHORT_SERVICE = /^((?:_[^.]+\.)?_[^.]+)(?:\.([^.]+)|(?:\.([^.]+)\.ns)?(?:\.([^.]+)\.dc)?)$/;
 const ADDRESS = /^([0-9a-f]{8}|[0-9a-f]{32})\.addr(?:\.[^.]+)?$/;
 /** Resolvers that minimize their queries (RFC 9156) ask for these first, and would stop at NXDOMAIN. */
-const BRANCH = /^(?:(?:_[^.]+\.)?service|addr)(?:\.|$)|^[^.]+$|^[^.]+\.(?:ns|dc)$|^(?:[^.]+\.)?ns\.[^.]+\.dc$/;
-
-const HOST_NAME = /^(?=.{1,253}$)[\w-]{1,63}(?:\.[\w-]{1,63})*$/;
+const BRANCH = /^(?:service|addr)(?:\.|$)|^[^.]+$|^[^.]+\.(?:ns|dc)$|^(?:[^.]+\.)?ns\.[^.]+\.dc$/;
 
 export interface ZoneOptions {
   readonly domains: readonly string[];
@@ -37,6 +38,7 @@ interface Asked {
   readonly name: string;
   readonly type: string;
   readonly domain: string;
+  readonly ttl: number;
   readonly aliases: number;
 }
 
@@ -52,13 +54,19 @@ interface ServiceName {
 type ZoneName =
   | ServiceName
   | { readonly kind: 'address'; readonly address: string }
-  | { readonly kind: 'apex' | 'branch' | 'unknown' };
+  | { readonly kind: 'apex' | 'server' | 'branch' | 'unknown' };
 
 /** The records of the agent's domains. */
 export class Zone {
   readonly #domains: readonly string[];
   readonly #ttl: number;
   readonly #deps: ZoneDeps;
+  /** By the type and name of the question. */
+  readonly #cache = new LRUCache<string, ServiceRecords & { readonly version: number }>({
+    maxSize: MAX_CACHED_RECORDS,
+    sizeCalculation: ({ records, hosts }) => 1 + records.length + hosts.length,
+  });
+  readonly #soas = new Map<string, RecordSet & { readonly serial: number }>();
 
   constructor({ domains, ttlSeconds }: ZoneOptions, deps: ZoneDeps) {
     const plain = domains.map((domain) => domain.toLowerCase().replace(/\.$/, ''));
@@ -73,19 +81,22 @@ export class Zone {
     return this.#domains.find((domain) => lower === domain || lower.endsWith(`.${domain}`));
   }
 
-  async resolve({ name, type }: Question, aliases = 0): Promise<Resolution> {
+  /** @param serverAddress - the address of `ns.DOMAIN` */
+  async resolve({ name, type }: Question, serverAddress = '', aliases = 0): Promise<Resolution> {
     const domain = this.domainOf(name);
     if (domain === undefined) return { rcode: 'REFUSED' };
-    const asked: Asked = { name, type, domain, aliases };
+    const asked: Asked = { name, type, domain, ttl: this.#ttl, aliases };
     if (asked.type === 'AXFR' || asked.type === 'IXFR') return { rcode: 'NOTIMP' };
     const parsed = parseName(name.toLowerCase().slice(0, -domain.length - 1));
     switch (parsed.kind) {
       case 'service':
         return this.#resolveService(asked, parsed);
       case 'address':
-        return this.#found(asked, this.#addresses(asked, [parsed.address]));
+        return this.#found(asked, addressRecords(parsed.address, asked));
+      case 'server':
+        return this.#found(asked, addressRecords(serverAddress, asked));
       case 'apex':
-        return this.#found(asked, type === 'SOA' ? [this.#soa(domain)] : []);
+        return this.#found(asked, this.#apexRecords(asked));
       case 'branch':
         return this.#found(asked, []);
       case 'unknown':
@@ -96,52 +107,42 @@ export class Zone {
   async #resolveService(asked: Asked, { service, namespace, tag, datacenter }: ServiceName): Promise<Resolution> {
     const all = await this.#deps.catalog.lookup(service, namespace);
     if (all === undefined) return { rcode: 'SERVFAIL' };
-    const matching = all.filter(
-      (each) => (tag === undefined || each.tags.includes(tag)) && (datacenter ?? each.datacenter) === each.datacenter,
-    );
-    if (matching.length === 0) return this.#missing(asked);
-    if (asked.type === 'SRV') return this.#locations(asked, matching);
-    const addresses = [...new Set(matching.map(({ address }) => address))];
-    // An alias must be the only record of its name, so host names count only if no instance has an IP address.
-    if (addresses.some(isIpAddress)) return this.#found(asked, this.#addresses(asked, addresses));
-    const [host] = this.#shuffled(addresses.filter((address) => recordTypeOf(address) === 'CNAME'));
-    return host === undefined ? this.#found(asked, []) : this.#resolveAlias(asked, host.replace(/\.$/, ''));
-  }
-
-  #addresses({ name, type }: Pick<Asked, 'name' | 'type'>, addresses: readonly string[]): readonly Answer[] {
-    const wanted = addresses.filter((each) => (type === 'ANY' ? isIpAddress(each) : recordTypeOf(each) === type));
-    return this.#shuffled(wanted).flatMap((data) => {
-      const kind = recordTypeOf(data);
-      return kind === 'A' || kind === 'AAAA' ? [{ name, type: kind, ttl: this.#ttl, data }] : [];
-    });
-  }
-
-  #locations(asked: Asked, instances: readonly Instance[]): Resolution {
-    const answers = new Map<string, Answer>();
-    const additionals = new Map<string, readonly Answer[]>();
-    for (const { address, port, datacenter } of this.#shuffled(instances)) {
-      const type = recordTypeOf(address);
-      if (type === undefined || !Number.isInteger(port) || port < 0 || port > 65_535) continue;
-      const place = /^[\w-]{1,63}$/.test(datacenter) ? `${datacenter}.${asked.domain}` : asked.domain;
-      const target = type === 'CNAME' ? address : `${addressLabel(address)}.addr.${place}`;
-      const data = { priority: 1, weight: 1, port, target };
-      answers.set(`${target}:${port}`, { name: asked.name, type: 'SRV', ttl: this.#ttl, data });
-      additionals.set(target, this.#addresses({ name: target, type: 'ANY' }, [address]));
+    if (all.length === 0) return this.#missing(asked);
+    const key = `${asked.type} ${asked.name.toLowerCase()}`;
+    const version = versionOf(all);
+    let found = this.#cache.get(key);
+    if (found?.version !== version) {
+      const placed = all.filter((each) => (datacenter ?? each.datacenter) === each.datacenter);
+      const matching = placed.filter(({ tags }) => tag === undefined || tags.includes(tag));
+      // The end of a tag with dots is a branch.
+      const exists = matching.length > 0 || placed.some(({ tags }) => tags.some((each) => each.endsWith(`.${tag}`)));
+      if (!exists) return this.#missing(asked);
+      found = { ...serviceRecords(matching, asked), version };
+      this.#cache.set(key, found);
     }
-    return { ...this.#found(asked, [...answers.values()]), additionals: [...additionals.values()].flat() };
+    const { records, hosts } = found;
+    const host = hosts[Math.floor(this.#deps.random.next() * hosts.length)];
+    return host === undefined ? this.#found(asked, records) : this.#resolveAlias(asked, host);
   }
 
-  async #resolveAlias({ name, type, aliases }: Asked, host: string): Promise<Resolution> {
-    const alias: Answer = { name, type: 'CNAME', ttl: this.#ttl, data: host };
+  async #resolveAlias({ name, type, ttl, aliases }: Asked, host: string): Promise<Resolution> {
+    const alias = recordSetOf({ name, type: 'CNAME', ttl, data: host });
     if (type !== 'A' && type !== 'AAAA') return { rcode: 'NOERROR', answers: [alias] };
     if (this.domainOf(host) === undefined) return { rcode: 'NOERROR', answers: [alias], outsideName: host };
     if (aliases >= MAX_ALIASES) return { rcode: 'SERVFAIL' };
-    const next = await this.resolve({ name: host, type }, aliases + 1);
+    const next = await this.resolve({ name: host, type }, '', aliases + 1);
     return next.rcode === 'SERVFAIL' ? next : { ...next, answers: [alias, ...(next.answers ?? [])] };
   }
 
-  #found({ domain }: Asked, answers: readonly Answer[]): Resolution {
-    return { rcode: 'NOERROR', answers, authorities: answers.length === 0 ? [this.#soa(domain)] : [] };
+  #apexRecords({ type, domain, ttl }: Asked): readonly EncodedRecord[] {
+    if (type === 'NS') return recordSetOf({ name: domain, type, ttl, data: `ns.${domain}` }).records;
+    return type === 'SOA' || type === 'ANY' ? this.#soa(domain).records : [];
+  }
+
+  #found({ name, domain }: Asked, records: readonly EncodedRecord[]): Resolution {
+    return records.length === 0
+      ? { rcode: 'NOERROR', authorities: [this.#soa(domain)] }
+      : { rcode: 'NOERROR', answers: [{ name, records }] };
   }
 
   #missing({ domain }: Asked): Resolution {
@@ -149,45 +150,27 @@ export class Zone {
   }
 
   /** Its minimum of 0 keeps resolvers from caching that a service is missing. */
-  #soa(domain: string): Answer {
+  #soa(domain: string): RecordSet {
     const serial = Math.floor(this.#deps.clock.now() / 1_000);
+    const known = this.#soas.get(domain);
+    if (known?.serial === serial) return known;
     const timers = { refresh: 3_600, retry: 600, expire: 86_400, minimum: 0 };
-    return {
-      name: domain,
-      type: 'SOA',
-      ttl: 0,
-      data: { mname: `ns.${domain}`, rname: `hostmaster.${domain}`, serial, ...timers },
-    };
+    const data = { mname: `ns.${domain}`, rname: `hostmaster.${domain}`, serial, ...timers };
+    const soa = { ...recordSetOf({ name: domain, type: 'SOA', ttl: 0, data }), serial };
+    this.#soas.set(domain, soa);
+    return soa;
   }
-
-  /** A random sample in random order, which spreads the load of clients that take the first record. */
-  #shuffled<T>(items: readonly T[]): readonly T[] {
-    const pool = [...items];
-    const count = Math.min(pool.length, MAX_RECORDS);
-    for (let at = 0; at < Math.min(count, pool.length - 1); at += 1) {
-      const other = at + Math.floor(this.#deps.random.next() * (pool.length - at));
-      [pool[at], pool[other]] = [pool[other] as T, pool[at] as T];
-    }
-    return pool.slice(0, count);
-  }
-}
-
-function isIpAddress(address: string): boolean {
-  const type = recordTypeOf(address);
-  return type === 'A' || type === 'AAAA';
 }
 
 /** @param relative - in lower case, without the domain */
 function parseName(relative: string): ZoneName {
   if (relative === '') return { kind: 'apex' };
-  const [, subject = relative, short, namespace, long] = SERVICE.exec(relative) ?? [];
-  const place = { kind: 'service', namespace, datacenter: short ?? long } as const;
-  const [, name, protocol] = SRV_SUBJECT.exec(subject) ?? [];
-  // Consul: the protocol is a tag, except that `_tcp` matches all instances.
-  if (name !== undefined) return { ...place, service: name, tag: protocol === 'tcp' ? undefined : protocol };
-  if (subject !== relative && !/^_[^.]+$/.test(subject)) {
-    const dot = subject.lastIndexOf('.');
-    return { ...place, service: subject.slice(dot + 1), tag: dot === -1 ? undefined : subject.slice(0, dot) };
+  if (relative === 'ns') return { kind: 'server' };
+  const [, subject, short, namespace, long] = SERVICE.exec(relative) ?? SHORT_SERVICE.exec(relative) ?? [];
+  if (subject !== undefined) {
+    if (/^_[^.]+$/.test(subject)) return { kind: 'branch' };
+    const [service, tag] = parseSubject(subject);
+    return { kind: 'service', service, tag, namespace, datacenter: short ?? long };
   }
   const [, hex] = ADDRESS.exec(relative) ?? [];
   if (hex !== undefined) return { kind: 'address', address: addressOf(hex) };
@@ -197,21 +180,10 @@ function parseName(relative: string): ZoneName {
 const addressOf = (hex: string): string =>
   hex.length === 8 ? Buffer.from(hex, 'hex').join('.') : hex.replace(/(.{4})(?!$)/g, '$1:');
 
-/** The record type for a service's address; `undefined` if DNS cannot express it. Jobs may register any text. */
-function recordTypeOf(address: string): 'A' | 'AAAA' | 'CNAME' | undefined {
-  const version = isIP(address);
-  if (version === 4) return 'A';
-  if (version === 6) return address.includes('%') ? undefined : 'AAAA';
-  return HOST_NAME.test(address.replace(/\.$/, '')) ? 'CNAME' : undefined;
-}
-
-/** An IP address as the label of `HEX.addr.DOMAIN`, which resolves without any state. */
-function addressLabel(address: string): string {
-  if (!address.includes(':')) return Buffer.from(address.split('.').map(Number)).toString('hex');
-  // A URL has the canonical form, which has no dotted part.
-  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
-  const [head = '', tail = ''] = halves.map((half) =>
-    half.replace(/[^:]+/g, (group) => group.padStart(4, '0')).replaceAll(':', ''),
-  );
-  return head + tail.padStart(32 - head.length, '0');
+function parseSubject(subject: string): readonly [service: string, tag: string | undefined] {
+  const [, name, protocol] = SRV_SUBJECT.exec(subject) ?? [];
+  // Consul: the protocol is a tag, except that `_tcp` matches all instances.
+  if (name !== undefined) return [name, protocol === 'tcp' ? undefined : protocol];
+  const dot = subject.lastIndexOf('.');
+  return [subject.slice(dot + 1), dot === -1 ? undefined : subject.slice(0, dot)];
 }

@@ -1,4 +1,4 @@
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 
 /**
  * The only source of random numbers outside of the apps, so that simulations can be repeated with the same seed. Not
@@ -13,7 +13,8 @@ export interface Random {
 
 export class SystemRandom implements Random {
   next(): number {
-    return randomBytes(6).readUIntBE(0, 6) / 2 ** 48;
+    // Unlike `randomBytes`, this draws from a buffer. Its range must be below 2 ** 48.
+    return randomInt(2 ** 47) / 2 ** 47;
   }
 
   uuid(): string {

@@ -31,7 +31,9 @@ const PRIVATE = blocks('10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.
 const LINK_LOCAL = blocks('169.254.0.0/16', 'fe80::/10');
 
 /** Whether the address is private according to RFC 1918, 6598 or 4193. */
-export const isPrivate = ({ address }: InterfaceAddress): boolean => PRIVATE.check(address, familyOf(address));
+export const isPrivateAddress = (address: string): boolean => PRIVATE.check(address, familyOf(address));
+
+export const isPrivate = ({ address }: InterfaceAddress): boolean => isPrivateAddress(address);
 
 const isLinkLocal = ({ address }: InterfaceAddress): boolean => LINK_LOCAL.check(address, familyOf(address));
 

@@ -13,3 +13,4 @@ export { formatDurationMs } from '../time/go-duration.js';
 export { isObject } from '../types/is-object.js';
 export { LRUCache } from '../cache/lru-cache.js';
 export { NumberLiteral, parseExactJson } from '../json/exact-json.js';
+export { isPrivateAddress } from '../addresses/interfaces.js';
