@@ -192,6 +192,17 @@ export const TABLES = {
       ),
     ],
   },
+  dns: {
+    peer: 'Consul',
+    figures: [
+      ['1 instance, A over UDP', 'service of 1, A, UDP'],
+      ['1 instance, SRV over a new TCP connection', 'service of 1, SRV, TCP'],
+      ['50 instances, SRV over UDP with EDNS', 'service of 50, SRV, EDNS'],
+      ['500 instances, A over UDP', 'service of 500, A, UDP'],
+      ['500 instances, SRV over a new TCP connection', 'service of 500, SRV, TCP'],
+      ['5,000 instances, SRV over a new TCP connection', 'service of 5000, SRV, TCP'],
+    ].map(([workload, row]) => rate(workload, 'dns', row, { columns: ['Steppe', 'Consul'] })),
+  },
   profiling: {
     figures: [
       rate(

@@ -173,6 +173,7 @@ test('replies get no reply, and malformed queries an error', async () => {
   expect(await send(queryFor('web.service.consul', 'A', { type: 'response' }))).toBeUndefined();
   expect(await send(query.subarray(0, 11))).toBeUndefined();
   expect(summaryOf(await send(query.subarray(0, 20))).rcode).toBe('FORMERR');
+  expect(summaryOf(await send(Buffer.from(query).fill('.', 14, 15))).rcode).toBe('FORMERR');
   const pointerLoop = Buffer.concat([query.subarray(0, 12), Buffer.from([0xc0, 12, 0, 1, 0, 1])]);
   expect(summaryOf(await send(pointerLoop)).rcode).toBe('FORMERR');
   expect(summaryOf(await send(queryFor('consul', 'SOA', { flags: 5 << 11 }))).rcode).toBe('NOTIMP');

@@ -13,6 +13,8 @@ const CONSUL = programOnPath('consul');
 export const hasConsul = CONSUL !== undefined;
 
 interface ConsulServerOptions {
+  /** Whether it answers DNS on port 8600, from its cache. Default: no. */
+  readonly dns?: boolean;
   /** Default: `dc1`. */
   readonly datacenter?: string;
   /** Opens the port 8501 too, with mutual TLS. */
@@ -42,6 +44,10 @@ export class ConsulServer {
     const consul = new ConsulServer(options);
     await consul.restart();
     return consul;
+  }
+
+  get pid(): number {
+    return this.#program?.pid ?? 0;
   }
 
   /** Sends a request with the root token. Rejects for an error status. @param path - below `/v1/` */
@@ -85,7 +91,8 @@ export class ConsulServer {
       datacenter,
       bind_addr: this.host,
       client_addr: this.host,
-      ports: { dns: -1, grpc: -1, ...(tls && { https: 8501 }) },
+      dns_config: { use_cache: true },
+      ports: { dns: this.#options.dns === true ? 8_600 : -1, grpc: -1, ...(tls && { https: 8501 }) },
       ...(tls && { ca_file: tls.caFile, cert_file: tls.certFile, key_file: tls.keyFile, verify_incoming_https: true }),
       connect: { enabled: false },
       disable_update_check: true,

@@ -5,3 +5,4 @@ export type { BuiltAgent } from './built-agent.js';
 export type { ClusterOptions } from './cluster.js';
 export { Cluster } from './cluster.js';
 export { steppePath } from './programs.js';
+export { instancesJob, loopbackAddresses } from './service-instances.js';

@@ -132,6 +132,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'node_namespaces',
     'a node reads the services in node_namespaces with its own identity, and warns about what does not work',
   ),
+  e2e('dns-clients.system')(
+    'dns',
+    'a_record_limit',
+    'with a_record_limit, musl resolves large services through dnsmasq and Unbound',
+  ),
   e2e('service-dns.system')(
     'dns',
     'serve_tasks recursors',

@@ -500,7 +500,7 @@ export type AgentConfig = Omit<Settings, 'extension' | 'serviceDiscovery' | 'dns
   readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
   readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
   readonly serviceDiscovery?: Settings['serviceDiscovery'];
-  readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces'>;
+  readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit'>;
   /** The `extension` blocks, in the order in which they are loaded. */
   readonly extension?: Settings['extension'];
   /** Set by `-dev`: both roles on loopback, without persistence. */

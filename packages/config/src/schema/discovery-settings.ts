@@ -19,9 +19,11 @@ export const DNS_SETTINGS = {
   /** The ACL token with which a client agent reads services, instead of its node's identity. */
   token: secret({ reload: true }),
   ttl: duration('0s', { zeroCounts: true }),
+  /** The most A and AAAA records in an answer; 0 for all. */
+  a_record_limit: int(0, { zeroCounts: true }),
   /** Whether tasks get the agent as their name server. */
   serve_tasks: nullableBool(true),
-  /** Resolve other names for these tasks. Default: the servers in `/etc/resolv.conf`. */
+  /** Resolve other names for these tasks, and the host names of services. Default: the servers in `/etc/resolv.conf`. */
   recursors: strings('replace'),
 };
 

@@ -19,6 +19,7 @@ const SETTINGS = v.object({
   domains: TEXTS,
   namespaces: TEXTS,
   ttlSeconds: v.number(),
+  aRecordLimit: v.optional(v.number()),
   recursors: v.array(v.object({ host: v.string(), port: v.number() })),
   /** The subnets of groups. */
   subnets: TEXTS,

@@ -15,7 +15,7 @@ const REPLY_MS = 5_000;
 const FAULT = 'tasks cannot resolve services';
 const REMEDY = `run the agent as root with the program ip, and keep port ${PORT} of its bridge free; or set dns.serve_tasks = false`;
 
-interface TaskPortOptions extends Pick<NameServerSettings, 'domains' | 'namespaces' | 'ttlSeconds'> {
+interface TaskPortOptions extends Pick<NameServerSettings, 'domains' | 'namespaces' | 'ttlSeconds' | 'aRecordLimit'> {
   readonly recursors: readonly string[];
   /** For the name server's socket; `undefined` if tasks end with the agent. */
   readonly directory: string | undefined;
@@ -105,7 +105,7 @@ export class TaskPort {
 
   async #readSettings(): Promise<NameServerSettings> {
     const { gateway } = this.#deps;
-    const { recursors: configured, domains, namespaces, ttlSeconds } = this.#options;
+    const { recursors: configured, domains, namespaces, ttlSeconds, aRecordLimit } = this.#options;
     const recursors = await readRecursors(configured, gateway);
     return {
       host: gateway.address,
@@ -115,6 +115,7 @@ export class TaskPort {
       domains,
       namespaces,
       ttlSeconds,
+      aRecordLimit,
     };
   }
 

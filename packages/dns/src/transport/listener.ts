@@ -4,14 +4,10 @@ import { errorMessage } from '@steppe/values';
 import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { framed, readMessages } from './framing.js';
-import type { Protocol } from './messages.js';
-import { UdpSockets } from './udp-sockets.js';
+import { MAX_QUERY_BYTES, type Protocol } from './messages.js';
+import { serveConnection } from './tcp-connection.js';
+import { isWildcard, UdpSockets } from './udp-sockets.js';
 
-const MAX_QUERY_BYTES = 4_096;
-/** For a client to send a whole query and take its reply. */
-const EXCHANGE_MS = 10_000;
 /** At a limit, the longest idle connection of the client with the most is closed. */
 const CONNECTIONS = { total: 256, perOwner: 64 };
 /** Queries that wait for the servers or a recursor, and replies that wait for the network. Further ones are dropped. */
@@ -46,7 +42,9 @@ export class Listener {
   private constructor(host: string, deps: ListenerDeps) {
     this.#deps = deps;
     this.#udp = new UdpSockets(host, { ...deps, receive: (...datagram) => void this.#receive(...datagram) });
-    this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => void this.#serve(socket));
+    this.#tcp = createServer({ allowHalfOpen: true }, (socket) =>
+      this.#serve(socket, isWildcard(host) ? unmapped(socket.localAddress) : host),
+    );
     // Errors of single connections, such as EMFILE, must not end the agent.
     this.#tcp.on('error', (error: Error) => this.#note(error));
   }
@@ -99,35 +97,21 @@ export class Listener {
     }
   }
 
-  async #serve(socket: Socket): Promise<void> {
-    const { clock, respond } = this.#deps;
-    const address = unmapped(socket.remoteAddress);
-    const serverAddress = unmapped(socket.localAddress);
-    socket.on('error', () => socket.destroy());
+  #serve(socket: Socket, serverAddress: string): void {
+    const client: Client = { address: unmapped(socket.remoteAddress), protocol: 'tcp', serverAddress };
+    const share = this.#quota.open(client.address, () => socket.destroy());
     this.#connections.add(socket);
-    const share = this.#quota.open(address, () => socket.destroy());
     share.resize(1);
-    let deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
-    try {
-      for await (const message of readMessages(socket, MAX_QUERY_BYTES)) {
-        const reply = await respond(message, { address, protocol: 'tcp', serverAddress });
-        if (reply === undefined || socket.destroyed) break;
-        await new Promise((resolve) => void socket.write(framed(reply), resolve));
-        deadline.cancel();
-        deadline = clock.setTimer(EXCHANGE_MS, () => socket.destroy());
-        // Marks the connection as recently used.
-        share.resize(1);
-        // A client that sends many queries at once must not hold the event loop.
-        await nextTurn();
-      }
-    } catch (error) {
-      this.#note(error);
-    } finally {
-      deadline.cancel();
+    socket.on('close', () => {
       share.release();
       this.#connections.delete(socket);
-      socket.destroy();
-    }
+    });
+    const respond = (message: Buffer): Promise<Buffer | undefined> => {
+      // Marks the connection as recently used.
+      share.resize(1);
+      return this.#deps.respond(message, client);
+    };
+    serveConnection(socket, { respond, clock: this.#deps.clock, onError: (error) => this.#note(error) });
   }
 
   #countPending(address: string, change: number): void {

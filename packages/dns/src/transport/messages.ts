@@ -6,6 +6,9 @@ import { ReplyWriter, type WriterOptions } from './reply-writer.js';
 const RCODES = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5, BADVERS: 16 } as const;
 type Rcode = keyof typeof RCODES;
 
+export const MAX_QUERY_BYTES = 4_096;
+const MAX_LABEL_BYTES = 63;
+const DOT = 0x2e;
 const IS_RESPONSE = 0x8000;
 const OPCODE = 0x7800;
 /** An OPT record and a signature. Decoding more would cost time, and no query needs them. */
@@ -55,13 +58,23 @@ export function decodeQuery(message: Buffer): Query | undefined {
   if (question === undefined || second !== undefined) return { id, flags, problem: 'FORMERR' };
   const { name, type } = question;
   const udpBytes = edns?.udpPayloadSize;
-  const bytes = dnsPacket.encode({ questions: [question] }).subarray(HEADER_BYTES);
-  if (!bytes.equals(message.subarray(HEADER_BYTES, HEADER_BYTES + bytes.length))) {
-    return { id, flags, name, udpBytes, problem: 'FORMERR' };
-  }
+  const bytes = questionBytes(message);
+  if (bytes === undefined) return { id, flags, name, udpBytes, problem: 'FORMERR' };
   const refusal = question.class === 'IN' || question.class === 'ANY' ? undefined : 'REFUSED';
   const problem = edns !== undefined && edns.ednsVersion !== 0 ? 'BADVERS' : refusal;
   return { id, flags, name, udpBytes, problem, question: { name, type, bytes } };
+}
+
+/** The question of a well-formed query; `undefined` if its name has a pointer, or a dot in a label. */
+function questionBytes(message: Buffer): Uint8Array | undefined {
+  let at = HEADER_BYTES;
+  for (let length = message.readUInt8(at); length > 0; length = message.readUInt8(at)) {
+    if (length > MAX_LABEL_BYTES) return undefined;
+    const last = at + length;
+    for (at += 1; at <= last; at += 1) if (message[at] === DOT) return undefined;
+  }
+  // The root label, the type and the class follow.
+  return message.subarray(HEADER_BYTES, at + 5);
 }
 
 /** `undefined` if it is malformed. */

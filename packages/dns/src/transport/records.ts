@@ -21,6 +21,8 @@ export interface EncodedRecord {
 export interface RecordSet {
   readonly name: string;
   readonly records: readonly EncodedRecord[];
+  /** A sample of this many records counts as the whole set. */
+  readonly limit?: number | undefined;
 }
 
 export function encodeRecord(record: Answer): EncodedRecord {

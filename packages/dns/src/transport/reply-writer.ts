@@ -82,13 +82,13 @@ export class ReplyWriter {
   }
 
   /** Shuffles while it writes, which spreads the load of clients that take the first record. */
-  #writeSet({ name, records }: RecordSet): number {
+  #writeSet({ name, records, limit = records.length }: RecordSet): number {
     const pool = records[0]?.rank === undefined ? records.slice() : this.#selectStable(records);
     const isPartial = pool.length < records.length;
     const key = name.toLowerCase();
     let owner: number | undefined;
     let count = 0;
-    for (let last = pool.pop(); last !== undefined; last = pool.pop()) {
+    for (let last = pool.pop(); last !== undefined && count < limit; last = pool.pop()) {
       const at = pool.length === 0 ? 0 : Math.floor(this.#options.random.next() * (pool.length + 1));
       const record = pool[at] ?? last;
       if (at < pool.length) pool[at] = last;

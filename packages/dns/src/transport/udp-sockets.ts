@@ -9,6 +9,8 @@ const SCAN_MS = 2_000;
 /** HAProxy asks for all targets of a service at once, and the default of macOS is too small for a large reply. */
 const BUFFER_BYTES = 2 ** 20;
 
+export const isWildcard = (host: string): boolean => !/[^0.:]/.test(host);
+
 export interface UdpSocketsDeps {
   readonly receive: (message: Buffer, from: RemoteInfo, socket: Socket, serverAddress: string) => void;
   readonly clock: Clock;
@@ -34,7 +36,7 @@ export class UdpSockets {
 
   /** Rejects with the system's error if the port cannot be opened. */
   async open(port: number): Promise<void> {
-    if (/[^0.:]/.test(this.#host)) return this.#bind(this.#host, port);
+    if (!isWildcard(this.#host)) return this.#bind(this.#host, port);
     await this.#scan(port);
     const { clock, logger } = this.#deps;
     this.#timer = clock.setTicker(SCAN_MS, () => {

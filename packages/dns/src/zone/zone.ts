@@ -24,6 +24,8 @@ const BRANCH = /^(?:service|addr)(?:\.|$)|^[^.]+$|^[^.]+\.(?:ns|dc)$|^(?:[^.]+\.
 export interface ZoneOptions {
   readonly domains: readonly string[];
   readonly ttlSeconds: number;
+  /** 0 for none. */
+  readonly aRecordLimit?: number | undefined;
 }
 
 export interface ZoneDeps {
@@ -60,6 +62,7 @@ type ZoneName =
 export class Zone {
   readonly #domains: readonly string[];
   readonly #ttl: number;
+  readonly #addressLimit: number | undefined;
   readonly #deps: ZoneDeps;
   /** By the type and name of the question. */
   readonly #cache = new LRUCache<string, ServiceRecords & { readonly version: number }>({
@@ -68,10 +71,11 @@ export class Zone {
   });
   readonly #soas = new Map<string, RecordSet & { readonly serial: number }>();
 
-  constructor({ domains, ttlSeconds }: ZoneOptions, deps: ZoneDeps) {
+  constructor({ domains, ttlSeconds, aRecordLimit }: ZoneOptions, deps: ZoneDeps) {
     const plain = domains.map((domain) => domain.toLowerCase().replace(/\.$/, ''));
     this.#domains = plain.toSorted((a, b) => b.length - a.length);
     this.#ttl = ttlSeconds;
+    this.#addressLimit = aRecordLimit === 0 ? undefined : aRecordLimit;
     this.#deps = deps;
   }
 
@@ -139,10 +143,10 @@ export class Zone {
     return type === 'SOA' || type === 'ANY' ? this.#soa(domain).records : [];
   }
 
-  #found({ name, domain }: Asked, records: readonly EncodedRecord[]): Resolution {
+  #found({ name, type, domain }: Asked, records: readonly EncodedRecord[]): Resolution {
     return records.length === 0
       ? { rcode: 'NOERROR', authorities: [this.#soa(domain)] }
-      : { rcode: 'NOERROR', answers: [{ name, records }] };
+      : { rcode: 'NOERROR', answers: [{ name, records, limit: type === 'SRV' ? undefined : this.#addressLimit }] };
   }
 
   #missing({ domain }: Asked): Resolution {

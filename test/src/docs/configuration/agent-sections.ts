@@ -90,9 +90,10 @@ export const AGENT_SECTIONS: readonly Section[] = [
       node_namespaces: 'On servers: namespaces whose services every node may read for DNS, without a token.',
       token: 'ACL token with which a client agent reads services instead; needs `read-job` in each namespace.',
       ttl: 'How long resolvers may cache records.',
+      a_record_limit: 'Most A or AAAA records of a service in a reply, chosen at random; 0 for all.',
       serve_tasks: 'Makes the agent the name server of sandboxes, containers and tasks in bridge networks.',
       recursors: [
-        'IP addresses, with optional ports, of the servers that resolve other names for these tasks.',
+        'IP addresses, with optional ports, of the servers that resolve other names for these tasks, and the host names of services.',
         'those in `/etc/resolv.conf`',
       ],
     },
