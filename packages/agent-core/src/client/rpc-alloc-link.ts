@@ -79,12 +79,8 @@ export class RpcAllocLink {
     await callInBatches(wanted, fetch, async (allocId) => {
       try {
         const request = { ...proof(node), ...rest, allocId };
-        // Like every reply, it comes from a server, and has the type that its method declares.
-        fetched.push(
-          (await json(
-            this.#rpc.stream(server, AllocRead, request, { signal, timeoutMs: RESPONSE_TIMEOUT_MS }),
-          )) as AssignedAllocation[],
-        );
+        const chunks = this.#rpc.stream(server, AllocRead, request, { signal, timeoutMs: RESPONSE_TIMEOUT_MS });
+        fetched.push((await json(chunks)) as AssignedAllocation[]);
       } catch (error) {
         if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
         this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: allocId });

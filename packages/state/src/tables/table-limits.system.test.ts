@@ -82,9 +82,11 @@ function testLargestWrites(newStorage: () => Promise<() => StateEngine>): void {
     expect(length).toBeLessThan(limits.mutations);
     expect(puts.reduce((sum, put) => sum + mutationBytes(put), 0)).toBeLessThan(limits.bytes);
     await writer.open(new Recorder());
-    await writer.append(puts).finally(() => writer.close());
+    await writer.append(puts);
+    await writer.close();
     await reader.open(read);
-    await reader.catchUp().finally(() => reader.close());
+    await reader.catchUp();
+    await reader.close();
     expect(digests(read.images[0]?.tables.get(table)?.rows)).toEqual(digests(puts));
   });
 }
