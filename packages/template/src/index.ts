@@ -16,6 +16,7 @@ export type {
   TemplateContext as Surroundings,
 } from './functions/template-context.js';
 export { parseEnvFile } from './env-file/parse-env-file.js';
+export type { CaRequest } from './data/ca-request.js';
 export type { CatalogRequest } from './data/catalog-request.js';
 export { requestName } from './data/request-name.js';
 export { bytesFromText, textFromBytes } from './values/bytes.js';

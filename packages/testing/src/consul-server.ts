@@ -21,6 +21,8 @@ interface ConsulServerOptions {
   readonly tls?: Readonly<Record<'caFile' | 'certFile' | 'keyFile', string>>;
   /** Whether requests need a token. Default: no. */
   readonly acl?: boolean;
+  /** Whether it has the service mesh and its CA. Default: no. */
+  readonly connect?: boolean;
 }
 
 /** A real Consul server on loopback, whose node is named `consul`. It keeps nothing on disk, and contacts nobody. */
@@ -83,7 +85,7 @@ export class ConsulServer {
   /** Starts a new process, which has no services and no tokens except the root token. */
   async restart(): Promise<void> {
     await this.kill();
-    const { acl = false, datacenter = 'dc1', tls } = this.#options;
+    const { acl = false, connect = false, datacenter = 'dc1', tls } = this.#options;
     const tokens = { master: this.rootToken, agent: this.rootToken };
     const file = join(this.#directory, 'consul.json');
     const config = {
@@ -94,7 +96,7 @@ export class ConsulServer {
       dns_config: { use_cache: true },
       ports: { dns: this.#options.dns === true ? 8_600 : -1, grpc: -1, ...(tls && { https: 8501 }) },
       ...(tls && { ca_file: tls.caFile, cert_file: tls.certFile, key_file: tls.keyFile, verify_incoming_https: true }),
-      connect: { enabled: false },
+      connect: { enabled: connect },
       disable_update_check: true,
       log_level: 'warn',
       // The timing of development mode is too tight for a busy machine.

@@ -5,7 +5,6 @@ import { isJobKey, UNSUPPORTED_SETTINGS } from '../settings/table.js';
 /** Template functions that Nomad 1.11 parses and Steppe does not. */
 export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
   "Consul's catalog": 'exportedServices importedServices partitions peerings'.split(' '),
-  "Consul's service mesh": 'caLeaf caRoots'.split(' '),
   Debugging: 'spew_dump spew_printf spew_sdump spew_sprintf'.split(' '),
   'Sprig: dates': sprig('ago mustDateModify must_date_modify mustToDate toDate unixEpoch'),
   'Sprig: random values': sprig('randInt shuffle'),

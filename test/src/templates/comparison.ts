@@ -36,7 +36,7 @@ export function comparisonObstacle(): string | undefined {
 
 /** A real Nomad and a built Steppe, both with ACLs, that use the same Vault and the same Consul. */
 export class Comparison {
-  readonly consul = new ConsulServer();
+  readonly consul = new ConsulServer({ connect: true });
   vault!: VaultServer;
   nomad!: ApiClient;
   steppe!: ApiClient;

@@ -59,6 +59,7 @@ export async function fillConsul(consul: ConsulServer): Promise<void> {
     await consul.request('PUT', 'coordinate/update', { Node, Coord });
   }
   await eventually(async () => {
+    await consul.request('GET', 'agent/connect/ca/leaf/ready');
     const nodes = await consul.request<{ Node: string }[]>('GET', 'coordinate/nodes');
     if (nodes.filter(({ Node }) => Node !== 'consul').length < INSTANCES.length)
       throw new Error('coordinates are missing');
@@ -70,6 +71,13 @@ const each = (template: string, parts: string): readonly string[] =>
   parts.split(/\n\s*| ; /).map((part) => template.replaceAll('§', () => part));
 
 export const CONSUL_CASES: readonly string[] = [
+  '{{ range caRoots }}{{ .RootCertPEM }}{{ end }}',
+  // Each agent may get a certificate of its own.
+  ...each(
+    '{{ with caLeaf "db" }}{{ § }}{{ end }}',
+    `.Service ; .ServiceURI ; sprig_trunc 27 .CertPEM ; sprig_trunc 30 .PrivateKeyPEM ; subtract .ValidAfter.Unix .ValidBefore.Unix
+    toJSON . | parseJSON | sprig_keys | sprig_sortAlpha`,
+  ),
   ...each(
     '{{ key § }} {{ key § | len }} {{ keyOrDefault § "d" }} {{ keyExists § }}',
     `"app/a" ; "/app/a" ; "//app//d/../a" ; "app/a@dc1" ; "app/a?ns=&partition=default@dc1" ; "app/empty" ; "app/d/" ; ""
@@ -111,6 +119,6 @@ export const CONSUL_CASES: readonly string[] = [
     `keyOrDefault "none" "d" ; keyExists "none" ; key "app/a" | parseInt ; safeTree "app" ; tree "none" ; tree "app" | byKey
     tree "app/" | explode ; service "none" ; service "db~_agent" | len ; connect "db" ; connect "none|any" ; services ; services | byTag
     services "?partition=default" "@dc1" ; nodes ; nodes "?partition=default@dc1" ; nodes "~f" | sprig_first ; node ; node "a" ; node "none"
-    node "b?partition=default@dc1" ; datacenters ; datacenters true`,
+    node "b?partition=default@dc1" ; datacenters ; datacenters true ; caRoots ; caLeaf ""`,
   ),
 ];

@@ -21,7 +21,7 @@ test.each([
   ['failures', 'driver "java"', job({ Driver: 'java' })],
   ['failures', 'has no setting "imag"', job({ Config: { imag: 'web' } })],
   ['failures', 'isolation', job({ Config: { image: 'web', isolation: 'hyperv' } })],
-  ['failures', 'function "caLeaf"', job(template('[[ caLeaf "a" ]]', { LeftDelim: '[[', RightDelim: ']]' }))],
+  ['failures', 'function "peerings"', job(template('[[ peerings ]]', { LeftDelim: '[[', RightDelim: ']]' }))],
   ['failures', 'function "plugin"', job(template('{{ plugin "a" }}'))],
   ['failures', 'device (group "app")', job({ Resources: { Devices: [{ Name: 'gpu' }] } })],
   ['failures', 'CSI volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'csi', Source: 'db' } } })],

@@ -34,7 +34,8 @@ const IGNORED_SETTINGS: readonly string[] = [
   'raw_exec.cgroup_v2_override',
 ];
 const DISABLED_FUNCTIONS: ReadonlySet<string> = new Set(['plugin', 'writeToFile']);
-const CONSUL_FUNCTIONS = /^(?:key(?:Exists|OrDefault)?|(?:safeL|l)s|(?:safeT|t)ree|nodes?|datacenters)$/;
+const CONSUL_FUNCTIONS =
+  /^(?:key(?:Exists|OrDefault)?|(?:safeL|l)s|(?:safeT|t)ree|nodes?|datacenters|connect|caRoots|caLeaf)$/;
 /** These read Consul only on nodes that have it. */
 const SERVICE_FUNCTIONS: ReadonlySet<string> = new Set(['service', 'services']);
 

@@ -70,7 +70,36 @@ test.each([
   expect(consul.requests[0]).toBe(url);
 });
 
-test.each(['node', 'nodes', 'datacenters'])('%s fails at once without Consul', async (name) => {
+test('an error does not quote the key of a certificate', async () => {
+  const consul = new ExampleApi();
+  const times = { ValidAfter: '2026-12-28T16:11:29Z', ValidBefore: '2026-12-31T16:11:29Z' };
+  consul.set('/v1/agent/connect/ca/leaf/db', { PrivateKeyPEM: 'canary', ...times });
+  create('{{ (caLeaf "db").PrivateKeyPEM | parseInt }}', consul);
+  await expect(task.prepare()).rejects.toThrow('parsing "[redacted]"');
+});
+
+test.each([
+  ['connect "db"', 'needs Consul'],
+  ['service "db?peer=x"', 'needs Consul'],
+  ['service "db?a=b"', 'health.service: invalid query parameter key "a"'],
+  ['key "a?"', 'kv.get: invalid format'],
+  ['key "a@dc1?ns=b"', 'kv.get: invalid format'],
+  ['ls "@dc1"', 'kv.list: invalid format'],
+  ['caLeaf "../a"', 'connect.caleaf: invalid format'],
+])('%s fails with "%s"', async (call, message) => {
+  create(`{{ ${call} }}`, undefined);
+  await expect(task.prepare()).rejects.toThrow(message);
+});
+
+test('the parameters of a query reach Consul', async () => {
+  const consul = new ExampleApi();
+  consul.set('/v1/health/service/db', []);
+  create('{{ service "a.db?peer=b&ns=c@d~e" }}', consul);
+  await task.prepare();
+  expect(consul.requests[0]).toContain('/db?ns=c&peer=b&dc=d&near=e&tag=a&');
+});
+
+test.each(['node', 'nodes', 'datacenters', 'caRoots'])('%s fails at once without Consul', async (name) => {
   create(`{{ ${name} }}`, undefined);
   await expect(task.prepare()).rejects.toThrow(`${name}: it needs Consul, which this node has not configured`);
 });

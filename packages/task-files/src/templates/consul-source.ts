@@ -1,10 +1,11 @@
 import type { TaskApi } from '@steppe/client';
-import { decodeValue, jsonMap, lenient } from '@steppe/domain/decoding/internal';
-import { textFromBytes, type CatalogRequest, type DataReplies, type DataRequest } from '@steppe/template';
+import { decodeValue, JSON_OBJECT, jsonMap, lenient } from '@steppe/domain/decoding/internal';
+import { textFromBytes, type DataReplies } from '@steppe/template';
 import { posix } from 'node:path';
 import * as v from 'valibot';
 import { goList, known, PENDING, RESPONSE, urlOf, type ConsulSource } from './api-source.js';
 import { ALL_NODES, ALL_SERVICES, catalogSource } from './catalog-source.js';
+import type { Dependency } from './render/render-messages.js';
 
 const KEY = v.object({
   Key: lenient.text,
@@ -20,10 +21,17 @@ const KEYS = goList(KEY);
 const TAGS_BY_SERVICE = v.nullish(jsonMap(goList(v.string())), {});
 
 /** Returns where data of Consul comes from; `undefined` for other data. */
-export function consulSource(request: DataRequest | CatalogRequest): ConsulSource | undefined {
+export function consulSource(request: Dependency): ConsulSource | undefined {
   switch (request.kind) {
     case 'catalog':
       return catalogSource(request);
+    case 'ca': {
+      const path = request.service === '' ? 'roots' : `leaf/${encodeURIComponent(request.service)}`;
+      return {
+        url: urlOf(`/v1/agent/connect/ca/${path}`, {}),
+        convert: (body) => known(decodeValue(JSON_OBJECT, body, RESPONSE)),
+      };
+    }
     case 'key': {
       const [key, place] = [cleaned(request.key), { ...request.parameters, dc: request.datacenter }];
       return {

@@ -101,7 +101,9 @@ export class TaskData<Reader> {
 
   /** The data that may hold secret values. */
   secrets(): ReadonlyMap<string, EncodedData> {
-    return dataByKey([...this.#followed.values()].filter(({ kind }) => kind === 'secret' || kind === 'call'));
+    return dataByKey(
+      [...this.#followed.values()].filter(({ kind }) => kind === 'secret' || kind === 'call' || kind === 'ca'),
+    );
   }
 
   /** Adds a reader to requested data that has already arrived for others. @returns whether there is any */
@@ -265,7 +267,7 @@ export class TaskData<Reader> {
     const { consul, namespace, retries } = this.#deps;
     const { signal } = followed.end;
     const ofConsul = consulSource(request);
-    const source = request.kind === 'catalog' ? undefined : apiSource(request, namespace);
+    const source = request.kind === 'catalog' || request.kind === 'ca' ? undefined : apiSource(request, namespace);
     if (consul !== undefined && ofConsul !== undefined) {
       const name = requestName(request, { namespace, region: '' });
       void consul.watch(name, ofConsul, this.#listenerOf(ofConsul, followed, consul.retries), signal);

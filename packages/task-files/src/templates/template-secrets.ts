@@ -1,7 +1,7 @@
 import { SECRET_FROM } from './agent-functions.js';
 import type { Dependency, EncodedData } from './render/render-messages.js';
 
-/** The responses of Vault and of extensions, by the key of their request. */
+/** The responses of Vault, of Consul's CA and of extensions, by the key of their request. */
 export type SecretData = ReadonlyMap<string, EncodedData>;
 
 /** Knows the secret values that the templates of one task have read. They are decoded only when an event needs them. */
@@ -50,6 +50,7 @@ function secretParts(response: unknown): readonly unknown[] {
     isVersioned ? member(data, 'data') : data,
     member(member(response, 'auth'), 'client_token'),
     member(member(response, 'wrap_info'), 'token'),
+    member(response, 'PrivateKeyPEM'),
   ];
 }
 

@@ -1,3 +1,4 @@
+import type { CaRequest } from './ca-request.js';
 import type { CatalogRequest, ConsulParameters } from './catalog-request.js';
 import type { DataRequest, VariablePlace } from './data-request.js';
 
@@ -5,7 +6,7 @@ import type { DataRequest, VariablePlace } from './data-request.js';
  * The name under which users see a request, such as `kv.block(app/host)`.
  * @param home - the task's namespace and region
  */
-export function requestName(request: DataRequest | CatalogRequest, home: VariablePlace): string {
+export function requestName(request: DataRequest | CatalogRequest | CaRequest, home: VariablePlace): string {
   switch (request.kind) {
     case 'variable':
       return `nomad.var.${request.waits ? 'block' : 'get'}(${request.path}@${placeName(request.at, home)})`;
@@ -24,6 +25,8 @@ export function requestName(request: DataRequest | CatalogRequest, home: Variabl
     }
     case 'services':
       return `catalog.services${scopeName(request) && `(${scopeName(request)})`}`;
+    case 'ca':
+      return request.service === '' ? 'connect.caroots' : `connect.caleaf(${request.service})`;
     case 'catalog':
       return catalogName(request);
     case 'key':

@@ -4,6 +4,7 @@ import { jsonText } from '../formats/json-text.js';
 import type { GoFunction } from '../values/go-value.js';
 import { goVariadic, type GoFunctions } from '../values/go-function.js';
 import { fromJson } from '../values/json-value.js';
+import { caFunctions } from './data/ca-functions.js';
 import { catalogFunctions } from './data/catalog-functions.js';
 import { consulServiceFunctions } from './data/consul-service-functions.js';
 import { keyFunctions } from './data/key-functions.js';
@@ -56,6 +57,7 @@ export function taskFunctions(context: TemplateContext): GoFunctions {
     ...environmentFunctions(context),
     ...nodeFunctions(context),
     ...dataFunctions(context.data),
+    ...caFunctions(context),
     ...catalogFunctions(context),
     ...scratchFunctions(),
   };

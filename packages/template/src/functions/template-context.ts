@@ -1,4 +1,5 @@
 import type { Interfaces } from '@steppe/values';
+import type { CaRequest } from '../data/ca-request.js';
 import type { CatalogRequest } from '../data/catalog-request.js';
 import type { TemplateData } from '../data/data-request.js';
 
@@ -12,6 +13,8 @@ export interface TemplateContext {
    * Returns `undefined` until it has arrived. By default, these functions fail.
    */
   readonly catalog?: (request: CatalogRequest) => unknown;
+  /** The same for `caRoots` and `caLeaf`. */
+  readonly ca?: (request: CaRequest) => unknown;
   /** The current time in Unix milliseconds. */
   readonly now: () => number;
   /** How the `file` function resolves task paths; by default, all paths are host paths. */

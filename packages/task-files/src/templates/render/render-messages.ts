@@ -1,4 +1,4 @@
-import type { CatalogRequest, DataRequest, TemplateContext } from '@steppe/template';
+import type { CaRequest, CatalogRequest, DataRequest, TemplateContext } from '@steppe/template';
 import type { Interfaces } from '@steppe/values';
 
 /** The content of a file, or the JSON of a known value. Only renderers decode it, so that the agent does not pay for that. */
@@ -12,7 +12,7 @@ export interface CallRequest {
 }
 
 /** What a template needs from the agent. */
-export type Dependency = DataRequest | CatalogRequest | CallRequest;
+export type Dependency = DataRequest | CatalogRequest | CaRequest | CallRequest;
 
 /** Everything that one rendering depends on. */
 export interface RenderRequest extends Pick<TemplateContext, 'env'> {

@@ -4,6 +4,7 @@ import {
   taskFunctions,
   Template,
   textFromBytes,
+  type CaRequest,
   type CatalogRequest,
   type DataAnswer,
   type DataReplies,
@@ -54,10 +55,11 @@ export function renderParsed(template: Template, request: RenderRequest): Render
   );
   const context = { data, env, files, deniedFunctions, jsonFunctions, interfaces: () => interfaces, now: () => nowMs };
   const { missing, requests } = data;
+  const readConsul = data.readConsul.bind(data);
   let text = '';
   try {
     text = template.render({
-      functions: taskFunctions({ ...context, catalog: (each) => data.catalog(each) }),
+      functions: taskFunctions({ ...context, catalog: readConsul, ca: readConsul }),
       missingKey,
     });
   } catch (error) {
@@ -97,13 +99,13 @@ class ReceivedData implements TemplateData {
   }
 
   /** @returns `undefined` until the data has arrived */
-  catalog(request: CatalogRequest): unknown {
+  readConsul(request: CatalogRequest | CaRequest): unknown {
     if (!this.#request.hasConsul) throw new Error('it needs Consul, which this node has not configured');
     const answer = this.#answer(request);
     return answer.state === 'known' ? answer.value : undefined;
   }
 
-  #answer(request: DataRequest | CatalogRequest): DataAnswer<keyof DataReplies> {
+  #answer(request: Exclude<Dependency, CallRequest>): DataAnswer<keyof DataReplies> {
     const key = requestKey(request);
     let answer = this.#answers.get(key);
     if (answer === undefined) {
@@ -139,7 +141,7 @@ class ReceivedData implements TemplateData {
     if (isMissing) this.missing.push(request);
   }
 
-  #decode(request: DataRequest | CatalogRequest, key: string): DataAnswer<keyof DataReplies> {
+  #decode(request: Exclude<Dependency, CallRequest>, key: string): DataAnswer<keyof DataReplies> {
     if (this.#answers.size === MAX_DEPENDENCIES) {
       this.exceeded = new Error(`template reads more than ${MAX_DEPENDENCIES} variables, services, keys and files`);
     } else if ((request.kind === 'secret' ? request.path : key).length > MAX_REQUEST_LENGTH) {
@@ -152,7 +154,7 @@ class ReceivedData implements TemplateData {
     if (!hasVault && (request.kind === 'secret' || request.kind === 'secrets')) {
       throw new Error(`secret ${JSON.stringify(request.path)} needs Vault, which this node has not configured`);
     }
-    const problem = request.kind === 'catalog' ? undefined : problemOf(request, { hasConsul });
+    const problem = problemOf(request, { hasConsul });
     if (problem !== undefined) throw new Error(problem);
     if (request.kind === 'key' && this.#request.hasLostConsul === true) throw new Error(withoutConsul(request.key));
     if (request.kind === 'key' && !hasConsul) return { state: 'known', value: undefined };
@@ -166,7 +168,7 @@ const decoded = (data: EncodedData, parse: (json: string) => unknown = JSON.pars
   typeof data === 'string' ? (parse(data) ?? undefined) : textFromBytes(data);
 
 /** Why data can never be read on this node; `undefined` if it can. */
-function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: boolean }): string | undefined {
+function problemOf(request: Dependency, { hasConsul }: { readonly hasConsul: boolean }): string | undefined {
   switch (request.kind) {
     case 'key':
       return hasConsul || !request.waits ? undefined : withoutConsul(request.key);
@@ -188,17 +190,17 @@ const withoutConsul = (key: string): string =>
 /** Removes from an error what it may quote of the data of a rendering. */
 function redacted(message: string, { data, otherData, secretValues = [] }: RenderRequest): string {
   const all = [...data, ...otherData];
-  const readsVault = all.some(([key]) => (JSON.parse(key) as Dependency).kind === 'secret');
-  const text = withoutWrittenValues(readsVault ? withoutQuotedInput(message) : message);
+  const readsSecrets = all.some(([key]) => ['secret', 'ca'].includes((JSON.parse(key) as Dependency).kind));
+  const text = withoutWrittenValues(readsSecrets ? withoutQuotedInput(message) : message);
   return withoutSecrets(text, [...all.flatMap(([key, value]) => secretsIn(key, value)), ...secretValues]);
 }
 
-/** The values of variables, keys and Vault secrets, and the results of calls. */
+/** The values of variables, keys, certificates and Vault secrets, and the results of calls. */
 function secretsIn(key: string, data: EncodedData): readonly string[] {
   const request = JSON.parse(key) as Dependency;
   if (request.kind === 'secret') return [...Object.values(request.values), ...scalarsIn(decoded(data, parseExactJson))];
   const { kind } = request;
-  if (kind === 'call') return stringsIn(decoded(data));
+  if (kind === 'call' || kind === 'ca') return stringsIn(decoded(data));
   if (kind === 'variable') return Object.values((decoded(data) as DataReplies['variable'])?.items ?? {});
   if (kind === 'keys') return (decoded(data) as DataReplies['keys']).map(({ value }) => value);
   return kind === 'key' ? [(decoded(data) as DataReplies['key']) ?? ''] : [];

@@ -1,20 +1,14 @@
 import { compareBytes } from '@steppe/values';
-import { GoInteger, GoList, GoMap, GoObject, integerOf, type GoValue } from '../../values/go-value.js';
+import { GoInteger, GoList, GoMap, GoObject, integerOf, NilMap, type GoValue } from '../../values/go-value.js';
 import { member, stringOrEmpty, textsOf } from './json-members.js';
 
 type Fields = Readonly<Record<string, GoValue>>;
 
-/** A map that Consul has left out. Like Go's nil, it acts as an empty one, but is `null` in JSON. */
-class NilMap extends GoMap {}
+/** @param encoded - the fields in JSON, if they differ */
+export const structOf = (type: string, fields: Fields, encoded?: Fields): GoObject =>
+  new GoObject(type, fields, { json: encoded && new GoObject(type, encoded) });
 
-/** @param encoded - the fields in JSON */
-export function structOf(type: string, fields: Fields, encoded: Fields = fields): GoObject {
-  const members = Object.entries(encoded).map(
-    ([name, value]) => [name, value instanceof NilMap ? null : value] as const,
-  );
-  return new GoObject(type, fields, { json: new GoObject(type, Object.fromEntries(members)) });
-}
-
+/** A map that Consul has left out is nil. */
 export function mapOf(
   source: GoValue,
   valueType = 'string',
