@@ -24,9 +24,20 @@ const relay = (target) => net.createServer({ noDelay: true }, (from) => {
   require('node:stream').pipeline(from, net.connect(target), from, () => {});
 });
 peers.forEach((peer, n) => relay({ path: socket + n }).listen(Number(peer.split(':')[1]), peer.split(':')[0]));
-relay({ host: '127.0.0.1', port: 4646, noDelay: true }).listen(socket, () => {
-  require('node:child_process').spawn(nomad, ['agent', '-config', config], { stdio: 'inherit' }).on('exit', process.exit);
-});`;
+relay({ host: '127.0.0.1', port: 4646, noDelay: true }).listen(socket, run);
+function run() {
+  const child = require('node:child_process').spawn(nomad, ['agent', '-config', config], { stdio: ['ignore', 'pipe', 'inherit'] });
+  child.on('exit', (code) => (child.killed ? run() : process.exit(code)));
+  let log = '';
+  child.stdout.on('data', (chunk) => {
+    if (child.killed) return;
+    process.stdout.write(chunk);
+    log += chunk;
+    // A client that registers before the first key exists waits up to 30 seconds. A restart is quicker.
+    const isWaiting = /error registering.*keyring/.test(log) && !log.includes('node registration complete');
+    if (isWaiting && log.includes('initialized keyring')) child.kill('SIGKILL');
+  });
+}`;
 
 const configuration = (dataDir: string, hasClient: boolean): string => `
 name       = "alder"
