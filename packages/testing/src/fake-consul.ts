@@ -58,12 +58,16 @@ export class FakeConsul {
       return;
     }
     const reply = this.#replyTo(path.replace(/\?.*/, ''), body);
-    response.writeHead(reply === undefined ? 404 : 200).end(JSON.stringify(reply ?? 'unknown'));
+    if (reply === undefined && path.startsWith('/v1/agent/check/update/')) {
+      response.writeHead(500).end(`CheckID "${path.slice(path.lastIndexOf('/') + 1)}" does not have associated TTL`);
+      return;
+    }
+    response.writeHead(reply === undefined ? 404 : 200).end(method === 'GET' ? JSON.stringify(reply) : '');
   }
 
   #replyTo(path: string, body: Entry | undefined): unknown {
     const id = path.split('/').at(-1) ?? '';
-    if (path === '/v1/agent/self') return { Config: { Version: '1.21.0', Datacenter: 'dc1', NodeName: 'c1' } };
+    if (path === '/v1/agent/self') return { Config: { Version: '1.7.3', Datacenter: 'dc1', NodeName: 'c1' } };
     if (path === '/v1/agent/services') return Object.fromEntries(this.services);
     if (path === '/v1/agent/checks') return Object.fromEntries(this.checks);
     if (path === '/v1/agent/service/register' && body !== undefined) return this.#register(body);

@@ -263,7 +263,7 @@ async function fakeConsul(name = 'server-global', { isSilent = false } = {}) {
     (request, response) => {
       const { url = '' } = requests[requests.push(request) - 1] ?? {};
       if (isSilent || url.includes('index=')) return;
-      const value = url.startsWith('/v1/kv/') ? [{ Key: 'k', Value: btoa('v') }] : { Config: { Version: '1.21.0' } };
+      const value = url.startsWith('/v1/kv/') ? [{ Key: 'k', Value: btoa('v') }] : { Config: { Version: '1.7.3' } };
       response.writeHead(200, { 'X-Consul-Index': '1' }).end(JSON.stringify(value));
     },
     { tls: { ca, cert, key, requestCert: true } },
