@@ -22,8 +22,8 @@ export interface ConnectionOptions {
 
 /** The strings that Go's `ParseBool` accepts. */
 const FLAGS: ReadonlyMap<string, boolean> = new Map([
-  ...['1', 't', 'T', 'true', 'True', 'TRUE'].map((text) => [text, true] as const),
-  ...['0', 'f', 'F', 'false', 'False', 'FALSE'].map((text) => [text, false] as const),
+  ...['1', 't', 'true'].map((text) => [text, true] as const),
+  ...['0', 'f', 'false'].map((text) => [text, false] as const),
 ]);
 const DEFAULT_ADDRESS = 'http://127.0.0.1:4646';
 
@@ -58,7 +58,7 @@ export function connectionOptions(
 
 function skipVerify(environment: Environment): boolean {
   const text = clientVariable(environment, 'SKIP_VERIFY');
-  const value = text === '' ? false : FLAGS.get(text);
+  const value = text === '' ? false : FLAGS.get(text.toLowerCase());
   if (value === undefined) throw new Error(`NOMAD_SKIP_VERIFY must be a boolean, got "${text}"`);
   return value;
 }

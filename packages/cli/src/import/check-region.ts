@@ -1,6 +1,7 @@
 import type { ImportRequest, ImportResult } from '@steppe/api';
 import { defaultAgentConfig } from '@steppe/config';
-import { loadImportDryRun, MAX_IMPORT_BYTES, type RegionImportsOptions } from '@steppe/region/internal';
+import { MAX_IMPORT_BYTES } from '@steppe/domain/internal';
+import { loadImportDryRun, type RegionImportsOptions } from '@steppe/region/internal';
 import { goQuote, msToNanoseconds, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { jsonField } from '../shared/json-field.js';

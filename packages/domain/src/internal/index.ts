@@ -117,6 +117,7 @@ export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.
 export type { ClaimVariables } from '../job/claim-variables.js';
 export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
 export { IDENTITY_WIRE } from '../job/identity.js';
+export { MAX_IMPORT_BYTES } from '../job/import-limit.js';
 export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth } from '../service/service-health.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';

@@ -1,7 +1,7 @@
 import { DEFAULT_NAMESPACE, flag, list, text, wireSchema, type JobKey } from '@steppe/domain';
+import { MAX_IMPORT_BYTES } from '@steppe/domain/internal';
 import { jsonBody } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName } from '@steppe/http/internal';
-import { MAX_IMPORT_BYTES } from '@steppe/region/internal';
 import { goQuote } from '@steppe/values';
 import { importError } from './errors.js';
 import { IMPORT_KINDS, IMPORT_REQUEST, RELEASE_REQUEST } from './schemas.js';

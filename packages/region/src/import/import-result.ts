@@ -14,6 +14,3 @@ export interface ImportOptions {
   /** Whether the source wins a conflict. */
   readonly overwrite: boolean;
 }
-
-/** Maximum size of a request. It holds one job with many large versions and their sources. */
-export const MAX_IMPORT_BYTES = 64 * 1_024 * 1_024;

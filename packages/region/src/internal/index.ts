@@ -54,7 +54,7 @@ export { prefixSearchSteps } from '../search/prefix-search.js';
 export { chooseInstanceSteps } from '../services/choose-instances.js';
 export { RegionUsage } from '../usage/region-usage.js';
 export { loadImportDryRun, loadRegionImports } from '../import/load-region-imports.js';
-export { MAX_IMPORT_BYTES, type ImportResult } from '../import/import-result.js';
+export type { ImportResult } from '../import/import-result.js';
 export type { RegionImports, RegionImportsOptions } from '../import/region-imports.js';
 export { ensureRegionIdentity, regionIdentity } from '../backups/region-identity.js';
 export { currentCausesIndex, withCurrentCauses } from '../volumes/absent-volumes.js';
