@@ -1,5 +1,6 @@
 import { Cluster, type ClusterOptions } from '@steppe/test/kit';
 import { createTempDirectory, programOnPath } from '@steppe/testing';
+import { SecureCluster } from './secure-cluster.js';
 
 export type Product = 'Steppe' | 'Nomad';
 
@@ -14,8 +15,13 @@ const runner = [process.execPath];
 export const createSteppeCluster = ({ defaults, ...options }: ClusterOptions = {}): Cluster =>
   new Cluster({ ...options, defaults: { runner, ...defaults } });
 
+export interface ComparedOptions extends Omit<ClusterOptions, 'defaults'> {
+  /** Whether the agents have ACLs and TLS, as `steppe init` sets them up. */
+  readonly isSecure?: boolean;
+}
+
 /** A cluster of either product with the same configuration, which looks for no services outside the benchmark. */
-export function createComparedCluster(product: Product, options: Omit<ClusterOptions, 'defaults'> = {}): Cluster {
+export function createComparedCluster(product: Product, options: ComparedOptions = {}): Cluster {
   const { directory = createTempDirectory() } = options;
   const config = `
     disable_update_check = true
@@ -26,5 +32,6 @@ export function createComparedCluster(product: Product, options: Omit<ClusterOpt
       server_auto_join = false
     }`;
   const program = product === 'Steppe' ? { runner } : { executable: NOMAD ?? 'nomad', runner: [] };
-  return new Cluster({ ...options, directory, defaults: { ...program, config } });
+  const all = { ...options, directory, defaults: { ...program, config } };
+  return options.isSecure === true ? new SecureCluster(all, { renews: product === 'Steppe' }) : new Cluster(all);
 }

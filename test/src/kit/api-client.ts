@@ -8,14 +8,17 @@ export class ApiClient {
   readonly url: string;
   /** The secret for requests and commands that name none. */
   token: string;
+  /** The certificate of the agent's CA as PEM, if it serves HTTPS. */
+  readonly ca: string | undefined;
 
-  constructor(url: string, token = '') {
+  constructor(url: string, token = '', ca?: string) {
     this.url = url;
     this.token = token;
+    this.ca = ca;
   }
 
   request(path: string, settings: RequestSettings = {}): Promise<PlainReply> {
-    return request(this.url + path, { token: this.token, ...settings });
+    return request(this.url + path, { token: this.token, ca: this.ca, ...settings });
   }
 
   /** @throws an `Error` for any status other than 200 */

@@ -23,6 +23,8 @@ export interface AgentOptions extends LaunchOptions {
   readonly app?: App;
   /** Whether it runs with `-dev` instead of a data directory. */
   readonly isDev?: boolean;
+  /** The certificate of its CA as PEM, if `config` enables HTTPS. */
+  readonly ca?: string;
 }
 
 /** An agent that runs as a process of its own, and can be restarted on its data. `Cluster.add` creates it. */
@@ -38,8 +40,8 @@ export class BuiltAgent extends ApiClient {
   #isStopping = false;
 
   constructor(directory: string, options: AgentOptions) {
-    const { host = ownLoopbackHost(), name = host, app = 'server', isDev = false } = options;
-    super(`http://${host}:4646`);
+    const { host = ownLoopbackHost(), name = host, app = 'server', isDev = false, ca } = options;
+    super(`${ca === undefined ? 'http' : 'https'}://${host}:4646`, '', ca);
     this.name = name;
     this.host = host;
     this.app = app;

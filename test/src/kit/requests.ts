@@ -1,3 +1,6 @@
+import { openHttpRequest } from '@steppe/runtime/http/internal';
+import { text as readText } from 'node:stream/consumers';
+
 export interface PlainReply {
   readonly status: number;
   readonly headers: Headers;
@@ -14,6 +17,8 @@ export interface RequestSettings {
   /** The secret of an ACL token. */
   readonly token?: string;
   readonly withinMs?: number;
+  /** The certificate of the CA to trust, as PEM. */
+  readonly ca?: string | undefined;
 }
 
 /**
@@ -22,7 +27,7 @@ export interface RequestSettings {
  */
 export async function request(
   url: string,
-  { method = 'GET', body, token = '', withinMs = REPLY_WITHIN_MS }: RequestSettings = {},
+  { method = 'GET', body, token = '', withinMs = REPLY_WITHIN_MS, ca }: RequestSettings = {},
 ): Promise<PlainReply> {
   const abort = new AbortController();
   const headers = token === '' ? {} : { 'X-Nomad-Token': token };
@@ -32,10 +37,16 @@ export async function request(
     signal: abort.signal,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   };
-  const reply = fetch(url, settings).then(async (response) => {
-    const text = await response.text();
-    return { status: response.status, headers: response.headers, text };
-  });
+  const send = async (): Promise<PlainReply> => {
+    if (ca === undefined) {
+      const response = await fetch(url, settings);
+      return { status: response.status, headers: response.headers, text: await response.text() };
+    }
+    // `fetch` takes no CA.
+    const response = await openHttpRequest({ ...settings, url: new URL(url), tls: { ca } });
+    const received = new Headers(Object.entries(response.headers).map(([name, value]) => [name, String(value)]));
+    return { status: response.statusCode ?? 0, headers: received, text: await readText(response) };
+  };
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
@@ -45,7 +56,7 @@ export async function request(
     }, withinMs);
   });
   try {
-    return await Promise.race([reply, late]);
+    return await Promise.race([send(), late]);
   } finally {
     clearTimeout(timer);
   }

@@ -1,0 +1,53 @@
+import { Cluster, steppePath, type AgentOptions, type BuiltAgent, type ClusterOptions } from '@steppe/test/kit';
+import { ownLoopbackHost } from '@steppe/testing';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** A cluster whose agents have ACLs and the `tls` block that `steppe init` writes. */
+export class SecureCluster extends Cluster {
+  readonly caFile = join(this.directory, 'nomad-agent-ca.pem');
+  readonly #caKeyFile = join(this.directory, 'nomad-agent-ca-key.pem');
+  readonly #renews: boolean;
+
+  /** @param renews - whether the agents issue and renew certificates, which Nomad cannot */
+  constructor(options: ClusterOptions, { renews }: { readonly renews: boolean }) {
+    super({ ...options, hasAcl: true });
+    this.#renews = renews;
+    runTlsCommand(this.directory, 'ca', 'create');
+  }
+
+  override add(options: AgentOptions = {}): BuiltAgent {
+    const { host = ownLoopbackHost(), config = '' } = options;
+    const role = options.app === 'worker' ? 'client' : 'server';
+    const { certFile, keyFile } = this.issueCertificate(role, host, /\bregion = "(\w+)"/.exec(config)?.[1]);
+    const tls = `
+      tls {
+        http = true
+        rpc = true
+        verify_server_hostname = true
+        ca_file = "${this.caFile}"
+        cert_file = "${certFile}"
+        key_file = "${keyFile}"
+        ${this.#renews ? 'auto_renew = true' : ''}
+        ${this.#renews && role === 'server' ? `ca_key_file = "${this.#caKeyFile}"` : ''}
+      }`;
+    return super.add({ ...options, host, config: config + tls, ca: readFileSync(this.caFile, 'utf8') });
+  }
+
+  issueCertificate(
+    role: 'client' | 'server',
+    host: string,
+    region = 'global',
+  ): { readonly certFile: string; readonly keyFile: string } {
+    const directory = mkdtempSync(join(this.directory, 'tls-'));
+    const subject = [`-${role}`, `-region=${region}`, `-additional-ipaddress=${host}`];
+    runTlsCommand(directory, 'cert', 'create', `-ca=${this.caFile}`, `-key=${this.#caKeyFile}`, ...subject);
+    const stem = join(directory, `${region}-${role}-nomad`);
+    return { certFile: `${stem}.pem`, keyFile: `${stem}-key.pem` };
+  }
+}
+
+function runTlsCommand(cwd: string, ...args: readonly string[]): void {
+  execFileSync(process.execPath, [steppePath, 'tls', ...args], { cwd, stdio: 'pipe' });
+}
