@@ -15,7 +15,8 @@ const CLIENTS = 8;
 /** V8 optimizes code only after thousands of calls. */
 const WARM_UP_QUERIES = 15_000;
 const WARM_UP_MS = 250;
-const MEASURE_MS = 1_000;
+const ROUNDS = 4;
+const ROUND_MS = 250;
 const SERVICES_PER_GROUP = 500;
 const OPERATIONS_PER_TRANSACTION = 64;
 
@@ -72,18 +73,28 @@ async function warmUp({ host }: Server): Promise<void> {
   }
 }
 
-async function measure(
-  { host, pid }: Server,
-  query: DnsQuery,
-  size: number,
-): Promise<{ rate: number; answers: number }> {
-  await load(host, query, WARM_UP_MS);
-  const beforeUs = cpuUs(pid);
-  const answers = await load(host, query, MEASURE_MS);
-  const rate = (answers.length * 1e6) / (cpuUs(pid) - beforeUs);
-  if (size > 0 && answers.includes(0)) throw new Error(`${host} has not found ${query.service}`);
-  return { rate, answers: median(answers) };
+interface Sample {
+  readonly rate: number;
+  readonly answers: number;
 }
+
+/** The servers take turns, so that other load on the machine affects both alike. */
+async function compare(steppe: Server, consul: Server, query: DnsQuery): Promise<readonly [Sample, Sample]> {
+  for (const { host } of [steppe, consul]) await load(host, query, WARM_UP_MS);
+  const [ourStartUs, theirStartUs] = [cpuUs(steppe.pid), cpuUs(consul.pid)];
+  let ours: readonly number[] = [];
+  let theirs: readonly number[] = [];
+  for (let round = 0; round < ROUNDS; round += 1) {
+    ours = ours.concat(await load(steppe.host, query, ROUND_MS));
+    theirs = theirs.concat(await load(consul.host, query, ROUND_MS));
+  }
+  return [sampleOf(ours, cpuUs(steppe.pid) - ourStartUs), sampleOf(theirs, cpuUs(consul.pid) - theirStartUs)];
+}
+
+const sampleOf = (answers: readonly number[], usedUs: number): Sample => ({
+  rate: (answers.length * 1e6) / usedUs,
+  answers: median(answers),
+});
 
 export async function run(): Promise<string> {
   if (!hasConsul) return 'Not measured, because `consul` is not on `PATH`.';
@@ -96,7 +107,8 @@ export async function run(): Promise<string> {
     const rows: string[][] = [];
     for (const { size, type, transport } of workloads) {
       const query = { service: `web-${size}`, type, transport };
-      const [ours, theirs] = [await measure(steppe, query, size), await measure(consul, query, size)];
+      const [ours, theirs] = await compare(steppe, consul, query);
+      if (size > 0 && Math.min(ours.answers, theirs.answers) === 0) throw new Error(`${query.service} was not found`);
       rows.push([
         `${size === 0 ? 'unknown service' : `service of ${size}`}, ${type}, ${transport}`,
         ours.rate.toFixed(0),
