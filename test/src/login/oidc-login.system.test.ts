@@ -176,7 +176,7 @@ describe('complete-auth', () => {
     expect(await attempt({ BoundAudiences: ['steppe'], BoundIssuer: [provider.issuer] })).toBe('ok');
     expect(await attempt({ BoundAudiences: ['other'] })).toContain('invalid audience (aud) claim');
     expect(await attempt({ BoundIssuer: ['other'] })).toContain('invalid JWT issuer');
-    expect(await attempt({ SigningAlgs: ['ES256'] })).toContain('invalid algorithm (alg)');
+    expect(await attempt({ SigningAlgs: ['ES256'] })).toContain('"alg"');
     provider.editIdToken = (claims) => provider.sign({ ...claims, exp: inSeconds(-600) });
     expect(await attempt({ ClockSkewLeeway: '1h' })).toBe('ok');
     provider.editIdToken = async (claims) => (await provider.sign(claims)).replace(/.{8}$/, 'AAAAAAAA');

@@ -28,13 +28,11 @@ const CASES: readonly [string, number, Deviation][] = [
   ['scope as a list', 200, { tokens: { scope: ['openid'] } }],
   ['no token_type', 200, { tokens: { token_type: undefined } }],
   ['expires_in null', 200, { tokens: { expires_in: null } }],
-  ['tokens in a form', 200, { encoding: 'form' }],
   ['an error beside the tokens', REFUSED, { tokens: { error: 'invalid_grant' } }],
   ['no access token', REFUSED, { tokens: { access_token: undefined } }],
   ['no ID token', REFUSED, { tokens: { id_token: undefined } }],
-  ['times in quotes', 200, { idToken: { auth_time: '1', iat: `${inSeconds(0)}`, exp: `${inSeconds(3_600)}` } }],
+  ['auth_time in quotes', 200, { idToken: { auth_time: '1' } }],
   ['a past expiry in quotes', REFUSED, { idToken: { exp: '1000' } }],
-  ['no iat, and nbf null', 200, { idToken: { iat: undefined, nbf: null } }],
   ['no nonce', REFUSED, { idToken: { nonce: undefined } }],
   ['no subject', REFUSED, { idToken: { sub: undefined }, userInfo: { sub: undefined } }],
   ['the right hashes', 200, { idToken: { at_hash: hashOf('access'), c_hash: hashOf('code') } }],
@@ -44,7 +42,6 @@ const CASES: readonly [string, number, Deviation][] = [
   ['two audiences', REFUSED, { idToken: { aud: ['steppe', 'other'] } }],
   ['two audiences and azp', 200, { idToken: { aud: ['steppe', 'other'], azp: 'steppe' } }],
   ['another audience', REFUSED, { idToken: { aud: 'other' } }],
-  ['another audience and azp', 200, { idToken: { aud: 'other', azp: 'steppe' } }],
   ['two other audiences and azp', REFUSED, { idToken: { aud: ['a', 'b'], azp: 'steppe' } }],
   ['the group only in the user info', 200, { idToken: { groups: ['sales'] }, userInfo: { groups: ['admins'] } }],
   ['other groups in the user info', UNMATCHED, { userInfo: { groups: ['sales'] } }],
@@ -53,6 +50,15 @@ const CASES: readonly [string, number, Deviation][] = [
   ['user info of another issuer', REFUSED, { userInfo: { iss: 'other' } }],
   ['signed user info', 200, { encoding: 'signed' }],
   ['badly signed user info', REFUSED, { encoding: 'badly signed' }],
+];
+
+/** `openid-client` is stricter than Nomad about these, and so is Steppe. */
+const ONLY_FOR_NOMAD: readonly Deviation[] = [
+  { encoding: 'form' },
+  { idToken: { iat: `${inSeconds(0)}`, exp: `${inSeconds(3_600)}` } },
+  { idToken: { iat: undefined } },
+  { idToken: { nbf: null } },
+  { idToken: { aud: 'other', azp: 'steppe' } },
 ];
 
 const cluster = new Cluster({ hasAcl: true });
@@ -131,6 +137,13 @@ for (const [name, start, obstacle] of [
 
     test.each(CASES)('a login with %s has the status %i', async (_, status, deviation) => {
       expect(await logIn(deviation)).toMatchObject({ status });
+    });
+
+    test('only Nomad accepts replies that break the standard in what a login uses', async () => {
+      for (const deviation of ONLY_FOR_NOMAD) {
+        const { status } = await logIn(deviation);
+        expect({ deviation, status }).toEqual({ deviation, status: name === 'Nomad' ? 200 : REFUSED });
+      }
     });
 
     test('Basic authentication encodes no unreserved character', async () => {

@@ -5,7 +5,6 @@ import { quoted } from '../errors.js';
 
 const DEFAULT_SKEW_S = 60;
 const DEFAULT_LIFETIME_S = 150;
-const TIMES = ['iat', 'nbf', 'exp'];
 
 type Leeways = Pick<AuthMethodConfig, 'clockSkewLeewayNs' | 'expirationLeewayNs' | 'notBeforeLeewayNs'>;
 
@@ -20,7 +19,7 @@ function secondsOf(leewayNs: bigint, defaultS: number): number {
  * a token without `exp` lives, and how long before its end one without `nbf` and `iat` is valid.
  */
 export function checkTimes(claims: Claims, leeways: Leeways, nowMs: number): void {
-  const [iat, nbf, exp] = TIMES.map((name) => timeOf(claims, name));
+  const [iat, nbf, exp] = ['iat', 'nbf', 'exp'].map((name) => timeOf(claims, name));
   if (iat === undefined && nbf === undefined && exp === undefined) {
     throw new Error('no issued at (iat), not before (nbf), or expiration time (exp) claims in token');
   }
@@ -31,16 +30,6 @@ export function checkTimes(claims: Claims, leeways: Leeways, nowMs: number): voi
   if (now + skew < start) throw new Error('invalid not before (nbf) claim: token not yet valid');
   if (now - skew > end) throw new Error('invalid expiration time (exp) claim: token is expired');
   if (now + skew < (iat ?? 0)) throw new Error('invalid issued at (iat) claim: token issued in the future');
-}
-
-/** Nomad: the times of an ID token may be numbers in quotes. */
-export function withNumericTimes(claims: Claims): Claims {
-  const converted = { ...claims };
-  for (const name of TIMES) {
-    const time = claims[name];
-    if (typeof time === 'string' && /^\d+$/.test(time)) converted[name] = Number(time);
-  }
-  return converted;
 }
 
 export function checkAudience({ aud }: Claims, bound: readonly string[]): void {

@@ -16,7 +16,7 @@ interface SignedToken {
 }
 
 /** The algorithms that a value of `SigningAlgs` allows. */
-const allowedAlgorithms = (configured: readonly string[]): readonly string[] =>
+export const allowedAlgorithms = (configured: readonly string[]): readonly string[] =>
   configured.length === 0 ? ['RS256'] : configured.filter(isSigningAlgorithm);
 
 /** Verifies that a key of one of the sources has signed a JWT. If none has, their keys are refreshed once. */

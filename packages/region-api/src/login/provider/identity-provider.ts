@@ -2,7 +2,7 @@ import type { AuthMethod } from '@steppe/domain/internal';
 import type { Claims } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { errorMessage, type Secret } from '@steppe/values';
-import { checkAudience, checkIssuer, checkTimes, withNumericTimes } from '../jwt/check-claims.js';
+import { checkAudience, checkIssuer, checkTimes } from '../jwt/check-claims.js';
 import { configuredKeys, fetchKeys, type KeySource } from '../jwt/key-sources.js';
 import { verifySignature } from '../jwt/verify-signature.js';
 import { discover, type Discovery } from './discovery.js';
@@ -37,12 +37,12 @@ export class IdentityProvider {
 
   /** Verifies the signature, times, audience and issuer of a JWT. No error quotes the token. */
   async verify(jwt: Secret): Promise<Claims> {
-    const { type, config } = this.#method;
+    const { config } = this.#method;
     this.#keySources ??= this.#createKeySources();
     let claims: Claims;
     try {
       claims = await verifySignature(jwt.reveal(), config.signingAlgs, this.#keySources);
-      checkTimes(type === 'OIDC' ? withNumericTimes(claims) : claims, config, this.#deps.clock.now());
+      checkTimes(claims, config, this.#deps.clock.now());
       checkAudience(claims, config.boundAudiences);
     } catch (error) {
       throw new Error(`unable to verify signature of JWT token: ${errorMessage(error)}`, { cause: error });

@@ -28,7 +28,7 @@ interface ProviderRequest {
   readonly body?: string | undefined;
 }
 
-export interface ProviderReply {
+interface ProviderReply {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
