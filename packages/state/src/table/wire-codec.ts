@@ -1,5 +1,6 @@
 import type { WireSchema } from '@steppe/domain';
 import { encodeJson } from '@steppe/values';
+import { rowEncoder, type EncodedPart } from './row-encoder.js';
 import type { RowCodec, RowIndexes, Unindexed } from './table.js';
 
 /** Stores rows in the API's format. @param required - keys that every release has written, if only as `null` */
@@ -13,21 +14,25 @@ export const wireCodec = <Row>(
 });
 
 /**
- * Stores rows as a schema describes them.
+ * Stores rows as a schema describes them, without zero values that are also the default.
  * @param name - name of the row type in error messages
- * @param options.sparse - whether to omit zero values; the schema must read absent fields as zero values
+ * @param options.sparse - whether to omit all zero values; the schema must read absent fields as zero values
  * @param options.required - as for {@link wireCodec}
  */
-export const schemaCodec = <Row extends RowIndexes>(
+export function schemaCodec<Row extends RowIndexes>(
   schema: WireSchema<Row>,
   name: string,
   { sparse = false, required = [] }: { readonly sparse?: boolean; readonly required?: readonly string[] } = {},
-): RowCodec<Unindexed<Row>> => ({
-  // The row's indexes are absent here, which the schema writes as 0.
-  encode: (row) => (sparse ? schema.writeSparse(row as Row) : schema.write(row as Row)),
-  decode: (text) => schema.decode(parseWith(required, text), name),
-  ...(sparse && required.length === 0 && { decodeChanges: changeDecoder(schema, name) }),
-});
+): RowCodec<Unindexed<Row>> {
+  const encode = rowEncoder(schema, name, { sparse, required });
+  let last: EncodedPart | undefined;
+  return {
+    encode: (row) => (last = encode(row)).text,
+    // Every write decodes the row that it has just encoded.
+    decode: (text) => (text === last?.text ? (last.read() as Row) : schema.decode(parseWith(required, text), name)),
+    ...(sparse && required.length === 0 && { decodeChanges: changeDecoder(schema, name) }),
+  };
+}
 
 /** Decodes only the fields that differ from the stored row. Those of that row have been decoded before. */
 function changeDecoder<Row extends RowIndexes>(
