@@ -27,6 +27,8 @@ export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
 export { jsonSyntaxProblem } from '../specification/json-syntax.js';
+export { decodeJob } from '../job/document/decode-job.js';
+export { readGivenFields } from '../job/document/read-job-document.js';
 export { jobSizeProblem } from '../job/document/job-size.js';
 export { jobContextProblems } from '../job/checks/job-context.js';
 export { DISCONNECT_STOP_EVENT, hasDisconnectStop } from '../allocation/disconnect-stop.js';

@@ -1,5 +1,6 @@
 import { canonicalGroup } from './canonical/canonical-group.js';
 import { withImplicitConstraints } from './canonical/implicit-constraints.js';
+import { isFilled } from './document/decode-job.js';
 import { fillJob } from './document/fill-job.js';
 import { blockIn, withEach, type JobDocument } from './document/job-document.js';
 import { SPECIFICATION_WIRE, type Job } from './job.js';
@@ -28,7 +29,7 @@ export interface JobDefaults {
  * such as the signals that its nodes must support. Idempotent.
  */
 export function canonicalJob(job: Job, defaults: JobDefaults): Job {
-  const filled = { ...job, ...SPECIFICATION_WIRE.decode(fillJob(documentOf(job)), 'Job') };
+  const filled = isFilled(job) ? job : { ...job, ...SPECIFICATION_WIRE.decode(fillJob(documentOf(job)), 'Job') };
   return withImplicitConstraints({
     ...filled,
     region: job.region || defaults.region,

@@ -1,10 +1,10 @@
 import { goQuote } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import type { Constraint } from './constraint.js';
-import { fillJob } from './document/fill-job.js';
-import { readJobDocument } from './document/read-job-document.js';
+import { decodeJob } from './document/decode-job.js';
+import { readGivenFields } from './document/read-job-document.js';
 import { unknownFieldWarnings } from './document/unknown-fields.js';
-import { JOB_WIRE, type Job } from './job.js';
+import type { Job } from './job.js';
 import { DISCONNECT_STRATEGY_WIRE, UPDATE_STRATEGY_WIRE } from './policies.js';
 import type { TaskGroup } from './task-group.js';
 
@@ -42,7 +42,7 @@ const CONVERSIONS: readonly Conversion[] = [
 
 /** Decodes a job as Nomad's API returns it. @throws FIELD_INVALID */
 export function decodeNomadJob(json: unknown): NomadJob {
-  const job = JOB_WIRE.decode(fillJob(readJobDocument(json)), 'Job');
+  const job = decodeJob(readGivenFields(json));
   // Nomad returns every field that it knows, so the fields tell its version.
   const task = firstOf(firstOf(json, 'TaskGroups'), 'Tasks');
   const source = {

@@ -1,5 +1,6 @@
 import {
   duration,
+  fieldInvalid,
   flag,
   integer,
   list,
@@ -26,7 +27,15 @@ const CHECK_RESTART_WIRE = wireSchema('CheckRestart', {
 });
 
 /** Lists of strings by name, such as the headers of a request. */
-const textListMap = (name: string): WireField<Readonly<Record<string, readonly string[]>>> => mapOf(name, textList(''));
+function textListMap(name: string): WireField<Readonly<Record<string, readonly string[]>>> {
+  const texts = textList('');
+  // An empty list would be stored as `null`, which cannot be read from a map.
+  const decode = (value: unknown, path: string): readonly string[] => {
+    if (Array.isArray(value) && value.length === 0) throw fieldInvalid(path, 'a list with at least one value', value);
+    return texts.decode(value, path);
+  };
+  return mapOf(name, { ...texts, decode });
+}
 
 export type CheckRestart = WireOf<typeof CHECK_RESTART_WIRE>;
 

@@ -1,18 +1,15 @@
 import {
-  fillJob,
   flag,
   integer,
   JOB_SUBMISSION_WIRE,
-  JOB_WIRE,
   object,
-  readJobDocument,
   text,
   wireSchema,
   type Job,
   type JobKey,
   type JobSubmission,
 } from '@steppe/domain';
-import { jobSizeProblem, unknownFieldWarnings } from '@steppe/domain/internal';
+import { decodeJob, jobSizeProblem, readGivenFields, unknownFieldWarnings } from '@steppe/domain/internal';
 import { apiError, jsonBody, namespaceOf, type ApiRequest, type Query } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
@@ -151,14 +148,14 @@ function decodeRegister(body: Buffer, query: Query, { prefersJobNamespace = fals
   }
   const tooLarge = jobSizeProblem(given);
   if (tooLarge !== undefined) throw apiError('JOB_REQUEST_INVALID', tooLarge);
-  const document = readJobDocument(given);
+  const document = readGivenFields(given);
   const own = document['Namespace'];
   const placed = {
     ...document,
     Region: region || query.get('region') || document['Region'],
     Namespace: (prefersJobNamespace && own) || query.get('namespace') || namespace || own,
   };
-  const job = JOB_WIRE.decode(fillJob(placed), 'Job');
+  const job = decodeJob(placed);
   const warnings = unknownFieldWarnings(given);
   return { ...rest, job, warnings, submission, enforceIndex: enforceIndex ? jobModifyIndex : undefined };
 }

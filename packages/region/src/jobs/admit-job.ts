@@ -56,13 +56,13 @@ export function examineJob(reader: StateReader, given: Job, settings: JobSetting
 /** Fills in defaults and validates a job, including its references to the region's namespaces and node pools. */
 export function checkJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
   const namespace = readNamespace(reader, given.namespace || DEFAULT_NAMESPACE);
-  // Nomad: `global` stands for the agent's own region.
-  const region = given.region === 'global' ? '' : given.region;
-  const job = canonicalReadJob(withVaultIdentity({ ...given, region }, settings.vaultIdentity), {
+  const canonical = canonicalReadJob(withVaultIdentity(given, settings.vaultIdentity), {
     priority: settings.defaultPriority,
     region: settings.region,
     nodePool: namespace?.nodePoolConfiguration?.default || DEFAULT_NODE_POOL,
   });
+  // Nomad: `global` stands for the agent's own region.
+  const job = canonical.region === 'global' ? { ...canonical, region: settings.region } : canonical;
   const { memoryOversubscription } = schedulerConfiguration(reader);
   return {
     job,

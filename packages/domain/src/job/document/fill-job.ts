@@ -17,16 +17,18 @@ import {
  * the type of the job or on other blocks. Idempotent.
  */
 export function fillJob(document: JobDocument): JobDocument {
+  return fillBlock(JOB_WIRE, withDerivedDefaults(document));
+}
+
+/** Adds only the defaults that are not in the schemas. */
+export function withDerivedDefaults(document: JobDocument): JobDocument {
   const named = merged(
     { Name: textIn(document, 'ID'), Namespace: 'default', Region: 'global', Type: 'service', Priority: 50 },
     document,
   );
   const job = hasUpdates(named) && isAbsent(named['Update']) ? { ...named, Update: {} } : named;
   const launched = withBlock(withBlock(job, 'Periodic', fillPeriodic), 'Multiregion', fillMultiregion);
-  return fillBlock(
-    JOB_WIRE,
-    withEach(launched, 'TaskGroups', (group) => fillGroup(group, job)),
-  );
+  return withEach(launched, 'TaskGroups', (group) => fillGroup(group, job));
 }
 
 const fillPeriodic = (periodic: DocumentBlock): DocumentBlock => merged({ Specs: [] }, periodic);

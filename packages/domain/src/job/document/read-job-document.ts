@@ -16,30 +16,45 @@ const MAX_DEPTH = 100;
  * @throws FIELD_INVALID with the path of the field and the expected type
  */
 export function readJobDocument(json: unknown, path = 'Job'): JobDocument {
-  assertDepth(json, path, MAX_DEPTH);
-  return readBlock(JOB_WIRE, json, path);
+  return readJob(json, path, false);
 }
 
-/** Limits the depth of the parsed JSON, because later steps process it recursively. */
-function assertDepth(json: unknown, path: string, levels: number): void {
-  if (typeof json !== 'object' || json === null) return;
-  if (levels === 0) {
-    throw new SteppeError({ code: 'FIELD_INVALID', path }, `${path} is nested more than ${MAX_DEPTH} levels deep`);
-  }
-  for (const [key, item] of Object.entries(json)) {
-    assertDepth(item, Array.isArray(json) ? `${path}[${key}]` : `${path}.${key}`, levels - 1);
-  }
+/** Like {@link readJobDocument}, but leaves out the fields that were not given, and the zeros that mean the same. */
+export const readGivenFields = (json: unknown): JobDocument => readJob(json, 'Job', true);
+
+function readJob(json: unknown, path: string, isSparse: boolean): JobDocument {
+  // Later steps process the JSON recursively.
+  const tooDeep = pathBelow(json, MAX_DEPTH);
+  if (tooDeep === undefined) return readBlock(JOB_WIRE, json, path, isSparse);
+  const place = path + tooDeep;
+  throw new SteppeError(
+    { code: 'FIELD_INVALID', path: place },
+    `${place} is nested more than ${MAX_DEPTH} levels deep`,
+  );
 }
 
-function readBlock(schema: WireSchema<unknown>, json: unknown, path: string): DocumentBlock {
+/** The path of the first list or object below so many levels. */
+function pathBelow(json: unknown, levels: number): string | undefined {
+  if (typeof json !== 'object' || json === null) return undefined;
+  if (levels === 0) return '';
+  for (const key in json) {
+    const rest = pathBelow((json as Readonly<Record<string, unknown>>)[key], levels - 1);
+    if (rest !== undefined) return Array.isArray(json) ? `[${key}]${rest}` : `.${key}${rest}`;
+  }
+  return undefined;
+}
+
+function readBlock(schema: WireSchema<unknown>, json: unknown, path: string, isSparse: boolean): DocumentBlock {
   if (!isObject(json)) throw fieldInvalid(path, 'an object', json);
   const block: Record<string, DocumentValue> = {};
-  for (const field of Object.values(schema.fields)) block[field.name] = notGiven(field);
+  if (!isSparse) for (const field of Object.values(schema.fields)) block[field.name] = notGiven(field);
   const byName = namesOf(schema);
-  for (const [name, value] of Object.entries(json)) {
-    const field = byName.get(name.toLowerCase());
-    if (field === undefined || value === null) continue;
-    block[field.name] = readValue(field.type, value, `${path}.${field.name}`);
+  for (const name in json) {
+    const field = json[name] === null ? undefined : byName.get(name.toLowerCase());
+    if (field === undefined) continue;
+    const value = readValue(field.type, json[name], `${path}.${field.name}`, isSparse);
+    const meansDefault = isSparse && (value === '' || value === 0) && field.written?.isAlways === true;
+    block[field.name] = meansDefault ? null : value;
   }
   return block;
 }
@@ -60,7 +75,7 @@ const NAMES = new WeakMap<WireSchema<unknown>, ReadonlyMap<string, WireField<unk
 const notGiven = ({ type, written }: WireField<unknown>): DocumentValue =>
   written?.isAlways === true ? zeroOf(type) : null;
 
-function readValue(type: WireType, json: unknown, path: string): DocumentValue {
+function readValue(type: WireType, json: unknown, path: string, isSparse: boolean): DocumentValue {
   switch (type.kind) {
     case 'text':
       if (typeof json !== 'string') throw fieldInvalid(path, 'a string', json);
@@ -83,12 +98,12 @@ function readValue(type: WireType, json: unknown, path: string): DocumentValue {
     case 'any':
       return readAnything(json);
     case 'object':
-      return readBlock(type.schema, json, path);
+      return readBlock(type.schema, json, path, isSparse);
     case 'list':
       if (!Array.isArray(json)) throw fieldInvalid(path, 'a list', json);
-      return json.map((item, index) => readValue(type.of, item, `${path}[${index}]`));
+      return json.map((item, index) => readValue(type.of, item, `${path}[${index}]`, isSparse));
     case 'map':
-      return readMap(type.of, json, path);
+      return readMap(type.of, json, path, isSparse);
   }
 }
 
@@ -98,11 +113,11 @@ function readInteger(json: unknown, path: string, expected: string): number {
 }
 
 /** In a map, `null` stands for the zero value of the map's value type. */
-function readMap(of: WireType, json: unknown, path: string): DocumentBlock {
+function readMap(of: WireType, json: unknown, path: string, isSparse: boolean): DocumentBlock {
   if (!isObject(json)) throw fieldInvalid(path, 'an object', json);
   const entries = Object.entries(json).map(([key, value]) => {
     const given = value === null ? zeroOf(of) : value;
-    return [key, of.kind === 'any' ? readAnything(given) : readValue(of, given, `${path}.${key}`)] as const;
+    return [key, of.kind === 'any' ? readAnything(given) : readValue(of, given, `${path}.${key}`, isSparse)] as const;
   });
   return Object.fromEntries(entries);
 }
