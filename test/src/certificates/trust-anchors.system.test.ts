@@ -57,6 +57,7 @@ afterAll(() => cluster.stop());
 
 test.each([
   ['an intermediate CA', { NOMAD_CACERT: ofClient.caFile }],
+  ['a CA with CR line ends', { NOMAD_CACERT: cluster.write('cr.pem', issuer.certificate.replaceAll('\n', '\r')) }],
   ['a CA after a corrupt one', { NOMAD_CACERT: cluster.write('corrupt.pem', CORRUPT + issuer.certificate) }],
   ['a subdirectory', { NOMAD_CAPATH: caPath }],
   ["the system's CAs", { SSL_CERT_FILE: ofClient.caFile }],

@@ -23,7 +23,7 @@ export interface KindReport {
   readonly orphans: readonly string[];
 }
 
-export interface ReadItem extends SourceItem {
+interface ReadItem extends SourceItem {
   readonly object: unknown;
   readonly failure?: string;
 }

@@ -55,6 +55,17 @@ test('an object that Nomad cannot read is listed, and the others are copied', as
   expect(code).toBe(2);
 });
 
+test('a name that Nomad redirects is listed, and the others are copied', async () => {
+  const redirect = () => ({ status: 301, headers: { Location: '/v1/job/a/b/versions?namespace=default' }, body: '' });
+  const { code, out } = await importing({
+    ...NOMAD,
+    'GET /v1/jobs': [{ Namespace: 'default', ID: 'a//b', ParentID: '' }],
+    'GET /v1/job/a//b/versions': redirect,
+  });
+  expect(out).toContain('job default/a//b: Nomad’s API cannot return an object with this name');
+  expect(code).toBe(2);
+});
+
 test.each(['..', 'web/versions', 'api/versions'])('a job with the ID %s is listed as not copied', async (ID) => {
   const jobs = {
     'GET /v1/jobs': [{ Namespace: 'default', ID, ParentID: '' }],

@@ -33,6 +33,7 @@ export class NomadReader {
         return await request(this.#client, { signal });
       } catch (error) {
         if (isNotFound(error)) return undefined;
+        if (isPathCleaned(error)) throw new UnreadableObject('Nomad’s API cannot return an object with this name');
         const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
         const message = `Error reading from Nomad at ${this.address}: ${reason}`;
         const advice = signal.aborted ? CONNECTION_ADVICE : adviceFor(error);
@@ -82,6 +83,10 @@ export class NomadReader {
 const isNotFound = (error: unknown): boolean =>
   error instanceof UnexpectedResponse &&
   (error.status === 404 || error.body.includes('node lookup failed: index error'));
+
+/** Old versions of Nomad redirect a name such as `a//b` to `a/b`, which is another object. */
+const isPathCleaned = (error: unknown): boolean =>
+  error instanceof UnexpectedResponse && error.status === 301 && error.message.includes('redirect to /v1/');
 
 /** `undefined` for an error that concerns only the requested object. */
 function adviceFor(error: unknown): string | undefined {

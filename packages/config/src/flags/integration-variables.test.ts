@@ -30,8 +30,12 @@ test.each([
   ['', '/token', 'file'],
   ['', '/empty', 'variable'],
 ])('with the keys %j and the token file %s, the token is that of the %s', (keys, CONSUL_HTTP_TOKEN_FILE, token) => {
-  const { consul } = loadWith(`consul { ${keys} }`, { CONSUL_HTTP_TOKEN: 'variable', CONSUL_HTTP_TOKEN_FILE });
+  const { consul, warnings } = loadWith(`consul { ${keys} }`, {
+    CONSUL_HTTP_TOKEN: 'variable',
+    CONSUL_HTTP_TOKEN_FILE,
+  });
   expect(consul.token.reveal()).toBe(token);
+  expect(warnings.includes('/empty is empty')).toBe(token === 'variable');
 });
 
 test('unusable variables stop only an agent that uses Consul', () => {

@@ -40,12 +40,14 @@ export function completeConsul(
   const { isOff, warnings } = verification('CONSUL_HTTP_SSL_VERIFY', false, isVerificationSet ? {} : environment);
   const [caPath, tlsServerName] = [variable('CAPATH'), variable('TLS_SERVER_NAME')];
   const tokenFile = variable('HTTP_TOKEN_FILE');
+  const fileToken = block.token.isEmpty && tokenFile !== '' ? readToken(tokenFile, files) : undefined;
+  const ofToken = fileToken === '' ? [`CONSUL_HTTP_TOKEN_FILE has no effect, because ${tokenFile} is empty.`] : [];
   const settings = {
     ...block,
     // As in Nomad, `ssl = false` does not override the variable.
     ssl: block.ssl || ssl,
     verifySsl: block.verifySsl && !isOff,
-    token: block.token.isEmpty ? new Secret(readToken(tokenFile, files) || variable('HTTP_TOKEN')) : block.token,
+    token: block.token.isEmpty ? new Secret(fileToken || variable('HTTP_TOKEN')) : block.token,
     auth: block.auth.isEmpty ? new Secret(variable('HTTP_AUTH')) : block.auth,
     caFile: block.caFile || variable('CACERT'),
     certFile: block.certFile || variable('CLIENT_CERT'),
@@ -58,7 +60,7 @@ export function completeConsul(
   const ofAddress = losesTls
     ? ['consul.address overrides the https:// of CONSUL_HTTP_ADDR. Set consul.ssl for TLS.']
     : [];
-  return { settings, warnings: [...warnings, ...ofAddress, ...ignoredVariables('CONSUL', environment)] };
+  return { settings, warnings: [...warnings, ...ofAddress, ...ofToken, ...ignoredVariables('CONSUL', environment)] };
 }
 
 /** Fills what a `vault` block leaves open from the TLS variables of Vault's own client. */
@@ -105,7 +107,7 @@ function ignoredVariables(program: keyof typeof IGNORED, environment: Environmen
 
 function readToken(path: string, files: ConfigFiles): string {
   try {
-    return path === '' ? '' : files.readFile(path).trim();
+    return files.readFile(path).trim();
   } catch (error) {
     const message = `CONSUL_HTTP_TOKEN_FILE: ${errorMessage(error)}`;
     throw configError({ code: 'CONFIG_INVALID', key: 'consul.token' }, message, error);

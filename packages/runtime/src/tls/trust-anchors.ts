@@ -13,7 +13,11 @@ interface TrustAnchors {
  */
 export const trustAnchors = (bundles: Pem | readonly Pem[]): TrustAnchors => ({
   // A list of single blocks: Node.js stops reading a text at a corrupt block, and takes an empty one for its own CAs.
-  ca: [bundles].flat().flatMap((bundle) => String(bundle).split(/(?=-----BEGIN )/)),
+  ca: [bundles].flat().flatMap((bundle) =>
+    String(bundle)
+      .replace(/\r\n?/g, '\n')
+      .split(/(?=-----BEGIN )/),
+  ),
   allowPartialTrustChain: true,
 });
 
