@@ -1,9 +1,7 @@
 import { Transform, type TransformCallback } from 'node:stream';
 import { constants, crc32, deflateRawSync } from 'node:zlib';
-import { LEVEL, type ContentEncoding } from './content-encoding.js';
+import { GZIP_HEADER, LEVEL, type ContentEncoding } from './content-encoding.js';
 
-/** RFC 1952: deflate, without a name, a time or an operating system. */
-const GZIP_HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]);
 /** RFC 1951: an empty block that is marked as the last one. */
 const LAST_BLOCK = Buffer.from([3, 0]);
 
