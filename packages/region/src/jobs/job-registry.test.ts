@@ -1,5 +1,5 @@
-import { afterEach, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { DEPLOYMENT_WIRE, JOB_WIRE } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, MemoryEngine } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobRegistry } from './job-registry.js';
@@ -19,8 +19,32 @@ const SETTINGS = {
 };
 const PURGE = { purge: true, evalPriority: 0, noShutdownDelay: false };
 
-const region = new RegionFixture({ engine: new SmallEngine() });
+let region: RegionFixture;
+beforeEach(() => {
+  region = new RegionFixture({ engine: new SmallEngine() });
+});
 afterEach(() => region.stop());
+
+test('a registration takes one commit of three rows, and its evaluation one more', async () => {
+  await region.start();
+  const { state, clock, random } = region;
+  const commits: unknown[] = [];
+  state.onDidCommit((commit) => commits.push(commit?.mutations.map(({ table }) => table)));
+  const group = { Name: 'main', Count: 0, Tasks: [{ Name: 'main', Driver: 'raw_exec' }] };
+  const job = JOB_WIRE.decode({ ID: 'web', Name: 'web', Type: 'batch', TaskGroups: [group] }, 'Job');
+  await new JobRegistry(SETTINGS, { state, clock, random }).register(job, {
+    enforceIndex: undefined,
+    evalPriority: 0,
+    isManagement: true,
+    preserveCounts: false,
+    preserveResources: false,
+  });
+  await region.settle();
+  expect(commits).toEqual([
+    ['job_versions', 'jobs', 'evaluations'],
+    ['evaluations', 'jobs'],
+  ]);
+});
 
 test('purges a job with more allocations and deployments than the engine can delete at once', async () => {
   await region.start();

@@ -139,7 +139,7 @@ export class SharedSlicer {
 }
 
 /** When called from a microtask, resolves after all other microtasks, including those that they queue. */
-const waitForMicrotasks = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+export const waitForMicrotasks = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 /** The slicer for all requests. It belongs to the process, as the event loop does. */
 export const REQUEST_SLICER = new SharedSlicer(new SystemClock());

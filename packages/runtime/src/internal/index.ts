@@ -9,7 +9,7 @@ export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http
 export { Operations } from '../waiting/operations.js';
 export { FairSemaphore } from '../waiting/fair-semaphore.js';
 export { WakeableSleep } from '../waiting/wakeable-sleep.js';
-export { REQUEST_SLICER, SharedSlicer } from '../clock/shared-slicer.js';
+export { REQUEST_SLICER, SharedSlicer, waitForMicrotasks } from '../clock/shared-slicer.js';
 export type { SliceLane, SliceOptions } from '../clock/shared-slicer.js';
 export { eachInSteps, filterInSteps, runSync, SharedSteps } from '../clock/steps.js';
 export type { Steps } from '../clock/steps.js';

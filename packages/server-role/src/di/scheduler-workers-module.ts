@@ -4,6 +4,7 @@ import { PlacementRule } from '@steppe/extension';
 import { LeaderPause, LeaderSchedulingClient, SchedulerThreads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { waitForMicrotasks } from '@steppe/runtime/internal';
 import { builtInScheduler, CoreScheduler, type BuiltInScheduler } from '@steppe/scheduler';
 import {
   BatchScheduler,
@@ -61,7 +62,8 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
     { ...SCHEDULER_DEPS, config: AgentConfig, host: ServerHost, state: StateStore },
     ({ config: { server, client, devMode }, host, rules, ...deps }) => {
       const spawn = server.schedulerThreads && !devMode ? host.spawnSchedulerThread : undefined;
-      if (spawn === undefined || rules.length === 0) return new SchedulerThreads({ ...deps, spawn });
+      const threaded = { ...deps, spawn, yieldToReplies: waitForMicrotasks };
+      if (spawn === undefined || rules.length === 0) return new SchedulerThreads(threaded);
       // Refuses invalid rules before they are compared.
       builtInScheduler('service', { ...deps, rules });
       const found = extensionsWithRules(rules, host.extensions ?? [], deps);
@@ -69,8 +71,7 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
       const { extensions } = found;
       const roles = { server: true, client: client.enabled };
       return new SchedulerThreads({
-        ...deps,
-        spawn,
+        ...threaded,
         rules: { names: rules.map(({ name }) => name), extensions, roles },
       });
     },

@@ -22,6 +22,8 @@ export interface SchedulerThreadsDeps {
   readonly rules?: ThreadRules | undefined;
   /** Why threads cannot load the placement rules, if that is why there is no `spawn`. Logged at the start. */
   readonly ruleObstacle?: LogFields;
+  /** Awaited before each evaluation, so that the request that created it is answered first; default: no wait. */
+  readonly yieldToReplies?: () => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -103,6 +105,7 @@ export class SchedulerThreads implements Startable {
   }
 
   async #process(evaluation: Evaluation, planner: Planner, signal: AbortSignal): Promise<void> {
+    await this.#deps.yieldToReplies?.();
     if (this.#backoffMs() > 0) await this.#backOff(signal);
     signal.throwIfAborted();
     const link = this.#ensureThread();
