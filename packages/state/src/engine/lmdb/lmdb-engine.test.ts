@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import { createTempDirectory, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
+import { createTempDirectory, eventually, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
 import { open } from 'lmdb';
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -78,6 +78,16 @@ describe('LmdbEngine', () => {
     expect(told.image?.tables.get('t')?.rows.map(({ key }) => key) ?? []).not.toContain('b');
     await second.close();
     await first.close();
+  });
+
+  test('reports the latest sample of its disk', async () => {
+    const folder = newDir();
+    const engine = engineIn(folder);
+    await opened(engine);
+    rmSync(folder, { recursive: true });
+    expect(engine.trouble).toBeUndefined();
+    await eventually(() => expect(engine.trouble).toMatchObject({ isWritable: false }));
+    await engine.close();
   });
 
   describe('after many rows', () => {

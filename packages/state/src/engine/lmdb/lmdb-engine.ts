@@ -36,6 +36,7 @@ interface LmdbEngineDeps {
 
 /** The file is mapped anew this long after so many rows were read or written. */
 const REMAP = { rows: 1_024, delayMs: 5_000 };
+const DISK_SAMPLE_MS = 1_000;
 
 /**
  * State on the disk of a region's only server. Acknowledged writes are flushed to the disk, and survive a crash of the
@@ -59,6 +60,9 @@ export class LmdbEngine implements StateEngine {
   #remapTimer: Timer | undefined;
   /** Whether the latest write has failed. Closing the file would then wait for its flush for ever. */
   #hasFailed = false;
+  /** Sampled, because every health request reads it. */
+  #diskFault: EngineFault | undefined;
+  #diskSampler: NodeJS.Timeout | undefined;
   readonly #access = new SerialQueue();
   #index = FIRST_INDEX;
   /** Log entries that the next commit deletes. */
@@ -76,8 +80,7 @@ export class LmdbEngine implements StateEngine {
   }
 
   get trouble(): EngineFault | undefined {
-    const { folder } = this.#options;
-    return this.isWritable && isFull(folder) ? { message: diskFull(folder), isWritable: false } : undefined;
+    return this.isWritable ? this.#diskFault : undefined;
   }
 
   async open(sink: EngineSink): Promise<void> {
@@ -98,6 +101,9 @@ export class LmdbEngine implements StateEngine {
       await this.#load({ storage, sink });
       this.#storage = storage;
       this.#sink = sink;
+      this.#sampleDisk();
+      // A ticker of the clock would keep a program alive that does not close the engine.
+      this.#diskSampler ??= setInterval(() => this.#sampleDisk(), DISK_SAMPLE_MS).unref();
     } catch (error) {
       await storage.root.close();
       throw asStorageError(error);
@@ -125,10 +131,21 @@ export class LmdbEngine implements StateEngine {
 
   async close(): Promise<void> {
     this.#sink = undefined;
+    clearInterval(this.#diskSampler);
+    this.#diskSampler = undefined;
     await this.#access.waitUntilDrained();
     this.#remapTimer?.cancel();
     this.#remapTimer = undefined;
     await this.#closeStorage();
+  }
+
+  #sampleDisk(): void {
+    const { folder } = this.#options;
+    try {
+      this.#diskFault = isFull(folder) ? { message: diskFull(folder), isWritable: false } : undefined;
+    } catch (error) {
+      this.#diskFault = { message: errorMessage(error), isWritable: false };
+    }
   }
 
   /** Serializes accesses, because disk and memory differ while one is in progress. */
@@ -228,8 +245,10 @@ export class LmdbEngine implements StateEngine {
         throw stateError({ code: 'STATE_CONFLICT' }, `another process is writing to ${this.#options.folder}`);
       await storage.root.flushed;
       this.#hasFailed = false;
+      if (this.#diskFault !== undefined) this.#sampleDisk();
     } catch (error) {
       this.#hasFailed = true;
+      this.#sampleDisk();
       throw isSteppeError(error) ? error : await commitFailure(this.#options.folder, error);
     }
   }
