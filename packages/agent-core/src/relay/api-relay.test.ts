@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Reply } from '@steppe/http';
 import { SteppeError } from '@steppe/values';
 import { ApiRelay } from './api-relay.js';
-import { encodeRelayHead } from './relay-method.js';
+import { encodeRelayHead, MAX_SHORT_BYTES } from './relay-method.js';
 
 type Server = (body: AsyncIterable<Uint8Array>) => Promise<void>;
 
@@ -63,4 +63,30 @@ test.each([
   const received: string[] = [];
   await expect(forward(parts, [failsAfterBody(code)], received)).rejects.toThrow(`rpc error: ${code}`);
   expect(received).toEqual([]);
+});
+
+/** Forwards a read to the first of two servers, which announces a short body. */
+function forwardShort(parts: readonly (string | Error)[]): Promise<Reply> {
+  async function* stream(server: string) {
+    expect(server).toBe('first');
+    yield encodeRelayHead({ status: 201, headers: { 'X-Nomad-Index': '7' }, isShort: true });
+    for (const part of parts) {
+      if (typeof part !== 'string') throw part;
+      yield Buffer.from(part);
+    }
+  }
+  const relay = new ApiRelay({ rpc: { stream } as never, nodes: undefined, knownServers: () => ['first', 'second'] });
+  return relay.forward({ method: 'GET', hops: 0, header: () => '' } as never, { kind: 'known-server' });
+}
+
+test('a short reply is passed on in one piece', async () => {
+  const headers = { 'X-Nomad-Index': '7' };
+  expect(await forwardShort(['a', 'b'])).toEqual({ kind: 'bytes', status: 201, headers, body: Buffer.from('ab') });
+});
+
+test.each([
+  ['is interrupted', ['a', failure('RPC_UNREACHABLE')]],
+  ['exceeds the limit', ['a'.repeat(MAX_SHORT_BYTES), 'b']],
+])('a short reply that %s fails, and its request is not sent again', async (_, parts) => {
+  await expect(forwardShort(parts)).rejects.toThrow('failed to read a forwarded response');
 });

@@ -1,8 +1,15 @@
-import { apiError, chunks as chunkedReply, empty, type Destination, type Reply } from '@steppe/http';
+import { apiError, bytes, chunks as chunkedReply, empty, type Destination, type Reply } from '@steppe/http';
 import { carriedHeaders, type ApiCall } from '@steppe/http/internal';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
 import { errorMessage, isSteppeError, type Secret } from '@steppe/values';
-import { AgentApi, FORWARDED_FOR, readRelayReply, type RelayHead, type RelayRequest } from './relay-method.js';
+import {
+  AgentApi,
+  FORWARDED_FOR,
+  MAX_SHORT_BYTES,
+  readRelayReply,
+  type RelayHead,
+  type RelayRequest,
+} from './relay-method.js';
 import { ResendableBody } from './resendable-body.js';
 
 /** Replaces a token before it is sent to a client node, which must not learn its secret. */
@@ -123,6 +130,7 @@ export class ApiRelay {
   async #readReply(chunks: AsyncIterable<Uint8Array>, restrict = (head: RelayHead): RelayHead => head): Promise<Reply> {
     const { head: sent, body } = await readRelayReply(chunks);
     const head = restrict(sent);
+    if (head.isShort === true) return bytes(await readShortBody(body), head.headers, head.status);
     if (head.isEmpty !== true) return chunkedReply(body, head.headers, head.status);
     // Reading to the end detects whether the other agent finished its reply.
     for await (const _ of body);
@@ -130,14 +138,32 @@ export class ApiRelay {
   }
 }
 
-/** Nomad: a client agent adds `rpc error: ` to errors of its server. */
-function withRpcErrorPrefix(reply: Reply): Reply {
-  if (reply.kind !== 'chunks' || reply.status !== 500) return reply;
-  if (!(reply.headers['Content-Type'] ?? '').startsWith('text/plain')) return reply;
-  return { ...reply, body: prependText('rpc error: ', reply.body) };
+/** @throws without an error code, so that the request, which has been executed, is not sent again */
+async function readShortBody(body: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  let whole = Buffer.alloc(0);
+  try {
+    for await (const chunk of body) {
+      if (whole.length + chunk.length > MAX_SHORT_BYTES) throw new Error('it is longer than announced');
+      whole = Buffer.concat([whole, chunk]);
+    }
+  } catch (error) {
+    throw new Error(`failed to read a forwarded response: ${errorMessage(error)}`, { cause: error });
+  }
+  return whole;
 }
 
-async function* prependText(text: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+/** Nomad: a client agent adds `rpc error: ` to errors of its server. */
+function withRpcErrorPrefix(reply: Reply): Reply {
+  if ((reply.kind !== 'chunks' && reply.kind !== 'bytes') || reply.status !== 500) return reply;
+  if (!(reply.headers['Content-Type'] ?? '').startsWith('text/plain')) return reply;
+  const body = reply.kind === 'chunks' ? reply.body : [Buffer.from(reply.body)];
+  return chunkedReply(prependText('rpc error: ', body), reply.headers, reply.status);
+}
+
+async function* prependText(
+  text: string,
+  body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
   yield* body;
 }

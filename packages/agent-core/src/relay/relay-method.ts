@@ -28,12 +28,17 @@ export interface RelayRequest extends Infer<typeof RELAY_REQUEST> {}
 /** The header with `ApiCall.forwardedFor`. Agents set it; that of a caller is not forwarded. */
 export const FORWARDED_FOR = 'x-forwarded-for';
 
+/** A forwarding agent sends a body up to this size to its caller in one packet with the headers. */
+export const MAX_SHORT_BYTES = 16 * 1_024;
+
 /** Node.js throws on any other status or header. */
 const RELAY_HEAD = fields({
   status: integer(200, 599),
   headers: record(v.pipe(v.string(), v.regex(/^[\t\u0020-\u007e\u0080-\u00ff]*$/)), HTTP_TOKEN),
   /** Whether there is no body, which is known before the reply is sent to the client. Absent if there may be one. */
   isEmpty: v.exactOptional(v.boolean()),
+  /** Whether the body follows at once, and is within `MAX_SHORT_BYTES`. */
+  isShort: v.exactOptional(v.boolean()),
 });
 /** Precedes the body of a forwarded reply: a length of 4 bytes, big-endian, and this object as JSON. */
 export interface RelayHead extends Infer<typeof RELAY_HEAD> {}
@@ -97,7 +102,9 @@ export async function readRelayReply(
   return { head, body: body() };
 }
 
+const HEAD_JSON = v.pipe(v.string(), v.parseJson(), RELAY_HEAD);
+
 function decodeHead(json: Buffer): RelayHead | undefined {
-  const { success, output } = v.safeParse(v.pipe(v.string(), v.parseJson(), RELAY_HEAD), json.toString('utf8'));
+  const { success, output } = v.safeParse(HEAD_JSON, json.toString('utf8'));
   return success ? output : undefined;
 }

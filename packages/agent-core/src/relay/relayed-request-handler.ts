@@ -13,11 +13,15 @@ import {
 import { rpcStreamEndpoint, type RpcCallContext, type RpcContribution } from '@steppe/rpc';
 import { AbortScope } from '@steppe/runtime/internal';
 import { Secret } from '@steppe/values';
-import { AgentApi, encodeRelayHead, FORWARDED_FOR, type RelayRequest } from './relay-method.js';
+import { AgentApi, encodeRelayHead, FORWARDED_FOR, MAX_SHORT_BYTES, type RelayRequest } from './relay-method.js';
 
 interface Api {
   readonly table: RouteTable;
   readonly pipeline: RequestPipeline;
+}
+
+interface CallSource extends Pick<RpcCallContext, 'body'>, Partial<Pick<RpcCallContext, 'peer'>> {
+  readonly signal: () => AbortSignal;
 }
 
 const MAX_ADDRESS_LENGTH = 64;
@@ -45,15 +49,25 @@ export class RelayedRequestHandler implements RpcContribution {
     const isPassedOn = sent.url.startsWith(`${PASS_ON_PREFIX}/`);
     const request = isPassedOn ? { ...sent, url: sent.url.slice(PASS_ON_PREFIX.length) } : sent;
     if (context.peer.role === 'client') this.#requireForwardable(request);
-    const scope = new AbortScope({ signals: [context.signal] });
+    const lifetime = new RequestLifetime(context);
     try {
-      yield* this.#respond(
+      const call = callOf(
         request,
-        callOf(request, { body: context.body, signal: scope.signal, peer: context.peer }, readToken),
+        { body: context.body, signal: () => lifetime.signal, peer: context.peer },
+        readToken,
       );
+      // Starts a stream before its head is sent, so that the caller misses nothing after the head.
+      const { encoded, isEmpty } = await this.#encodeReply(request, call);
+      const { status, headers, body, whole } = encoded;
+      if (isEmpty) yield encodeRelayHead({ status, headers, isEmpty });
+      else if (whole !== undefined && whole.length <= MAX_SHORT_BYTES)
+        yield Buffer.concat([encodeRelayHead({ status, headers, isShort: true }), whole]);
+      else {
+        yield encodeRelayHead({ status, headers });
+        yield* body;
+      }
     } finally {
-      // Aborts all remaining work for the request.
-      scope.abort(new Error('the request has ended'));
+      lifetime.end();
     }
   }
 
@@ -77,15 +91,8 @@ export class RelayedRequestHandler implements RpcContribution {
 
   /** Handles a request without a body that originates in this process. */
   async dispatch(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
-    return (await this.#encodeReply(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
-  }
-
-  async *#respond(request: RelayRequest, call: ReceivedCall): AsyncGenerator<Uint8Array> {
-    // Starts a stream before its head is sent, so that the caller misses nothing after the head.
-    const { encoded, isEmpty } = await this.#encodeReply(request, call);
-    const { status, headers, body } = encoded;
-    yield encodeRelayHead({ status, headers, ...(isEmpty && { isEmpty }) });
-    yield* body;
+    return (await this.#encodeReply(request, callOf(request, { body: noBody(), signal: () => signal }, asSecret)))
+      .encoded;
   }
 
   async #encodeReply(
@@ -94,7 +101,7 @@ export class RelayedRequestHandler implements RpcContribution {
   ): Promise<{ readonly encoded: EncodedReply; readonly isEmpty: boolean }> {
     const { path, query } = splitUrl(url);
     const reply = await this.#reply(call, path, query);
-    const encoded = encodeReply(reply, { pretty: query.pretty, signal: call.signal });
+    const encoded = encodeReply(reply, { pretty: query.pretty, signal: () => call.signal });
     return { encoded, isEmpty: reply.kind === 'empty' };
   }
 
@@ -103,6 +110,28 @@ export class RelayedRequestHandler implements RpcContribution {
     // Agents of the same version have the same routes; another version may lack some.
     if (this.#api === undefined || match === undefined) throw apiError('ROUTE_UNKNOWN', path);
     return this.#api.pipeline.handle(call, match, query);
+  }
+}
+
+/** Aborts all remaining work when a request ends. Signals are expensive, and most handlers never ask for one. */
+class RequestLifetime {
+  readonly #context: RpcCallContext;
+  #scope: AbortScope | undefined;
+  #hasEnded = false;
+
+  constructor(context: RpcCallContext) {
+    this.#context = context;
+  }
+
+  get signal(): AbortSignal {
+    this.#scope ??= new AbortScope({ signals: [this.#context.signal] });
+    if (this.#hasEnded) this.end();
+    return this.#scope.signal;
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    this.#scope?.abort(new Error('the request has ended'));
   }
 }
 
@@ -118,7 +147,7 @@ async function* noBody(): AsyncGenerator<Uint8Array> {
 
 function callOf(
   { id, method, url, authToken, headers, hops }: RelayRequest,
-  { signal, body: chunks, peer }: Pick<RpcCallContext, 'signal' | 'body'> & Partial<Pick<RpcCallContext, 'peer'>>,
+  { signal, body: chunks, peer }: CallSource,
   readToken: TokenReader,
 ): ReceivedCall {
   return {
@@ -130,7 +159,9 @@ function callOf(
     hops,
     forwardedFor: headers?.[FORWARDED_FOR]?.slice(0, MAX_ADDRESS_LENGTH),
     forwardedBy: peer?.remoteAddress,
-    signal,
+    get signal(): AbortSignal {
+      return signal();
+    },
     chunks: () => chunks,
   };
 }

@@ -89,7 +89,7 @@ export class WebSocketCalls {
       const rejection = route && origins.check(upgrade, route, call);
       const reply =
         rejection === undefined ? await pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
-      const { status, body } = encodeReply(reply, { pretty: false, signal: end.signal });
+      const { status, body } = encodeReply(reply, { pretty: false, signal: () => end.signal });
       if (status === 200) {
         input.accept();
         await sendLines(client, body);

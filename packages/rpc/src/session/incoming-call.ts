@@ -8,6 +8,7 @@ import { decodeRequest } from '../method/request-schema.js';
 import type { RpcCallContext, RpcEndpoint, RpcStreamEndpoint } from '../method/rpc-endpoint.js';
 import { encodeFailure, parseJson } from '../wire/failure.js';
 import {
+  corkForTurn,
   encodeFrameHeader,
   encodeTextFrame,
   FrameDecoder,
@@ -256,6 +257,7 @@ export class IncomingCall implements RpcCallContext {
     { isBytes }: { readonly isBytes: boolean },
   ): boolean | Promise<boolean> {
     if (this.#isStopped() || !isOpen(this.#stream)) return false;
+    if (!this.#stream.headersSent) corkForTurn(this.#stream);
     this.#respond();
     if (done === true) {
       this.#closeItems = undefined;

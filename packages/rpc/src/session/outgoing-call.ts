@@ -2,7 +2,7 @@ import { Gate, type Clock, type Timer } from '@steppe/runtime';
 import { onAbort, type QuotaShare } from '@steppe/runtime/internal';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import { rpcError, type RpcError } from '../errors.js';
-import { encodeFrameHeader, FrameDecoder, FrameKind, writeBytes } from '../wire/frame.js';
+import { corkForTurn, encodeFrameHeader, FrameDecoder, FrameKind, writeBytes } from '../wire/frame.js';
 import { decodeFailure } from '../wire/failure.js';
 import type { CallMeter, MeteredCall } from './call-meter.js';
 
@@ -87,6 +87,7 @@ export class OutgoingCall {
       this.#grace?.cancel();
       this.#share?.release();
     });
+    if (this.#body !== undefined) corkForTurn(stream);
     stream.write(request, this.account);
     this.#share = this.#deps.openShare((error) => this.stop(error));
     this.account();
@@ -125,6 +126,7 @@ export class OutgoingCall {
         if (this.#isEnded()) return;
       }
       stream.write(encodeFrameHeader(FrameKind.end, 0));
+      stream.uncork();
       this.#body = undefined;
     } catch (error) {
       this.#body = undefined;

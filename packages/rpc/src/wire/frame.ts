@@ -52,6 +52,15 @@ export function writeBytes(stream: Writable, bytes: Uint8Array, onWritten?: () =
   return hasRoom;
 }
 
+/**
+ * Collects writes until the stream is uncorked or ended, at most for this turn of the event loop. Otherwise, the second
+ * frame would wait until the first has been sent, and take another turn and another packet.
+ */
+export function corkForTurn(stream: Writable): void {
+  stream.cork();
+  setImmediate(() => stream.uncork());
+}
+
 function writeHeader(frame: Buffer, kind: FrameKind, length: number): void {
   frame[0] = kind;
   frame.writeUInt32BE(length, 1);

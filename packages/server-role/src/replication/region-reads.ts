@@ -82,10 +82,10 @@ export class RegionReads implements RegionSource {
       },
       destination,
     );
-    if (reply.kind !== 'chunks') throw new Error(`${path}: unexpected response`);
+    if (reply.kind !== 'chunks' && reply.kind !== 'bytes') throw new Error(`${path}: unexpected response`);
     return {
       status: reply.status,
-      text: await collect(reply.body),
+      text: reply.kind === 'bytes' ? Buffer.from(reply.body).toString('utf8') : await collect(reply.body),
       index: Number(reply.headers['X-Nomad-Index'] ?? 0),
     };
   }
