@@ -69,6 +69,8 @@ export function createMemberState(
   const etcdOptions: EtcdStateOptions = {
     ...server,
     addresses: () => member.clientAddresses,
+    // Calls to the other members pass through two supervisors.
+    prefersFirst: true,
     prefix,
     leaseSeconds: LEASE_SECONDS * raftMultiplier,
     attemptTimeoutMs: ATTEMPT_MS * raftMultiplier,

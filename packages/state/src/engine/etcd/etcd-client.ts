@@ -1,4 +1,4 @@
-import { sleep, type Clock, type Logger, type Metrics } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import { errorMessage, type Secret } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
@@ -23,6 +23,8 @@ export interface EtcdClientOptions {
    * for each attempt, if the members can change.
    */
   readonly addresses: readonly string[] | (() => readonly string[]);
+  /** Whether the first address is nearer than the others, so that the engine returns to it after a failover. */
+  readonly prefersFirst?: boolean;
   /**
    * PEM strings; absent for unencrypted connections. A function is called for each connection, so that renewed
    * certificates are used.
@@ -73,6 +75,8 @@ const NO_USERS = /authentication is not enabled/;
 const DENIED = /(?:etcdserver|auth): permission denied/;
 /** Maximum number of token refreshes per call. */
 const MAX_NEW_TOKENS = 2;
+/** Delays between failbacks. They never shrink, so that a member that answers reads but stalls writes costs little. */
+const FAILBACK = { baseMs: 1_000, maxMs: 300_000 };
 
 /**
  * Client for the part of etcd's API that Steppe uses. It fails over from member to member until one responds. A call
@@ -89,6 +93,8 @@ export class EtcdClient {
   readonly #watches = new Set<EtcdWatch>();
   /** Index of the address that is tried first. */
   #current = 0;
+  readonly #failbacks = new Backoff(FAILBACK);
+  #failbackAtMs = Number.NEGATIVE_INFINITY;
   #token: Promise<string | undefined> | undefined;
   #isClosed = false;
 
@@ -184,6 +190,24 @@ export class EtcdClient {
       watch.stop();
       this.#watches.delete(watch);
     };
+  }
+
+  /**
+   * After a failover, returns to the preferred member if it answers a linearizable read. Never rejects.
+   * @returns whether it did; watches stay on their members until they are restarted
+   */
+  async failBack(key: string): Promise<boolean> {
+    const nowMs = this.#deps.clock.monotonic();
+    if (this.#options.prefersFirst !== true || this.#current === 0 || nowMs < this.#failbackAtMs) return false;
+    this.#failbackAtMs = nowMs + this.#failbacks.next();
+    try {
+      await this.askAt(this.#addresses[0] as string, RANGE, { key, keysOnly: true });
+    } catch {
+      // The member is still down, behind or a learner.
+      return false;
+    }
+    this.#current = 0;
+    return true;
   }
 
   close(): void {

@@ -1,5 +1,5 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { createTempDirectory, eventually, skipUnless } from '@steppe/testing';
 import { ENGINE_CONFORMANCE } from '../../testing/engine-conformance.js';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
 import { EtcdEngines, put, Recorder, runtime } from '../../testing/etcd-engines.js';
@@ -52,6 +52,47 @@ suite('EtcdEngine', () => {
     await follower.catchUp();
     expect(followed.commits.at(-1)).toEqual(written.commits.at(-1));
     await Promise.all([leader.close(), follower.close()]);
+  });
+
+  test('delivers its own mutations, also if the watch overtakes the reply to the write', async () => {
+    const client = engines.newClient();
+    const { engine, sink } = await engines.leaderAt(engines.newPrefix(), { client });
+    const txn = client.txn.bind(client);
+    client.txn = async (request, options) => {
+      const reply = await txn(request, options);
+      await sink.until(() => sink.commits.length > 0);
+      return reply;
+    };
+    const mutations = [put('a')];
+    const index = await engine.append(mutations);
+    expect(sink.commits).toEqual([{ index, mutations }]);
+    // The store recognizes its draft by this identity, and then decodes nothing.
+    expect(sink.commits[0]?.mutations).toBe(mutations);
+    await engine.close();
+  });
+
+  test('returns to its preferred member once that answers, and misses no commit', async () => {
+    const prefix = engines.newPrefix();
+    const [up = ''] = cluster.addresses;
+    const down = `unix:${createTempDirectory()}/down`;
+    let addresses = [down, up];
+    const client = engines.newClient({ addresses: () => addresses, prefersFirst: true });
+    const leader = await engines.leaderAt(prefix);
+    const follower = await engines.openedAt(prefix, undefined, { client });
+    await follower.engine.catchUp();
+    expect(await client.failBack('k')).toBe(false);
+    const watch = jest.spyOn(client, 'watch');
+    addresses = [up, up];
+    await eventually(30_000, async () => {
+      await leader.engine.append([put('a')]);
+      expect(watch).toHaveBeenCalled();
+    });
+    addresses = [up, down];
+    await client.range({ key: 'k' }, { maxAttempts: 1, idleTimeoutMs: 5_000 });
+    await leader.engine.append([put('b')]);
+    await follower.engine.catchUp();
+    expect(follower.sink.commits).toEqual(leader.sink.commits);
+    await Promise.all([leader.engine.close(), follower.engine.close()]);
   });
 
   test.each([127, 128, 512])('commits %i rows atomically, with the default limits of etcd', async (length) => {

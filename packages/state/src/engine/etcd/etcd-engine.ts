@@ -67,6 +67,8 @@ export class EtcdEngine implements StateEngine {
   #blobs: EtcdBlobs;
   /** Header of etcd's latest reply to a request for the newest commit. */
   #header: ResponseHeader = { clusterId: 0n, revision: 0 };
+  /** The write in progress, by the id of its head. */
+  #appending: { readonly id: string; readonly mutations: readonly Mutation[] } | undefined;
   #isLoaded = false;
   /** Whether the whole state is being read again. */
   #isReading = false;
@@ -92,6 +94,7 @@ export class EtcdEngine implements StateEngine {
       ...deps,
       position: () => this.#head,
       blobs: () => this.#blobs,
+      ownMutations: ({ id }) => (id === this.#appending?.id ? this.#appending.mutations : undefined),
       onCommit: (commit, head, blobs) => this.#apply(commit, head, blobs),
       onProgress: () => this.#revisionWaiter.didProgress(),
       onGap: (reason) => this.#resync(reason),
@@ -142,10 +145,16 @@ export class EtcdEngine implements StateEngine {
     if (isOversized) await this.#stage(old, plan);
     const touched = Object.fromEntries(mutations.map(({ table }) => [table, 0]));
     const format = isOversized ? NEWEST_FORMAT : old.format;
-    const head = await this.#commit(old, { format, tables: { ...old.tables, ...touched } }, plan);
-    const index = head.revision + head.offset;
-    this.#apply({ index, mutations }, head, plan);
-    return index;
+    const id = random.uuid();
+    this.#appending = { id, mutations };
+    try {
+      const head = await this.#commit(old, { id, format, tables: { ...old.tables, ...touched } }, plan);
+      const index = head.revision + head.offset;
+      this.#apply({ index, mutations }, head, plan);
+      return index;
+    } finally {
+      this.#appending = undefined;
+    }
   }
 
   /** @returns revision of the last write */
@@ -159,11 +168,11 @@ export class EtcdEngine implements StateEngine {
 
   async #commit(
     old: Position,
-    next: Partial<Position>,
+    next: Partial<Position> & Pick<Position, 'id'>,
     { changes, deleted }: Omit<WritePlan, 'rows'>,
   ): Promise<Position> {
-    const { keys, random } = this.#deps;
-    const head = { ...old, ...next, id: random.uuid() };
+    const { keys } = this.#deps;
+    const head = { ...old, ...next };
     const all = head.format === old.format ? changes : [...changes, formatChange(keys, head.format)];
     const revision = await this.#writer.commit(old.revision, head, all);
     // The watch may deliver the commit first, and it has no event for a blob whose chunks were never written.
@@ -196,7 +205,7 @@ export class EtcdEngine implements StateEngine {
     const offset = Math.max(old.offset, image.index - revision);
     const tables = Object.fromEntries([...image.tables.keys()].map((name) => [name, 0]));
     const format = plan.oversizedBytes === undefined ? 1 : NEWEST_FORMAT;
-    const head = await this.#commit(old, { format, generation, offset, tables }, plan);
+    const head = await this.#commit(old, { id: random.uuid(), format, generation, offset, tables }, plan);
     this.#resync();
     await this.#revisionWaiter.until(() => this.#has(head.revision));
     // The next replacement can delete them as well.
@@ -265,12 +274,18 @@ export class EtcdEngine implements StateEngine {
       }
       this.#follower.didReach(revision);
       if (hasLeader()) this.#contactAt = askedAt;
+      void this.#failBack();
     } catch (error) {
       if (this.#sink !== undefined)
         logger.debug('failed to check whether state is up to date', { error: errorMessage(error) });
     } finally {
       this.#isPolling = false;
     }
+  }
+
+  async #failBack(): Promise<void> {
+    const { client, keys } = this.#deps;
+    if ((await client.failBack(keys.head)) && this.#sink !== undefined && !this.#isReading) this.#follower.restart();
   }
 
   /** Reads the whole state, and follows changes from there. */

@@ -6,7 +6,7 @@ import type { EtcdClient } from './etcd-client.js';
 import { EventGroups } from './etcd-events.js';
 import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
 import { toMutation, toPosition, type Position } from './etcd-rows.js';
-import { EVENT_PUT, type WatchResponse } from './wire/etcd-messages.js';
+import { EVENT_PUT, type WatchEvent, type WatchResponse } from './wire/etcd-messages.js';
 
 export interface EtcdFollowerDeps {
   readonly client: EtcdClient;
@@ -16,6 +16,8 @@ export interface EtcdFollowerDeps {
   /** Position of the newest commit applied here. */
   readonly position: () => Position;
   readonly blobs: () => EtcdBlobs;
+  /** The mutations of a commit that this server is writing. Their rows need not be decoded again. */
+  readonly ownMutations: (head: Position) => readonly Mutation[] | undefined;
   onCommit(commit: Commit, head: Position, blobs: BlobChanges): void;
   /** Called when data arrives, even if only part of a commit. */
   onProgress(): void;
@@ -65,10 +67,15 @@ export class EtcdFollower {
           const fields = { error: errorMessage(error), retry_ms: waitMs };
           if (this.#backoff.failures === 1) logger.debug('state watch ended', fields);
           else logger.warn('state watch keeps failing', fields);
-          this.#retry = clock.setTimer(waitMs, () => this.follow(this.#next));
+          this.#retry = clock.setTimer(waitMs, () => this.restart());
         },
       },
     );
+  }
+
+  /** Continues with a new watch, on the client's current member. */
+  restart(): void {
+    this.follow(this.#next);
   }
 
   /** Called when all commits up to `revision` have been applied, so that earlier changes are no longer needed. */
@@ -107,14 +114,21 @@ export class EtcdFollower {
       }
       const head = toPosition(stored.kv);
       if (head.generation !== generation) return 'the state was replaced';
-      const mutations: Mutation[] = [];
-      for (const { type, kv: row } of events) {
-        const kv = row && blobs.resolve(row);
-        if (kv === undefined) return 'a chunk of a large row was missed';
-        mutations.push(...toMutation({ type, kv }, keys.rows(generation)));
-      }
+      const mutations = this.#deps.ownMutations(head) ?? toMutations(events, keys.rows(generation), blobs);
+      if (mutations === undefined) return 'a chunk of a large row was missed';
       this.#deps.onCommit({ index: revision + head.offset, mutations }, head, blobs.changesIn(events));
     }
     return undefined;
   }
+}
+
+/** @returns `undefined` if a blob is incomplete */
+function toMutations(events: readonly WatchEvent[], prefix: string, blobs: EtcdBlobs): readonly Mutation[] | undefined {
+  const mutations: Mutation[] = [];
+  for (const { type, kv: row } of events) {
+    const kv = row && blobs.resolve(row);
+    if (kv === undefined) return undefined;
+    mutations.push(...toMutation({ type, kv }, prefix));
+  }
+  return mutations;
 }
