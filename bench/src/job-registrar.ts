@@ -1,6 +1,7 @@
 import type { BuiltAgent } from '@steppe/test/kit';
 import { eventually } from '@steppe/testing';
 import { Agent, request } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
 import { pause } from './server-regions.js';
 
 const WITHIN_MS = 300_000;
@@ -11,12 +12,14 @@ const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }'
 export class JobRegistrar {
   readonly servers: readonly BuiltAgent[];
   /** Costs less than `fetch`, which matters because the benchmark shares the cores with the servers. */
-  readonly #agent = new Agent({ keepAlive: true });
+  readonly #agent: Agent;
   #token: string;
   #registered = 0;
 
   constructor(servers: readonly BuiltAgent[]) {
     this.servers = servers;
+    const ca = servers[0]?.ca;
+    this.#agent = ca === undefined ? new Agent({ keepAlive: true }) : new TlsAgent({ keepAlive: true, ca });
     this.#token = servers[0]?.token ?? '';
   }
 

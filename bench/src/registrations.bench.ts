@@ -1,5 +1,5 @@
-// Measures job registrations with ACLs: the response time of one server with a data directory, and the rate of three servers.
-// The jobs have a count of 0, so each is evaluated once and needs no node.
+// Measures job registrations with ACLs, without and with TLS: the response time of one server with a data directory, and the
+// rate of three servers. The jobs have a count of 0, so each is evaluated once and needs no node.
 import { HAS_ETCD } from '@steppe/state/testing';
 import { removeDirectory } from '@steppe/testing';
 import { comparisonTable, type ComparedValue } from './comparison-table.js';
@@ -15,10 +15,16 @@ const SAMPLES = 100;
 /** Time for a server to evaluate a job, so that the next registration finds it idle. */
 const IDLE_MS = 30;
 
+interface Workload {
+  /** Ascending sizes of the region. */
+  readonly jobs: readonly number[];
+  readonly isSecure: boolean;
+}
+
 interface Rate {
   readonly perSecond: number;
-  /** Of all processes of all servers, including the job's evaluation. */
-  readonly cpuMsPerJob: number;
+  /** Of all processes of all servers, including the job's evaluation. Only for the first jobs, which saves a minute. */
+  readonly cpuMsPerJob?: number;
 }
 
 /** Each list has one entry for each number of jobs. */
@@ -30,10 +36,10 @@ interface Timings {
 /** Runs `step` for each number of jobs, in one new region. */
 async function inRegion<T>(
   product: Product,
-  { size, jobs }: { readonly size: number; readonly jobs: readonly number[] },
+  { size, jobs, isSecure }: Workload & { readonly size: number },
   step: (registrar: JobRegistrar, jobs: number) => Promise<T>,
 ): Promise<readonly T[]> {
-  const cluster = createComparedCluster(product, { hasAcl: true });
+  const cluster = createComparedCluster(product, { hasAcl: true, isSecure });
   const registrar = new JobRegistrar(await startServers(cluster, size));
   try {
     await registrar.createToken();
@@ -67,21 +73,23 @@ async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
   const begunMs = performance.now();
   await registrar.growTo(jobs, WRITERS);
   const perSecond = (1_000 * added) / (performance.now() - begunMs);
+  if (added < jobs) return { perSecond };
   await registrar.evaluated();
   return { perSecond, cpuMsPerJob: (cpuMs() - cpuMsBefore) / added };
 }
 
-const measure = async (product: Product, jobs: readonly number[]): Promise<Timings> => ({
-  responsesMs: await inRegion(product, { size: 1, jobs: [0, ...jobs] }, responseMs),
-  rates: await inRegion(product, { size: 3, jobs }, rate),
+const measure = async (product: Product, { jobs, isSecure }: Workload): Promise<Timings> => ({
+  responsesMs: await inRegion(product, { size: 1, jobs: [0, ...jobs], isSecure }, responseMs),
+  rates: await inRegion(product, { size: 3, jobs, isSecure }, rate),
 });
 
-const LIMITS =
-  'A single registration is limited by JavaScript on the main thread. Decoding, validating and encoding the job take about 3 ms before the ' +
-  'commit begins, with no function above 5 %; the commit takes about 2 ms. Three servers are limited by the two cores that their nine ' +
-  'processes share: the agents use about two thirds of the CPU time, etcd a quarter, and its keepers the rest.';
-
 const inMs = (ms: number): string => `${ms.toFixed(1)} ms`;
+
+const CPU_PER_JOB: ComparedValue<Timings> = {
+  name: 'the same: CPU time of all servers per job, with its evaluation',
+  valueOf: ({ rates }) => rates[0]?.cpuMsPerJob ?? Number.NaN,
+  text: inMs,
+};
 
 const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
   ...[0, ...jobs].map(
@@ -89,7 +97,8 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
       name: `one server: response time, median of ${SAMPLES} after ${count.toLocaleString('en')} jobs`,
       valueOf: ({ responsesMs }) => responsesMs[i] ?? Number.NaN,
       text: inMs,
-      ratio: ['≤', 1],
+      // A fresh agent has not compiled its code yet.
+      ratio: ['≤', count === 0 ? 1 / 0.7 : 1],
     }),
   ),
   ...jobs.flatMap((count, i): readonly ComparedValue<Timings>[] => [
@@ -99,18 +108,25 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
       text: (perSecond) => `${perSecond.toFixed(0)} per second`,
       ratio: ['≥', 1],
     },
-    {
-      name: 'the same: CPU time of all servers per job, with its evaluation',
-      valueOf: ({ rates }) => rates[i]?.cpuMsPerJob ?? Number.NaN,
-      text: inMs,
-    },
+    ...(i === 0 ? [CPU_PER_JOB] : []),
   ]),
 ];
+
+async function compare(workload: Workload): Promise<string> {
+  const rows = values(workload.jobs).map((row) =>
+    workload.isSecure ? { ...row, name: `with TLS, ${row.name}` } : row,
+  );
+  return comparisonTable(
+    rows,
+    await measure('Steppe', workload),
+    hasNomad ? await measure('Nomad', workload) : undefined,
+  );
+}
 
 /** @param jobs - ascending sizes of the region */
 export async function run(jobs: readonly number[] = JOBS): Promise<string> {
   if (!HAS_ETCD) return 'Not measured: `etcd` is not installed on this machine.';
-  const ours = await measure('Steppe', jobs);
-  const text = comparisonTable(values(jobs), ours, hasNomad ? await measure('Nomad', jobs) : undefined);
-  return `${text}\n\n${hasNomad ? LIMITS : NO_NOMAD}`;
+  const plain = await compare({ jobs, isSecure: false });
+  const secure = await compare({ jobs: jobs.slice(0, 1), isSecure: true });
+  return [plain, secure, ...(hasNomad ? [] : [NO_NOMAD])].join('\n\n');
 }

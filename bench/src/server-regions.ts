@@ -40,8 +40,8 @@ export async function writeNamespace({ url }: BuiltAgent, name = 'bench'): Promi
 /** Waits until all servers agree on a leader. */
 export async function agreedLeader(servers: readonly BuiltAgent[]): Promise<BuiltAgent> {
   for (;;) {
-    const replies = await Promise.all(servers.map(({ url }) => fetch(`${url}/v1/status/leader`)));
-    const known = new Set(await Promise.all(replies.map((reply) => reply.text())));
+    const replies = await Promise.all(servers.map((server) => server.request('/v1/status/leader')));
+    const known = new Set(replies.map(({ text }) => text));
     const leader = servers.find(({ host }) => known.has(`"${host}:4647"`));
     if (known.size === 1 && leader !== undefined) return leader;
     await pause(ASK_AGAIN_MS);
