@@ -55,7 +55,9 @@ function splitKey(key: Buffer, prefix: string): { readonly table: string; readon
   const text = key.toString('utf8');
   if (!text.startsWith(prefix)) return undefined;
   const slash = text.indexOf('/', prefix.length);
-  return { table: text.slice(prefix.length, slash), key: text.slice(slash + 1) };
+  // The key is decoded by itself, because V8 compares slices of strings slowly, and tables compare keys all the time.
+  const start = key.indexOf('/', Buffer.byteLength(prefix)) + 1;
+  return { table: text.slice(prefix.length, slash), key: key.toString('utf8', start) };
 }
 
 /** Returns the change that an event describes, or nothing if its key is not below `prefix`. */
