@@ -7,7 +7,9 @@ export const runInProcess = ({ loadAgentFactory, commands }: CliOptions): Promis
   withProcessIo(
     (io) => runCli(process.argv.slice(2), io, commands),
     async (args) => {
-      const [{ runAgentCommand }, createAgent] = await Promise.all([import('@steppe/agent'), loadAgentFactory()]);
+      // The program comes first, because it may prepare the process for loading the agent.
+      const createAgent = await loadAgentFactory();
+      const { runAgentCommand } = await import('@steppe/agent');
       const dev = args.some((arg) => /^--?dev\b/.test(arg)) ? await import('../setup/dev-warning.js') : undefined;
       return runAgentCommand(args, process, (config, ...rest) => {
         const warning = dev?.devWarning(config, process.env);
