@@ -40,7 +40,7 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
   const directory = join(parent, product.toLowerCase());
   mkdirSync(directory);
   const cluster = createComparedCluster(product, { directory });
-  const agent = cluster.add({ isDev, config: configuration(options), ...(node && { name: node.name }) });
+  const agent = cluster.add({ isDev, config: comparedConfiguration(options), ...(node && { name: node.name }) });
   const { url, pid, program } = await agent.start(
     product === 'Steppe' && main !== undefined ? { executable: main } : {},
   );
@@ -68,7 +68,13 @@ const vaultBlock = (address: string): string => `vault {
   }`;
 
 /** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = ({ driver, driverConfig, node, vault, client = '' }: ComparedAgentOptions): string => `
+export const comparedConfiguration = ({
+  driver,
+  driverConfig,
+  node,
+  vault,
+  client = '',
+}: Omit<ComparedAgentOptions, 'directory'>): string => `
   server {
     enabled = ${node?.server === undefined}
     bootstrap_expect = ${node?.server === undefined ? 1 : 0}

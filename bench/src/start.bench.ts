@@ -1,70 +1,128 @@
-// Measures the start and the idle memory of a development agent, and the time of a command, compared with Nomad.
-import { steppePath } from '@steppe/test/kit';
-import { createTempDirectory, programOnPath, removeDirectory } from '@steppe/testing';
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+// Measures the start and the idle memory of an agent, and the time of a command, compared with Nomad.
+import { steppePath, type BuiltAgent } from '@steppe/test/kit';
+import { eventually, programOnPath } from '@steppe/testing';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startComparedAgent } from './compared-agents.js';
+import { comparedConfiguration } from './compared-agents.js';
 import { comparisonTable, type ComparedValue } from './comparison-table.js';
-import { hasNomad, NO_NOMAD, type Product } from './products.js';
+import { createComparedCluster, hasNomad, NO_NOMAD, type Product } from './products.js';
 import { median } from './statistics.js';
 
-const ROUNDS = 5;
+const ROUNDS = 3;
+const COMMAND_RUNS = 5;
 /** Wait before the memory is measured, so that start-up work has finished. */
-const REST_MS = 5_000;
+const REST_MS = 3_000;
+const SERVER_NAME = 'server.global.nomad';
+const SETUPS = ['dev', 'disk', 'secure'] as const;
+type Setup = (typeof SETUPS)[number];
 
 interface Sample {
-  readonly readyMs: number;
-  readonly residentMib: number;
-  readonly commandMs: number;
+  readonly setup: Setup;
+  readonly key: 'readyMs' | 'residentMib' | 'commandMs' | 'emptyMs';
+  readonly value: number;
 }
 
-function commandMs(product: Product, address: string): number {
-  const args = ['node', 'status', `-address=${address}`];
-  const begun = performance.now();
-  if (product === 'Steppe') spawnSync(process.execPath, [steppePath, ...args]);
-  else spawnSync(programOnPath('nomad') ?? '', args);
-  return performance.now() - begun;
+interface Subject {
+  readonly product: Product;
+  /** Node.js, or Nomad. */
+  readonly executable: string;
+  readonly samples: Sample[];
 }
 
-async function measure(product: Product): Promise<Sample> {
-  const directory = createTempDirectory();
-  const begun = performance.now();
-  const agent = await startComparedAgent(product, {
-    directory,
-    driver: 'raw_exec',
-    driverConfig: 'enabled = true',
-    isDev: true,
-  });
-  try {
-    const readyMs = performance.now() - begun;
-    await sleep(REST_MS);
-    const residentKib = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${agent.pid}/status`, 'utf8'))?.[1];
-    return { readyMs, residentMib: Number(residentKib) / 1024, commandMs: commandMs(product, agent.url) };
-  } finally {
-    await agent.stop();
-    removeDirectory(directory);
-  }
-}
-
-const row = (name: string, key: keyof Sample, unit: string): ComparedValue<readonly Sample[]> => ({
+const row = (name: string, setup: Setup, key: Sample['key'], most?: number): ComparedValue<readonly Sample[]> => ({
   name,
-  valueOf: (samples) => median(samples.map((sample) => sample[key])),
-  text: (value) => `${value.toFixed(0)} ${unit}`,
+  valueOf: (samples) => median(samples.filter((s) => s.setup === setup && s.key === key).map(({ value }) => value)),
+  text: (value) => `${value.toFixed(0)} ${key === 'residentMib' ? 'MiB' : 'ms'}`,
+  ...(most !== undefined && { ratio: ['≤', most] }),
 });
 
-const VALUES: readonly ComparedValue<readonly Sample[]>[] = [
-  { ...row('time until the node of `agent -dev` is ready', 'readyMs', 'ms'), ratio: ['≤', 1] },
-  { ...row('idle resident memory', 'residentMib', 'MiB'), ratio: ['≤', 1] },
-  row('time of `node status`', 'commandMs', 'ms'),
+const VALUES = [
+  row('time until the node of `agent -dev` is ready', 'dev', 'readyMs', 1),
+  row('idle resident memory', 'disk', 'residentMib', 1),
+  row('idle resident memory, with ACLs and TLS', 'secure', 'residentMib', 1),
+  row('time of `node status`', 'disk', 'commandMs', 1.25),
+  row('time of `node status`, with ACLs, TLS and a saved connection', 'secure', 'commandMs', 1.25),
+  row('time of an empty Node.js program, and of `nomad version`', 'disk', 'emptyMs'),
 ];
 
 export async function run(): Promise<string> {
-  const [ours, theirs]: [Sample[], Sample[]] = [[], []];
+  const second = process.env['STEPPE_BENCH_NODE'];
+  const nodes = [process.execPath, ...(second ? [second] : [])];
+  const ours = nodes.map((executable): Subject => ({ product: 'Steppe', executable, samples: [] }));
+  const nomad: Subject = { product: 'Nomad', executable: programOnPath('nomad') ?? '', samples: [] };
   for (let round = 0; round < ROUNDS; round += 1) {
-    ours.push(await measure('Steppe'));
-    if (hasNomad) theirs.push(await measure('Nomad'));
+    for (const setup of SETUPS) await measure(setup, hasNomad ? [...ours, nomad] : ours);
   }
-  const note = hasNomad ? `Medians of ${ROUNDS} starts, with \`raw_exec\` as the only driver.` : NO_NOMAD;
-  return `${comparisonTable(VALUES, ours, hasNomad ? theirs : undefined)}\n\n${note}`;
+  const tables = ours.map(({ executable, samples }, index) => {
+    const version = execFileSync(executable, ['--version'], { encoding: 'utf8' }).trim();
+    const values = index === 0 ? VALUES : VALUES.map((each) => ({ ...each, name: `${version}: ${each.name}` }));
+    return comparisonTable(values, samples, hasNomad ? nomad.samples : undefined);
+  });
+  const notes = [
+    `Medians of ${ROUNDS} starts and ${ROUNDS * COMMAND_RUNS} commands. Agents have both roles, \`raw_exec\` as the only driver, and a data directory except with \`-dev\`.`,
+    'Commands run without `NODE_EXTRA_CA_CERTS`, with which Node.js 20 parses all CAs before any program starts.',
+    ...(hasNomad ? [] : [NO_NOMAD]),
+  ];
+  return [...tables, notes.join(' ')].join('\n\n');
+}
+
+/** Starts one agent of each subject in turn, and adds to their samples. */
+async function measure(setup: Setup, subjects: readonly Subject[]): Promise<void> {
+  const config = comparedConfiguration({ driver: 'raw_exec', driverConfig: 'enabled = true' });
+  const runs = subjects.map(({ product, executable, samples }) => {
+    const cluster = createComparedCluster(product, { isSecure: setup === 'secure' });
+    const agent = cluster.add({ isDev: setup === 'dev', config, runner: product === 'Steppe' ? [executable] : [] });
+    const record = (key: Sample['key'], value: number): void => void samples.push({ setup, key, value });
+    return { product, executable, cluster, agent, record };
+  });
+  try {
+    for (const { cluster, agent, record } of runs) {
+      const begun = performance.now();
+      await cluster.start();
+      await eventually(async () => {
+        const [node] = await agent.json<readonly { readonly Status: string }[]>('/v1/nodes');
+        if (node?.Status !== 'ready') throw new Error(agent.program.output);
+      });
+      record('readyMs', performance.now() - begun);
+    }
+    if (setup === 'dev') return;
+    await sleep(REST_MS);
+    for (const { agent, record } of runs) record('residentMib', readResidentMib(agent.pid));
+    for (let turn = 0; turn < COMMAND_RUNS; turn += 1) {
+      for (const { product, executable, cluster, agent, record } of runs) {
+        const env = prepareConnection(product, agent, cluster.directory);
+        const empty = join(cluster.directory, 'empty.mjs');
+        writeFileSync(empty, '');
+        const isOurs = product === 'Steppe';
+        record('commandMs', timeProgram(executable, [...(isOurs ? [steppePath] : []), 'node', 'status'], env));
+        record('emptyMs', timeProgram(executable, [isOurs ? empty : 'version'], env));
+      }
+    }
+  } finally {
+    await Promise.all(runs.map(({ cluster }) => cluster.stop('SIGTERM')));
+  }
+}
+
+const readResidentMib = (pid: number): number =>
+  Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+
+function timeProgram(executable: string, args: readonly string[], env: NodeJS.ProcessEnv): number {
+  const begun = performance.now();
+  execFileSync(executable, args, { env, stdio: 'pipe' });
+  return performance.now() - begun;
+}
+
+/** @returns the whole environment of a command. Nomad has no saved connections, so it gets variables. */
+function prepareConnection(product: Product, { url, ca, token }: BuiltAgent, home: string): NodeJS.ProcessEnv {
+  if (ca === undefined) return { HOME: home, NOMAD_ADDR: url };
+  const directory = join(home, '.config/steppe');
+  const caCert = join(directory, 'ca.pem');
+  if (mkdirSync(directory, { recursive: true }) !== undefined) {
+    writeFileSync(caCert, ca);
+    const connection = { address: url, caCert, tlsServerName: SERVER_NAME, token };
+    writeFileSync(join(directory, 'connection.json'), JSON.stringify(connection));
+  }
+  return { HOME: home, ...(product === 'Nomad' && { NOMAD_ADDR: url, NOMAD_CACERT: caCert, NOMAD_TOKEN: token }) };
 }
