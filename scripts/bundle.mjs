@@ -2,6 +2,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { build } from 'esbuild';
+import { writeCommandPack } from './packaging/command-pack.mjs';
 import { COMMONJS } from './packaging/commonjs.mjs';
 import { bundleConsole } from './packaging/console.mjs';
 import { directImports } from './packaging/direct-imports.mjs';
@@ -70,8 +71,10 @@ const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBina
 // The apps do not import all packages with programs themselves.
 const nodePaths = ['../../packages/server-role/node_modules'];
 const provided = await providedModules({ isServer });
+// The server's `main.mjs` is a launcher that chooses between these two.
+const mains = isServer ? { program: 'src/main.ts', commands: 'src/commands.ts' } : { main: 'src/main.ts' };
 const { metafile } = await build({
-  entryPoints: { main: 'src/main.ts', index: 'src/index.ts', ...PROGRAMS, ...provided.entryPoints },
+  entryPoints: { ...mains, index: 'src/index.ts', ...PROGRAMS, ...provided.entryPoints },
   nodePaths,
   outdir: OUT,
   outExtension: { '.js': '.mjs' },
@@ -95,6 +98,7 @@ for (const file of Object.keys(metafile.outputs).filter((name) => name.endsWith(
     throw new Error(`${file} has characters outside Latin-1. V8 would keep its whole source with two bytes for each.`);
   }
 }
+if (isServer) await writeCommandPack({ outputs: metafile.outputs, entry: `${OUT}/commands.mjs`, banner: banner.js });
 const alone = {
   nodePaths,
   outdir: OUT,

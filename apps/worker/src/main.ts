@@ -11,7 +11,7 @@ if (command === 'join' || command === 'start' || command === 'leave') {
   process.exit(await (await import('./machine-commands.js')).MACHINE_COMMANDS[command](process.argv.slice(2)));
 }
 if (command === 'doctor') {
-  process.exit(await (await import('@steppe/cli/internal')).runWorkerDoctor(process.argv.slice(3)));
+  process.exit(await (await import('./doctor.js')).runWorkerDoctor(process.argv.slice(3)));
 }
 
 process.exit(

@@ -18,3 +18,7 @@ export async function loadCommandTable(
   const { extendTable } = await import('../extensions/extended-table.js');
   return extendTable(own, paths);
 }
+
+/** Whether a command line is looked for among the commands of `STEPPE_EXTENSIONS`. */
+export const loadsExtensions = (argv: readonly string[], environment: CliIo['environment']): boolean =>
+  (environment['STEPPE_EXTENSIONS'] ?? '') !== '' && BUILT_IN.find(argv) === undefined;

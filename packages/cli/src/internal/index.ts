@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { runWorkerDoctor } from '../process/worker-doctor.js';
+export { loadsExtensions } from '../dispatch/load-command-table.js';

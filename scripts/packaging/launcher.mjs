@@ -1,0 +1,46 @@
+#!/usr/bin/env node
+// The `steppe` program. It runs built-in commands from the pack that `command-pack.mjs` writes, and all else from ES modules.
+// It has no static imports, because importing a module of Node.js also loads all that this module would load on demand.
+
+/** The first byte and the first line of each chunk in the pack, and those of its end. Filled in by the build. */
+const POSITIONS = [];
+
+// Node.js 21 to 22.2 lacks this function.
+const commands = process.argv[2] === 'agent' || process.getBuiltinModule === undefined ? undefined : openPack();
+if (commands === undefined || commands.needsExtensions()) await import('./program.mjs');
+else process.exit(await commands.runCommand());
+
+/** @returns the exports of the first chunk */
+function openPack() {
+  const { openSync, readSync } = process.getBuiltinModule('node:fs');
+  const { compileFunction } = process.getBuiltinModule('node:vm');
+  const filename = `${import.meta.dirname}/commands.pack`;
+  // The file stays open, so that a running command still finds its code after an upgrade has replaced it.
+  const file = openSync(filename);
+  const chunks = new Map();
+  const require = (name) =>
+    process.getBuiltinModule(name) ?? process.getBuiltinModule('node:module').createRequire(import.meta.url)(name);
+
+  /** @param id - the number of a chunk, or the name of another module */
+  function load(id) {
+    if (typeof id === 'string') return require(id);
+    if (!chunks.has(id)) {
+      const [start, lineOffset, end] = POSITIONS.slice(2 * id, 2 * id + 3);
+      const source = Buffer.allocUnsafe(end - start);
+      if (readSync(file, source, 0, source.length, start) < source.length) {
+        throw new Error(`${filename} is incomplete: install Steppe again`);
+      }
+      const run = compileFunction(source.toString(), ['require', '$pack'], { filename, lineOffset });
+      chunks.set(id, run(require, { load, defer, url: import.meta.url }));
+    }
+    return chunks.get(id);
+  }
+
+  /** Loads a module when one of its exports is first read. Later reads do not pass through the proxy. */
+  function defer(id) {
+    const exports = Object.create(new Proxy({}, { get: (_, name) => Object.setPrototypeOf(exports, load(id))[name] }));
+    return exports;
+  }
+
+  return load(0);
+}
