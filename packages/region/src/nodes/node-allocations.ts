@@ -107,7 +107,8 @@ export class NodeAllocations {
       return reply;
     // The node fetches what is missing, and so learns the cause.
     return this.#withTokens(found, query).then(
-      (changed) => ({ ...reply, changed }),
+      // After a leading spread, Node.js 20 would create a hidden class for each reply.
+      (changed) => ({ changed, ...reply }),
       () => reply,
     );
   }
