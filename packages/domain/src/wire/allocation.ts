@@ -13,17 +13,30 @@ import { encodeTaskStates } from './task-states.js';
 /** Encodes an allocation for the API, without its job. */
 export function encodeAllocation(allocation: Allocation): object {
   const { allocatedResources, clientStatus, metrics, networkStatus, taskStates } = allocation;
-  return {
-    ...ALLOCATION_WIRE.encodeSparse(redactAllocation(allocation)),
-    ...(metrics === undefined ? {} : { Metrics: ALLOC_METRIC_WIRE.encode(metrics) }),
-    ...(clientStatus === 'pending' || networkStatus !== undefined ? {} : { NetworkStatus: HOST_NETWORK }),
-    ...(allocatedResources === undefined ? {} : resourcesOf(allocatedResources)),
-    TaskStates: encodeTaskStates(taskStates),
-  };
+  // The large parts have another format here, so the schema does not get them.
+  const rest = { ...redactAllocation(allocation), allocatedResources: undefined, metrics: undefined, taskStates: {} };
+  const wire = ALLOCATION_WIRE.encodeSparse(rest);
+  if (metrics !== undefined) wire['Metrics'] = ALLOC_METRIC_WIRE.encode(metrics);
+  if (clientStatus !== 'pending' && networkStatus === undefined) wire['NetworkStatus'] = HOST_NETWORK;
+  wire['TaskStates'] = encodeTaskStates(taskStates);
+  return Object.assign(wire, allocatedResources && resourcesOf(allocatedResources));
 }
 
-/** Fields of resources that Steppe does not support. */
-const NO_RESOURCES = { Devices: null, IOPS: 0, NUMA: null, SecretsMB: 0 };
+type Amounts = Readonly<Record<'cores' | 'cpuShares' | 'memoryMb' | 'memoryMaxMb' | 'diskMb', number>>;
+
+/** Includes the fields that Steppe does not support. The keys are in byte order, so `encodeJson` need not sort them. */
+const encodeResources = (amounts: Amounts, networks: readonly JobNetwork[] | undefined): object => ({
+  CPU: amounts.cpuShares,
+  Cores: amounts.cores,
+  Devices: null,
+  DiskMB: amounts.diskMb,
+  IOPS: 0,
+  MemoryMB: amounts.memoryMb,
+  MemoryMaxMB: amounts.memoryMaxMb,
+  NUMA: null,
+  Networks: encodeNetworks(networks),
+  SecretsMB: 0,
+});
 
 /** For allocations that use the network of their node. */
 const HOST_NETWORK = { Address: '', AddressIPv6: '', DNS: null, InterfaceName: '' };
@@ -54,36 +67,30 @@ function resourcesOf(resources: AllocatedResources) {
         ]),
       ),
     },
-    Resources: {
-      ...NO_RESOURCES,
-      Cores: Object.values(tasks).reduce((sum, { cpu }) => sum + coresOf(cpu), 0),
-      CPU: cpuShares,
-      MemoryMB: memoryMb,
-      MemoryMaxMB: memoryMaxMb,
-      DiskMB: diskMb,
-      Networks: encodeNetworks([...ofTasks, ...ofGroup]),
-    },
-    SharedResources: {
-      ...NO_RESOURCES,
-      Cores: 0,
-      CPU: 0,
-      MemoryMB: 0,
-      MemoryMaxMB: 0,
-      DiskMB: diskMb,
-      Networks: encodeNetworks(ofGroup),
-    },
+    Resources: encodeResources(
+      {
+        cores: Object.values(tasks).reduce((sum, { cpu }) => sum + coresOf(cpu), 0),
+        cpuShares,
+        memoryMb,
+        memoryMaxMb,
+        diskMb,
+      },
+      [...ofTasks, ...ofGroup],
+    ),
+    SharedResources: encodeResources({ cores: 0, cpuShares: 0, memoryMb: 0, memoryMaxMb: 0, diskMb }, ofGroup),
     TaskResources: Object.fromEntries(
       Object.entries(tasks).map(([name, { cpu, memory, networks }]) => [
         name,
-        {
-          ...NO_RESOURCES,
-          Cores: coresOf(cpu),
-          CPU: cpu?.cpuShares ?? 0,
-          MemoryMB: memory?.memoryMb ?? 0,
-          MemoryMaxMB: memory?.memoryMaxMb ?? 0,
-          DiskMB: 0,
-          Networks: encodeNetworks(networks),
-        },
+        encodeResources(
+          {
+            cores: coresOf(cpu),
+            cpuShares: cpu?.cpuShares ?? 0,
+            memoryMb: memory?.memoryMb ?? 0,
+            memoryMaxMb: memory?.memoryMaxMb ?? 0,
+            diskMb: 0,
+          },
+          networks,
+        ),
       ]),
     ),
   };

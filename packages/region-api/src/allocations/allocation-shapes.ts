@@ -1,4 +1,11 @@
-import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, JOB_WIRE, type Allocation } from '@steppe/domain';
+import {
+  ALLOCATION_WIRE,
+  encodeAllocation,
+  encodeTaskStates,
+  JOB_WIRE,
+  type Allocation,
+  type Job,
+} from '@steppe/domain';
 import { redactAllocation } from '@steppe/domain/internal';
 import { jobOfAllocation } from '@steppe/region';
 import { allocationProblem } from '@steppe/region/internal';
@@ -10,6 +17,9 @@ const STUB_FIELDS: readonly string[] = Object.values(ALLOCATION_WIRE.fields)
   .map(({ name }) => name)
   .filter((name) => !NOT_IN_STUB.includes(name))
   .toSorted();
+
+/** Task states have an encoder of their own. */
+const WIRE_FIELDS: ReadonlySet<string> = new Set(STUB_FIELDS.filter((name) => name !== 'TaskStates'));
 
 const NO_TRANSITION = {
   ForceReschedule: null,
@@ -32,7 +42,7 @@ function problemField(allocation: Allocation): object {
 
 /** Encodes an allocation for lists. */
 export function encodeAllocationStub(allocation: Allocation, { taskStates, resources }: StubOptions) {
-  const wire = ALLOCATION_WIRE.encode(redactAllocation(allocation));
+  const wire = ALLOCATION_WIRE.encodeFields(redactAllocation(allocation), WIRE_FIELDS);
   wire['DesiredTransition'] = { ...NO_TRANSITION, ...(wire['DesiredTransition'] as object | null) };
   wire['PreemptedByAllocation'] ??= '';
   wire['TaskStates'] = taskStates ? encodeTaskStates(allocation.taskStates) : null;
@@ -54,11 +64,11 @@ export function encodeForFilter(reader: StateReader, allocation: Allocation, fie
 }
 
 /** Encodes an allocation for `GET /v1/allocation/:id`, with its job, which Nomad's command line requires. */
-export function fullAllocation(reader: StateReader, allocation: Allocation): object {
+export function fullAllocation(
+  reader: StateReader,
+  allocation: Allocation,
+  encodeJob = (job: Job): object => JOB_WIRE.encode(job),
+): object {
   const job = jobOfAllocation(reader, allocation);
-  return {
-    ...encodeAllocation(allocation),
-    ...(job === undefined ? {} : { Job: JOB_WIRE.encode(job) }),
-    ...problemField(allocation),
-  };
+  return Object.assign(encodeAllocation(allocation), job && { Job: encodeJob(job) }, problemField(allocation));
 }

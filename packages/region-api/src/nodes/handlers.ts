@@ -20,6 +20,7 @@ import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { LIST_VARIABLE } from '../variables/contract.js';
 import type { NODES_API } from './contract.js';
+import { EncodedJobs } from './encoded-jobs.js';
 import { nodeStub, type NodeStubOptions } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
 import { encodeNodeChange, encodeNodeEviction } from './schemas.js';
@@ -39,6 +40,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   readonly #deps: NodeHandlersDeps;
   readonly #lists = new EncodedLists();
   readonly #counts = new EncodedLists();
+  readonly #jobs = new EncodedJobs();
   readonly #allocations = new RowLists();
 
   constructor(deps: NodeHandlersDeps) {
@@ -86,7 +88,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     const allocations = [...read.value.find(ALLOCATIONS, 'node', id)].filter(({ namespace }) => mayRead(namespace));
     const namespaces = new Set(allocations.map(({ namespace }) => namespace));
     return this.#allocations.reply(request, { read, parameters: [id, ...namespaces] }, () =>
-      shownAs(oldestFirst(allocations), (each) => fullAllocation(read.value, each)),
+      shownAs(oldestFirst(allocations), (each) => fullAllocation(read.value, each, this.#jobs.encode)),
     );
   }
 
