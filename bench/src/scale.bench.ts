@@ -11,16 +11,9 @@ import {
 import { budgetCell, table } from './statistics.js';
 
 const SMALL: RegionSize = { nodes: 100, allocations: 1_000 };
-const MEDIUM: RegionSize = { nodes: 500, allocations: 10_000 };
 const LARGE: RegionSize = { nodes: 5_000, allocations: 100_000 };
 /** Smaller, because three servers and their etcd members share the cores. */
 const REPLICATED: RegionSize = { nodes: 1_000, allocations: 20_000 };
-
-const LIMITS =
-  'Placing is limited by garbage collection, which takes about 30 % of the profile. A larger young generation or heap reduces it, at the cost ' +
-  'of the memory budget. No other part dominates: encoding and decoding the two versions of a row take about 15 %, RPC and scheduling about ' +
-  'as much each. The slowest health answers coincide with garbage collection, during which the main thread waits for helper threads that ' +
-  'share two cores with the readers. Bursts of RPCs and of new requests also cause turns of up to 350 ms of CPU.';
 
 type Measured = RegionSize & RegionCosts;
 
@@ -30,15 +23,15 @@ const nameOf = ({ nodes, allocations }: RegionSize): string =>
 const fillRate = ({ allocations, fillMs }: Measured): number => allocations / (fillMs / 1_000);
 const measured = async (size: RegionSize): Promise<Measured> => ({ ...size, ...(await measureCosts(size)) });
 
-function costTable(small: Measured, medium: Measured, large: Measured): string {
+function costTable(small: Measured, large: Measured): string {
   const row = (name: string, text: (each: Measured) => string, budget = ''): readonly string[] => [
     name,
-    ...[small, medium, large].map(text),
+    ...[small, large].map(text),
     budget,
   ];
   const growth = ({ smallJobMs }: Measured): number => smallJobMs / small.smallJobMs;
   return table(
-    ['one server', ...[small, medium, large].map(nameOf), 'budget'],
+    ['one server', ...[small, large].map(nameOf), 'budget'],
     [
       row(
         'CPU for a job of one allocation',
@@ -66,7 +59,7 @@ function costTable(small: Measured, medium: Measured, large: Measured): string {
 }
 
 export async function run(): Promise<string> {
-  const costs = costTable(await measured(SMALL), await measured(MEDIUM), await measured(LARGE));
+  const costs = costTable(await measured(SMALL), await measured(LARGE));
   const watched = await measureWatchedFill(LARGE);
   const replicated = await measureReplicatedFill(REPLICATED);
   return [
@@ -99,6 +92,5 @@ export async function run(): Promise<string> {
         ['nodes on each', replicated.nodesByServer.map(whole).join('; ')],
       ],
     ),
-    LIMITS,
   ].join('\n\n');
 }

@@ -1,4 +1,5 @@
 import { Agent, get, type IncomingMessage } from 'node:http';
+import { connect, type Socket } from 'node:net';
 import { finished } from 'node:stream/promises';
 import type { FleetRegion } from './fleet-region.js';
 
@@ -6,6 +7,8 @@ import type { FleetRegion } from './fleet-region.js';
 export class ApiWatchers {
   readonly #region: FleetRegion;
   readonly #agent = new Agent({ keepAlive: true });
+  readonly #streams: Socket[] = [];
+  readonly #buffer = Buffer.alloc(256 * 1_024);
   #isStopped = false;
   /** Streams that ended, and queries that failed. */
   failures = 0;
@@ -16,12 +19,23 @@ export class ApiWatchers {
     this.#region = region;
   }
 
-  /** Follows all topics, which only a management token may. */
+  /**
+   * Follows all topics, which only a management token may. All streams are read into one buffer, because an HTTP client
+   * would take a core from the server.
+   */
   stream(): void {
-    this.#run(async () => {
-      const reply = await this.#get('/v1/event/stream?namespace=*', this.#region.managementToken);
-      await finished(reply.on('data', ({ length }: Buffer) => (this.streamedBytes += length)));
-    });
+    const { first, managementToken } = this.#region;
+    const { host, hostname, port } = new URL(first.url);
+    const callback = (length: number): boolean => {
+      this.streamedBytes += length;
+      return true;
+    };
+    const socket = connect({ host: hostname, port: Number(port), onread: { buffer: this.#buffer, callback } });
+    // The connection closes with the response, so a refused request counts as a stream that ended.
+    const headers = `Host: ${host}\r\nConnection: close\r\nX-Nomad-Token: ${managementToken}`;
+    socket.write(`GET /v1/event/stream?namespace=* HTTP/1.1\r\n${headers}\r\n\r\n`);
+    this.#streams.push(socket);
+    this.#run(() => finished(socket));
   }
 
   /** Repeats a blocking query with the index of each answer. */
@@ -38,6 +52,7 @@ export class ApiWatchers {
   stop(): void {
     this.#isStopped = true;
     this.#agent.destroy();
+    for (const socket of this.#streams) socket.destroy();
   }
 
   #run(watch: () => Promise<void>): void {
@@ -45,8 +60,8 @@ export class ApiWatchers {
     watch().then(ended, ended);
   }
 
-  #get(path: string, token: string = this.#region.token): Promise<IncomingMessage> {
-    const { first } = this.#region;
+  #get(path: string): Promise<IncomingMessage> {
+    const { first, token } = this.#region;
     return new Promise((resolve, reject) => {
       get(first.url + path, { agent: this.#agent, headers: { 'X-Nomad-Token': token } }, (reply) =>
         reply.statusCode === 200 ? resolve(reply) : reject(new Error(`${path}: ${reply.statusCode}`)),

@@ -53,7 +53,9 @@ export const QUERIES = 1_000;
 /** Allocations that may be registered but not yet running, which keeps the server busy. */
 const BACKLOG = 2_000;
 const SMALL_JOBS = { warmUp: 300, measured: 500, atOnce: 10 };
-const IDLE_SECONDS = 20;
+/** Counted from the end of the fill, so it includes the warm-up. */
+const RSS_AFTER_SECONDS = 20;
+const MIN_IDLE_SECONDS = 10;
 const SETTLE_SECONDS = 10;
 /** In this time, each of 5,000 nodes reports once. */
 const USAGE_SECONDS = 60;
@@ -70,8 +72,9 @@ export const measureCosts = ({ nodes, allocations }: RegionSize): Promise<Region
     const filling = await spent(pid, () => fill(region, allocations));
     const placeSmall = (name: string, jobs: number): Promise<void> =>
       placeJobs(region, name, { jobs, count: 1, backlog: SMALL_JOBS.atOnce });
+    const settled = pause(RSS_AFTER_SECONDS * 1_000);
     await placeSmall('warm-up', SMALL_JOBS.warmUp);
-    const idle = await spent(pid, () => pause(IDLE_SECONDS * 1_000));
+    const idle = await spent(pid, () => Promise.all([settled, pause(MIN_IDLE_SECONDS * 1_000)]));
     const filledMb = memoryMb(pid, 'VmRSS');
     const small = await spent(pid, () => placeSmall('small', SMALL_JOBS.measured));
     const idleMsPerSecond = idle.cpuMs / idle.seconds;
