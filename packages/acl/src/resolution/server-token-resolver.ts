@@ -106,7 +106,8 @@ export class ServerTokenResolver implements TokenResolver {
   }
 
   #ofUnexpired(token: AclToken): ResolvedCaller {
-    if (isExpired(token, msToNanoseconds(this.#deps.clock.now()))) throw tokenExpired();
+    if (token.expirationTimeNs !== undefined && isExpired(token, msToNanoseconds(this.#deps.clock.now())))
+      throw tokenExpired();
     return this.#resolveToken(token);
   }
 

@@ -1,3 +1,4 @@
+import { whenReady } from '@steppe/http/internal';
 import { collectByKey, type Clock } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -42,39 +43,38 @@ export class HealthMonitor {
 
   /** Returns synchronously if every check does, which is the usual case. */
   report({ roles, stale }: HealthQuery): Pending<HealthReport> {
-    const requested = roles ?? (['client', 'server'] as const).filter((role) => this.#roles[role]);
     const deadline = new Deadline(this.#clock);
-    const report = combine(
-      requested.map((role) => this.#roleHealth(role, stale, deadline)),
-      (results): HealthReport => Object.fromEntries(requested.map((role, i) => [role, results[i]])),
-    );
-    return report instanceof Promise ? report.finally(() => deadline.cancel()) : report;
+    const options = { stale, signal: () => deadline.signal };
+    const client = (roles?.includes('client') ?? this.#roles.client) ? this.#roleHealth('client', options) : undefined;
+    const server = (roles?.includes('server') ?? this.#roles.server) ? this.#roleHealth('server', options) : undefined;
+    if (!(client instanceof Promise || server instanceof Promise)) return reportOf(client, server);
+    const settle = async (): Promise<HealthReport> => reportOf(await client, await server);
+    return settle().finally(() => deadline.cancel());
   }
 
-  #roleHealth(role: Role, stale: boolean, deadline: Deadline): Pending<HealthResult> {
+  #roleHealth(role: Role, options: HealthCheckOptions): Pending<HealthResult> {
     if (!this.#roles[role]) return { ok: false, message: `${role} not enabled` };
-    return combine(
-      this.#checks[role].map((check) => runCheck(check, { stale, signal: () => deadline.signal })),
-      (results) =>
-        results.find(({ ok }) => !ok) ?? results.find(({ message }) => message !== HEALTHY.message) ?? HEALTHY,
-    );
+    let health: Pending<HealthResult> = HEALTHY;
+    for (const check of this.#checks[role]) {
+      const result = runCheck(check, options);
+      if (result !== HEALTHY) health = worseOf(health, result);
+    }
+    return health;
   }
 }
 
 type Pending<T> = T | Promise<T>;
 
-/** Combines results, synchronously if none is pending. */
-function combine<T extends object>(
-  results: readonly Pending<HealthResult>[],
-  into: (results: readonly HealthResult[]) => T,
-): Pending<T> {
-  const settled: HealthResult[] = [];
-  for (const result of results) {
-    if (result instanceof Promise) return Promise.all(results.map((each) => Promise.resolve(each))).then(into);
-    settled.push(result);
-  }
-  return into(settled);
+function reportOf(client: HealthResult | undefined, server: HealthResult | undefined): HealthReport {
+  if (client === undefined) return server === undefined ? {} : { server };
+  return server === undefined ? { client } : { client, server };
 }
+
+/** The first failure, or else the first warning. */
+const worseOf = (earlier: Pending<HealthResult>, later: Pending<HealthResult>): Pending<HealthResult> =>
+  whenReady(earlier, (first) => whenReady(later, (second) => (severity(second) > severity(first) ? second : first)));
+
+const severity = ({ ok, message }: HealthResult): number => (ok ? Number(message !== HEALTHY.message) : 2);
 
 /** The time limit of one report; the timer starts only if a check needs it. */
 class Deadline {

@@ -1,7 +1,7 @@
 import { apiError, defineRoute, json, plainText, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { listOf, oneOf } from '@steppe/http/schema';
 import { JsonSnapshot } from '@steppe/values';
-import { HEALTHY } from '../health/health-check.js';
+import type { HealthResult } from '../health/health-check.js';
 import type { HealthMonitor, HealthReport } from '../health/health-monitor.js';
 import { agentError } from './errors.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
@@ -37,10 +37,10 @@ export class HealthRoutes implements HttpRouteContribution {
         answeredBy: NAMED_AGENT.answeredBy,
         // The handler reports it.
         ignoresRegion: true,
-        parameters: (query) => ({
-          ...NAMED_AGENT.parameters(query),
-          roles: query.has('type') ? [...new Set(query.all('type').map(roleOf))] : undefined,
-        }),
+        parameters: (query) => {
+          const { nodeId, serverId, region = '' } = NAMED_AGENT.parameters(query);
+          return { nodeId, serverId, region, roles: query.has('type') ? query.all('type').map(roleOf) : undefined };
+        },
         handle: ({ parameters, common }) => {
           // Nomad: the leader check runs in the requested region, so the server role is unhealthy if the region is
           // unknown.
@@ -64,22 +64,27 @@ const withoutRegion = (report: HealthReport): HealthReport => ({
   server: { ok: false, message: 'No path to region' },
 });
 
-/** Creates replies. The reply of a healthy agent is cached. */
+/** Creates replies. The latest is reused while the report stays the same. */
 class HealthReplies {
-  #last: { readonly report: HealthReport; readonly reply: Reply } | undefined;
+  #last: { readonly report: Record<Role, HealthResult | undefined>; readonly reply: Reply } | undefined;
 
   of(report: HealthReport): Reply {
-    const { client = HEALTHY, server = HEALTHY } = report;
-    if (client !== HEALTHY || server !== HEALTHY) return replyTo(report);
     const last = this.#last;
-    if (last !== undefined && last.report.client === report.client && last.report.server === report.server) {
+    if (last !== undefined && isSame(last.report.client, report.client) && isSame(last.report.server, report.server)) {
       return last.reply;
     }
     const reply = replyTo(report);
-    this.#last = { report, reply };
+    // A check may change the object that it has returned.
+    this.#last = {
+      report: { client: report.client && { ...report.client }, server: report.server && { ...report.server } },
+      reply,
+    };
     return reply;
   }
 }
+
+const isSame = (a: HealthResult | undefined, b: HealthResult | undefined): boolean =>
+  a?.ok === b?.ok && a?.message === b?.message;
 
 function replyTo(report: HealthReport): Reply {
   const parts = (['client', 'server'] as const).flatMap((role) => {

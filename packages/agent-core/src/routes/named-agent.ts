@@ -10,7 +10,7 @@ import { hasTarget } from './target-query.js';
 export const NAMED_AGENT = {
   parameters: (query: Query): AgentName => {
     const target = parseTarget(query);
-    return { ...target, region: hasTarget(target) ? query.get('region') : '' };
+    return { nodeId: target.nodeId, serverId: target.serverId, region: hasTarget(target) ? query.get('region') : '' };
   },
   answeredBy: { kind: 'agent', name: (name) => name, unnamed: 'this-agent' } satisfies AnsweredBy<AgentName>,
 } as const;

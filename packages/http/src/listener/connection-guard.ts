@@ -28,7 +28,7 @@ type Wait = keyof typeof WAITS;
 
 interface Connection {
   /** Oldest first. */
-  readonly open: Set<ServerResponse>;
+  readonly open: ServerResponse[];
   /** Whether every request of the connection passes this guard, so that other bytes are unfinished headers. */
   isExclusive: boolean;
   /** `bytesRead` of the socket at the end of the last request. */
@@ -66,7 +66,7 @@ export class ConnectionGuard {
   }
 
   busySockets(): readonly Socket[] {
-    return [...this.#connections].filter(([, { open }]) => open.size > 0).map(([socket]) => socket);
+    return [...this.#connections].filter(([, { open }]) => open.length > 0).map(([socket]) => socket);
   }
 
   /**
@@ -80,14 +80,16 @@ export class ConnectionGuard {
     (response as { [GUARDED]?: true })[GUARDED] = true;
     const connection = this.#track(socket);
     const { open } = connection;
-    if (open.size === 0) connection.fragmentsLeft = FRAGMENTS.burst;
-    open.add(response);
+    if (open.length === 0) connection.fragmentsLeft = FRAGMENTS.burst;
+    open.push(response);
     this.#input.chargeRequest(response);
     if (socket.destroyed) return;
     if (isBodyPending(request)) this.#meterBody(request, response, connection);
     // Faster than `once`, and there is only one such event.
     response.on('close', () => {
-      open.delete(response);
+      // Only pipelining leaves several open.
+      if (open.at(-1) === response) open.pop();
+      else if (open.includes(response)) open.splice(open.indexOf(response), 1);
       this.#input.releaseRequest(socket, response);
       if (request.complete) return markHandled(socket, connection);
       connection.unfinished = request;
@@ -95,7 +97,7 @@ export class ConnectionGuard {
     });
     if (response.socket !== null) return handle();
     const [, ...waiting] = open;
-    if (open.size > MAX_OPEN_REQUESTS || waiting.reduce((sum, { req }) => sum + headBytes(req), 0) > MAX_HEAD_BYTES) {
+    if (open.length > MAX_OPEN_REQUESTS || waiting.reduce((sum, { req }) => sum + headBytes(req), 0) > MAX_HEAD_BYTES) {
       return this.#refuse(socket, PIPELINE_FULL);
     }
     response.once('socket', () => queueMicrotask(() => void (socket.destroyed || handle())));
@@ -118,7 +120,7 @@ export class ConnectionGuard {
       if (fragment === null) return push(fragment);
       bytes += fragment.length;
       unread = request.readableLength === 0 ? 1 : unread + 1;
-      if (connection.open.has(response)) this.#input.chargeRequest(response, bytes, unread);
+      if (connection.open.includes(response)) this.#input.chargeRequest(response, bytes, unread);
       const earned = fragment.length / FRAGMENTS.bytesEach;
       connection.fragmentsLeft = Math.min(FRAGMENTS.burst, connection.fragmentsLeft + earned - 1);
       if (connection.fragmentsLeft >= 0) return push(fragment);
@@ -135,7 +137,7 @@ export class ConnectionGuard {
     let connection = this.#connections.get(socket);
     if (connection !== undefined) return connection;
     connection = {
-      open: new Set(),
+      open: [],
       isExclusive: false,
       bytesHandled: 0,
       unfinished: undefined,

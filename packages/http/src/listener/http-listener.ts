@@ -80,7 +80,7 @@ export class HttpListener implements Startable {
   readonly #listeners: TcpServer[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #guard: ConnectionGuard;
-  readonly #handshakes = new WeakMap<Socket, Timer>();
+  readonly #handshakes = new Map<Socket, Timer>();
   #protocol: HttpServer | HttpsServer | undefined;
   #tls: TlsOptions | undefined;
 
@@ -185,7 +185,7 @@ export class HttpListener implements Startable {
     if (handshakeTimeoutMs > 0) {
       const timer = this.#deps.clock.setTimer(handshakeTimeoutMs, () => socket.destroy());
       this.#handshakes.set(socket, timer);
-      socket.once('close', () => timer.cancel());
+      socket.once('close', () => this.#endHandshake(socket));
     }
     socket.once('readable', () => {
       const first = socket.read(1) as Buffer | null;
@@ -199,6 +199,13 @@ export class HttpListener implements Startable {
       socket.unshift(first);
       this.#protocol?.emit('connection', socket);
     });
+  }
+
+  #endHandshake(socket: Socket): void {
+    if (this.#handshakes.size === 0) return;
+    const raw = rawSocket(socket);
+    this.#handshakes.get(raw)?.cancel();
+    this.#handshakes.delete(raw);
   }
 
   #reject(socket: Socket, withReply: boolean): void {
@@ -242,7 +249,7 @@ export class HttpListener implements Startable {
     if (tls?.requestCert === true)
       server.on('secureConnection', (socket: TLSSocket) => this.#deps.onClientCertificate?.(socket));
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      this.#handshakes.get(rawSocket(socket as Socket))?.cancel();
+      this.#endHandshake(socket as Socket);
       if (hasTooManyHeaders(request)) return void socket.destroy();
       this.#guard.setExclusive(socket as Socket, false);
       if (this.#deps.onUpgrade?.(request, socket, head) !== true) declineUpgrade(server, request, socket, head);
@@ -260,7 +267,7 @@ export class HttpListener implements Startable {
   }
 
   #serve(request: IncomingMessage, response: ServerResponse): void {
-    this.#handshakes.get(rawSocket(request.socket))?.cancel();
+    this.#endHandshake(request.socket);
     this.#guard.serve(request, response, () => {
       if (!hasTooManyHeaders(request)) return this.#deps.handler(request, response);
       response.writeHead(431, { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' });

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import type { Clock, Logger, MetricLabels, Metrics } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HTTP_METRICS } from '../metrics.js';
@@ -10,6 +10,7 @@ import { isCanonical, redirectTarget, redirectTo } from '../routing/redirect.js'
 import { mountPath } from '../hosting/request-handler.js';
 import { chooseEncoding } from '../reply/content-encoding.js';
 import { empty, type Reply, type ReplyHeaders } from '../reply/reply.js';
+import { ReplyBatch } from '../reply/reply-batch.js';
 import { discardHeaders, setHeaders, writeReply, type WriteOptions } from '../reply/reply-writer.js';
 import { HttpCall } from '../request/api-call.js';
 import { Query } from '../request/query.js';
@@ -41,12 +42,16 @@ export class ApiDispatcher {
   readonly #hasResponseHeaders: boolean;
   readonly #origins: OriginGuard;
   readonly #signals = new RequestSignals();
+  /** By the path of a route. Frozen, so that the registry need not read them for each request. */
+  readonly #labels: ReadonlyMap<string, MetricLabels>;
+  #batch: ReplyBatch | undefined;
 
   constructor(options: ApiDispatcherOptions, deps: ApiDispatcherDeps) {
     this.#options = options;
     this.#hasResponseHeaders = Object.keys(options.responseHeaders).length > 0;
     this.#origins = new OriginGuard(options);
     this.#deps = deps;
+    this.#labels = new Map(deps.table.routes.map(({ path }) => [path, Object.freeze({ route: path })]));
   }
 
   /** Ends all running streams and blocking queries; later requests are aborted immediately. */
@@ -88,10 +93,11 @@ export class ApiDispatcher {
       return true;
     }
     const query = search === '' ? Query.EMPTY : new Query(search);
+    const batch = mayBatch(incoming, res, query) ? this.#joinBatch(started) : undefined;
     const { pipeline } = this.#deps;
     const reply =
       rejection === undefined ? pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
-    this.#write(incoming, res, { query, headers }, reply);
+    this.#write(incoming, res, { query, headers, batch }, reply);
     return true;
   }
 
@@ -114,14 +120,20 @@ export class ApiDispatcher {
     return {};
   }
 
+  #joinBatch(nowMs: number): ReplyBatch {
+    this.#batch = this.#batch?.join(nowMs) ?? new ReplyBatch(nowMs);
+    return this.#batch;
+  }
+
   #write(
     incoming: IncomingMessage,
     res: ServerResponse,
-    { query, headers }: { readonly query: Query; readonly headers: ReplyHeaders },
+    { query, headers, batch }: { readonly query: Query } & Pick<WriteOptions, 'headers' | 'batch'>,
     reply: Reply | Promise<Reply>,
   ): void {
     const options = {
       headers,
+      batch,
       pretty: query.pretty,
       encoding: chooseEncoding(incoming.headers),
       signal: () => this.#signals.of(res),
@@ -148,7 +160,7 @@ export class ApiDispatcher {
   #complete(incoming: IncomingMessage, path: string, search: string, match: PathMatch, started: number): void {
     const { clock, logger, metrics } = this.#deps;
     const seconds = (clock.monotonic() - started) / 1_000;
-    metrics.addSample(HTTP_METRICS.httpRequest, seconds, { route: match.entry.path });
+    metrics.addSample(HTTP_METRICS.httpRequest, seconds, this.#labels.get(match.entry.path));
     if (!logger.isEnabled('debug')) return;
     logger.debug('request complete', {
       method: incoming.method,
@@ -157,6 +169,13 @@ export class ApiDispatcher {
     });
   }
 }
+
+/**
+ * Writes and blocking queries are not answered in the turn of their arrival. A client may close its side right after its
+ * last request, which would discard a held reply; pipelined requests, which are already complete here, would each take a turn.
+ */
+const mayBatch = (incoming: IncomingMessage, res: ServerResponse, query: Query): boolean =>
+  incoming.method === 'GET' && !query.has('index') && res.shouldKeepAlive && !incoming.complete;
 
 function splitUrl({ url = '/' }: IncomingMessage): { readonly path: string; readonly search: string } {
   const mark = url.indexOf('?');

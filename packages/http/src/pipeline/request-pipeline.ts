@@ -107,16 +107,17 @@ export class RequestPipeline {
     const audited = this.#deps.audit.begin(call, route ?? match.entry);
     if (audited !== undefined && route?.describes?.query?.['namespace'] !== undefined)
       audited.noteNamespace?.(namespaceOf(query));
-    const finish = (reply: Reply): Reply => {
-      call.release();
-      return audited === undefined ? reply : endAudit(audited, reply);
-    };
+    const accounts = { audited, bounded: call };
     try {
       call.checkUrl();
-      const reply = this.#process(call, match, query, { audited, bounded: call });
-      return 'then' in reply ? reply.then(finish, (error: unknown) => finish(this.fail(error, call))) : finish(reply);
+      const reply = this.#process(call, match, query, accounts);
+      if (!('then' in reply)) return finish(accounts, reply);
+      return reply.then(
+        (settled) => finish(accounts, settled),
+        (error: unknown) => finish(accounts, this.fail(error, call)),
+      );
     } catch (error) {
-      return finish(this.fail(error, call));
+      return finish(accounts, this.fail(error, call));
     }
   }
 
@@ -124,8 +125,7 @@ export class RequestPipeline {
   reject(call: ReceivedCall, match: PathMatch, error: StatusError): Reply {
     const audited = this.#deps.audit.begin(call, routeFor(match, call.method) ?? match.entry);
     this.#deps.gate.logDenial(call, '', error.message);
-    const reply = this.fail(error);
-    return audited === undefined ? reply : endAudit(audited, reply);
+    return finish({ audited }, this.fail(error));
   }
 
   /** The reply to a request with a method that the path does not support. */
@@ -232,7 +232,7 @@ export class RequestPipeline {
   #routeToNamed(exchange: Exchange, rule: AgentRule, named: AgentName): Reply | Promise<Reply> {
     const { route, call, request } = exchange;
     const { roles } = this.#options;
-    const given = { region: request.common.region, ...named };
+    const given = { region: named.region ?? request.common.region, nodeId: named.nodeId, serverId: named.serverId };
     const otherRegion = this.#otherRegion(request.query);
     if (request.query !== Query.EMPTY) checkName(route, request.query, given, otherRegion);
     if (rule.serversOnly === true && !roles.server) {
@@ -240,9 +240,12 @@ export class RequestPipeline {
     }
     const isElsewhere = given.region !== '' && given.region !== this.#options.region;
     const isNamed = given.nodeId !== '' || given.serverId !== '';
-    const needsPassOn =
-      rule.olderServersForward !== true && (isElsewhere || given.nodeId !== '' || (isNamed && !roles.server));
-    return whenReady(isNamed && !isElsewhere ? this.#fullName(given, request) : given, (name) => {
+    if (!isNamed && !isElsewhere) {
+      const query = { nodeId: '', serverId: '', region: given.region, unnamed: rule.unnamed };
+      return whenReady(this.#resolveNamed(query, rule), (to) => this.#dispatch(exchange, to));
+    }
+    const needsPassOn = rule.olderServersForward !== true && (isElsewhere || given.nodeId !== '' || !roles.server);
+    return whenReady(isElsewhere ? given : this.#fullName(given, request), (name) => {
       const isSame = name.nodeId === given.nodeId && name.serverId === given.serverId;
       const next = { ...exchange, call: isSame ? call : renamedCall(call, name), needsPassOn };
       const query = { ...name, region: given.region, unnamed: isElsewhere ? 'server' : rule.unnamed } as const;
@@ -402,7 +405,8 @@ const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
-function endAudit(audited: AuditedRequest, reply: Reply): Reply {
-  audited.end('status' in reply ? reply.status : 200);
+function finish({ audited, bounded }: Accounts, reply: Reply): Reply {
+  bounded?.release();
+  audited?.end('status' in reply ? reply.status : 200);
   return reply;
 }

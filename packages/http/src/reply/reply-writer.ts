@@ -1,8 +1,9 @@
-import { encodeJson, errorMessage, isSteppeError } from '@steppe/values';
+import { encodeJson, errorMessage, isSteppeError, JsonSnapshot } from '@steppe/values';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import { compress, compressOnce, createStreamCompressor, type ContentEncoding } from './content-encoding.js';
 import { JSON_TYPE, type ByteSink, type ChunkedReply, type Reply, type ReplyHeaders } from './reply.js';
+import type { ReplyBatch } from './reply-batch.js';
 import { SharedCompressor } from './shared-compressor.js';
 
 export interface WriteOptions {
@@ -12,17 +13,20 @@ export interface WriteOptions {
   readonly encoding: ContentEncoding | undefined;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: () => AbortSignal;
+  readonly batch?: ReplyBatch | undefined;
 }
 
 /**
- * Sends a reply; resolves (or returns) when the last byte has been passed to the socket.
+ * Sends a reply; resolves (or returns) when the last byte has been passed to the socket or the batch.
  * @throws if the status or a header is invalid
  */
 export function writeReply(res: ServerResponse, reply: Reply, options: WriteOptions): Promise<void> | undefined {
   switch (reply.kind) {
     case 'json': {
-      const body = encodeJson(reply.value, { pretty: options.pretty });
-      return writeBody(res, { status: 200, body, type: JSON_TYPE, headers: reply.headers }, options);
+      const { value, headers } = reply;
+      const isShared = value instanceof JsonSnapshot && !options.pretty;
+      const body = isShared ? snapshotBytes(value) : encodeJson(value, options);
+      return writeBody(res, { status: 200, body, type: JSON_TYPE, headers, isShared }, options);
     }
     case 'empty':
       return writeBody(res, { status: reply.status, body: '', headers: reply.headers }, options);
@@ -33,6 +37,15 @@ export function writeReply(res: ServerResponse, reply: Reply, options: WriteOpti
     case 'chunks':
       return writeChunks(res, reply, options);
   }
+}
+
+const SNAPSHOT_BYTES = new WeakMap<JsonSnapshot, Buffer>();
+
+/** The same buffer for each reply, so that a snapshot is also compressed only once. */
+function snapshotBytes(snapshot: JsonSnapshot): Buffer {
+  let bytes = SNAPSHOT_BYTES.get(snapshot);
+  if (bytes === undefined) SNAPSHOT_BYTES.set(snapshot, (bytes = Buffer.from(snapshot.compact)));
+  return bytes;
 }
 
 interface WholeReply {
@@ -46,14 +59,15 @@ interface WholeReply {
 
 function writeBody(res: ServerResponse, reply: WholeReply, options: WriteOptions): Promise<void> | undefined {
   const { status, body, isShared = false } = reply;
-  const { encoding } = options;
+  const { encoding, batch } = options;
   const headers = headersOf(reply, options);
   // Nomad does not encode empty bodies either: its clients would treat them as a body, and fail to decode it.
-  if (encoding === undefined || body.length === 0 || hasNoBody(status)) return end(res, { status, headers, body });
+  if (encoding === undefined || body.length === 0 || hasNoBody(status))
+    return end(res, { status, headers, body }, batch);
   headers['Content-Encoding'] = encoding;
   const whole = typeof body === 'string' ? Buffer.from(body) : body;
   const compressed = isShared ? compressOnce(encoding, whole) : compress(encoding, whole);
-  if (compressed instanceof Uint8Array) return end(res, { status, headers, body: compressed });
+  if (compressed instanceof Uint8Array) return end(res, { status, headers, body: compressed }, batch);
   return compressed.then((bytes) => end(res, { status, headers, body: bytes }));
 }
 
@@ -67,7 +81,7 @@ function headersOf({ type, headers }: WholeReply, options: WriteOptions): OwnHea
   for (const name in options.headers) all[name] = options.headers[name] as string;
   if (type !== undefined) all['Content-Type'] = type;
   // Otherwise, a name that differs only in case would produce a duplicate header.
-  for (const name in headers) all[CANONICAL_NAMES.get(name.toLowerCase()) ?? name] = headers[name] as string;
+  for (const name in headers) all[canonicalName(name)] = headers[name] as string;
   return all;
 }
 
@@ -75,6 +89,9 @@ function headersOf({ type, headers }: WholeReply, options: WriteOptions): OwnHea
 const CANONICAL_NAMES = new Map(
   ['Vary', 'Content-Type', 'Content-Encoding', 'Content-Length'].map((name) => [name.toLowerCase(), name]),
 );
+
+const canonicalName = (name: string): string =>
+  name === 'Content-Type' || name.startsWith('X-') ? name : (CANONICAL_NAMES.get(name.toLowerCase()) ?? name);
 
 /** Up to this length, it is faster to send text as a string, which goes out in one packet with the headers. */
 const MAX_INLINE_LENGTH = 2_048;
@@ -86,11 +103,13 @@ function end(
     headers,
     body,
   }: { readonly status: number; readonly headers: OwnHeaders; readonly body: string | Uint8Array },
+  batch?: ReplyBatch,
 ): undefined {
   const chunk = typeof body === 'string' && body.length > MAX_INLINE_LENGTH ? Buffer.from(body) : body;
   if (!hasNoBody(status)) headers['Content-Length'] = Buffer.byteLength(chunk);
   res.writeHead(status, headers);
-  res.end(chunk);
+  if (batch === undefined) res.end(chunk);
+  else batch.end(res, chunk);
 }
 
 async function writeStream(

@@ -73,10 +73,15 @@ export const scaleStatusTargets = (key: JobKey): readonly WatchTarget[] => [
 ];
 
 /** For the jobs of a namespace with their summaries. */
-export const jobListTargets = (namespace: string): readonly WatchTarget[] =>
-  [{ table: JOBS }, { table: JOB_CHILDREN }, COUNTED_ALLOCATIONS, QUEUING_EVALUATIONS].map((target) =>
-    inNamespace(target, namespace),
-  );
+export function jobListTargets(namespace: string): readonly WatchTarget[] {
+  if (latestList?.namespace !== namespace) {
+    const all = [{ table: JOBS }, { table: JOB_CHILDREN }, COUNTED_ALLOCATIONS, QUEUING_EVALUATIONS];
+    latestList = { namespace, targets: all.map((target) => inNamespace(target, namespace)) };
+  }
+  return latestList.targets;
+}
+
+let latestList: { readonly namespace: string; readonly targets: readonly WatchTarget[] } | undefined;
 
 /** Like {@link jobListTargets}, for the jobs whose IDs have a prefix. */
 export function jobPrefixTargets(reader: StateReader, namespace: string, idPrefix: string): readonly WatchTarget[] {

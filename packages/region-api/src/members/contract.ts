@@ -39,7 +39,10 @@ export const MEMBERS_API = defineResource({
       summary: 'List the members of the gossip pool, as seen by the answering server.',
       describes: { query: SERVER_QUERY, reply: MEMBERS },
       commonParameters: true,
-      parameters: (query): AgentName => ({ ...NAMED_AGENT.parameters(query), nodeId: '' }),
+      parameters: (query): AgentName => {
+        const { serverId, region = '' } = NAMED_AGENT.parameters(query);
+        return { nodeId: '', serverId, region };
+      },
       answeredBy: { ...answeredBy, unnamed: 'server' },
       // Nomad: the list has the servers of all regions, also of those that cannot be reached.
       ignoresRegion: true,

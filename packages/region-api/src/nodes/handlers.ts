@@ -50,7 +50,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   async list(request: ApiRequest<NodeStubOptions>): Promise<Reply> {
     const { common, parameters } = request;
     // IDs are lowercase, but the prefix is user input.
-    const list = { ...listQuery(common), prefix: common.prefix.toLowerCase() };
+    const list = listQuery(common.prefix === '' ? common : { ...common, prefix: common.prefix.toLowerCase() });
     const read = await this.#deps.view.nodes(list, blockingReadOptions(request));
     const source = { read, version: read.value, parameters: [parameters.os, parameters.resources] };
     return listReply(this.#lists, request, source, () => shownAs(read.value, (node) => nodeStub(node, parameters)));

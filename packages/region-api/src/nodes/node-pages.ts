@@ -5,7 +5,7 @@ import { NODES, type ListQuery, type StateSnapshot } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { LRUCache } from '@steppe/values/internal';
 import type { NodePage } from '../shared/cluster-view.js';
-import { listKey } from '../shared/list-key.js';
+import { ListKeys } from '../shared/list-key.js';
 
 /** Maximum number of cached pages. */
 const MAX_PAGES = 100;
@@ -15,6 +15,7 @@ const MAX_CACHED_NODES = 2_000;
 /** Reads pages of the node list. Returns the same object for the same query until a node changes. */
 export class NodePages {
   readonly #pages = new LRUCache<string, SharedSteps<NodePage>>({ max: MAX_PAGES });
+  readonly #keys = new ListKeys();
   #revision = 0;
 
   /** @throws FILTER_INVALID, FILTER_NOT_APPLICABLE */
@@ -23,9 +24,9 @@ export class NodePages {
     if (revision !== this.#revision) this.#pages.clear();
     this.#revision = revision;
     const { prefix, filter, nextToken, perPage, reverse } = query;
-    const key = listKey([prefix, filter, nextToken, perPage, reverse]);
-    const page = this.#pages.get(key) ?? new SharedSteps(pageIn(snapshot, query));
-    this.#pages.set(key, page);
+    const key = this.#keys.of([prefix, filter, nextToken, perPage, reverse]);
+    let page = this.#pages.get(key);
+    if (page === undefined) this.#pages.set(key, (page = new SharedSteps(pageIn(snapshot, query))));
     return page.result ?? REQUEST_SLICER.run(page.join(), options);
   }
 }

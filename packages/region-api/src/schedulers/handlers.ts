@@ -1,9 +1,9 @@
 import { encodeTimestamp, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { schedulerConfiguration, type ForcedGc, type SchedulerSettings, type StateReads } from '@steppe/region';
-import type { WorkerPool } from '@steppe/scheduler';
+import type { WorkerInfo, WorkerPool } from '@steppe/scheduler';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
-import { isSteppeError, SteppeError } from '@steppe/values';
+import { isSteppeError, JsonSnapshot, SteppeError } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';
@@ -24,14 +24,20 @@ interface SchedulerHandlersDeps {
 
 export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
   readonly #deps: SchedulerHandlersDeps;
+  /** Encoded again only when a worker changes. */
+  #listed: { readonly workers: readonly WorkerInfo[]; readonly reply: Reply } | undefined;
 
   constructor(deps: SchedulerHandlersDeps) {
     this.#deps = deps;
   }
 
   workers(): Reply {
-    return json({
-      schedulers: this.#deps.pool.workers().map((worker) => ({
+    const workers = this.#deps.pool.workers();
+    const listed = this.#listed;
+    if (listed?.workers.length === workers.length && workers.every((each, i) => isSameWorker(each, listed.workers[i])))
+      return listed.reply;
+    const snapshot = new JsonSnapshot({
+      schedulers: workers.map((worker) => ({
         enabled_schedulers: worker.enabledSchedulers,
         id: worker.id,
         started: encodeTimestamp(worker.startedMs),
@@ -40,6 +46,8 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
       })),
       server_id: this.#deps.serverName,
     });
+    this.#listed = { workers: workers.map((worker) => ({ ...worker })), reply: json(snapshot) };
+    return this.#listed.reply;
   }
 
   async writeWorkerConfig(request: ApiRequest): Promise<Reply> {
@@ -85,3 +93,10 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
     });
   }
 }
+
+const isSameWorker = (a: WorkerInfo, b: WorkerInfo | undefined): boolean =>
+  a.id === b?.id &&
+  a.status === b.status &&
+  a.workloadStatus === b.workloadStatus &&
+  a.startedMs === b.startedMs &&
+  a.enabledSchedulers === b.enabledSchedulers;

@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import type { Member } from '@steppe/domain';
 import type { Membership } from '@steppe/gossip';
 import type { Logger, Startable } from '@steppe/runtime';
 import { replaceFileSync } from '@steppe/runtime/internal';
@@ -20,6 +21,7 @@ export class ServerUrls implements Startable {
   readonly phase = 'work';
   readonly #deps: ServerUrlsDeps;
   #saved = '';
+  #known: { readonly members: readonly Member[]; readonly text: string } | undefined;
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: ServerUrlsDeps) {
@@ -40,15 +42,18 @@ export class ServerUrls implements Startable {
   /** Separated by spaces. Failed servers are included, because they may return. */
   text(): string {
     const { membership, config } = this.#deps;
-    const addresses = membership
-      .members()
+    const members = membership.members();
+    if (this.#known?.members === members) return this.#known.text;
+    const addresses = members
       .filter(({ status, tags }) => status !== 'left' && tags['region'] === config.region)
       .map(({ tags }) => tags['https_addr'] ?? '')
       .filter((address) => /^[\w.:[\]-]+$/.test(address));
-    return [...new Set(addresses)]
+    const text = [...new Set(addresses)]
       .toSorted()
       .map((address) => `https://${address}`)
       .join(' ');
+    this.#known = { members, text };
+    return text;
   }
 
   #save(): void {

@@ -1,7 +1,7 @@
 import { REQUEST_SLICER, SharedSteps, type SliceOptions, type Steps } from '@steppe/runtime/internal';
 import { LRUCache } from '@steppe/values/internal';
 import { encodeList, type EncodedList } from './list-body.js';
-import { listKey, type KeyPart } from './list-key.js';
+import { ListKeys, type KeyPart } from './list-key.js';
 import type { Listing } from './listing.js';
 
 export interface ListIdentity {
@@ -38,6 +38,7 @@ export class EncodedLists {
   readonly #entries: LRUCache<string, Entry>;
   readonly #pending = new Map<string, Pending>();
   readonly #ids = new WeakMap<object, number>();
+  readonly #keys = new ListKeys();
   #lastId = 0;
 
   constructor({ maxBytes = MAX_BYTES }: { readonly maxBytes?: number } = {}) {
@@ -56,7 +57,10 @@ export class EncodedLists {
     list: () => Steps<Listing>,
     options: SliceOptions = {},
   ): EncodedList | Promise<EncodedList> {
-    const key = listKey([pretty, ...query.map((part) => (typeof part === 'object' ? this.#ensureId(part) : part))]);
+    const key = this.#keys.of([
+      pretty,
+      ...query.map((part) => (typeof part === 'object' ? this.#ensureId(part) : part)),
+    ]);
     const entry = this.#lookUp(key, version);
     if (entry !== undefined) return entry;
     let pending = this.#pending.get(key);

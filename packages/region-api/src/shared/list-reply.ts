@@ -44,7 +44,8 @@ function replyOf(
   { body, nextToken }: EncodedList,
   { isShared }: { readonly isShared: boolean },
 ): Reply {
-  const headers = { 'Content-Type': JSON_TYPE, ...readHeaders(read, nextToken) };
+  const headers = readHeaders(read, nextToken);
+  headers['Content-Type'] = JSON_TYPE;
   if (body instanceof Uint8Array) return { kind: 'bytes', status: 200, body, headers, isShared };
   const reader = new ListReader(body, request);
   return { kind: 'chunks', status: 200, headers, body: reader, signal: reader.expired };

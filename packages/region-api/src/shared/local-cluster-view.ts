@@ -1,6 +1,7 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import type { Member, Node } from '@steppe/domain';
 import { parseServerMember, type Membership } from '@steppe/gossip';
+import { whenReady } from '@steppe/http/internal';
 import {
   awaitLeader,
   RPC_HOLD_MS,
@@ -84,8 +85,11 @@ export class LocalClusterView implements ClusterView {
   }
 
   async nodes(list: ListQuery, options: BlockingReadOptions): Promise<StateRead<NodePage>> {
-    const read = await this.#deps.reads.readRows([{ table: NODES, prefix: list.prefix ?? '' }], options);
-    return { ...read, value: await this.#pages.read(read.value, list, options) };
+    return whenReady(
+      this.#deps.reads.readRows([{ table: NODES, prefix: list.prefix ?? '' }], options),
+      ({ index, value: snapshot, knownLeader, lastContactMs }) =>
+        whenReady(this.#pages.read(snapshot, list, options), (value) => ({ index, value, knownLeader, lastContactMs })),
+    );
   }
 
   async node(id: string, options: BlockingReadOptions): Promise<StateRead<Node | undefined>> {

@@ -1,4 +1,3 @@
-import type { ReplyHeaders } from '@steppe/http';
 import { encodePageToken } from '@steppe/http/internal';
 import type { StateRead } from '@steppe/region';
 
@@ -6,7 +5,7 @@ import type { StateRead } from '@steppe/region';
 export function readHeaders(
   { index, knownLeader, lastContactMs }: Omit<StateRead<unknown>, 'value'>,
   nextToken?: string,
-): ReplyHeaders {
+): Record<string, string> {
   const headers: Record<string, string> = {
     'X-Nomad-Index': `${index}`,
     'X-Nomad-KnownLeader': `${knownLeader}`,

@@ -9,6 +9,15 @@ function registryAt(time: { ms: number }, options = {}) {
 }
 
 describe('MetricsRegistry', () => {
+  test('keeps series apart whose labels are the same object', () => {
+    const registry = registryAt({ ms: 0 });
+    const frozen = Object.freeze({ route: 'a' });
+    for (const name of ['one', 'one', 'two', 'one']) registry.incrCounter(name, 1, frozen);
+    const reused = { route: '' };
+    for (const route of ['a', 'b']) registry.incrCounter('two', 1, Object.assign(reused, { route }));
+    expect(registry.latest().counters.map(({ count }) => count)).toEqual([3, 2, 1]);
+  });
+
   test('shows the current interval only until one is complete', () => {
     const time = { ms: 100_000 };
     const registry = registryAt(time);

@@ -60,8 +60,19 @@ interface Interval {
 const NO_LABELS: MetricLabels = Object.freeze({});
 const TRANSIENT_MS = 60_000;
 
+/** The latest key of each frozen set of labels. Composing and hashing a key costs more than the rest of a sample. */
+const KEYS = new WeakMap<MetricLabels, { readonly name: string; readonly key: string }>();
+
 function seriesKey(name: string, labels: MetricLabels): string {
   if (labels === NO_LABELS) return name;
+  const known = KEYS.get(labels);
+  if (known?.name === name) return known.key;
+  const key = composeKey(name, labels);
+  if (Object.isFrozen(labels)) KEYS.set(labels, { name, key });
+  return key;
+}
+
+function composeKey(name: string, labels: MetricLabels): string {
   const keys = Object.keys(labels);
   const [first = ''] = keys;
   if (keys.length === 1) return `${name};${first}=${labels[first]}`;
@@ -232,7 +243,8 @@ export class MetricsRegistry implements Metrics, MetricsReader {
 
   /** The full name of a metric; `undefined` if it is filtered out. */
   #keptName(name: string): string | undefined {
-    if (this.#names.has(name)) return this.#names.get(name);
+    const known = this.#names.get(name);
+    if (known !== undefined || this.#names.has(name)) return known;
     const full = this.#fullName(name);
     const kept = this.#options.keeps(full) ? full : undefined;
     if (this.#names.size < this.#options.maxSeries) this.#names.set(name, kept);
