@@ -21,8 +21,8 @@ async function costUs(read: () => Promise<unknown>): Promise<number> {
 
 async function row(rows: number): Promise<readonly string[]> {
   const body = JSON.stringify(Array.from({ length: rows }, () => ROW));
-  const server = await startBareServer(body, { 'X-Nomad-Index': '7' });
-  const address = server.url.replace(/\/$/, '');
+  const server = await startBareServer({ replies: { '/v1/jobs': { body, headers: { 'X-Nomad-Index': '7' } } } });
+  const address = server.url;
   const [client, nodeClient] = [new ApiClient({ address }), createClient({ address }, {})];
   const reads = [
     async () => JSON.parse(await (await fetch(`${address}/v1/jobs`)).text()) as unknown,

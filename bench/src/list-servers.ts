@@ -1,20 +1,11 @@
-// Servers with many jobs and nodes, for the benchmark of the HTTP API.
+// Servers with many jobs, for the benchmark of the HTTP API.
 import { JOB_WIRE } from '@steppe/domain';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import {
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  JOB_VERSIONS,
-  JOBS,
-  MemoryEngine,
-  NODES as NODE_TABLE,
-  saveState,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, JOB_VERSIONS, JOBS, MemoryEngine, saveState } from '@steppe/state';
 import { createTempDirectory, jobSpec, removeDirectory } from '@steppe/testing';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import { join } from 'node:path';
-import { node } from './large-region.js';
 import { createComparedCluster, type Product } from './products.js';
 
 /** A server that is measured. */
@@ -69,13 +60,7 @@ const job = (n: number) =>
   });
 
 /** A snapshot of a region, which fills a server of Steppe in a moment. */
-export async function snapshotWith({
-  jobs,
-  nodes,
-}: {
-  readonly jobs: number;
-  readonly nodes: number;
-}): Promise<Buffer> {
+export async function snapshotWith({ jobs }: { readonly jobs: number }): Promise<Buffer> {
   const store = new EngineStateStore(
     { tables: BUILT_IN_TABLES },
     { engine: new MemoryEngine(), clock: new SystemClock(), logger: silentLogger, metrics: noMetrics },
@@ -87,8 +72,6 @@ export async function snapshotWith({
       tx.put(JOB_VERSIONS, content);
       tx.put(JOBS, { namespace: 'default', id: idOf(n), version: 0, status: 'running' });
     }
-    // The server does not expect heartbeats of nodes that are down.
-    for (let n = 0; n < nodes; n += 1) tx.put(NODE_TABLE, { ...node(n), status: 'down' });
   });
   const directory = createTempDirectory();
   const file = join(directory, 'region.snap');
@@ -99,9 +82,8 @@ export async function snapshotWith({
   return bytes;
 }
 
-export async function restore({ url }: ListServer, snapshot: Buffer, token = ''): Promise<void> {
-  const headers = { 'X-Nomad-Token': token };
-  const reply = await fetch(`${url}/v1/operator/snapshot`, { method: 'PUT', headers, body: snapshot });
+export async function restore({ url }: ListServer, snapshot: Buffer): Promise<void> {
+  const reply = await fetch(`${url}/v1/operator/snapshot`, { method: 'PUT', body: snapshot });
   if (reply.status !== 200) throw new Error(`the snapshot is refused: ${await reply.text()}`);
 }
 

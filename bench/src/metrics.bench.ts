@@ -50,7 +50,7 @@ export async function run(): Promise<string> {
     const nomad = hasNomad ? await startServer('Nomad', { withPrometheus: true }) : undefined;
     if (nomad !== undefined) servers.push(nomad);
     const small = await measureRows('empty server', SMALL, servers);
-    await restore(steppe, await snapshotWith({ jobs: JOBS, nodes: 0 }));
+    await restore(steppe, await snapshotWith({ jobs: JOBS }));
     if (nomad !== undefined) await register(nomad, JOBS);
     for (const server of servers) await waitForSeries(server);
     const large = await measureRows(`${JOBS} jobs`, LARGE, servers);

@@ -1,105 +1,81 @@
 // Measures how captures affect a server under load: requests per second and CPU time per request with and without a capture, in turns.
 // Also measures the size of the profiles and the time to encode them.
 import { decodePprof, formatProfile } from '@steppe/profiling';
-import type { BuiltAgent } from '@steppe/test/kit';
-import autocannon from 'autocannon';
-import { cpuTicks } from './process-tree.js';
-import { createSteppeCluster } from './products.js';
+import { startLoadedAgent, type LoadedAgent } from './loaded-agent.js';
 import { budgetCell, median, table } from './statistics.js';
+import { hasWrk, NO_WRK, WrkLoad, type WrkSample } from './wrk-load.js';
 
-const ROUNDS = 5;
-/** Must be long enough to outweigh the start of V8's profiler, which takes about 0.1 s of CPU time. */
-const SECONDS = 5;
-const CONNECTIONS = 16;
+const PATH = '/v1/agent/members';
+const WARM_UP_REQUESTS = 60_000;
 const ENCODINGS = 20;
 /** Budgets of CPU profiles, compared with the same load without a profile. */
 const RATE_BUDGET = 0.95;
 const CPU_BUDGET = 1.15;
 
-/** Captures during the load. Those without a duration are repeated every second. */
-const CAPTURES: readonly (readonly [name: string, path: string])[] = [
-  ['nothing', ''],
-  ['CPU profile, 100 samples per second', `profile?seconds=${SECONDS}`],
-  ['trace', `trace?seconds=${SECONDS}`],
-  ['heap, once per second', 'heap'],
-  ['goroutine, once per second', 'goroutine'],
+/** One capture is taken in each round, which lasts `seconds`. */
+interface Capture {
+  readonly name: string;
+  readonly path: string;
+  readonly seconds: number;
+  readonly rounds: number;
+}
+
+/** Includes the start of V8's profiler, which stops the agent for about 0.1 s. */
+const CPU: Capture = { name: 'CPU profile, 100 samples per second', path: 'profile?seconds=5', seconds: 5, rounds: 5 };
+const SECURE_CPU: Capture = { ...CPU, name: 'with ACLs and TLS: CPU profile', rounds: 3 };
+const CAPTURES: readonly Capture[] = [
+  { name: 'nothing', path: '', seconds: 1, rounds: 3 },
+  CPU,
+  { name: 'trace', path: 'trace?seconds=5', seconds: 5, rounds: 2 },
+  { name: 'heap, once per second', path: 'heap', seconds: 1, rounds: 3 },
+  { name: 'goroutine, once per second', path: 'goroutine', seconds: 1, rounds: 3 },
 ];
 
-interface Load {
-  /** Requests per second. */
-  readonly rate: number;
-  /** CPU time of the agent per request, clock ticks. Hardly affected by other load on the machine. */
-  readonly cpu: number;
+async function measureOverhead(
+  agent: LoadedAgent,
+  wrk: WrkLoad,
+  { name, path, seconds, rounds }: Capture,
+): Promise<readonly string[]> {
+  const load = async (hasCapture: boolean): Promise<WrkSample> => {
+    const capturing = hasCapture && path !== '' ? agent.api.request(`/v1/agent/pprof/${path}`) : undefined;
+    const [sample, reply] = await Promise.all([wrk.measure(seconds * 1_000), capturing]);
+    if (reply !== undefined && reply.status !== 200) throw new Error(`${path}: ${reply.status} ${reply.text}`);
+    return sample;
+  };
+  const samples: { readonly without: WrkSample; readonly during: WrkSample }[] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    // Alternates the order, so that neither side benefits from a warm server.
+    if (round % 2 === 0) samples.push({ without: await load(false), during: await load(true) });
+    else samples.push({ during: await load(true), without: await load(false) });
+  }
+  const ratio = (value: keyof WrkSample): number =>
+    median(samples.map(({ without, during }) => during[value] / without[value]));
+  const [rate, cpu] = [ratio('rate'), ratio('us')];
+  const hasBudget = path === CPU.path;
+  return [
+    name,
+    median(samples.map(({ without }) => without.rate)).toFixed(0),
+    median(samples.map(({ during }) => during.rate)).toFixed(0),
+    rate.toFixed(2),
+    hasBudget ? budgetCell(`≥ ${RATE_BUDGET.toFixed(2)}`, rate >= RATE_BUDGET) : '–',
+    cpu.toFixed(2),
+    hasBudget ? budgetCell(`≤ ${CPU_BUDGET.toFixed(2)}`, cpu <= CPU_BUDGET) : '–',
+  ];
 }
 
-async function load({ url, pid }: BuiltAgent, meanwhile?: () => Promise<void>): Promise<Load> {
-  const before = cpuTicks(pid);
-  const [{ requests, errors, non2xx }] = await Promise.all([
-    autocannon({ url: `${url}/v1/agent/members`, connections: CONNECTIONS, duration: SECONDS }),
-    meanwhile?.(),
-  ]);
-  if (errors > 0 || non2xx > 0) throw new Error(`${errors} errors, ${non2xx} unsuccessful replies`);
-  return { rate: requests.average, cpu: (cpuTicks(pid) - before) / requests.total };
-}
-
-async function capture({ url }: BuiltAgent, path: string): Promise<Buffer> {
+async function download({ url }: LoadedAgent, path: string): Promise<Buffer> {
   const reply = await fetch(`${url}/v1/agent/pprof/${path}`);
   if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${await reply.text()}`);
   return Buffer.from(await reply.arrayBuffer());
 }
 
-/** Takes profiles during the whole load. */
-async function captureAll(agent: BuiltAgent, path: string): Promise<void> {
-  const times = path.includes('seconds=') ? 1 : SECONDS;
-  for (let i = 0; i < times; i += 1) {
-    const next = new Promise((resolve) => setTimeout(resolve, 1_000));
-    await capture(agent, path);
-    if (times > 1) await next;
-  }
-}
-
-async function overheadRows(agent: BuiltAgent): Promise<readonly (readonly string[])[]> {
-  const rows: string[][] = [];
-  for (const [name, path] of CAPTURES) {
-    const samples: { readonly without: Load; readonly during: Load }[] = [];
-    const meanwhile = path === '' ? undefined : () => captureAll(agent, path);
-    for (let round = 0; round < ROUNDS; round += 1) {
-      // Alternates the order, so that neither side benefits from a warm server.
-      if (round % 2 === 0) {
-        const without = await load(agent);
-        samples.push({ without, during: await load(agent, meanwhile) });
-      } else {
-        const during = await load(agent, meanwhile);
-        samples.push({ without: await load(agent), during });
-      }
-    }
-    const ratio = (value: keyof Load): number =>
-      median(samples.map(({ without, during }) => during[value] / without[value]));
-    const [rate, cpu] = [ratio('rate'), ratio('cpu')];
-    const hasBudget = path.startsWith('profile');
-    rows.push([
-      name,
-      median(samples.map(({ without }) => without.rate)).toFixed(0),
-      median(samples.map(({ during }) => during.rate)).toFixed(0),
-      rate.toFixed(2),
-      hasBudget ? budgetCell(`≥ ${RATE_BUDGET.toFixed(2)}`, rate >= RATE_BUDGET) : '–',
-      cpu.toFixed(2),
-      hasBudget ? budgetCell(`≤ ${CPU_BUDGET.toFixed(2)}`, cpu <= CPU_BUDGET) : '–',
-    ]);
-  }
-  return rows;
-}
-
-async function encodingRows(agent: BuiltAgent): Promise<readonly (readonly string[])[]> {
+async function encodingRows(agent: LoadedAgent, wrk: WrkLoad): Promise<readonly (readonly string[])[]> {
   const rows: string[][] = [];
   for (const [name, path] of [
     ['CPU, 5 s of load', 'profile?seconds=5'],
     ['heap', 'heap'],
   ] as const) {
-    const [bytes] = await Promise.all([
-      capture(agent, path),
-      autocannon({ url: `${agent.url}/v1/agent/members`, connections: CONNECTIONS, duration: 5 }),
-    ]);
+    const [bytes] = await Promise.all([download(agent, path), wrk.measure(path === CPU.path ? 5_000 : 1_000)]);
     const profile = decodePprof(bytes);
     const timeOf = async (format: 'collapsed' | 'html' | 'pprof' | 'speedscope'): Promise<string> => {
       const times: number[] = [];
@@ -123,22 +99,29 @@ async function encodingRows(agent: BuiltAgent): Promise<readonly (readonly strin
   return rows;
 }
 
-export async function run(): Promise<string> {
-  const agent = await createSteppeCluster()
-    .add({ isDev: true, flags: ['-log-level=INFO'] })
-    .start();
+async function withWarmAgent<T>(isSecure: boolean, use: (agent: LoadedAgent, wrk: WrkLoad) => Promise<T>): Promise<T> {
+  const agent = await startLoadedAgent('Steppe', isSecure);
   try {
-    await load(agent);
-    const overhead = table(
-      ['capture', 'requests/s without', 'requests/s with', 'ratio', 'budget', 'CPU time per request, ratio', 'budget'],
-      await overheadRows(agent),
-    );
-    const encoding = table(
-      ['profile', 'stacks', 'pprof', 'collapsed', 'speedscope', 'html'],
-      await encodingRows(agent),
-    );
-    return `${overhead}\n\n${encoding}`;
+    const wrk = await WrkLoad.start(agent, PATH, WARM_UP_REQUESTS);
+    return await use(agent, wrk).finally(() => wrk.stop());
   } finally {
     await agent.stop();
   }
+}
+
+export async function run(): Promise<string> {
+  if (!hasWrk) return NO_WRK;
+  const overhead: (readonly string[])[] = [];
+  const encoding = await withWarmAgent(false, async (agent, wrk) => {
+    for (const capture of CAPTURES) overhead.push(await measureOverhead(agent, wrk, capture));
+    return encodingRows(agent, wrk);
+  });
+  overhead.push(await withWarmAgent(true, (agent, wrk) => measureOverhead(agent, wrk, SECURE_CPU)));
+  return [
+    table(
+      ['capture', 'requests/s without', 'requests/s with', 'ratio', 'budget', 'CPU time per request, ratio', 'budget'],
+      overhead,
+    ),
+    table(['profile', 'stacks', 'pprof', 'collapsed', 'speedscope', 'html'], encoding),
+  ].join('\n\n');
 }

@@ -32,16 +32,18 @@ export async function measure(
   let n = 0;
   const setupRequest = (request: Request): Request => ({ ...request, path: pathOf((n += 1)) });
   const before = cpuUs(pid);
-  const { requests, latency, errors, non2xx } = await autocannon({
+  const { requests, latency, errors, non2xx, duration } = await autocannon({
     url,
     headers,
     connections,
     duration: seconds,
+    // A run ends only with a sample.
+    sampleInt: 100,
     requests: [{ method: 'GET', setupRequest }],
   });
   const path = pathOf(0);
   if (errors > 0 || non2xx > 0) throw new Error(`${path}: ${errors} errors, ${non2xx} unsuccessful replies`);
-  return { us: (cpuUs(pid) - before) / requests.total, rate: requests.average, p99: latency.p99 };
+  return { us: (cpuUs(pid) - before) / requests.total, rate: requests.total / duration, p99: latency.p99 };
 }
 
 /** Measures two servers in turns, so that other load on the machine affects them equally. */

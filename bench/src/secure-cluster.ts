@@ -1,7 +1,7 @@
 import { Cluster, steppePath, type AgentOptions, type BuiltAgent, type ClusterOptions } from '@steppe/test/kit';
-import { ownLoopbackHost } from '@steppe/testing';
+import { createTempDirectory, ownLoopbackHost } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** A cluster whose agents have ACLs and the `tls` block that `steppe init` writes. */
@@ -40,7 +40,7 @@ export class SecureCluster extends Cluster {
     host: string,
     region = 'global',
   ): { readonly certFile: string; readonly keyFile: string } {
-    const directory = mkdtempSync(join(this.directory, 'tls-'));
+    const directory = createTempDirectory();
     const subject = [`-${role}`, `-region=${region}`, `-additional-ipaddress=${host}`];
     runTlsCommand(directory, 'cert', 'create', `-ca=${this.caFile}`, `-key=${this.#caKeyFile}`, ...subject);
     const stem = join(directory, `${region}-${role}-nomad`);
