@@ -30,13 +30,14 @@ export async function ask<T>(agent: ComparedAgent, path: string, options?: Reque
   return (await reply.json()) as T;
 }
 
-export async function register(
-  agent: ComparedAgent,
-  { id, type, count = 1, command, args = [], more }: JobOptions,
-): Promise<void> {
+export async function register(agent: ComparedAgent, options: JobOptions): Promise<void> {
+  await ask(agent, '/v1/jobs', { method: 'PUT', body: JSON.stringify(jobRequest(agent.driver, options)) });
+}
+
+export function jobRequest(driver: string, { id, type, count = 1, command, args = [], more }: JobOptions): object {
   const task = {
     Name: 'main',
-    Driver: agent.driver,
+    Driver: driver,
     Config: { command, args },
     Resources: { CPU: 1, MemoryMB: 10 },
     LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
@@ -44,7 +45,7 @@ export async function register(
   };
   const group = { Name: 'main', Count: count, Tasks: [task], EphemeralDisk: { SizeMB: 10 } };
   const job = { ID: id, Name: id, Type: type, Datacenters: ['*'], TaskGroups: [group] };
-  await ask(agent, '/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: job }) });
+  return { Job: job };
 }
 
 /** Resolves when this many tasks of a job have a status. */
