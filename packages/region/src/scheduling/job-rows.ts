@@ -124,15 +124,8 @@ export function putJobVersion(
   const version = last + 1;
   tx.put(JOB_VERSIONS, { ...job, version, status: '', stable: false, versionTag: undefined });
   const { namespace, id } = job;
-  // Searching a table would update its indexes now, instead of while the commit is flushed.
-  const isFirst = version === 0;
-  const dropped = isFirst ? [] : dropVersions(tx, job, keep);
-  const row = {
-    namespace,
-    id,
-    version,
-    ...keptMarks(before, isFirst ? [] : tx.find(JOB_VERSIONS, 'job', jobKey(job))),
-  };
+  const dropped = dropVersions(tx, job, keep);
+  const row = { namespace, id, version, ...keptMarks(before, tx.find(JOB_VERSIONS, 'job', jobKey(job))) };
   // Only a release ends a hold: the job may still run on Nomad.
   const hold = isHold(before?.imported) ? ({ imported: 'held' } as const) : undefined;
   const status = hold === undefined ? statusOf(tx, job, before ?? job) : importedStatus('held', job);
@@ -141,23 +134,15 @@ export function putJobVersion(
   if (isStable) markVersion(tx, job, version, { stable: true });
 }
 
-const statusOf = (reader: StateReader, job: Job, row: JobRow, open?: Evaluation): string =>
-  jobStatus(
-    job,
-    anyLiveAllocation(reader, row),
-    open === undefined ? mostOpenEvaluation(reader, job) : [open],
-    deploymentsOfJob(reader, job),
-  );
+const statusOf = (reader: StateReader, job: Job, row: JobRow): string =>
+  jobStatus(job, anyLiveAllocation(reader, row), mostOpenEvaluation(reader, job), deploymentsOfJob(reader, job));
 
-/**
- * Updates a job's status after its deployments, evaluations or allocations have changed.
- * @param open - one of its evaluations that is not terminal, which saves the search for one
- */
-export function refreshJobStatus(tx: StateTransaction, key: JobKey, open?: Evaluation): void {
+/** Updates a job's status after its deployments, evaluations or allocations have changed. */
+export function refreshJobStatus(tx: StateTransaction, key: JobKey): void {
   const row = tx.get(JOBS, jobKey(key));
   if (row === undefined || row.imported !== undefined) return;
   const job = jobOfRow(tx, row);
-  const status = statusOf(tx, job, row, open);
+  const status = statusOf(tx, job, row);
   if (status === row.status) return;
   tx.put(JOBS, { ...row, status });
   countChild(tx, job, { before: row.status, after: status });

@@ -21,9 +21,7 @@ export function putEvaluations(tx: StateTransaction, evaluations: readonly Evalu
   for (const evaluation of evaluations) {
     for (const each of [evaluation, ...supersededBy(tx, evaluation)]) tx.put(EVALUATIONS, each);
   }
-  const only = evaluations.length === 1 ? evaluations[0] : undefined;
-  if (only?.status === 'pending') refreshJobStatus(tx, { namespace: only.namespace, id: only.jobId }, only);
-  else refreshJobsOf(tx, evaluations);
+  refreshJobsOf(tx, evaluations);
 }
 
 const supersededBy = (reader: StateReader, evaluation: Evaluation): readonly Evaluation[] =>

@@ -27,8 +27,6 @@ export interface EngineSink {
   prepare?(image: StateImage): Promise<void>;
   /** Replaces everything by `image`. This is the first call, and is repeated after a restore or a gap. */
   reset(image: StateImage): void;
-  /** Does a part of the work of `commit` in advance. An engine may call it while `append` waits for the storage. */
-  prepareCommit?(): void;
   /** Adds the next entry of the log. */
   commit(commit: Commit): void;
 }

@@ -80,16 +80,6 @@ export class Projection implements EngineSink {
     this.#expected = draft;
   }
 
-  prepareCommit(): void {
-    try {
-      // Reading the tables of a draft applies its last writes to their indexes.
-      void this.#expected?.tables;
-    } catch {
-      // The commit is then applied like that of another server, which quarantines the row that cannot be indexed.
-      this.#expected = undefined;
-    }
-  }
-
   /** @throws STATE_ROW_INVALID without changing anything */
   commit(commit: Commit): void {
     const { index, mutations } = commit;
