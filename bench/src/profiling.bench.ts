@@ -103,7 +103,9 @@ async function withWarmAgent<T>(isSecure: boolean, use: (agent: LoadedAgent, wrk
   const agent = await startLoadedAgent('Steppe', isSecure);
   try {
     const wrk = await WrkLoad.start(agent, PATH, WARM_UP_REQUESTS);
-    return await use(agent, wrk).finally(() => wrk.stop());
+    const result = await use(agent, wrk);
+    await wrk.stop();
+    return result;
   } finally {
     await agent.stop();
   }
