@@ -32,5 +32,7 @@ process.once('message', (message) => {
     tls === undefined
       ? createServer(respond)
       : createSecureServer({ cert: readFileSync(tls.certFile), key: readFileSync(tls.keyFile) }, respond);
+  // As on an agent. A suspended load would otherwise have to connect again.
+  server.keepAliveTimeout = 0;
   server.listen(0, '127.0.0.1', () => process.send?.((server.address() as AddressInfo).port));
 });
