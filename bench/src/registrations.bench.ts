@@ -23,8 +23,8 @@ interface Workload {
 
 interface Rate {
   readonly perSecond: number;
-  /** Of all processes of all servers, including the job's evaluation. Only for the first jobs, which saves a minute. */
-  readonly cpuMsPerJob?: number;
+  /** Of all processes of all servers, including the job's evaluation. */
+  readonly cpuMsPerJob: number;
 }
 
 /** Each list has one entry for each number of jobs. */
@@ -73,7 +73,6 @@ async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
   const begunMs = performance.now();
   await registrar.growTo(jobs, WRITERS);
   const perSecond = (1_000 * added) / (performance.now() - begunMs);
-  if (added < jobs) return { perSecond };
   await registrar.evaluated();
   return { perSecond, cpuMsPerJob: (cpuMs() - cpuMsBefore) / added };
 }
@@ -84,12 +83,6 @@ const measure = async (product: Product, { jobs, isSecure }: Workload): Promise<
 });
 
 const inMs = (ms: number): string => `${ms.toFixed(1)} ms`;
-
-const CPU_PER_JOB: ComparedValue<Timings> = {
-  name: 'the same: CPU time of all servers per job, with its evaluation',
-  valueOf: ({ rates }) => rates[0]?.cpuMsPerJob ?? Number.NaN,
-  text: inMs,
-};
 
 const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
   ...[0, ...jobs].map(
@@ -108,7 +101,11 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
       text: (perSecond) => `${perSecond.toFixed(0)} per second`,
       ratio: ['≥', 1],
     },
-    ...(i === 0 ? [CPU_PER_JOB] : []),
+    {
+      name: 'the same: CPU time of all servers per job, with its evaluation',
+      valueOf: ({ rates }) => rates[i]?.cpuMsPerJob ?? Number.NaN,
+      text: inMs,
+    },
   ]),
 ];
 
