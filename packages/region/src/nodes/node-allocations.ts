@@ -107,8 +107,7 @@ export class NodeAllocations {
       return reply;
     // The node fetches what is missing, and so learns the cause.
     return this.#withTokens(found, query).then(
-      // After a leading spread, Node.js 20 would create a hidden class for each reply.
-      (changed) => ({ changed, ...reply }),
+      (changed) => ({ ...reply, changed }),
       () => reply,
     );
   }

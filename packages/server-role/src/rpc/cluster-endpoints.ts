@@ -39,7 +39,6 @@ import { LeaderRetry } from '../cluster/leader-retry.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { EvictionGuard } from './eviction-guard.js';
 import type { NodeConnections } from './node-connections.js';
-import { ReplyPacer } from './reply-pacer.js';
 import { restartEndpoints } from './restart-endpoints.js';
 import { usageEndpoints } from './usage-endpoints.js';
 import { watchAllocations } from './watch-allocations.js';
@@ -107,7 +106,6 @@ export class ClusterEndpoints implements RpcContribution {
       (request, { signal }) => volumes.list(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
-    const pacer = new ReplyPacer(clock);
     const stamp = (reply: HeartbeatReply): HeartbeatReply => deps.ownClock?.stamp(reply) ?? reply;
     const register = onLeader(NodeRegister, ({ node, secretId, ...request }) =>
       admission.register(node, new Secret(secretId), request).then(stamp),
@@ -144,7 +142,7 @@ export class ClusterEndpoints implements RpcContribution {
         return allocations.poll(credentials(request), { signal: context.signal, ...request });
       }),
       rpcStreamEndpoint(NodeWatchAllocs, (request, { signal }) =>
-        watchAllocations(credentials(request), { signal, ...request }, { allocations, pacer, clock }),
+        watchAllocations(credentials(request), { signal, ...request }, deps),
       ),
       rpcEndpoint(AllocGetAllocs, async (request, { signal }) => ({
         allocations: await allocations.allocations(credentials(request), { signal, ...request }),

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import type { AllocationsQuery } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { ReplyPacer } from './reply-pacer.js';
 import { watchAllocations } from './watch-allocations.js';
 
 /** Watches a server that takes 400 ms for each reply. @returns the queries that it got */
@@ -15,11 +14,7 @@ async function recordQueries(indexes: number[], abort = new AbortController(), o
     return { index: indexes.shift() ?? 0, allocs: { a: 1, b: 1 } };
   };
   const first = { minIndex: 1, count: 0, maxWaitMs: 1_000, signal: abort.signal };
-  const replies = watchAllocations({ id: 'n', secret: new Secret('s') }, first, {
-    allocations: { poll },
-    pacer: new ReplyPacer(clock),
-    clock,
-  });
+  const replies = watchAllocations({ id: 'n', secret: new Secret('s') }, first, { allocations: { poll }, clock });
   for await (const _reply of replies) onReply();
   return queries;
 }
@@ -39,26 +34,4 @@ test('a reply without a newer index is the last', async () => {
 test('nothing is polled for a node that has gone', async () => {
   const abort = new AbortController();
   expect(await recordQueries([2, 3], abort, () => abort.abort())).toHaveLength(1);
-});
-
-test('a pause delays the next poll but not the first, counts as wait time, and ends when the node goes', async () => {
-  const [clock, abort] = [new SimClock(), new AbortController()];
-  const waits: number[] = [];
-  const poll = async (_node: unknown, { minIndex, maxWaitMs }: AllocationsQuery) => {
-    waits.push(maxWaitMs);
-    return { index: minIndex + 1, allocs: {} };
-  };
-  const first = { minIndex: 1, maxWaitMs: 1_000, signal: abort.signal };
-  const deps = { allocations: { poll }, pacer: { recordReply: () => 300 }, clock };
-  const replies = watchAllocations({ id: 'n', secret: new Secret('s') }, first, deps)[Symbol.asyncIterator]();
-  await replies.next();
-  const second = replies.next();
-  await clock.advance(299);
-  expect(waits).toEqual([1_000]);
-  await clock.advance(1);
-  await second;
-  const third = replies.next();
-  abort.abort(new Error('gone'));
-  await expect(third).rejects.toThrow('gone');
-  expect(waits).toEqual([1_000, 700]);
 });
