@@ -1,12 +1,13 @@
 import dnsPacket, { type OptAnswer, type Packet, type Question } from 'dns-packet';
 import { HEADER_BYTES, type RecordSet } from './records.js';
-import { SAFE_UDP_BYTES } from './reply-size.js';
 import { ReplyWriter, type WriterOptions } from './reply-writer.js';
 
 const RCODES = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5, BADVERS: 16 } as const;
 type Rcode = keyof typeof RCODES;
 
 export const MAX_QUERY_BYTES = 4_096;
+/** Larger datagrams may be fragmented. */
+export const SAFE_UDP_BYTES = 1_232;
 const MAX_LABEL_BYTES = 63;
 const DOT = 0x2e;
 const IS_RESPONSE = 0x8000;

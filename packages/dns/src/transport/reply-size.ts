@@ -1,9 +1,8 @@
 import { isPrivateAddress } from '@steppe/values/internal';
 import type { Client } from './listener.js';
+import { SAFE_UDP_BYTES } from './messages.js';
 
 const PLAIN_UDP_BYTES = 512;
-/** Larger datagrams may be fragmented. */
-export const SAFE_UDP_BYTES = 1_232;
 /** The most that HAProxy's manual recommends for UDP. */
 const PRIVATE_UDP_BYTES = 8_192;
 /** The largest datagram. Over TCP, it leaves a forwarder room for its OPT record. */
