@@ -46,8 +46,8 @@ function findMarked(mark) {
     .map(Number)
     .filter((pid) => pid > 0 && pid !== process.pid && limit.test(readProcFile(pid, 'limits')))
     .map((pid) => ({ pid, command: readProcFile(pid, 'cmdline').replaceAll(/[\0\n]/g, ' ') }));
-  // A zombie has no command line.
-  return marked.filter(({ command }) => command !== '');
+  // Zombies are told by their state, because the command line is also empty during an exec.
+  return marked.filter(({ pid }) => /^State:\t[^XZ]/m.test(readProcFile(pid, 'status')));
 }
 
 /** Returns an empty text if the process has exited or is hidden. */
