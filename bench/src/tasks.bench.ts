@@ -95,7 +95,9 @@ async function measure(directory: string): Promise<ReadonlyMap<Product, Timings>
       single.push(await runSingle(agent, directory, `one-${i}`)),
     );
     await rounds(BATCH_ROUNDS, async (agent, { jobs }, i) => jobs.push(await runBatch(agent, `jobs-${i}`, JOBS, 1)));
-    await rounds(1, async (agent, { tasks }, i) => tasks.push(await runBatch(agent, `tasks-${i}`, 1, TASKS)));
+    await rounds(BATCH_ROUNDS, async (agent, { tasks }, i) =>
+      tasks.push(await runBatch(agent, `tasks-${i}`, 1, TASKS)),
+    );
     return timings;
   } finally {
     await Promise.all([...agents.values()].map((agent) => agent.stop()));

@@ -3,6 +3,7 @@ import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { EngineStateStore, LmdbEngine, type StateSnapshot } from '@steppe/state';
 import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
 import { eventually, MockServer, removeDirectory } from '@steppe/testing';
+import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { dirname, join } from 'node:path';
@@ -82,11 +83,18 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
       name.endsWith('.json')
         ? JSON.parse(region.read(name), (key, value: unknown) => (ADDED_FIELDS.has(key) ? undefined : value))
         : region.read(name);
-    const read = (): readonly unknown[] => files.filter((name) => SETUP_FILE.test(name)).map(contentOf);
+    const certificate = fileNamed('worker/worker-data/agent-cert.pem');
+    const released = new X509Certificate(region.read(certificate));
+    const read = (): readonly unknown[] =>
+      files.filter((name) => SETUP_FILE.test(name) && name !== certificate).map(contentOf);
     const before = read();
     expect(await region.init()).toContain('The server server is ready.');
     expect(await region.join('worker', issued.joinToken)).toContain('The client worker is ready.');
     expect(read()).toEqual(before);
+    // The release left out the client's address, because its route to the server has another source.
+    const renewed = new X509Certificate(region.read(certificate));
+    expect(renewed.subjectAltName).toBe(`${released.subjectAltName}, IP Address:${region.hosts.worker}`);
+    expect(renewed.publicKey.equals(released.publicKey)).toBe(true);
   });
 
   test('the API gives the responses of the release, with the rotated gossip key', async () => {
