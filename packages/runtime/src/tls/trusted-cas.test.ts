@@ -78,8 +78,8 @@ test("builds one context for the system's CAs, and only when a connection needs 
   const create = jest.spyOn(tls, 'createSecureContext');
   const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   jest.replaceProperty(process, 'env', { SSL_CERT_FILE: `${root}/missing`, SSL_CERT_DIR: root });
-  expect(clientTls({ ca: '' })).toMatchObject({ ca: [''], rejectUnauthorized: true });
-  expect(clientTls({ verify: false })).toMatchObject({ ca: [], rejectUnauthorized: false });
+  expect(clientTls({ ca: '' })).toEqual({ ca: [''], allowPartialTrustChain: true, rejectUnauthorized: true });
+  expect(clientTls({ verify: false })).toEqual({ ca: [], allowPartialTrustChain: true, rejectUnauthorized: false });
   expect(proxyTls(new URL('http://localhost'))).toEqual({});
   expect([create.mock.calls, warn.mock.calls]).toEqual([[], []]);
 

@@ -16,7 +16,7 @@ export interface ConsulSource extends ApiSource {
   readonly pollMs?: number;
   /** Wraps the API, to change its replies. */
   readonly through?: (api: Pick<TaskApi, 'get'>) => Pick<TaskApi, 'get'>;
-  /** What the token must be allowed to read, if Consul filters the result instead of refusing it. */
+  /** Resources that the token must be able to read, if Consul filters the result instead of refusing it. */
   readonly needs?: Parameters<NonNullable<ConsulApi['findDenied']>>[0];
   /** A URL that many keys share, and whose index changes whenever one of them does. */
   readonly prefixUrl?: string;

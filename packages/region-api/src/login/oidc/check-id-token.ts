@@ -2,7 +2,7 @@ import type { Claims } from '@steppe/region/internal';
 import { decodeProtectedHeader } from 'jose';
 import { createHash } from 'node:crypto';
 
-/** What ties an ID token to one login. */
+/** The values that tie an ID token to one login. */
 type Expected = Readonly<Record<'clientId' | 'code' | 'accessToken', string>>;
 
 /**

@@ -7,7 +7,7 @@ const CHUNK_BYTES = 250 * 1_024;
 /** A reference is `@<id>,<number of chunks>`. All other stored rows begin with a digit. */
 const REFERENCE_MARK = 0x40;
 
-/** What a commit does to the blobs. */
+/** The changes of one commit to the blobs. */
 export interface BlobChanges {
   /** The etcd key of each changed row, with the blob that it refers to from now on. */
   readonly rows: Iterable<readonly [key: string, id: string | undefined]>;

@@ -11,7 +11,7 @@ const SHORT_WAIT_MS = 10_000;
 const MAX_LONG_WAITS = 8;
 const NODE_POLLS: Rate = { burst: 5_000, perSecond: 100 };
 
-/** What the templates of one task may ask of Consul. All methods reject when their signal is aborted. */
+/** One task's share of the requests to Consul. All methods reject when their signal is aborted. */
 export interface ConsulShare {
   readonly query: <T>(send: () => Promise<T>, signal: AbortSignal) => Promise<T>;
   /** @returns `undefined` if there are too many, so that the caller must poll */
