@@ -214,6 +214,22 @@ suite('EtcdEngine', () => {
     await Promise.all([leader.close(), late.close()]);
   });
 
+  test('keeps a commit that the leader makes while it reads the whole state again', async () => {
+    const prefix = engines.newPrefix();
+    const client = engines.newClient();
+    const watch = jest.spyOn(client, 'watch');
+    const { engine, sink } = await engines.leaderAt(prefix, { client });
+    await engine.append([put('a')]);
+    Object.assign(sink, { prepare: () => engine.append([put('b')]) });
+    const compacted = { created: false, canceled: true, compactRevision: 1, fragment: false, events: [] };
+    watch.mock.calls[0]?.[1].onResponse(compacted as never);
+    await eventually(() => expect(watch).toHaveBeenCalledTimes(2));
+    expect(sink.images).toHaveLength(1);
+    await engine.append([put('c')]);
+    expect(sink.rows).toEqual({ a: '1', b: '1', c: '1' });
+    await engine.close();
+  });
+
   test('refuses a prefix of a newer version, and says what to do', async () => {
     const prefix = engines.newPrefix();
     const client = engines.newClient();

@@ -292,6 +292,7 @@ export class EtcdEngine implements StateEngine {
   async #read(options?: CallOptions): Promise<void> {
     await requireFormat(this.#deps, options);
     const { client, keys } = this.#deps;
+    const before = this.#head;
     const reader = {
       client,
       keys,
@@ -301,6 +302,11 @@ export class EtcdEngine implements StateEngine {
     };
     const { header, position, image, blobs } = await readState(reader, options);
     if (this.#sink === undefined) return;
+    // This server has committed during the read, which proves that it lacks nothing. The image would undo that commit.
+    if (this.#isLoaded && this.#head !== before && this.#head.revision > position.revision) {
+      this.#follower.follow(this.#head.revision + 1);
+      return;
+    }
     this.#head = { ...position, tables: settledTables(position) };
     this.#blobs = blobs;
     this.#header = header;
