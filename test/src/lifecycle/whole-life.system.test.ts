@@ -219,12 +219,14 @@ cluster.describe('the rows of a database survive the life of its cluster', () =>
       for (const name of ['front', 'store']) await on(name, 'steppe-worker leave -uninstall -delete-data');
       await on('s4', 'steppe leave -last-server -uninstall -delete-data');
     },
-    async () => {
-      const leftovers = await onAll(
-        ['front', 'store', 's4'],
-        'ls /var/lib; ip -o link show type bridge; ps -eo comm | grep -E "steppe|etcd|postgres" || true',
-      );
-      expect(leftovers).toEqual(['', '', '']);
-    },
+    // A killed process is listed until the kernel has released it and init has reaped it.
+    () =>
+      eventually(async () => {
+        const leftovers = await onAll(
+          ['front', 'store', 's4'],
+          'ls /var/lib; ip -o link show type bridge; ps -eo stat,etimes,comm | grep -E "steppe|etcd|postgres" || true',
+        );
+        expect(leftovers).toEqual(['', '', '']);
+      }),
   );
 });

@@ -1,6 +1,5 @@
 import { makePrivateFolder, programFile, SocketFolder, type Clock, type Logger, type Random } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
-import { spawn } from 'node:child_process';
+import { raceDeadline, spawnHelper } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { NameServer } from './name-server.js';
@@ -57,11 +56,7 @@ function findProgram(logger: Logger): string | undefined {
 }
 
 async function launch(program: string, directory: string, clock: Clock): Promise<void> {
-  const child = spawn(process.execPath, [...NODE_FLAGS, program, directory], {
-    detached: true,
-    stdio: ['ignore', 'pipe', 'ignore'],
-    env: {},
-  });
+  const child = spawnHelper({ title: 'steppe-name-server', nodeFlags: NODE_FLAGS, program, directory });
   const ready = new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('exit', (code, signal) => reject(new Error(`the name server has ended with ${signal ?? code}`)));

@@ -1,7 +1,6 @@
 import { makePrivateFolder, programFile, SocketFolder, type Clock, type Logger } from '@steppe/runtime';
-import { exclusiveStdio, rateLimitedLogger } from '@steppe/runtime/internal';
+import { rateLimitedLogger, spawnHelper } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { OutboundRequest, SupervisorWarning } from './etcd-supervisor.js';
@@ -158,20 +157,21 @@ export class SupervisorClient {
     const program =
       this.#options.supervisorProgram ??
       programFile({ packageName: '@steppe/etcd-members', name: 'etcd-keeper', from: import.meta.url });
-    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, program, this.#directory], {
-      detached: true,
-      stdio: exclusiveStdio(['ignore', 'pipe', 'pipe']),
-      // Leaves out the agent's environment, which may contain secrets.
-      env: {},
+    const supervisor = spawnHelper({
+      title: 'steppe-etcd-keeper',
+      nodeFlags: SUPERVISOR_FLAGS,
+      program,
+      directory: this.#directory,
+      stderr: 'pipe',
     });
     return new Promise((resolve) => {
       let stderr = '';
-      supervisor.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString('utf8')));
+      supervisor.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString('utf8')));
       supervisor.once('error', (error) => resolve(errorMessage(error)));
       supervisor.once('exit', (code) => resolve(`it exited with code ${code}. ${stderr.slice(0, 1_000)}`));
       supervisor.stdout.once('data', () => {
         supervisor.stdout.destroy();
-        supervisor.stderr.destroy();
+        supervisor.stderr?.destroy();
         supervisor.unref();
         resolve('it is not listening');
       });

@@ -42,3 +42,4 @@ export { shellQuote } from '../program/shell-quote.js';
 export { FairQuota } from '../waiting/fair-quota.js';
 export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';
 export { closeInheritableDescriptors, exclusiveStdio } from '../program/inheritable-descriptors.js';
+export { spawnHelper } from '../program/spawn-helper.js';

@@ -1,5 +1,5 @@
 import { jsonLine, jsonLines, makePrivateFolder, sleep, SocketFolder, type Clock } from '@steppe/runtime';
-import { spawn } from 'node:child_process';
+import { spawnHelper } from '@steppe/runtime/internal';
 import { connect, type Socket } from 'node:net';
 import type { TaskExit } from '../task-driver.js';
 import type {
@@ -167,11 +167,11 @@ export class SupervisorClient {
    * still fails
    */
   #launch(): Promise<string> {
-    // The directory also identifies the supervisor in process lists.
-    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, this.#deps.program(), this.#directory], {
-      detached: true,
-      stdio: ['ignore', 'pipe', 'ignore'],
-      // Leaves out the agent's environment, which may contain secrets.
+    const supervisor = spawnHelper({
+      title: 'steppe-task-supervisor',
+      nodeFlags: SUPERVISOR_FLAGS,
+      program: this.#deps.program(),
+      directory: this.#directory,
       env: { PATH: TOOL_PATH },
     });
     return new Promise((resolve) => {
