@@ -118,6 +118,13 @@ describeWithNamespaces('the sandbox of the node driver', () => {
     });
   });
 
+  test('NODE_OPTIONS of the job overrides the heap limit', async () => {
+    const { log } = await run('heap', 'console.log(require("node:v8").getHeapStatistics().heap_size_limit >> 20)', {
+      task: { Env: { NODE_OPTIONS: '--max-old-space-size=64' } },
+    });
+    expect(Number(await log())).toBeLessThan(128);
+  });
+
   test('it calls a default function', async () => {
     const { log } = await run('function', 'module.exports = ({ args }) => console.log(args[0])', {
       config: { args: ['called'] },

@@ -17,10 +17,21 @@ const STOP_SIGNALS: readonly NodeJS.Signals[] = isMainThread ? ['SIGINT', 'SIGTE
 
 const openServers = new Set<Server>();
 let hasListened = false;
+let hasTakenPort = false;
+const servedHandlers = new WeakSet<object>();
 let beforeListen: ((server: Server, address: unknown) => void) | undefined;
 
 /** Whether the program has called `listen` on any server since {@link watchServers}. */
 export const hasServer = (): boolean => hasListened;
+
+/** Whether the program has passed an app to one of its servers. */
+export const isServed = (app: App): boolean => servedHandlers.has(app);
+
+/** Whether the task has a port on which the program has not listened. */
+export const hasFreePort = (): boolean => !hasTakenPort && typeof taskPort() === 'number';
+
+const portOf = (address: unknown): number =>
+  Number(typeof address === 'object' ? propertyOf(address, 'port') : address);
 
 /** Observes the calls of `listen`. */
 export function watchServers(): void {
@@ -28,6 +39,8 @@ export function watchServers(): void {
   Server.prototype.listen = new Proxy(Server.prototype.listen, {
     apply: (listen, server: Server, args: unknown[]): unknown => {
       hasListened = true;
+      hasTakenPort ||= portOf(args[0]) === taskPort();
+      for (const handler of server.listeners('request')) servedHandlers.add(handler);
       trackServer(server);
       beforeListen?.(server, args[0]);
       return Reflect.apply(listen, server, args);
@@ -114,7 +127,7 @@ export function serveApp(app: App, { mayListen }: { readonly mayListen: boolean 
   // If the program listens after all, it takes over.
   beforeListen = (own, address) => {
     const handlers: unknown[] = own.listeners('request');
-    if (Number(propertyOf(address, 'port') ?? address) !== port && !handlers.includes(app)) return;
+    if (portOf(address) !== port && !handlers.includes(app)) return;
     for (const signal of STOP_SIGNALS) process.off(signal, stop);
     server.close();
   };

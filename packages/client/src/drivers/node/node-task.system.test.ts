@@ -134,6 +134,9 @@ const PROGRAMS = Object.entries({
   'guarded.cjs': `${MAIN} module.exports = main; if (require.main === module) console.log("command");`,
   'guarded.mjs': `export default ${MAIN} if (process.argv[1] === import.meta.filename) main();`,
   'compiled.cjs': `${COMPILED} exports.default = main; ${MAIN} main().catch(console.error);`,
+  'unless-tested.mjs': `export default ${MAIN} if (process.env.NODE_ENV !== 'test') main();`,
+  'guarded-context.cjs': `const main = ({ args }) => console.log(args); module.exports = main;
+    if (!process.env.TEST && require.main === module) main({ args: [] });`,
   'helper.mjs': 'export default () => 1; setTimeout(() => console.log("ran"), 50);',
   'request-handler.cjs': `module.exports = (_, response) => response.end(); require('http').createServer(module.exports).${LISTEN};`,
   'app-listens.mjs': `${APP} app.${LISTEN}; export default app;`,
@@ -172,6 +175,10 @@ const FUNCTIONS = Object.entries({
   'recursive.mjs': 'export default function main(_, n = 1) { return n ? main(_, 0) : console.log("ran"); }',
   'wrapped.mjs': `const define = (task) => task; ${MAIN} export default define(main);`,
   'wrapped-first.mjs': `const define = (task) => task; ${MAIN} const task = define(main); export default task;`,
+  'local-run.mjs': `export default function main({ args }) { console.log('ran'); }
+    if (process.env.LOCAL) await main({ args: [] });`,
+  'signal-handler.mjs': `export default ${MAIN} process.on('SIGHUP', () => main());`,
+  'loop-variable.mjs': `export default ${MAIN} for (const main of [() => 1]) main();`,
   'minified.mjs': 'var o=[()=>1].map(t=>t()),t=()=>{console.log("ran")};export{t as default};',
   'webpack.cjs': `(() => { const all = { default: () => (main) }; ${MAIN} module.exports = all.default(); })();`,
 });
@@ -215,6 +222,11 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect(await run(name, source)).toMatchObject({ exitCode: 0, stdout: 'ran\n' });
   });
 
+  test('a function for the driver is not skipped silently', async () => {
+    const source = 'export default function main({ args }) {} if (Math.PI < 0) main({});';
+    expect((await run('main.mjs', source)).stderr).toContain('does not call the default export');
+  });
+
   test('a function keeps its exit code and all of its output', async () => {
     const source =
       'export default () => { for (let i = 0; i < 1000; i++) console.log("x".repeat(999)); process.exitCode = 3; };';
@@ -245,12 +257,26 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     ['plain.cjs', 'PORT', `const express = require('express'); ${ROUTES} module.exports = app;`],
     ['compiled.cjs', 'PORT', `${COMPILED} const express = require('express'); ${ROUTES} exports.default = app;`],
     ['conditional.mjs', 'PORT', `${APP} if (process.env.DEV) { app.${LISTEN}; } export default app;`],
+    [
+      'beside-metrics.mjs',
+      'PORT',
+      `import { createServer } from 'node:http'; ${APP} createServer((_, r) => r.end()).${LISTEN}; export default app;`,
+    ],
   ])('the app of %s is served on %s, and finishes its requests when it is stopped', async (name, variable, source) => {
     const port = await freePort();
     const task = await startTask(writeProgram(name, source), isolation, { [variable]: `${port}` });
     const response = await eventually(() => fetch(`http://127.0.0.1:${port}/slow`));
     await task.stop();
     expect([await response.text(), await task.exitCode]).toEqual(['begun, finished', 0]);
+  });
+
+  test('an app behind a server of the program is not served directly', async () => {
+    const port = await freePort();
+    const source = `import { createServer } from 'node:http'; ${APP} export default app;
+      createServer((request, response) => app(request, response)).${LISTEN};`;
+    const task = await startTask(writeProgram('main.mjs', source), isolation, { PORT: `${port}` });
+    await eventually(() => expect(task.output('stdout')).toContain('ready'));
+    await expect(fetch(`http://127.0.0.1:${port}/`)).rejects.toThrow();
   });
 
   test('an app that another module serves later gets its port', async () => {

@@ -7,7 +7,9 @@ import {
   callFunction,
   exitAfterOutput,
   hasServer,
+  hasFreePort,
   isApp,
+  isServed,
   propertyOf,
   serveApp,
   watchServers,
@@ -15,6 +17,10 @@ import {
 } from './default-export.js';
 import type { PreloadSettings } from './module-task.js';
 import { analyzeProgram, readsContext } from './program-source.js';
+
+/** The source can mislead, and a task that does nothing would look successful. */
+const NOT_CALLED =
+  "The node driver does not call the default export, because the module seems to call it. To have it called, make `module` a file with `export { default } from './FILE'`.\n";
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
 export function takeSettings(): PreloadSettings | undefined {
@@ -43,14 +49,18 @@ async function runDefaultExport(module: string, heartbeat: NodeJS.Timeout): Prom
   // Node.js itself reports a main module that is missing or throws.
   const { file = module, exported } = (await awaitMainModule(module).catch(() => undefined)) ?? {};
   if (typeof exported !== 'function' || /^class\b/.test(String(exported))) return;
-  if (isApp(exported) && hasServer()) return;
-  const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name);
+  if (isApp(exported) && isServed(exported)) return;
+  const takesContext = !isApp(exported) && readsContext(String(exported));
+  const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name, takesContext);
   if (isApp(exported)) {
-    if (!program.listensLater) serveApp(exported, { mayListen: program.passesExport });
+    const isUnused = !program.callsExport && !program.passesExport && !program.listensOnExport;
+    const hasOtherServer = hasServer() || program.listensLater;
+    if (!hasOtherServer || (isUnused && hasFreePort())) serveApp(exported, { mayListen: program.passesExport });
     return;
   }
-  const takesContext = readsContext(String(exported));
-  if (program.runsItself || (!takesContext && (program.passesExport || exported.length > 1))) return;
+  if (program.checksMainModule) return;
+  if (program.callsExport && takesContext) process.stderr.write(NOT_CALLED);
+  if (program.callsExport || (!takesContext && (program.passesExport || exported.length > 1))) return;
   const hasOwnWork = hasServer() || program.listensLater || program.startsWork;
   // The function may wait for nothing but its signal.
   heartbeat.ref();

@@ -1,9 +1,11 @@
 /** The behaviour of a main module's top-level code, including the functions that it uses. */
 interface ProgramTraits {
-  /** It calls its default export, or checks whether it is the main module. */
-  readonly runsItself: boolean;
+  readonly checksMainModule: boolean;
+  readonly callsExport: boolean;
   /** It passes its default export to a function. */
   readonly passesExport: boolean;
+  /** It calls `listen` of its default export, or may leave that to workers. */
+  readonly listensOnExport: boolean;
   readonly listensLater: boolean;
   readonly startsWork: boolean;
 }
@@ -19,10 +21,13 @@ interface Statement {
  * Reads the source of a main module, because nothing at run time tells whether it is going to use its default export.
  * This recognises the usual forms without a parser, whose syntax tree of a bundle would not fit into a small task.
  * @param exportName - the `name` of the exported function
+ * @param takesContext - whether it is written for the driver. Variables then select a call for running it elsewhere
  */
-export function analyzeProgram(source: string, exportName: string): ProgramTraits {
+export function analyzeProgram(source: string, exportName: string, takesContext: boolean): ProgramTraits {
   const statements = splitStatements(source);
-  const running = runningStatements(statements);
+  const running = runningStatements(
+    statements.filter((each) => !handlesProcessEvent(each) && !(takesContext && dependsOnVariable(each))),
+  );
   const names = new Set([exportName, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])]);
   const uses = running
     // The statement that creates the export may wrap a function of the same name.
@@ -30,8 +35,12 @@ export function analyzeProgram(source: string, exportName: string): ProgramTrait
     .flatMap(usesOf)
     .filter(({ name }) => names.has(name));
   return {
-    runsItself: uses.some(({ isCall }) => isCall) || running.some(startsProgram),
+    checksMainModule: running.some(checksMainModule),
+    callsExport: uses.some(({ isCall }) => isCall) || running.some(callsModuleExports),
     passesExport: uses.some(({ isCall }) => !isCall),
+    listensOnExport: running.some(
+      (statement) => forks(statement) || [...names].some((name) => statement.code.includes(`${name}.listen(`)),
+    ),
     listensLater: running.some(listensLater),
     startsWork: running.some(startsWork),
   };
@@ -105,8 +114,10 @@ function runningStatements(statements: readonly Statement[]): Statement[] {
 function usesOf({ code, outline }: Statement): { readonly name: string; readonly isCall: boolean }[] {
   const calls = /(?<![\w$.]|function )([\w$]+)(?:\.call|\.apply)?\((?![^()]{0,200}\) ?\{)/g;
   const passes = /(?:[\w$]\(|,) ?([\w$]+)(?= ?\)|,[^(){}[\]]{0,200}[(){])/g;
+  const loopVariable = /^for(?: await)? ?\((?:const|let) ([\w$]+)/.exec(outline)?.[1];
   return [calls, passes].flatMap((pattern) => {
-    const namesIn = (text: string): string[] => Array.from(text.matchAll(pattern), ([, name = '']) => name);
+    const namesIn = (text: string): string[] =>
+      Array.from(text.matchAll(pattern), ([, name = '']) => name).filter((name) => name !== loopVariable);
     // Minifiers reuse short names in inner scopes.
     const names = new Set([
       ...namesIn(outline.split(/[\w$]\)? ?=>|\bfunction\b/, 1).join('')),
@@ -116,11 +127,20 @@ function usesOf({ code, outline }: Statement): { readonly name: string; readonly
   });
 }
 
-/** Whether a statement checks for the main module, or calls the CommonJS export. */
-const startsProgram = ({ outline }: Statement): boolean =>
+const checksMainModule = ({ outline }: Statement): boolean =>
   /\brequire\.main ?===? ?module|module ?===? ?require\.main|!module\.parent|import\.meta\.main/.test(outline) ||
-  [/argv\[1\]/, /import\.meta|__filename/, /==/].every((part) => part.test(outline)) ||
+  [/argv\[1\]/, /import\.meta|__filename/, /==/].every((part) => part.test(outline));
+
+const callsModuleExports = ({ outline }: Statement): boolean =>
   /(?:module\.exports|exports\.default\)?)\(/.test(outline);
+
+/** Handlers of signals and errors do not start a program. */
+const handlesProcessEvent = ({ outline }: Statement): boolean => /^process\.(?:on|once)\(/.test(outline);
+
+const dependsOnVariable = (statement: Statement): boolean =>
+  /^if ?\([^()]{0,200}process\.env\b/.test(statement.outline) && !checksMainModule(statement);
+
+const forks = ({ code }: Statement): boolean => /\.fork\(\)|cluster\.fork\(/.test(code);
 
 /** Whether a statement begins work that may go on after the module has loaded, and that has an end. */
 const startsWork = ({ outline }: Statement): boolean =>
@@ -128,9 +148,9 @@ const startsWork = ({ outline }: Statement): boolean =>
   (/^[\w$.]+\(/.test(outline) && outline.includes('.then('));
 
 /** Whether a statement listens in a function, which may not have run yet, or leaves that to workers. */
-const listensLater = ({ code }: Statement): boolean =>
-  /=>|\b(?:function|class)\b/.test(code.slice(0, code.lastIndexOf('.listen(') + 1)) ||
-  /\.fork\(\)|cluster\.fork\(/.test(code);
+const listensLater = (statement: Statement): boolean =>
+  /=>|\b(?:function|class)\b/.test(statement.code.slice(0, statement.code.lastIndexOf('.listen(') + 1)) ||
+  forks(statement);
 
 /** Whether a function takes a property of the context from its first parameter. */
 export function readsContext(source: string): boolean {
