@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/runtime/simulation';
-import dnsPacket, { type OptAnswer } from 'dns-packet';
+import dnsPacket, { type Answer, type OptAnswer, type Question } from 'dns-packet';
 import { exampleResponder, instance, queryFor, summaryOf } from './testing/example-zone.js';
 import type { Protocol } from './transport/messages.js';
 
@@ -166,6 +166,30 @@ test('the port of the agent returns a bare alias if the recursors are silent', a
     protocol: 'udp',
   });
   expect(summaryOf(reply)).toMatchObject({ rcode: 'NOERROR', answers: ['CNAME db.example.com'] });
+});
+
+test('SRV replies have the addresses of host names, as far as a recursor gives them in time', async () => {
+  const clock = new SimClock();
+  const services = { db: ['v4.example', 'v6.example', 'silent.example', '10.0.0.7'].map((each) => instance(each)) };
+  const resolveAddresses = async ({ name, type }: Question): Promise<readonly Answer[]> => {
+    if (name === 'silent.example') return new Promise(() => setImmediate(() => void clock.advance(500)));
+    if (name === 'v6.example') return type === 'AAAA' ? [{ name, type, data: 'fd00::6' }] : [];
+    return [
+      { name, type: 'CNAME', data: 'other.example' },
+      { name: 'other.example', type: 'A', data: '192.0.2.4' },
+    ];
+  };
+  const forwarder = { forward: async () => undefined, resolveAddresses };
+  const query = queryFor('db.service.consul', 'SRV', { flags: dnsPacket.RECURSION_DESIRED });
+  const { answers, packet } = summaryOf(
+    await exampleResponder(services, { clock, forwarder }).respond(query, { address: '::1', protocol: 'udp' }),
+  );
+  expect(answers).toHaveLength(4);
+  expect(packet.additionals).toMatchObject([
+    { data: '10.0.0.7' },
+    { name: 'v4.example', data: '192.0.2.4' },
+    { name: 'v6.example', data: 'fd00::6' },
+  ]);
 });
 
 test('replies get no reply, and malformed queries an error', async () => {

@@ -6,12 +6,16 @@ import { DNS_METRICS } from './metrics.js';
 import type { Forwarder } from './tasks/forwarder.js';
 import type { Client } from './transport/listener.js';
 import { decodeQuery, encodeReply, wantsRecursion, type Query, type Resolution } from './transport/messages.js';
-import { recordSetOf } from './transport/records.js';
+import { recordSetOf, type RecordSet } from './transport/records.js';
 import { maxReplyBytes } from './transport/reply-size.js';
 import type { Zone } from './zone/zone.js';
 
 /** Enough to ask a second recursor, and less than resolvers wait. */
 const ALIAS_MS = 3_000;
+/** HAProxy waits for a second, and the other instances of the service must reach it. */
+const TARGETS_MS = 500;
+/** Half of the queries that one client may have in flight. */
+const MAX_TARGETS = 64;
 
 export interface ResponderDeps {
   readonly zone: Zone;
@@ -53,9 +57,33 @@ export class Responder {
     if (question === undefined || problem !== undefined)
       return this.#reply(query, { rcode: problem ?? 'FORMERR' }, client);
     const resolution = await zone.resolve(question, client.serverAddress);
-    const { outsideName: name } = resolution;
-    if (name === undefined || !(servesTasks || wantsRecursion(query))) return this.#reply(query, resolution, client);
+    if (!servesTasks && !wantsRecursion(query)) return this.#reply(query, resolution, client);
+    const { outsideName: name, outsideTargets } = resolution;
+    if (outsideTargets !== undefined) {
+      const additionals = await this.#resolveTargets(outsideTargets, client);
+      return this.#reply(query, { ...resolution, additionals }, client);
+    }
+    if (name === undefined) return this.#reply(query, resolution, client);
     return this.#reply(query, await this.#followAlias(resolution, { name, type: question.type }, client), client);
+  }
+
+  /** HAProxy would ask this agent for the addresses of the targets, and the agent's port refuses other domains. */
+  async #resolveTargets(targets: readonly string[], client: Client): Promise<readonly RecordSet[]> {
+    const { forwarder, clock } = this.#deps;
+    const sets: RecordSet[] = [];
+    const resolve = async (name: string): Promise<void> => {
+      for (const type of ['A', 'AAAA'] as const) {
+        const found = await forwarder.resolveAddresses({ name, type }, client);
+        if (found === undefined) return;
+        // HAProxy follows no alias in this section.
+        const addresses = found.filter((record) => record.type === type);
+        sets.push(...addresses.map((record) => recordSetOf({ ...record, name })));
+        if (addresses.length > 0) return;
+      }
+    };
+    const resolving = Promise.all(targets.slice(0, MAX_TARGETS).map(resolve));
+    await raceDeadline({ clock, timeoutMs: TARGETS_MS }, () => resolving).catch(() => undefined);
+    return sets;
   }
 
   /** C libraries and dnsmasq do not follow aliases themselves. */

@@ -36,6 +36,9 @@ export interface Resolution {
   readonly rcode: Rcode;
   readonly answers?: readonly RecordSet[];
   readonly authorities?: readonly RecordSet[];
+  readonly additionals?: readonly RecordSet[];
+  /** The targets of SRV records whose addresses only a recursor knows. */
+  readonly outsideTargets?: readonly string[];
   /** The target of the last alias, if only a recursor knows its addresses. */
   readonly outsideName?: string;
 }
@@ -90,7 +93,7 @@ export function decodePacket(message: Buffer): Packet | undefined {
 /** Encodes as many records as the client accepts. Only missing answers set the truncation flag (RFC 2181, section 9). */
 export function encodeReply(
   query: Query,
-  { rcode, answers = [], authorities = [] }: Resolution,
+  { rcode, answers = [], authorities = [], additionals = [] }: Resolution,
   { protocol, recurses, maxBytes, clientKey, random }: ReplyOptions,
 ): Buffer {
   const { id, question, udpBytes } = query;
@@ -107,7 +110,7 @@ export function encodeReply(
     (recurses ? dnsPacket.RECURSION_AVAILABLE : 0) |
     (RCODES[rcode] & 0xf);
   const authorityCount = writer.writeSets(authorities);
-  const additionalCount = writer.writeTargets() + Number(opt !== undefined);
+  const additionalCount = writer.writeTargets() + writer.writeSets(additionals) + Number(opt !== undefined);
   return writer.finish([id, flags, Number(question !== undefined), answerCount, authorityCount, additionalCount], opt);
 }
 

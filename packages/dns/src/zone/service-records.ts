@@ -6,7 +6,7 @@ import { encodeRecord, FIXED_BYTES, isHostName, type EncodedRecord } from '../tr
 /** The answer to one question about a service. */
 export interface ServiceRecords {
   readonly records: readonly EncodedRecord[];
-  /** The candidates for an alias. */
+  /** The host names among the addresses: candidates for an alias, or targets of the SRV records. */
   readonly hosts: readonly string[];
 }
 
@@ -19,12 +19,16 @@ interface RecordOptions {
 
 /** Leaves out what DNS cannot express, because jobs may register any text. */
 export function serviceRecords(instances: readonly Instance[], options: RecordOptions): ServiceRecords {
-  if (options.type === 'SRV') return { records: srvRecords(instances, options), hosts: [] };
   const addresses = [...new Set(instances.map(({ address }) => address))];
+  const hosts = addresses
+    .filter((address) => addressTypeOf(address) === undefined)
+    .map(withoutRoot)
+    .filter(isHostName);
+  if (options.type === 'SRV') return { records: srvRecords(instances, options), hosts };
   // An alias must be the only record of its name, so host names count only if no instance has an IP address.
   return addresses.some((address) => addressTypeOf(address) !== undefined)
     ? { records: addresses.flatMap((address) => addressRecords(address, options)), hosts: [] }
-    : { records: [], hosts: addresses.map(withoutRoot).filter(isHostName) };
+    : { records: [], hosts };
 }
 
 /** The record of an IP address, if it has the type. */

@@ -125,6 +125,10 @@ export class Zone {
       this.#cache.set(key, found);
     }
     const { records, hosts } = found;
+    if (asked.type === 'SRV' && hosts.length > 0) {
+      const outsideTargets = hosts.filter((each) => this.domainOf(each) === undefined);
+      return { ...this.#found(asked, records), outsideTargets };
+    }
     const host = hosts[Math.floor(this.#deps.random.next() * hosts.length)];
     return host === undefined ? this.#found(asked, records) : this.#resolveAlias(asked, host);
   }
