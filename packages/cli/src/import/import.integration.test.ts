@@ -66,16 +66,20 @@ test('a name that Nomad redirects is listed, and the others are copied', async (
   expect(code).toBe(2);
 });
 
-test.each(['..', 'web/versions', 'api/versions'])('a job with the ID %s is listed as not copied', async (ID) => {
-  const jobs = {
-    'GET /v1/jobs': [{ Namespace: 'default', ID, ParentID: '' }],
-    'GET /v1/job/web/versions': { Versions: [] },
-  };
-  const { code, out, nomad } = await importing({ ...NOMAD, ...jobs });
-  expect([code, out]).toEqual([2, expect.stringContaining(`Not copied:\n  job default/${ID}: `)]);
-  const checked = await runInMemory(['import', 'nomad', '-check', `-nomad-address=${nomad.address}`]);
-  expect(checked).toMatchObject({ code: 2, out: expect.stringContaining('cannot be imported') });
-});
+test.each(['..', 'web/versions', 'api/versions', 'web/submission'])(
+  'a job with the ID %s is listed as not copied',
+  async (ID) => {
+    const jobs = {
+      'GET /v1/jobs': [{ Namespace: 'default', ID, ParentID: '' }],
+      'GET /v1/job/web/versions': { Versions: [] },
+      'GET /v1/job/web/submission': () => ({ status: 400, body: 'Unable to parse job submission version parameter' }),
+    };
+    const { code, out, nomad } = await importing({ ...NOMAD, ...jobs });
+    expect([code, out]).toEqual([2, expect.stringContaining(`Not copied:\n  job default/${ID}: `)]);
+    const checked = await runInMemory(['import', 'nomad', '-check', `-nomad-address=${nomad.address}`]);
+    expect(checked).toMatchObject({ code: 2, out: expect.stringContaining('cannot be imported') });
+  },
+);
 
 test.each([
   [0, 'will copy everything', {}],

@@ -33,7 +33,8 @@ export class NomadReader {
         return await request(this.#client, { signal });
       } catch (error) {
         if (isNotFound(error)) return undefined;
-        if (isPathCleaned(error)) throw new UnreadableObject('Nomad’s API cannot return an object with this name');
+        if (isPathCleaned(error) || isOtherRoute(error))
+          throw new UnreadableObject('Nomad’s API cannot return an object with this name');
         const reason = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} seconds` : errorMessage(error);
         const message = `Error reading from Nomad at ${this.address}: ${reason}`;
         const advice = signal.aborted ? CONNECTION_ADVICE : adviceFor(error);
@@ -87,6 +88,10 @@ const isNotFound = (error: unknown): boolean =>
 /** Old versions of Nomad redirect a name such as `a//b` to `a/b`, which is another object. */
 const isPathCleaned = (error: unknown): boolean =>
   error instanceof UnexpectedResponse && error.status === 301 && error.message.includes('redirect to /v1/');
+
+/** Nomad takes a request for the job `a/submission` as one for the source of `a`. */
+const isOtherRoute = (error: unknown): boolean =>
+  error instanceof UnexpectedResponse && error.body.includes('Unable to parse job submission version');
 
 /** `undefined` for an error that concerns only the requested object. */
 function adviceFor(error: unknown): string | undefined {
