@@ -76,6 +76,7 @@ export const CONSUL_CASES: readonly string[] = [
   ...each(
     '{{ with caLeaf "db" }}{{ § }}{{ end }}',
     `.Service ; .ServiceURI ; sprig_trunc 27 .CertPEM ; sprig_trunc 30 .PrivateKeyPEM ; subtract .ValidAfter.Unix .ValidBefore.Unix
+    .ValidBefore.After .ValidAfter ; .ValidBefore.Before .ValidAfter ; .ValidAfter.Equal .ValidAfter
     toJSON . | parseJSON | sprig_keys | sprig_sortAlpha`,
   ),
   ...each(

@@ -1,6 +1,6 @@
 import { MONTHS, WEEKDAYS } from '@steppe/values';
 import { goFunction } from '../values/go-function.js';
-import { GoInteger, GoObject, type GoFunction } from '../values/go-value.js';
+import { GoInteger, GoObject, type GoFunction, type GoValue } from '../values/go-value.js';
 
 const PARTS =
   /January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST|002|0[1-6]|15|1|2006|2|__2|_2(?!006)|[345]|PM|pm|[-Z]07(?::00:00|0000|:00|00)?|[.,](?:0+|9+)(?!\d)/g;
@@ -18,22 +18,43 @@ export function formatGoTime(layout: string, milliseconds: number): string {
   });
 }
 
-/** Go's `time.Time` in UTC, with the methods that format it. */
+/** Go's `time.Time` in UTC, with the methods that format and compare it. */
 export function timeObject(milliseconds: number): GoObject {
-  const iso = new Date(milliseconds).toISOString();
-  const seconds = iso.slice(0, 19) + fraction('.999', new Date(milliseconds));
+  const time = new Date(milliseconds);
+  const seconds = time.toISOString().slice(0, 19) + fraction('.999', time);
   const text = `${seconds.replace('T', ' ')} +0000 UTC`;
   const since1970 = (perSecond: bigint): GoFunction =>
     goFunction([], () => new GoInteger('int64', (BigInt(milliseconds) * perSecond) / 1_000n));
+  const part = (layout: string): GoFunction => goFunction([], () => BigInt(formatPart(layout, time)));
+  const comparison = (sign: number): GoFunction =>
+    goFunction(['interface {}'], (other) => Math.sign(milliseconds - millisecondsOf(other)) === sign);
   const methods = {
+    Year: part('2006'),
+    Month: goFunction([], () => formatPart('January', time)),
+    Day: part('2'),
+    YearDay: part('002'),
+    Weekday: goFunction([], () => formatPart('Monday', time)),
+    Hour: part('15'),
+    Minute: part('4'),
+    Second: part('5'),
+    Before: comparison(-1),
+    Equal: comparison(0),
+    After: comparison(1),
     Format: goFunction(['string'], (layout) => formatGoTime(layout, milliseconds)),
     String: goFunction([], () => text),
     UTC: goFunction([], () => timeObject(milliseconds)),
     Unix: since1970(1n),
     UnixMilli: since1970(1_000n),
+    UnixMicro: since1970(1_000_000n),
     UnixNano: since1970(1_000_000_000n),
   };
   return new GoObject('time.Time', {}, { methods, text, json: `${seconds}Z` });
+}
+
+function millisecondsOf(value: GoValue): number {
+  if (value instanceof GoObject && value.type === 'time.Time' && typeof value.json === 'string')
+    return Date.parse(value.json);
+  throw new Error('the argument is not a time.Time');
 }
 
 function formatPart(part: string, time: Date): string {
