@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { eventually, skipUnless } from '@steppe/testing';
 import { PageReader } from '../docs/page-reader.js';
 import { TestHosts, whyNoHosts } from '../docs/test-hosts.js';
 
@@ -117,5 +117,17 @@ skipUnless(
       reader.on('client', await joinCommand('client')),
     ]);
     await expectOneCa();
+  });
+
+  test('join updates a saved connection whose CA is neither the first nor the current one', async () => {
+    await eventually(() => run('steppe tls ca rotate'));
+    await reader.on('server-3', `sed -i 's/^{/{ "token": "any",/; /^ *"token": ""/d' ~/.config/steppe/connection.json`);
+    for (const [name, role] of [
+      ['server-3', 'server'],
+      ['client', 'client'],
+    ] as const) {
+      expect(await reader.on(name, await joinCommand(role))).toContain('Updated the connection');
+      expect(await reader.on(name, `cat ${SAVED_CA}`)).toBe(await run(`cat ${SAVED_CA}`));
+    }
   });
 });

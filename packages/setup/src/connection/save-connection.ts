@@ -1,4 +1,4 @@
-import { caPin, certificatesIn, pinnedCa } from '@steppe/certificates/internal';
+import { caPin, certificatesIn, issuerIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
 import type { X509Certificate } from 'node:crypto';
@@ -33,18 +33,23 @@ interface Change {
   readonly address: string;
   /** All CAs that the region is known to have had, in PEM. */
   readonly knownCas: string;
+  /** The agent's certificates. Their chain shows the CAs that recent rotations have replaced. */
+  readonly chain: string;
   /** The current CAs; empty if they are not known. */
   readonly ca: string;
 }
 
 /** Gives the saved connections of a region the new address of a machine, and the current CAs. They keep their tokens. */
-export function updateConnection({ formerAddresses, address, knownCas, ca }: Change, host: SetupHost): void {
+export function updateConnection(change: Change, host: SetupHost): void {
+  const { formerAddresses, address, knownCas, chain, ca } = change;
   saveForUsers(host, (environment) => {
     const [file, saved] = [connectionFile(environment), savedConnection(environment)];
     if (file === undefined || saved === undefined || saved.caCert === '') return false;
     const [text, trusted] = [readFileSync(file, 'utf8'), readFileSync(saved.caCert, 'utf8')];
     const isTrusted = (each: X509Certificate): boolean => pinnedCa(trusted, caPin(String(each))) !== undefined;
-    if (!certificatesIn(knownCas).some(isTrusted)) return false;
+    const isOfRegion = certificatesIn(knownCas).some(isTrusted) || issuerIn(trusted, chain) !== undefined;
+    // Without a token, a connection to this very agent has nothing to give away to another region.
+    if (!isOfRegion && !(saved.token === '' && formerAddresses.includes(saved.address))) return false;
     const lacksCa =
       saved.caCert.startsWith(join(dirname(file), 'connection-ca.')) && !certificatesIn(ca).every(isTrusted);
     const moved = formerAddresses.reduce((each, former) => each.replaceAll(`"${former}"`, `"${address}"`), text);
@@ -106,7 +111,11 @@ function saveForUser(environment: Environment, { ca, layout, ...connection }: Co
   const earlier = savedConnection(environment);
   if (earlier !== undefined) {
     const isSame = earlier.caCert !== '' && pinnedCa(readFileSync(earlier.caCert, 'utf8'), caPin(ca)) !== undefined;
-    if (!isSame) throw new Error(`${file} is for another cluster. To replace it, delete it and repeat this command.`);
+    if (!isSame) {
+      throw new Error(
+        `${file} is for another cluster, or has an outdated CA. To replace it, delete it and repeat this command.`,
+      );
+    }
     if (connection.token !== '' && earlier.token !== connection.token) {
       host.warn(`${file} has another token, and was kept. To replace it, delete it and repeat this command.`);
     }

@@ -93,7 +93,8 @@ function redirectConnection(
   if (readIfPresent(layout.stateSecret)?.trim() !== backup.keys.StateSecret) return;
   const ca = backup.keys.CA;
   const knownCas = [ca, isPresent(layout.ca) ? readTrustedCas(layout) : ''].join('\n');
-  updateConnection({ formerAddresses: [urlOf(settings)], address: urlOf(wanted), knownCas, ca }, host);
+  const chain = readIfPresent(layout.certificate) ?? '';
+  updateConnection({ formerAddresses: [urlOf(settings)], address: urlOf(wanted), knownCas, chain, ca }, host);
 }
 
 async function hasLeader(server: Installation, host: SetupHost): Promise<boolean> {

@@ -155,7 +155,8 @@ function writeSettings({ earlier, contact }: Situation, to: Settings, host: Setu
   // A client's own CAs may be outdated, and must not replace those of a working connection.
   const ca = contact?.issued?.ca ?? (layout.role === 'server' ? trusted : '');
   const knownCas = [ca, trusted, readFileSync(layout.ca, 'utf8')].join('\n');
-  updateConnection({ formerAddresses: [recorded, from].map(urlOf), address: urlOf(to), knownCas, ca }, host);
+  const chain = readIfPresent(layout.certificate) ?? '';
+  updateConnection({ formerAddresses: [recorded, from].map(urlOf), address: urlOf(to), knownCas, chain, ca }, host);
 
   const text = readFileSync(layout.config, 'utf8');
   const obsoleteServers = (contact?.status ?? contact?.enrollment) === undefined ? [] : recorded.servers;

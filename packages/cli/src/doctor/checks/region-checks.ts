@@ -13,7 +13,7 @@ const NO_STATE = 'It has no state, and has found no server that has one. The reg
 const RETURN_BY_HAND =
   'Copy the data that you need from its volumes, and give it an empty data_dir and a certificate with a new key. If `join` has set it up, doctor on its machine prints the commands.';
 const MATCH_TLS =
-  "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. Run this command on the agent's machine to check its certificate.";
+  "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. On a machine of the region, repeating `join` updates the CA of the saved connection. Run this command on the agent's machine to check its certificate.";
 
 const LEADER_REMEDIES = {
   'no-server':
