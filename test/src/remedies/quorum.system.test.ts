@@ -67,6 +67,33 @@ cluster.describe('the remedies for servers that run etcd', () => {
       follow: ({ run }) => run('s3', 'steppe start'),
     }));
 
+  test('a server that was off during a rotation of the CA', () =>
+    cluster.cure('servers.health/untrusted', {
+      stage: async () => {
+        await awaitThreeVoters();
+        await cluster.cutPower('s3');
+        await eventually(() => s1('steppe tls ca rotate -force'));
+        await cluster.on(
+          's3',
+          'steppe start >started 2>&1 & until grep -qs Waiting started; do sleep 0.1; done; kill $!',
+        );
+      },
+      follow: (advice) => joinAsAdvised(cluster, advice, 's3'),
+    }));
+
+  test('a server that still runs after an interrupted leave', () =>
+    cluster.cure('machine.agent/left', {
+      seenFrom: 's3',
+      stage: async () => {
+        await awaitThreeVoters();
+        const request = JSON.stringify({ id: 'interrupted', isDryRun: false, deadlineMs: 0 });
+        await cluster.on('s3', `cd /var/lib/steppe/server; echo '${request}' > new; mv new leave-request.json; cd`);
+        await eventually(() => cluster.on('s3', 'curl -sk https://10.0.0.13:4646/v1/agent/health | grep "has left"'));
+      },
+      alongside: ['servers.count/even', 'agents.health'],
+      follow: ({ run }) => run('s3', 'steppe start'),
+    }));
+
   test('a stopped majority, whose etcd members still vote', () =>
     cluster.cure('servers.health/needed', {
       stage: () => onEach(['s2', 's3'], KILL),

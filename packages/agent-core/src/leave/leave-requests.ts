@@ -14,6 +14,7 @@ export interface Departure {
 }
 
 const POLL_MS = 500;
+const HAS_LEFT = 'it has left its region: `steppe leave` on its machine stops it, and `steppe start` brings it back';
 
 /** Answers the requests of `steppe leave`. A request replaces the one before it, whose command was interrupted. */
 export class LeaveRequests implements Startable {
@@ -69,7 +70,10 @@ export class LeaveRequests implements Startable {
     reply({ status: 'pending' });
     if (!request.isDryRun) this.#logger.info('leaving the region, as "steppe leave" has requested');
     try {
-      reply(await this.#departure.leave(request, signal));
+      const outcome = await this.#departure.leave(request, signal);
+      // The command stops the agent next, unless it was interrupted.
+      if (outcome.status === 'left' && !request.isDryRun) this.#logger.faults?.set(this, HAS_LEFT);
+      reply(outcome);
     } catch (error) {
       reply({ status: 'failed', reason: errorMessage(error) });
     }

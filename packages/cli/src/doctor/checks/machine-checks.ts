@@ -5,14 +5,17 @@ import { given, type Check, type Facts, type Finding, type Outcome } from './che
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
 import { isDiagnosed, repeatsOutage } from './health-findings.js';
-import { UNJOINED } from './quorum.js';
+import { NO_QUORUM, UNJOINED } from './quorum.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
-import { silenceFinding, SILENCE_KINDS } from './silent-agent.js';
+import { leftFinding, silenceFinding, SILENCE_KINDS } from './silent-agent.js';
 
 const MACHINE = 'this machine';
 const OLDEST_NODE: readonly [major: number, minor: number] = [20, 19];
 /** Warnings of a configuration that other checks cover. */
 const COVERED = /mTLS is not configured|Bootstrap mode|Number of bootstrap servers/;
+
+const CUT_OFF =
+  'The region has a leader, so only this server is cut off. If the CA has changed while it was off, repeat `steppe join` with a new token. Otherwise check that port 4649 is open.';
 
 const CGROUP_PROBLEMS: Readonly<Record<Exclude<Cgroups, 'usable'>, Pick<Finding, 'severity' | 'cause' | 'remedy'>>> = {
   absent: {
@@ -152,10 +155,12 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
   const unit = agent.role === 'server' ? 'steppe' : 'steppe-worker';
   const output = agent.setup === undefined ? 'the output of the agent' : `${agent.dataDir}/agent.log`;
   const log = `Its log has the details: \`journalctl -u ${unit}\`, or ${output}.`;
+  const hasLeader = Boolean(valueOf(region.leader)?.address);
   return given(
     agent.health,
     (health): readonly Finding[] => {
       if ('silence' in health) return [{ ...silenceFinding(agent, health.silence, machine.program), subject }];
+      if (agent.setup?.departure === 'left') return [{ ...leftFinding(agent, machine.program), subject }];
       const isReported = (message: string): boolean =>
         valueOf(region.health)?.some((other) => other.message === message) === true;
       return health
@@ -167,7 +172,7 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
           severity: isFailed ? 'critical' : 'warning',
           subject,
           cause: message,
-          remedy: `Remove the cause. ${log}`,
+          remedy: `${hasLeader && message.includes(NO_QUORUM) ? CUT_OFF : 'Remove the cause.'} ${log}`,
         }));
     },
     subject,

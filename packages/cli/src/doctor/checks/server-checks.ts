@@ -33,6 +33,8 @@ const HEALTH_REMEDIES = {
   needed: 'Run `steppe start` on the stopped servers now. Forcing them to leave does not restore a quorum.',
   stopped: `${START} If it is gone for good, run \`steppe server force-leave SERVER\`, and add another server.`,
   absent: `${START} If it is gone for good, run \`steppe operator raft remove-peer -peer-id=PEER_ID\`, and add another server.`,
+  untrusted:
+    'If it has missed a change of the CA, get a token with `steppe join-token create -role=server`, and run `steppe join ADDRESS TOKEN` on its machine. If it was configured by hand, replace its certificate and tls.ca_file.',
   lagging:
     'Unless it has just started, check its load and disk, and that ports 4647 and 4649 are open between the servers. `steppe operator autopilot health` shows how far it lags.',
 };
@@ -52,6 +54,11 @@ function comingOutage(
   return [{ kind: 'needed', severity: 'critical', subject: REGION, cause }];
 }
 
+const serversFailingWith = (agents: RegionFacts['agents'], error: string): readonly string[] =>
+  agents
+    .filter((agent) => isServer(agent) && 'missing' in agent.settings && agent.settings.missing.includes(error))
+    .map(({ subject }) => subject.replace(/^server /, ''));
+
 function serverFindings({ region }: Facts): Outcomes<typeof HEALTH_REMEDIES> {
   const { leader, servers, autopilot, agents } = region;
   const consequence =
@@ -66,18 +73,18 @@ function serverFindings({ region }: Facts): Outcomes<typeof HEALTH_REMEDIES> {
     values: { SERVER: shellWord(name) },
   });
   // Gossip takes a while to declare a server failed.
-  const silent = agents.filter(
-    (agent) => isServer(agent) && 'missing' in agent.settings && agent.settings.missing.includes('connection refused'),
-  );
-  const refusing = silent.map(({ subject }) => subject.replace(/^server /, ''));
+  const refusing = serversFailingWith(agents, 'connection refused');
+  // Without a leader, the asked server may be the one with the old CA.
+  const untrusted = valueOf(leader)?.address ? serversFailingWith(agents, 'both agents need the same CA') : [];
   const stopped = new Set([...failed, ...refusing]);
   return [
     ...comingOutage(region, stopped),
     ...refusing.map((name) => finding('stopped', name, 'It refuses connections')),
+    ...untrusted.map((name) => finding('untrusted', name, 'It has another CA than the server that was asked')),
     ...given(servers, () => failed.map((name) => finding('stopped', name, 'It has failed'))),
     ...given(autopilot, ({ Servers }) =>
       (Servers ?? [])
-        .filter(({ Healthy, Name }) => !Healthy && !stopped.has(Name))
+        .filter(({ Healthy, Name }) => !Healthy && !stopped.has(Name) && !untrusted.includes(Name))
         .map(({ ID, Name, Address, SerfStatus }) => {
           if (SerfStatus === 'alive') return finding('lagging', Name, 'It does not keep up with the leader');
           const cause = `It is not running${Address ? ` at ${Address}` : ''}`;

@@ -5,6 +5,17 @@ import type { Finding } from './check.js';
 
 export const SILENCE_KINDS = ['left', 'evicted', 'lost-data', 'moved', 'stopped', 'hung'] as const;
 
+/** For an agent that still runs, because `leave` was interrupted. */
+export function leftFinding({ setup }: InstalledAgent, program: MachineFacts['program']): Omit<Finding, 'subject'> {
+  const [leave, start] = ['leave', 'start'].map((command) => commandLine({ program, dir: setup?.dir }, command));
+  return {
+    kind: 'left',
+    severity: 'warning',
+    cause: 'It has left its region, but still runs',
+    remedy: `Stop it with \`${leave}\`, or bring it back with \`${start}\`.`,
+  };
+}
+
 /** Why the agent on this machine does not answer, with commands that this machine has. */
 export function silenceFinding(
   { role, paths, dataDir, setup, lostAddress, etcdProblem }: InstalledAgent,
