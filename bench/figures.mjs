@@ -46,8 +46,13 @@ const REGISTRATION_RESPONSE = cost(
   'registrations',
   'one server: response time, median of 100 after 1,000 jobs',
 );
-const HEALTH_REQUEST = cost('CPU time of `/v1/agent/health`, empty server', 'http', '/v1/agent/health', MICROSECONDS);
+const HEALTH_REQUEST = cost('CPU time of `/v1/agent/health`, 32 connections', 'http', '/v1/agent/health', MICROSECONDS);
 const COMMAND = cost('The whole command `node status`, one node', 'start', 'time of `node status`');
+const SECURE_COMMAND = cost(
+  'The same command with ACLs and TLS',
+  'start',
+  'time of `node status`, with ACLs, TLS and a saved connection',
+);
 
 /** By the name in `<!-- generated: NAME -->`. A table without a `peer` shows budgets instead. */
 export const TABLES = {
@@ -62,6 +67,7 @@ export const TABLES = {
       NAMESPACE_WRITES,
       REGISTRATION_RESPONSE,
       COMMAND,
+      SECURE_COMMAND,
       HEALTH_REQUEST,
     ],
   },
@@ -69,7 +75,7 @@ export const TABLES = {
     peer: 'Nomad',
     figures: [
       HEALTH_REQUEST,
-      cost('CPU time of `/v1/agent/members`, empty server', 'http', '/v1/agent/members', MICROSECONDS),
+      cost('CPU time of `/v1/agent/members`, 32 connections', 'http', '/v1/agent/members', MICROSECONDS),
       cost(
         'CPU time of a page of 100 from 10,000 jobs, at a changing position',
         'http',
@@ -94,6 +100,7 @@ export const TABLES = {
         'time until the node of `agent -dev` is ready',
       ),
       COMMAND,
+      SECURE_COMMAND,
     ],
   },
   tasks: {
@@ -131,7 +138,7 @@ export const TABLES = {
   memory: {
     peer: 'Nomad',
     figures: [
-      cost('Resident memory of an idle `agent -dev`, which has no data directory', 'start', 'idle resident memory'),
+      cost('Resident memory of an idle agent with both roles and a data directory', 'start', 'idle resident memory'),
       TASK_MEMORY,
     ],
   },
