@@ -135,6 +135,7 @@ const PROGRAMS = Object.entries({
   'guarded.mjs': `export default ${MAIN} if (process.argv[1] === import.meta.filename) main();`,
   'compiled.cjs': `${COMPILED} exports.default = main; ${MAIN} main().catch(console.error);`,
   'unless-tested.mjs': `export default ${MAIN} if (process.env.NODE_ENV !== 'test') main();`,
+  'once.mjs': `export default ${MAIN} if (!process.env.BEGUN) { process.env.BEGUN = '1'; main(); }`,
   'guarded-context.cjs': `const main = ({ args }) => console.log(args); module.exports = main;
     if (!process.env.TEST && require.main === module) main({ args: [] });`,
   'helper.mjs': 'export default () => 1; setTimeout(() => console.log("ran"), 50);',
@@ -177,6 +178,7 @@ const FUNCTIONS = Object.entries({
   'wrapped-first.mjs': `const define = (task) => task; ${MAIN} const task = define(main); export default task;`,
   'local-run.mjs': `export default function main({ args }) { console.log('ran'); }
     if (process.env.LOCAL) await main({ args: [] });`,
+  'switched-off.mjs': `export default ${MAIN} /* alone */ if (process.env['MODE'] === 'local') { await main(); }`,
   'signal-handler.mjs': `export default ${MAIN} process.on('SIGHUP', () => main());`,
   'loop-variable.mjs': `export default ${MAIN} for (const main of [() => 1]) main();`,
   'minified.mjs': 'var o=[()=>1].map(t=>t()),t=()=>{console.log("ran")};export{t as default};',
@@ -225,6 +227,12 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
   test('a function for the driver is not skipped silently', async () => {
     const source = 'export default function main({ args }) {} if (Math.PI < 0) main({});';
     expect((await run('main.mjs', source)).stderr).toContain('does not call the default export');
+  });
+
+  test('a function that reads the context runs once if a variable lets the program call it', async () => {
+    const source = `export default function main({ args }) { console.log('ran'); }
+      if (process.env.NODE_ENV !== 'test') main({ args: [] });`;
+    expect(await run('main.mjs', source)).toMatchObject({ exitCode: 0, stdout: 'ran\n' });
   });
 
   test('a function keeps its exit code and all of its output', async () => {

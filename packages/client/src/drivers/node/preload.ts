@@ -36,22 +36,26 @@ export function accompanyProgram({ module, beatMs }: PreloadSettings, beat: () =
   beat();
   const heartbeat = setInterval(beat, beatMs).unref();
   watchServers();
+  const env = { ...process.env };
   // By then, Node.js has begun to load the main module.
   setImmediate(() => {
-    runDefaultExport(module, heartbeat).catch((error: unknown) => {
+    runDefaultExport(module, heartbeat, env).catch((error: unknown) => {
       process.stderr.write(`The default export of the module failed: ${inspect(error)}\n`);
       exitAfterOutput(1);
     });
   });
 }
 
-async function runDefaultExport(module: string, heartbeat: NodeJS.Timeout): Promise<void> {
+async function runDefaultExport(
+  module: string,
+  heartbeat: NodeJS.Timeout,
+  initialEnv: NodeJS.ProcessEnv,
+): Promise<void> {
   // Node.js itself reports a main module that is missing or throws.
   const { file = module, exported } = (await awaitMainModule(module).catch(() => undefined)) ?? {};
   if (typeof exported !== 'function' || /^class\b/.test(String(exported))) return;
   if (isApp(exported) && isServed(exported)) return;
-  const takesContext = !isApp(exported) && readsContext(String(exported));
-  const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name, takesContext);
+  const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name, [initialEnv, process.env]);
   if (isApp(exported)) {
     const isUnused = !program.callsExport && !program.passesExport && !program.listensOnExport;
     const hasOtherServer = hasServer() || program.listensLater;
@@ -59,6 +63,7 @@ async function runDefaultExport(module: string, heartbeat: NodeJS.Timeout): Prom
     return;
   }
   if (program.checksMainModule) return;
+  const takesContext = readsContext(String(exported));
   if (program.callsExport && takesContext) process.stderr.write(NOT_CALLED);
   if (program.callsExport || (!takesContext && (program.passesExport || exported.length > 1))) return;
   const hasOwnWork = hasServer() || program.listensLater || program.startsWork;

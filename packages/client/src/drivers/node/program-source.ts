@@ -1,3 +1,5 @@
+import { compileFunction } from 'node:vm';
+
 /** The behaviour of a main module's top-level code, including the functions that it uses. */
 interface ProgramTraits {
   readonly checksMainModule: boolean;
@@ -15,18 +17,24 @@ interface Statement {
   readonly code: string;
   /** The code outside of braces. */
   readonly outline: string;
+  /** Its offset in the source. */
+  readonly start: number;
 }
 
 /**
  * Reads the source of a main module, because nothing at run time tells whether it is going to use its default export.
  * This recognises the usual forms without a parser, whose syntax tree of a bundle would not fit into a small task.
  * @param exportName - the `name` of the exported function
- * @param takesContext - whether it is written for the driver. Variables then select a call for running it elsewhere
+ * @param environments - the variables before and after the module has loaded
  */
-export function analyzeProgram(source: string, exportName: string, takesContext: boolean): ProgramTraits {
+export function analyzeProgram(
+  source: string,
+  exportName: string,
+  environments: readonly NodeJS.ProcessEnv[],
+): ProgramTraits {
   const statements = splitStatements(source);
   const running = runningStatements(
-    statements.filter((each) => !handlesProcessEvent(each) && !(takesContext && dependsOnVariable(each))),
+    statements.filter((each) => !handlesProcessEvent(each) && !isSwitchedOff(each, source, environments)),
   );
   const names = new Set([exportName, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])]);
   const uses = running
@@ -63,9 +71,10 @@ function splitStatements(source: string): Statement[] {
   let code: string[] = [];
   let outline: string[] = [];
   let last = '';
+  let start: number | undefined;
   const endStatement = (): void => {
-    statements.push({ code: code.join('').trim(), outline: outline.join('').trim() });
-    [code, outline] = [[], []];
+    statements.push({ code: code.join('').trim(), outline: outline.join('').trim(), start: start ?? 0 });
+    [code, outline, start] = [[], [], undefined];
   };
   for (let match = tokens.exec(source); match !== null; match = tokens.exec(source)) {
     if (match[1] !== undefined) {
@@ -74,6 +83,7 @@ function splitStatements(source: string): Statement[] {
       else for (const text of [code, outline]) if (text.at(-1) !== ' ') text.push(' ');
       continue;
     }
+    start ??= match.index;
     last = match[2] === undefined ? match[0] : '"';
     const closed = ')]}'.includes(last) ? open.pop() : undefined;
     if (last === '`' || closed === '`') {
@@ -137,8 +147,23 @@ const callsModuleExports = ({ outline }: Statement): boolean =>
 /** Handlers of signals and errors do not start a program. */
 const handlesProcessEvent = ({ outline }: Statement): boolean => /^process\.(?:on|once)\(/.test(outline);
 
-const dependsOnVariable = (statement: Statement): boolean =>
-  /^if ?\([^()]{0,200}process\.env\b/.test(statement.outline) && !checksMainModule(statement);
+/** Whether a statement is an `if` that only compares variables and literals, and whose condition is false. */
+function isSwitchedOff(
+  { outline, start }: Statement,
+  source: string,
+  environments: readonly NodeJS.ProcessEnv[],
+): boolean {
+  const [, operands = ''] = /^if ?\(([^()]{1,200})\)/.exec(outline) ?? [];
+  if (!/^[!=&|" ]*$/.test(operands.replaceAll(/process\.env(?:\.\w+|\["\])/g, '')) || operands === '') return false;
+  const [, condition] = /^if\s*\(([^()]+)\)/.exec(source.slice(start, start + 400)) ?? [];
+  try {
+    const evaluate = compileFunction(`return (${condition ?? 'true'})`, ['process']) as (scope: object) => unknown;
+    return environments.every((env) => !evaluate({ env: { ...env } }));
+  } catch {
+    // A literal contains a parenthesis.
+    return false;
+  }
+}
 
 const forks = ({ code }: Statement): boolean => /\.fork\(\)|cluster\.fork\(/.test(code);
 
