@@ -13,7 +13,9 @@ const NO_STATE = 'It has no state, and has found no server that has one. The reg
 const RETURN_BY_HAND =
   'Copy the data that you need from its volumes, and give it an empty data_dir and a certificate with a new key. If `join` has set it up, doctor on its machine prints the commands.';
 const MATCH_TLS =
-  "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. On a machine of the region, repeating `join` updates the CA of the saved connection. Run this command on the agent's machine to check its certificate.";
+  "Set NOMAD_ADDR, NOMAD_CACERT and NOMAD_TLS_SERVER_NAME to match the agent. Run this command on the agent's machine to check its certificate.";
+const REJOIN =
+  'If the CA of the region has changed, repeat the `join` of this machine, which updates the saved connection.';
 
 const LEADER_REMEDIES = {
   'no-server':
@@ -43,6 +45,7 @@ function connectionFindings(facts: Facts): readonly Outcome[] {
   const asked = askedAgent(facts);
   // It is stopped on purpose, which machine.agent reports.
   if (asked?.setup?.departure !== undefined && isSilent(asked)) return [{ subject: '', reason: 'no agent answers' }];
+  const mayHaveOldCa = asked?.setup !== undefined && /self-signed|issuer|unknown authority/.test(health.missing);
   const remedy = facts.machine.agents.some(isSilent)
     ? SEE_MACHINE
     : (health.advice ?? (/certificate|TLS|HTTPS/.test(health.missing) ? MATCH_TLS : START_AGENT));
@@ -51,7 +54,7 @@ function connectionFindings(facts: Facts): readonly Outcome[] {
       severity: 'critical',
       subject: `the agent at ${address}`,
       cause: `It cannot be asked: ${health.missing}`,
-      remedy,
+      remedy: mayHaveOldCa ? `${REJOIN} ${remedy}` : remedy,
     },
   ];
 }
