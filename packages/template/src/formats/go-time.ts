@@ -30,10 +30,8 @@ export function timeObject(milliseconds: number): GoObject {
     goFunction(['interface {}'], (other) => Math.sign(milliseconds - millisecondsOf(other)) === sign);
   const methods = {
     Year: part('2006'),
-    Month: goFunction([], () => formatPart('January', time)),
     Day: part('2'),
     YearDay: part('002'),
-    Weekday: goFunction([], () => formatPart('Monday', time)),
     Hour: part('15'),
     Minute: part('4'),
     Second: part('5'),
