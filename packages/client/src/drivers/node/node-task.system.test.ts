@@ -179,6 +179,8 @@ const FUNCTIONS = Object.entries({
   'local-run.mjs': `export default function main({ args }) { console.log('ran'); }
     if (process.env.LOCAL) await main({ args: [] });`,
   'switched-off.mjs': `export default ${MAIN} /* alone */ if (process.env['MODE'] === 'local') { await main(); }`,
+  'unset.mjs': `export default ${MAIN} if (typeof process.env.A !== 'undefined' || process.env.A != null) main();`,
+  'fallback.mjs': `export default ${MAIN} if ((process.env.MODE ?? 'production') === 'development') main();`,
   'signal-handler.mjs': `export default ${MAIN} process.on('SIGHUP', () => main());`,
   'loop-variable.mjs': `export default ${MAIN} for (const main of [() => 1]) main();`,
   'minified.mjs': 'var o=[()=>1].map(t=>t()),t=()=>{console.log("ran")};export{t as default};',

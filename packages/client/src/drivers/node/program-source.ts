@@ -147,15 +147,18 @@ const callsModuleExports = ({ outline }: Statement): boolean =>
 /** Handlers of signals and errors do not start a program. */
 const handlesProcessEvent = ({ outline }: Statement): boolean => /^process\.(?:on|once)\(/.test(outline);
 
+const IF_CONDITION = /^if\s*\(((?:[^()]|\([^()]*\))+)\)/;
+const PLAIN_OPERAND = /process\.env(?:\.\w+|\["\])|\b(?:typeof|undefined|null)\b/g;
+
 /** Whether a statement is an `if` that only compares variables and literals, and whose condition is false. */
 function isSwitchedOff(
   { outline, start }: Statement,
   source: string,
   environments: readonly NodeJS.ProcessEnv[],
 ): boolean {
-  const [, operands = ''] = /^if ?\(([^()]{1,200})\)/.exec(outline) ?? [];
-  if (!/^[!=&|" ]*$/.test(operands.replaceAll(/process\.env(?:\.\w+|\["\])/g, '')) || operands === '') return false;
-  const [, condition] = /^if\s*\(([^()]+)\)/.exec(source.slice(start, start + 400)) ?? [];
+  const [, operands] = IF_CONDITION.exec(outline) ?? [];
+  if (operands === undefined || !/^[!=&|?()" ]*$/.test(operands.replaceAll(PLAIN_OPERAND, ''))) return false;
+  const [, condition] = IF_CONDITION.exec(source.slice(start, start + 400)) ?? [];
   try {
     const evaluate = compileFunction(`return (${condition ?? 'true'})`, ['process']) as (scope: object) => unknown;
     return environments.every((env) => !evaluate({ env: { ...env } }));
