@@ -15,7 +15,7 @@ const OLDEST_NODE: readonly [major: number, minor: number] = [20, 19];
 const COVERED = /mTLS is not configured|Bootstrap mode|Number of bootstrap servers/;
 
 const CUT_OFF =
-  'The region has a leader, so only this server is cut off. If the CA has changed while it was off, repeat `steppe join` with a new token. Otherwise check that port 4649 is open.';
+  'The region has a leader, from which this server is cut off. If the CA has changed while it was off, repeat `steppe join` with a new token. Otherwise check that port 4649 is open.';
 
 const CGROUP_PROBLEMS: Readonly<Record<Exclude<Cgroups, 'usable'>, Pick<Finding, 'severity' | 'cause' | 'remedy'>>> = {
   absent: {

@@ -20,7 +20,7 @@ import { analyzeProgram, readsContext } from './program-source.js';
 
 /** The source can mislead, and a task that does nothing would look successful. */
 const NOT_CALLED =
-  "The node driver does not call the default export, because the module seems to call it. To have it called, make `module` a file with `export { default } from './FILE'`.\n";
+  "The node driver does not call the default export, because the module seems to call it. If it does not, make `module` a file with `export { default } from './FILE'`.\n";
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
 export function takeSettings(): PreloadSettings | undefined {
