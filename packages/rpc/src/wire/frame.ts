@@ -73,7 +73,8 @@ function writeHeader(frame: Buffer, kind: FrameKind, length: number): void {
 export class FrameDecoder {
   readonly #allowed: readonly FrameKind[];
   readonly #onFrame: (kind: FrameKind, payload: Buffer) => void;
-  readonly #header = Buffer.allocUnsafe(FRAME_HEADER_BYTES);
+  /** Not from the pool: each open stream would keep a slab of 8 KiB alive. */
+  readonly #header = Buffer.alloc(FRAME_HEADER_BYTES);
   #headerBytes = 0;
   #kind: FrameKind = FrameKind.message;
   #payload = EMPTY;
