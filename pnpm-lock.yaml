@@ -949,6 +949,9 @@ importers:
       '@steppe/scheduler':
         specifier: workspace:*
         version: link:../scheduler
+      '@steppe/state':
+        specifier: workspace:*
+        version: link:../state
       '@steppe/values':
         specifier: workspace:*
         version: link:../values

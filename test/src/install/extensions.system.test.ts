@@ -8,7 +8,7 @@ import { EXAMPLE_SETTINGS } from './example-settings.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 
 const SOURCES = join(root, 'docs/extending/src');
-const MAX_LINES = 30;
+const MAX_LINES = 40;
 
 const readSource = (name: string): string => readFileSync(join(SOURCES, `${name}.ts`), 'utf8');
 const examples = readdirSync(SOURCES)
@@ -77,4 +77,22 @@ test('a job that is sent to the worker passes admission, placement and a templat
       Metrics: { ScoreMetaData: [{ Scores: { price: expect.any(Number) } }] },
     });
   });
+});
+
+test('the quota holds for 50 concurrent submissions through both agents, and after a restart', async () => {
+  await server.put('/v1/namespace/team', { Name: 'team', Meta: { quota_mb: '250' } });
+  const Tasks = [{ Name: 't', Driver: 'raw_exec', Config: { command: '/bin/true' }, Resources: { MemoryMB: 100 } }];
+  const submit = async (at: number) => {
+    const Job = { ID: `job-${at}`, Namespace: 'team', Datacenters: ['nowhere'], TaskGroups: [{ Name: 'g', Tasks }] };
+    const agent = cluster.agent(at % 2 === 0 ? 'server' : 'worker');
+    const { status, text } = await agent.request('/v1/jobs', { method: 'PUT', body: { Job } });
+    return status === 200 ? 'admitted' : text;
+  };
+  const refused = expect.stringContaining('300 MB would exceed the quota of 250 MB');
+  const outcomes = await Promise.all(Array.from({ length: 50 }, (_, at) => submit(at)));
+  expect(outcomes.filter((outcome) => outcome !== 'admitted')).toEqual(Array(48).fill(refused));
+  await server.restart();
+  await eventually(async () => expect(await submit(50)).toEqual(refused));
+  await server.request(`/v1/job/job-${outcomes.indexOf('admitted')}?namespace=team`, { method: 'DELETE' });
+  expect(await submit(50)).toBe('admitted');
 });

@@ -1,2 +1,8 @@
 export { JobAdmission } from './job-admission.js';
-export type { AdmissionOperation, AdmissionRequest, AdmissionResult } from './job-admission.js';
+export type {
+  AdmissionContext,
+  AdmissionOperation,
+  AdmissionReader,
+  AdmissionRequest,
+  AdmissionResult,
+} from './job-admission.js';

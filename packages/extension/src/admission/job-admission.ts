@@ -1,6 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import type { Job, Namespace } from '@steppe/domain';
 import { token } from '@steppe/runtime/di';
+import type { RowIndexes, Table } from '@steppe/state';
 
 /**
  * Why a job is checked. `register` includes starting a stopped job; `launch` is a periodic launch, scheduled or forced;
@@ -28,6 +29,27 @@ export interface AdmissionRequest {
   readonly caller: Pick<ResolvedCaller, 'accessorId' | 'name' | 'acl' | 'workload'> | undefined;
 }
 
+/** Reads one snapshot of the region. Every read is checked again at the write; if it has changed, the rules decide again. */
+export interface AdmissionReader {
+  /**
+   * The newest version of each job in a namespace, or in all with `*`; also of stopped and dead ones. A change of the
+   * status between `pending` and `running` is not checked again.
+   */
+  jobs(namespace: string): readonly Job[];
+  /** One job, as in {@link jobs}. */
+  job(namespace: string, id: string): Job | undefined;
+  get<Row extends RowIndexes>(table: Table<Row>, key: string): Row | undefined;
+  /** All rows of a table, by key. */
+  rows<Row extends RowIndexes>(table: Table<Row>): readonly Row[];
+}
+
+/** The second argument of a rule. An agent always passes both members. */
+export interface AdmissionContext {
+  /** Aborts when the time limit is reached, or the caller is gone. */
+  readonly signal: AbortSignal;
+  readonly reader: AdmissionReader;
+}
+
 /** The decision of a rule. An empty result admits the job as it is. */
 export interface AdmissionResult {
   /** Reasons to refuse the job, for its author. */
@@ -51,10 +73,11 @@ export interface JobAdmission {
   /**
    * Decides on a job. May be called several times for one request, so it must have no side effects. If it throws or
    * times out, the job is not admitted.
+   * @param options - declare it as an {@link AdmissionContext} to use the reader
    */
   admit(
     request: AdmissionRequest,
-    options: { readonly signal: AbortSignal },
+    options: { readonly signal: AbortSignal; readonly reader?: AdmissionReader },
   ): AdmissionResult | undefined | Promise<AdmissionResult | undefined>;
 }
 export const JobAdmission = token<JobAdmission>('@steppe/extension/JobAdmission');

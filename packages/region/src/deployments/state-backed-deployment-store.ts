@@ -32,13 +32,19 @@ export class StateBackedDeploymentStore implements DeploymentStore {
     return readDeployment(this.#deps.state.snapshot(), id);
   }
 
-  change(ids: readonly string[], decide: DecideDeployment): Promise<void> {
-    return withReview(this.#deps, {}, (review) =>
-      this.#change(ids, (view, tx) => {
-        const change = decide(view);
-        return change && reviewRevert(review, tx, view, change);
-      }),
-    );
+  async change(ids: readonly string[], decide: DecideDeployment): Promise<void> {
+    try {
+      await withReview(this.#deps, {}, (review) =>
+        this.#change(ids, (view, tx) => {
+          const change = decide(view);
+          return change && reviewRevert(review, tx, view, change);
+        }),
+      );
+    } catch (error) {
+      if (ids.length === 1 || !isSteppeError(error, 'JOB_ADMISSION_CONFLICT')) throw error;
+      // In one transaction, a rollback can change what the rules have read for the next.
+      for (const id of ids) await this.change([id], decide);
+    }
   }
 
   async #change(ids: readonly string[], decide: Decide): Promise<void> {

@@ -6,7 +6,7 @@ export const JOB_ERROR_TEXTS = {
   EVALS_BROKER_RUNNING: 'eval broker is enabled; eval broker must be paused to delete evals',
   EVAL_NOT_FOUND: 'eval not found',
   JOB_ADMISSION_CONFLICT: (id: string) =>
-    `job ${goQuote(id)} kept changing while the admission rules checked it: try again`,
+    `job ${goQuote(id)}, or what the admission rules read, kept changing while they checked it: try again`,
   JOB_ADMISSION_FAILED: (reason: string) => reason,
   JOB_ADMISSION_REFUSED: (reasons: string) => reasons,
   JOB_INDEX_ENFORCED: (index: number, conflict: string) => `Enforcing job modify index ${index}: ${conflict}`,

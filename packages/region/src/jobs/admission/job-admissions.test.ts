@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE, type Job } from '@steppe/domain';
-import type { AdmissionRequest, AdmissionResult, JobAdmission } from '@steppe/extension';
+import type { AdmissionContext, AdmissionReader, AdmissionRequest, AdmissionResult } from '@steppe/extension';
 import { Deferred } from '@steppe/runtime';
 import { failedDeployment } from '@steppe/scheduler';
 import { DEPLOYMENTS, JOBS } from '@steppe/state';
@@ -37,8 +37,13 @@ function jobOf(changes: object = {}): Job {
   return canonicalJob(JOB_WIRE.decode(spec, 'Job'), { priority: 50, region: 'global' });
 }
 
+type Admit = (
+  request: AdmissionRequest,
+  context: AdmissionContext,
+) => AdmissionResult | undefined | Promise<AdmissionResult | undefined>;
+
 /** The services of a leader with these rules, which are named `a`, `b` and so on. */
-function serverWith(...admits: readonly JobAdmission['admit'][]) {
+function serverWith(...admits: readonly Admit[]) {
   const { state, clock, random, logger } = region;
   const rules = admits.map((admit, at) => ({ name: 'abc'.charAt(at), admit }));
   const admissions = new JobAdmissions(SETTINGS, { rules, state, clock, logger });
@@ -113,7 +118,7 @@ describe('a broken rule is named, and admits nothing', () => {
     ['malformed', changing({ priority: 'high' })],
     ['must be idempotent', ({ job }) => ({ job: { ...job, priority: job.priority + 1 } })],
   ])('%s', async (text, admit) => {
-    const error: unknown = await serverWith(admit as JobAdmission['admit'])
+    const error: unknown = await serverWith(admit as Admit)
       .register()
       .catch((thrown: unknown) => thrown);
     expect(error).toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
@@ -174,6 +179,93 @@ describe('concurrent writes', () => {
     await region.settle();
     await server.admissions.stop();
     expect(await outcome).toMatchObject({ code: 'NO_LEADER' });
+  });
+});
+
+describe('reads', () => {
+  const atMost =
+    (limit: number, namespace = 'default'): Admit =>
+    async ({ job }, { reader }) => {
+      const others = reader.jobs(namespace).filter(({ id, stop }) => id !== job.id && !stop);
+      await Promise.resolve();
+      return others.length < limit ? undefined : refuse();
+    };
+  const submit = (server: ReturnType<typeof serverWith>, count: number) =>
+    Promise.all(
+      Array.from({ length: count }, (_, at) =>
+        server.register({ ID: `job-${at}` }).then(
+          () => 'admitted',
+          ({ code }: { code: string }) => code,
+        ),
+      ),
+    );
+
+  test.each([
+    [2, 'default'],
+    [50, 'default'],
+    [30, '*'],
+  ])('a limit of %i jobs in %s is exact for 50 concurrent submissions', async (limit, namespace) => {
+    const outcomes = await submit(serverWith(atMost(limit, namespace)), 50);
+    const refused = Array(50 - limit).fill('JOB_ADMISSION_REFUSED');
+    expect(outcomes.toSorted()).toEqual([...refused, ...Array(limit).fill('admitted')]);
+    expect(region.state.snapshot().count(JOBS)).toBe(limit);
+  });
+
+  test.each<[string, (reader: AdmissionReader) => boolean]>([
+    ['jobs', (reader) => reader.jobs('default').length > 0],
+    ['job', (reader) => reader.job('default', 'other') !== undefined],
+    ['get', (reader) => reader.get(JOBS, 'default/other') !== undefined],
+    ['rows', (reader) => reader.rows(JOBS).length > 0],
+  ])('what %s has returned is checked at the write', async (_, hasOther) => {
+    const server = serverWith(async (_request, { reader }) => {
+      if (hasOther(reader)) return refuse();
+      await serverWith().register({ ID: 'other' });
+      return undefined;
+    });
+    await expect(server.register()).rejects.toMatchObject(REFUSED);
+  });
+
+  test('a refusal is withdrawn if room was made meanwhile', async () => {
+    await serverWith().register({ ID: 'other' });
+    const server = serverWith(async (request, context) => {
+      const result = await atMost(1)(request, context);
+      await server.jobs.deregister({ ...KEY, id: 'other' }, { purge: false, evalPriority: 0, noShutdownDelay: false });
+      return result;
+    });
+    await server.register();
+    expect(region.job()).toBeDefined();
+  });
+
+  test.each([
+    ['running', 1],
+    ['dead', 2],
+  ])('a job that becomes %s meanwhile makes %i decisions', async (status, decisions) => {
+    await serverWith().register({ ID: 'other' });
+    let calls = 0;
+    await serverWith(async (_, { reader }) => {
+      calls += 1;
+      reader.jobs('default');
+      await region.state.transact((tx) => tx.put(JOBS, { ...KEY, id: 'other', version: 0, status }));
+    }).register();
+    expect(calls).toBe(decisions);
+  });
+
+  test('a read without its argument fails the rule', async () => {
+    await expect(serverWith((_, { reader }) => void reader.jobs(undefined as never)).register()).rejects.toMatchObject(
+      rejection('JOB_ADMISSION_FAILED', 'admission rule "a" failed: reader.jobs needs a namespace'),
+    );
+  });
+
+  test('rollbacks that read each other are written one by one', async () => {
+    const ids = [];
+    for (const ID of ['a', 'b']) {
+      await serverWith().register({ ID, Meta: { release: 'old' } });
+      await serverWith().jobs.setStable({ ...KEY, id: ID }, { version: 0, isStable: true });
+      await serverWith().register({ ID, Meta: { release: 'new' } });
+      ids.push(await deploy(region, { jobId: ID, group: { autoRevert: true } }));
+    }
+    await serverWith(atMost(2)).store.change(ids, (view) => failedDeployment(view, { text: 'Failed' }));
+    expect(['a', 'b'].map((id) => region.job(id)?.meta)).toEqual([{ release: 'old' }, { release: 'old' }]);
   });
 });
 

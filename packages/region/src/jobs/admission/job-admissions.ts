@@ -1,7 +1,7 @@
 import { JOB_WIRE, NAMESPACE_WIRE, type Job } from '@steppe/domain';
 import type { AdmissionOperation, AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { rateLimitedLogger, withSignals } from '@steppe/runtime/internal';
+import { FairSemaphore, rateLimitedLogger, withSignals } from '@steppe/runtime/internal';
 import type { StateReader, StateStore } from '@steppe/state';
 import { collectNamed } from '../../contributions/collect-named.js';
 import { regionError } from '../../errors.js';
@@ -9,6 +9,7 @@ import { readJob } from '../../scheduling/job-rows.js';
 import type { JobSettings } from '../job-settings.js';
 import { readNamespace, type JobAuthor } from '../store-job.js';
 import { NAMESPACE_RULE } from './namespace-rule.js';
+import { RecordingReader } from './recording-reader.js';
 import { RuleChain } from './rule-chain.js';
 import { withSpecification } from './rule-result.js';
 import { admitAll, objectionsOf, type Review, type Verdict } from './verdict.js';
@@ -29,7 +30,12 @@ export interface WithAdmissions {
 type Caller = Pick<JobAuthor, 'caller' | 'callerSignal'>;
 type Work<T> = (review: Review) => T | Promise<T>;
 
-/** How often the rules decide on one job of a request before concurrent writes of that job make it fail. */
+interface Decision {
+  readonly verdict: Verdict;
+  readonly reads: RecordingReader;
+}
+
+/** How often the rules decide for one request before concurrent writes make it fail. */
 const MAX_REVIEWS = 10;
 /** Operations whose job comes from the caller. */
 const SUBMISSIONS: ReadonlySet<AdmissionOperation> = new Set(['register', 'plan', 'validate']);
@@ -40,18 +46,20 @@ const UNATTENDED: ReadonlySet<AdmissionOperation> = new Set(['dispatch', 'launch
 class VerdictMissing extends Error {
   readonly request: AdmissionRequest;
   readonly key: string;
+  readonly isWrite: boolean;
 
-  constructor(request: AdmissionRequest, key: string) {
+  constructor(request: AdmissionRequest, { key, isWrite }: Pick<VerdictMissing, 'key' | 'isWrite'>) {
     super('the admission rules have not decided yet');
     this.request = request;
     this.key = key;
+    this.isWrite = isWrite;
   }
 }
 
 /**
  * Applies admission rules, which may be asynchronous, to transactions, which cannot wait. A transaction that asks for a
  * verdict is aborted, and runs again once the rules have decided. A verdict only holds for exactly the job, stored
- * version and namespace that the rules saw, so a concurrent write leads to a new decision.
+ * version, namespace and reads that the rules saw, so a concurrent write leads to a new decision.
  */
 export class JobAdmissions implements Startable {
   readonly name = 'job-admission';
@@ -61,6 +69,8 @@ export class JobAdmissions implements Startable {
   readonly #deps: JobAdmissionsDeps;
   readonly #rules: readonly JobAdmission[];
   readonly #stopping = new AbortController();
+  /** Writes whose rules read other jobs take turns. Otherwise each would invalidate the verdicts of all others. */
+  readonly #writers = new FairSemaphore([Number.POSITIVE_INFINITY, 1]);
 
   /** @throws if a rule is malformed, or two have the same name */
   constructor(settings: JobSettings, deps: JobAdmissionsDeps) {
@@ -87,31 +97,40 @@ export class JobAdmissions implements Startable {
   async run<T>({ caller, callerSignal }: Caller, work: Work<T>): Promise<T> {
     // Transactions apply the built-in rule themselves.
     if (this.#deps.rules.length === 0) return work(admitAll);
-    const verdicts = new Map<string, Verdict>();
+    const decisions = new Map<string, Decision>();
     const review: Review = (reader, job, operation) => {
       const request = requestOf(reader, job, { operation, caller });
       const key = keyOf(request);
-      const verdict = verdicts.get(key);
-      if (verdict === undefined) throw new VerdictMissing(request, key);
-      return { ...verdict, job: withSpecification(job, verdict.job) };
+      const decision = decisions.get(key);
+      const isWrite = 'put' in reader;
+      if (decision === undefined || (isWrite && !decision.reads.holdsIn(reader)))
+        throw new VerdictMissing(request, { key, isWrite });
+      return { ...decision.verdict, job: withSpecification(job, decision.verdict.job) };
     };
-    for (;;) {
+    const withCaller = <R>(step: (ended: AbortSignal) => Promise<R>): Promise<R> =>
+      withSignals([this.#stopping.signal, callerSignal?.()], step);
+    const attempt = async (reviews: number, isExclusive: boolean): Promise<T> => {
       try {
         return await work(review);
       } catch (error) {
         if (!(error instanceof VerdictMissing)) throw error;
-        if (verdicts.size >= MAX_REVIEWS) throw regionError('JOB_ADMISSION_CONFLICT', error.request.job.id);
-        await withSignals([this.#stopping.signal, callerSignal?.()], async (ended) => {
-          verdicts.set(error.key, await this.#decide(error.request, ended));
-          ended.throwIfAborted();
-        });
+        const { request, key, isWrite } = error;
+        if (reviews >= MAX_REVIEWS) throw regionError('JOB_ADMISSION_CONFLICT', request.job.id);
+        const decision = await withCaller((ended) => this.#decide(request, ended));
+        decisions.set(key, decision);
+        const scope = isWrite && !isExclusive ? decision.reads.conflictScope(request.job.namespace) : undefined;
+        if (scope === undefined) return attempt(reviews + 1, isExclusive);
+        return withCaller((ended) => this.#writers.run([scope], () => attempt(reviews + 1, true), ended));
       }
-    }
+    };
+    return attempt(0, false);
   }
 
-  async #decide(request: AdmissionRequest, signal: AbortSignal): Promise<Verdict> {
+  async #decide(request: AdmissionRequest, signal: AbortSignal): Promise<Decision> {
     const { state, clock, logger } = this.#deps;
-    const deps = { settings: this.#settings, reader: state.snapshot(), clock, signal };
+    const snapshot = state.snapshot();
+    const reads = new RecordingReader(snapshot);
+    const deps = { settings: this.#settings, snapshot, reader: reads.reader, clock, signal };
     const verdict = await new RuleChain(request, deps).run(this.#rules);
     const { operation, job } = request;
     const fields = { operation, namespace: job.namespace, job: job.id };
@@ -121,7 +140,8 @@ export class JobAdmissions implements Startable {
     else if (verdict.warnings.length > 0 && UNATTENDED.has(operation)) {
       logger.warn('job admitted with warnings', { ...fields, warnings: verdict.warnings.join('; ') });
     }
-    return verdict;
+    signal.throwIfAborted();
+    return { verdict, reads };
   }
 }
 

@@ -1,6 +1,6 @@
 import { sameSpecification, type Job } from '@steppe/domain';
 import { scalingProblem } from '@steppe/domain/internal';
-import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
+import type { AdmissionReader, AdmissionRequest, JobAdmission } from '@steppe/extension';
 import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
@@ -14,7 +14,8 @@ import type { Verdict } from './verdict.js';
 
 export interface RuleChainDeps {
   readonly settings: JobSettings;
-  readonly reader: StateReader;
+  readonly snapshot: StateReader;
+  readonly reader: AdmissionReader;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -67,10 +68,12 @@ export class RuleChain {
 
   /** @returns the problems that the rule's change would cause */
   async #apply(rule: JobAdmission, label: string): Promise<readonly string[]> {
-    const { clock, signal } = this.#deps;
+    const { clock, signal, reader } = this.#deps;
     const job = this.#job;
     const limits = { clock, signals: [signal], timeoutMs: rule.timeoutMs ?? DEFAULT_TIMEOUT_MS };
-    const result = await raceDeadline(limits, (limited) => rule.admit({ ...this.#request, job }, { signal: limited }));
+    const result = await raceDeadline(limits, (limited) =>
+      rule.admit({ ...this.#request, job }, { signal: limited, reader }),
+    );
     const { refusals = [], warnings = [], job: changed } = decodeResult(result, job);
     for (const text of refusals) this.#refusals.add(`${label}: ${text}`);
     for (const text of warnings) this.#warnings.add(`${label}: ${text}`);
@@ -85,7 +88,7 @@ export class RuleChain {
 
   /** Fills in defaults and validates. The limits of the namespace apply only to the final job, through their rule. */
   #check(given: Job): { readonly job: Job; readonly problems: readonly string[] } {
-    const { job, problems } = checkJob(this.#deps.reader, given, this.#deps.settings);
+    const { job, problems } = checkJob(this.#deps.snapshot, given, this.#deps.settings);
     const { refusals } = NAMESPACE_RULE.admit({ job, namespace: this.#request.namespace });
     const all = [...problems, scalingProblem(job)].filter((problem) => problem !== undefined);
     return { job, problems: all.filter((problem) => !refusals.includes(problem)) };
