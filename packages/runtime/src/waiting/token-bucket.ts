@@ -27,6 +27,12 @@ export class TokenBucket {
     return true;
   }
 
+  /** The time until `tryTake` would succeed; 0 if it would now. */
+  delayMs(cost = 1): number {
+    this.charge(0);
+    return (Math.max(0, cost - this.#balance) / this.#rate.perSecond) * 1_000;
+  }
+
   /** Pays for work whose cost is only known afterwards: the balance may become negative. */
   charge(cost: number): void {
     const nowMs = this.#clock.monotonic();
@@ -37,7 +43,7 @@ export class TokenBucket {
 
   /** Waits until the current debt is paid off. Rejects with the signal's reason. */
   async wait(signal: AbortSignal): Promise<void> {
-    this.charge(0);
-    if (this.#balance < 0) await sleep(this.#clock, (-this.#balance / this.#rate.perSecond) * 1_000, { signal });
+    const delayMs = this.delayMs(0);
+    if (delayMs > 0) await sleep(this.#clock, delayMs, { signal });
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { isObject } from '@steppe/values/internal';
 import { inspect } from 'node:util';
 import { optionInvalid } from './errors.js';
 
@@ -11,12 +12,17 @@ export interface WorkContext {
 }
 
 export interface WorkPoolOptions<Payload, Result> {
-  /** Does the work, on the caller's thread. */
+  /** Does the work, on the caller's thread and in the async context of its call of `run`. */
   readonly handle: (payload: Payload, context: WorkContext) => Result | PromiseLike<Result>;
   /** Number of workers; default 1. */
   readonly size?: number | undefined;
   /** Maximum number of unfinished items, running or not; default: no limit. */
   readonly maxPending?: number | undefined;
+  /**
+   * Limits how often attempts start, retries included; default: no limit. `burst` attempts may start at once after a
+   * quiet time; the default of 1 spaces them evenly.
+   */
+  readonly rateLimit?: { readonly perSecond: number; readonly burst?: number | undefined } | undefined;
   /** Further attempts after a failure or timeout; default 0. */
   readonly retries?: number | undefined;
   /** Whether an error deserves a retry; by default, all do. */
@@ -77,10 +83,17 @@ const SIZE = number(
   (value) => Number.isInteger(value) && value >= 1 && value <= MAX_SIZE,
 );
 
+const RATE = number('a finite number above 0', (value) => value > 0 && Number.isFinite(value));
+const RATE_CHECKS = {
+  'rateLimit.perSecond': RATE,
+  'rateLimit.burst': number('an integer of at least 1', (value) => Number.isInteger(value) && value >= 1),
+};
+
 const POOL_CHECKS: Checks<WorkPoolOptions<never, unknown>> = {
   handle: FUNCTION,
   size: SIZE,
   maxPending: count(1),
+  rateLimit: ['an object with perSecond', isObject],
   retries: count(0),
   shouldRetry: FUNCTION,
   backoffMs: DELAY,
@@ -104,6 +117,11 @@ const WORK_CHECKS: Checks<WorkOptions> = {
 export function checkPoolOptions<Payload, Result>(options: WorkPoolOptions<Payload, Result>): void {
   checkAll(options, POOL_CHECKS);
   check('handle', options.handle, FUNCTION);
+  const { rateLimit } = options;
+  if (rateLimit === undefined) return;
+  const named = Object.entries(rateLimit).map(([name, value]) => [`rateLimit.${name}`, value]);
+  checkAll(Object.fromEntries(named), RATE_CHECKS);
+  check('rateLimit.perSecond', rateLimit.perSecond, RATE);
 }
 
 export const checkWorkOptions = (options: WorkOptions): void => checkAll(options, WORK_CHECKS);

@@ -11,7 +11,8 @@ import {
   type Random,
   type Timer,
 } from '@steppe/runtime';
-import { onAbort } from '@steppe/runtime/internal';
+import { onAbort, TokenBucket } from '@steppe/runtime/internal';
+import { AsyncResource } from 'node:async_hooks';
 import { describeThrown } from './describe-thrown.js';
 import { poolFull, timedOut } from './errors.js';
 import { WORK_POOL_METRICS } from './metrics.js';
@@ -21,7 +22,7 @@ import { WorkQueue, type Ticket } from './work-queue.js';
 
 /** Numbers of items. */
 export interface WorkCounts {
-  /** Waiting for a worker, or for an earlier item with their key. */
+  /** Waiting for a worker, for the rate limit, or for an earlier item with their key. */
   readonly queued: number;
   readonly running: number;
   /** Waiting out the delay before a retry. */
@@ -33,6 +34,8 @@ export interface WorkCounts {
 
 interface Item<Payload, Result> {
   readonly payload: Payload;
+  /** The async context of the caller. A worker's own is that of whoever created it. */
+  readonly scope: AsyncResource;
   readonly retries: number;
   readonly timeoutMs: number;
   readonly resolve: (result: Result) => void;
@@ -62,6 +65,10 @@ export class WorkItems<Payload, Result> {
   readonly #queue: WorkQueue<Item<Payload, Result>>;
   readonly #pending = new Set<Work<Payload, Result>>();
   readonly #counts = { running: 0, delayed: 0, completed: 0, failed: 0 };
+  readonly #onReady: () => void;
+  readonly #bucket: TokenBucket | undefined;
+  /** Runs while items wait for the rate limit. */
+  #refill: Timer | undefined;
   #idle: Deferred<void> | undefined;
 
   /** @param onReady - called whenever one more item can start */
@@ -72,14 +79,25 @@ export class WorkItems<Payload, Result> {
     this.#logger = options.logger ?? silentLogger;
     this.#metrics = options.metrics ?? noMetrics;
     this.#queue = new WorkQueue(onReady);
+    this.#onReady = onReady;
+    const { rateLimit } = options;
+    this.#bucket = rateLimit && new TokenBucket({ ...rateLimit, burst: rateLimit.burst ?? 1 }, this.#clock);
   }
 
   get running(): number {
     return this.#counts.running;
   }
 
-  get hasReady(): boolean {
-    return this.#queue.hasReady;
+  /** Whether an item can start now. If only the rate limit prevents it, `onReady` is called when that ends. */
+  mayStart(): boolean {
+    if (!this.#queue.hasReady) return false;
+    const delayMs = this.#bucket?.delayMs() ?? 0;
+    if (delayMs === 0) return true;
+    this.#refill ??= this.#clock.setTimer(Math.ceil(delayMs), () => {
+      this.#refill = undefined;
+      this.#onReady();
+    });
+    return false;
   }
 
   counts(): WorkCounts {
@@ -98,6 +116,7 @@ export class WorkItems<Payload, Result> {
     if (this.#pending.size >= (pool.maxPending ?? NO_LIMIT)) throw poolFull(this.#pending.size);
     const item: Item<Payload, Result> = {
       payload,
+      scope: new AsyncResource('WorkPoolItem'),
       retries: retries ?? pool.retries ?? 0,
       timeoutMs: timeoutMs ?? pool.timeoutMs ?? NO_LIMIT,
       resolve,
@@ -118,7 +137,13 @@ export class WorkItems<Payload, Result> {
   /** Makes one attempt at the next item; `undefined` if none can start. Never rejects. */
   attemptNext(): Promise<void> | undefined {
     const work = this.#queue.take();
-    return work && this.#attempt(work);
+    if (work === undefined) return undefined;
+    if (this.#bucket !== undefined) {
+      this.#bucket.charge(1);
+      // The timer wakes only one worker, so each wakes the next.
+      if (this.#queue.hasReady) this.#onReady();
+    }
+    return work.item.scope.runInAsyncScope(() => this.#attempt(work));
   }
 
   cancelAll(reason: unknown): void {
@@ -201,7 +226,7 @@ export class WorkItems<Payload, Result> {
     const { item } = work;
     rejectItem(item, reason);
     if (item.running === undefined) this.#remove(work);
-    else this.#abort(item, reason);
+    else item.scope.runInAsyncScope(() => this.#abort(item, reason));
   }
 
   #remove(work: Work<Payload, Result>): void {
@@ -213,6 +238,8 @@ export class WorkItems<Payload, Result> {
     this.#counts[item.isRejected ? 'failed' : 'completed'] += 1;
     this.#metrics.setGauge(WORK_POOL_METRICS.pending, this.#pending.size);
     if (this.#pending.size > 0) return;
+    this.#refill?.cancel();
+    this.#refill = undefined;
     this.#idle?.resolve();
     this.#idle = undefined;
   }

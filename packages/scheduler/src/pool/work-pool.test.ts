@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { MetricsRegistry, sleep } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
 import { createWorkPool, type WorkContext, type WorkPoolOptions } from './index.js';
 
@@ -197,3 +198,80 @@ test.each<[object | undefined, string]>([
 test.each([{ priority: Number.NaN }, { key: 7 }, { signal: {} }, { prio: 1 }])('refuses an item with %j', (options) =>
   expect(createPool().run('a', options as never)).rejects.toMatchObject({ code: 'WORK_OPTION_INVALID' }),
 );
+
+test('queued, keyed and retried items run in the async context of their callers', async () => {
+  const tenant = new AsyncLocalStorage<string>();
+  const seen: string[] = [];
+  const note = (name: string): boolean => seen.push(`${name}:${tenant.getStore()}`) > 0;
+  const pool = tenant.run('creator', () =>
+    createPool({
+      retries: 1,
+      rateLimit: { perSecond: 1 },
+      shouldRetry: (_, name) => note(name),
+      handle: async (name, context) => {
+        await takeASecond(name, context);
+        note(name);
+        return context.attempt === 1 ? fail(name) : name;
+      },
+    }),
+  );
+  const runs = ['a', 'b'].map((name) => tenant.run(name, () => pool.run(name, { key: 'k' })));
+  runs.push(pool.run('c'));
+  await clock.advance(20_000);
+  await Promise.all(runs);
+  expect(seen.toSorted()).toEqual(['a:a', 'b:b', 'c:undefined'].flatMap((each) => [each, each, each]));
+});
+
+test("abort listeners run in the context of their item, not the canceler's", async () => {
+  const tenant = new AsyncLocalStorage<string>();
+  const pool = createPool({
+    handle: (_, { signal }) =>
+      new Promise((resolve) =>
+        signal.addEventListener('abort', () => resolve(`${started.push(`${tenant.getStore()}`)}`)),
+      ),
+  });
+  const run = outcome(tenant.run('owner', () => pool.run('a')));
+  await clock.advance(1);
+  await tenant.run('closer', () => pool.close({ signal: AbortSignal.abort() }));
+  await run;
+  expect(started).toEqual(['a@0', 'owner']);
+});
+
+test.each([
+  [{ perSecond: 4 }, ['a@0', 'b@250', 'c@500', 'd@750']],
+  [{ perSecond: 4, burst: 3 }, ['a@0', 'b@0', 'c@0', 'd@250']],
+  [{ perSecond: 0.5 }, ['a@0', 'b@2000', 'c@4000', 'd@6000']],
+])('the rate limit %j spaces the starts', async (rateLimit, expected) => {
+  const pool = createPool({ size: 4, rateLimit });
+  for (const name of ['a', 'b', 'c', 'd']) void pool.run(name);
+  await clock.advance(7_000);
+  expect(started).toEqual(expected);
+});
+
+test('retries count against the rate limit, and priorities apply to the items that wait for it', async () => {
+  const pool = createPool({ size: 2, retries: 1, rateLimit: { perSecond: 1 }, handle: fail });
+  void outcome(pool.run('a'));
+  await clock.advance(500);
+  void outcome(pool.run('b', { priority: 1, retries: 0 }));
+  await clock.advance(1_500);
+  expect(started).toEqual(['a@0', 'b@1000', 'a@2000']);
+});
+
+test('no timer remains when the items that wait for the rate limit are canceled', async () => {
+  const pool = createPool({ rateLimit: { perSecond: 0.001 }, handle: (name) => name });
+  await pool.run('a');
+  const waiting = outcome(pool.run('b'));
+  await clock.advance(1);
+  expect(pool.status()).toMatchObject({ queued: 1, running: 0 });
+  await pool.close({ signal: AbortSignal.abort() });
+  expect(await waiting).toMatchObject({ code: 'WORK_POOL_CLOSED' });
+});
+
+test.each([
+  [5, 'option "rateLimit" must be an object'],
+  [{}, 'option "rateLimit.perSecond" must be a finite number above 0'],
+  [{ perSecond: 1, burst: 0 }, 'option "rateLimit.burst" must be an integer'],
+  [{ perMinute: 1 }, 'option "rateLimit.perMinute" is unknown'],
+])('the rate limit %j is refused', (rateLimit, message) => {
+  expect(() => createPool({ rateLimit: rateLimit as never })).toThrow(message);
+});

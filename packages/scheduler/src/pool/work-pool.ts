@@ -138,7 +138,7 @@ class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
 
   async #step(worker: Worker): Promise<void> {
     // The items of removed workers count against the size.
-    worker.isBusy = this.#items.hasReady && this.#items.running < this.#group.workers.length;
+    worker.isBusy = this.#items.running < this.#group.workers.length && this.#items.mayStart();
     if (worker.isBusy) {
       await this.#items.attemptNext();
       worker.isBusy = false;
