@@ -30,6 +30,8 @@ export interface LogStreamOptions {
   readonly output?: { write(line: string): unknown } | false;
   /** Whether the output gets JSON lines. Default: text. */
   readonly json?: boolean;
+  /** Whether errors are logged with their stacks and causes, or only as their messages. Default: true. */
+  readonly errorStacks?: boolean;
   /** Size of the history in memory. Default: 4 MiB. */
   readonly historyBytes?: number;
   /** Records from this level are kept in the history even while nobody reads them. Default: `level`. */
@@ -63,15 +65,16 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
     level: 'string',
     output: ['object', 'boolean'],
     json: 'boolean',
+    errorStacks: 'boolean',
     historyBytes: 'number',
     historyLevel: 'string',
     clock: 'object',
     metrics: 'object',
   });
   checkValues(options);
-  const { name = '', level = 'info', output = process.stderr, json = false } = options;
+  const { name = '', level = 'info', output = process.stderr, json = false, errorStacks = true } = options;
   const { historyBytes = HISTORY_BYTES, historyLevel, clock = new SystemClock(), metrics = noMetrics } = options;
-  const hub = new LogHubImpl({ level, json }, { clock, metrics });
+  const hub = new LogHubImpl({ level, json, errorStacks }, { clock, metrics });
   const history = new MemoryRing(
     { maxBytes: historyBytes, maxAgeMs: 0, ...(historyLevel === undefined ? {} : { level: historyLevel }) },
     { clock },

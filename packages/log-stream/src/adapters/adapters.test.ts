@@ -25,6 +25,11 @@ describe('pinoDestination', () => {
     ['{"level":"fatal","msg":"m"}\n', '[ERROR] app: m'],
     ['{"level":"debug"}\n', '[DEBUG] app'],
     ['{"level":30,"msg":"two\\nlines","__proto__":1}\n', '[INFO]  app: two\nlines: __proto__=1'],
+    ['{"level":"ERROR","msg":"m"}\n', '[ERROR] app: m'],
+    ['{"level":" Warning ","msg":"m"}\n', '[WARN]  app: m'],
+    ['{"level":"50","msg":7}\n', '[ERROR] app: 7'],
+    ['{"severity":"CRITICAL","msg":"m"}\n', '[ERROR] app: m: severity=CRITICAL'],
+    ['{"level":"audit","msg":"m"}\n', '[INFO]  app: m: level=audit'],
     ['plain text\n', '[INFO]  app: plain text'],
     ['[1,2]\n', '[INFO]  app: [1,2]'],
     ['null\n', '[INFO]  app: null'],
@@ -85,7 +90,32 @@ describe('WinstonTransport', () => {
       '[INFO]  app: m: a="b c"',
       '[TRACE] app.db: m',
       '[ERROR] app: { odd: 1 }',
-      '[INFO]  app: m',
+      '[INFO]  app: m: level=constructor',
     ]);
+  });
+});
+
+describe('errors', () => {
+  const failure = (): Error => new Error('declined', { cause: new AggregateError([new RangeError('no route')]) });
+  const STACKS = /Error: declined\n.* at .*caused by: AggregateError.*includes: RangeError: no route\n.* at /s;
+
+  test.each<[string, (error: Error) => object]>([
+    ['the record', (error) => Object.assign(error, { level: '\u001b[31mERROR\u001b[39m' })],
+    ['the message', (error) => ({ level: 'error', message: error })],
+    ['an argument', (error) => ({ level: 'error', message: 'm', stack: error.stack, [Symbol.for('splat')]: [error] })],
+    ['a copy', ({ stack, cause }) => ({ level: 'error', message: 'm', stack, cause })],
+    ['a nested field', (error) => ({ level: 'error', message: 'm', job: { error } })],
+  ])('winston keeps the stack and causes of an error that is %s', (_, recordOf) => {
+    const { log, lines } = start();
+    new WinstonTransport(log).write(recordOf(failure()));
+    expect(lines[0]).toMatch(/^\[ERROR\].*error\.stack=/s);
+    expect(lines[0]).toMatch(STACKS);
+    expect(lines[0]?.match(/Error: declined/g)).toHaveLength(1);
+  });
+
+  test('the console keeps deep causes and fields', () => {
+    const { log, lines } = start();
+    hubConsole(log).error({ a: { b: { c: { error: failure() } } } });
+    expect(lines[0]).toContain('RangeError: no route');
   });
 });

@@ -1,6 +1,9 @@
 import type { Logger, RecordLevel } from '@steppe/runtime';
 import { formatWithOptions } from 'node:util';
 
+/** The default depth of 2 would cut off nested fields and chains of causes. */
+export const INSPECT_OPTIONS = { colors: false, depth: 8 } as const;
+
 /** The logging methods of a console. */
 export type HubConsole = Readonly<
   Record<'trace' | 'debug' | 'log' | 'info' | 'warn' | 'error', (...values: readonly unknown[]) => void>
@@ -15,7 +18,7 @@ export function hubConsole(logger: Logger): HubConsole {
     (level: RecordLevel) =>
     (...values: readonly unknown[]): void => {
       // Formatting is the expensive part.
-      if (logger.isEnabled(level)) logger[level](formatWithOptions({ colors: false }, ...values), {});
+      if (logger.isEnabled(level)) logger[level](formatWithOptions(INSPECT_OPTIONS, ...values), {});
     };
   return {
     trace: at('trace'),

@@ -2,7 +2,9 @@ import type { Logger, RecordLevel } from '@steppe/runtime';
 import { isObject } from '@steppe/values/internal';
 import { textValue } from '../format/text-value.js';
 import type { HubLogger } from '../hub/hub-logger.js';
+import { fullStack } from '../record/error-details.js';
 import type { LogField } from '../record/log-record.js';
+import { levelNamed } from './level-names.js';
 
 /** A destination for pino: the second argument of `pino(options, destination)`. */
 export interface PinoDestination {
@@ -35,12 +37,15 @@ export function pinoDestination(logger: Logger): PinoDestination {
         logger.info(line.trimEnd());
         return;
       }
-      const { level, msg, name } = record;
+      const { msg = '', name } = record;
+      const level = levelOf(record['level']) ?? levelNamed(record['severity']);
+      const fields = extraFields(record);
+      if (level === undefined && 'level' in record) fields['level'] = record['level'];
       const named = typeof name === 'string' && name !== '' ? logger.named(name) : logger;
-      const message = typeof msg === 'string' ? msg : '';
+      const message = textValue(msg);
       const time = timeOf(record['time']);
-      if (time !== undefined && takesTime(named)) named.logAt(time, levelOf(level), message, extraFields(record));
-      else named[levelOf(level)](message, extraFields(record));
+      if (time !== undefined && takesTime(named)) named.logAt(time, level ?? 'info', message, fields);
+      else named[level ?? 'info'](message, fields);
     },
   };
 }
@@ -56,13 +61,13 @@ function parsed(line: string): Readonly<Record<string, unknown>> | undefined {
 }
 
 /** Pino can be configured to write level names instead of numbers. */
-function levelOf(level: unknown): RecordLevel {
-  if (typeof level === 'number') return LEVELS.find(([from]) => level >= from)?.[1] ?? 'trace';
-  if (level === 'fatal') return 'error';
-  return ['trace', 'debug', 'info', 'warn', 'error'].find((name): name is RecordLevel => name === level) ?? 'info';
+function levelOf(level: unknown): RecordLevel | undefined {
+  const number = typeof level === 'string' && /^\d+$/.test(level) ? Number(level) : level;
+  if (typeof number !== 'number') return levelNamed(level);
+  return LEVELS.find(([from]) => number >= from)?.[1] ?? 'trace';
 }
 
-const extraFields = (record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
+const extraFields = (record: Readonly<Record<string, unknown>>): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(record)
       .filter(([key]) => !OWN_KEYS.has(key))
@@ -73,19 +78,9 @@ const extraFields = (record: Readonly<Record<string, unknown>>): Readonly<Record
 function errorFields(error: unknown): readonly LogField[] {
   if (!isObject(error) || !('message' in error)) return [['error', error]];
   const { message, type: _type, stack: _stack, cause: _cause, ...properties } = error;
-  const stack = stackOf(error);
-  const details = { ...properties, ...(stack === '' ? {} : { stack }) };
+  const stack = fullStack(error);
+  const details = { ...properties, ...(stack === message ? {} : { stack }) };
   return [['error', message], ...Object.entries(details).map(([key, value]): LogField => [`error.${key}`, value])];
-}
-
-/** Pino's default serializer appends the causes to the stack in this form; `errWithCause` nests them instead. */
-function stackOf(error: Readonly<Record<string, unknown>>): string {
-  const stacks = [typeof error['stack'] === 'string' ? error['stack'] : ''];
-  for (let { cause } = error; cause !== undefined; cause = isObject(cause) ? cause['cause'] : undefined) {
-    const shown = isObject(cause) ? (cause['stack'] ?? cause['message'] ?? cause) : cause;
-    stacks.push(`caused by: ${textValue(shown)}`);
-  }
-  return stacks.join('\n').trim();
 }
 
 /** Pino writes Unix milliseconds, Unix seconds or ISO 8601. */

@@ -1,33 +1,23 @@
-import type { Logger, RecordLevel } from '@steppe/runtime';
+import type { Logger } from '@steppe/runtime';
 import { Writable } from 'node:stream';
 import { inspect } from 'node:util';
+import { isError } from '../format/json-value.js';
+import { textValue } from '../format/text-value.js';
+import { fullStack, withErrorDetails } from '../record/error-details.js';
+import { INSPECT_OPTIONS } from './hub-console.js';
+import { levelNamed } from './level-names.js';
 
-/** The levels of all of winston's level sets. */
-const LEVELS: ReadonlyMap<string, RecordLevel> = new Map(
-  Object.entries({
-    emerg: 'error',
-    alert: 'error',
-    crit: 'error',
-    error: 'error',
-    warning: 'warn',
-    warn: 'warn',
-    notice: 'info',
-    info: 'info',
-    http: 'debug',
-    verbose: 'debug',
-    debug: 'debug',
-    silly: 'trace',
-  } as const),
-);
 /** Keys of every winston record that the hub sets itself. */
 const OWN_KEYS = new Set(['level', 'message', 'timestamp', 'label']);
 /** Winston keeps the original level name here, even if a format changes `level`. */
 const LEVEL = Symbol.for('level');
+/** The arguments after the message. */
+const SPLAT = Symbol.for('splat');
 
 /**
  * A winston transport (`createLogger({ transports: [new WinstonTransport(logger)] })`) that adds the log of an application
- * to the agent's. `label` becomes a logger below `logger`, and all other keys become fields. It has no level of its own;
- * winston's applies.
+ * to the agent's. `label` becomes a logger below `logger`, the stack of an error with its causes `error.stack`, and all other
+ * keys become fields. It has no level of its own; winston's applies.
  */
 export class WinstonTransport extends Writable {
   readonly #logger: Logger;
@@ -51,10 +41,25 @@ export class WinstonTransport extends Writable {
     if (typeof info !== 'object' || info === null) return;
     const record = info as Readonly<Record<string | symbol, unknown>>;
     const name = record[LEVEL] ?? record['level'];
-    const level = (typeof name === 'string' ? LEVELS.get(name) : undefined) ?? 'info';
+    const level = levelNamed(name);
     const { message, label } = record;
     const logger = typeof label === 'string' && label !== '' ? this.#logger.named(label) : this.#logger;
-    const fields = Object.entries(record).filter(([key]) => !OWN_KEYS.has(key));
-    logger[level](typeof message === 'string' ? message : inspect(message), Object.fromEntries(fields));
+    const fields = Object.fromEntries(Object.entries(record).filter(([key]) => !OWN_KEYS.has(key)));
+    if (level === undefined && name !== undefined) fields['level'] = name;
+    const error = findError(record);
+    if (error !== undefined) {
+      delete fields['stack'];
+      if (fields['cause'] === (error as Error).cause) delete fields['cause'];
+      fields['error.stack'] = fullStack(error);
+    }
+    const text =
+      typeof message === 'string' || isError(message) ? textValue(message) : inspect(message, INSPECT_OPTIONS);
+    logger[level ?? 'info'](text, withErrorDetails(fields));
   }
+}
+
+/** Winston passes an error as the record, as its message or as an argument; `format.errors` copies it into the record. */
+function findError(record: Readonly<Record<string | symbol, unknown>>): unknown {
+  const error = [record, record['message'], record[SPLAT]].flat().find(isError);
+  return error ?? (typeof record['stack'] === 'string' ? record : undefined);
 }

@@ -1,5 +1,7 @@
 import type { TextPattern } from '@steppe/values';
+import { NumberLiteral, parseExactJson } from '@steppe/values/internal';
 import type { Clock } from '@steppe/runtime';
+import { encodeJsonValue } from '../format/json-value.js';
 import { textValue } from '../format/text-value.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 
@@ -11,7 +13,7 @@ export interface LogFilterOptions {
   readonly text?: string;
   /** Must match the first 512 characters of that text. */
   readonly pattern?: TextPattern;
-  /** Fields by key and the text of their value before quoting. */
+  /** Fields by key and the text of their value before quoting. A key such as `req.id` also selects a nested field. */
   readonly fields?: readonly (readonly [key: string, text: string])[];
 }
 
@@ -71,9 +73,31 @@ export class LogFilter {
   #hasFields({ record: { fields, implied } }: PublishedRecord): boolean {
     return (this.#options.fields ?? []).every(([key, text]) => {
       if (Object.hasOwn(fields, key)) return textValue(fields[key]) === text;
-      return implied.some(([name, value]) => name === key && textValue(value) === text);
+      if (implied.some(([name, value]) => name === key && textValue(value) === text)) return true;
+      if (!key.includes('.')) return false;
+      return [...implied.filter(([name]) => !Object.hasOwn(fields, name)), ...Object.entries(fields)].some(
+        ([name, value]) => key.startsWith(`${name}.`) && hasMember(asJson(value), key.slice(name.length + 1), text),
+      );
     });
   }
+}
+
+/** Only what a line shows can match: the history keeps no more, and `toJSON` may hide secrets. */
+function asJson(value: unknown): unknown {
+  try {
+    return typeof value === 'object' ? parseExactJson(encodeJsonValue(value)) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The names in a path may contain dots themselves. */
+function hasMember(parent: unknown, path: string, text: string): boolean {
+  if (typeof parent !== 'object' || parent === null || parent instanceof NumberLiteral) return false;
+  return Object.entries(parent).some(([name, value]) => {
+    if (name === path) return (value instanceof NumberLiteral ? value.text : textValue(value)) === text;
+    return path.startsWith(`${name}.`) && hasMember(value, path.slice(name.length + 1), text);
+  });
 }
 
 /** Time and level with the surrounding spaces: `2031-05-06T07:08:09.123+0200 [INFO]  `. */

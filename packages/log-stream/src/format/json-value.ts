@@ -52,11 +52,11 @@ function encodeObject(value: object, ancestors: readonly object[]): string {
   if (shown !== value) return encodeJsonValue(shown, inside);
   if (Array.isArray(value)) return `[${value.map((item) => encodeJsonValue(item, inside)).join(',')}]`;
   if (value instanceof Set) return encodeJsonValue([...value], inside);
-  const members = new Map(
-    value instanceof Map ? [...value].map(([key, member]) => [String(key), member]) : Object.entries(value),
-  );
-  return `{${sortBytewise([...members.keys()])
-    .map((key) => `${quoteJson(key)}:${encodeJsonValue(members.get(key), inside)}`)
+  const members = (
+    value instanceof Map ? Object.fromEntries([...value].map(([key, member]) => [String(key), member])) : value
+  ) as Readonly<Record<string, unknown>>;
+  return `{${sortBytewise(Object.keys(members))
+    .map((key) => `${quoteJson(key)}:${encodeJsonValue(members[key], inside)}`)
     .join(',')}}`;
 }
 

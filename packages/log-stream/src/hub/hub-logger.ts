@@ -1,4 +1,5 @@
 import type { Faults, LogFields, Logger, RecordLevel } from '@steppe/runtime';
+import { withErrorDetails } from '../record/error-details.js';
 import { rankOf } from '../record/log-level.js';
 import type { LogField } from '../record/log-record.js';
 import { sortBytewise } from '../format/json-value.js';
@@ -8,6 +9,7 @@ export interface RecordIntake {
   /** Records below this rank have no reader. */
   readonly lowestRank: number;
   readonly faults?: Faults;
+  readonly errorStacks?: boolean;
   /** Must be called directly by a log method, because its caller is the location of the record. */
   accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields, time?: number): void;
 }
@@ -81,7 +83,8 @@ export class HubLogger implements Logger, RecordSource {
 
   with(fields: LogFields): Logger {
     const merged = new Map(this.implied);
-    for (const key in fields) merged.set(key, fields[key]);
+    const added = this.#hub.errorStacks === true ? withErrorDetails(fields) : fields;
+    for (const key in added) merged.set(key, added[key]);
     const implied = sortBytewise([...merged.keys()]).map((key): LogField => [key, merged.get(key)]);
     return new HubLogger(this.#hub, this.name, implied);
   }

@@ -11,11 +11,13 @@ import {
 } from '@steppe/runtime';
 import { FaultsImpl } from '@steppe/runtime/internal';
 import { jsonFormat } from '../format/json-line.js';
+import { isError } from '../format/json-value.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
 import { LoggerLevels, type LoggerLevel } from '../level/logger-levels.js';
 import { LOG_METRICS } from '../metrics.js';
 import { CallSite } from '../record/call-site.js';
+import { withErrorDetails } from '../record/error-details.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
 import { BufferedSubscription } from './buffered-subscription.js';
 import { FormattedRecord, type LineFormats } from './formatted-record.js';
@@ -46,6 +48,7 @@ interface Subscriber {
 /** The log hub of a process. Thresholds are computed when sinks, readers or levels change, so logging only compares. */
 export class LogHubImpl implements LogHub, RecordIntake {
   readonly faults: Faults = new FaultsImpl();
+  readonly errorStacks: boolean;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
   readonly formats: LineFormats;
@@ -72,6 +75,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
     this.formats = formats ?? { text: textFormat(time), json: jsonFormat(time) };
     this.#sinkStyle = { json: options.json ?? false, location: options.includeLocation ?? false };
     this.#level = options.level;
+    this.errorStacks = options.errorStacks ?? false;
   }
 
   get level(): LogLevel {
@@ -179,6 +183,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
     if (rank < this.#readersRank && rank < sinkRank) return;
     this.#publishing = true;
     try {
+      const given = typeof fields === 'string' ? { message: fields } : fields;
       const record = new FormattedRecord(
         this.#nextSequence,
         {
@@ -188,7 +193,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
           // Callers in JavaScript may pass an error, or put the fields first as with pino.
           message: typeof message === 'string' ? message : textValue(message),
           implied: source.implied,
-          fields: typeof fields === 'string' ? { message: fields } : fields,
+          fields: this.errorStacks ? detailedFields(message, given) : given,
           callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH) : undefined,
         },
         this.formats,
@@ -251,4 +256,13 @@ export class LogHubImpl implements LogHub, RecordIntake {
     ]);
     this.#locationRank = lowest(all.filter((reader) => reader.location));
   }
+}
+
+/** Also finds the errors that callers in JavaScript pass as the message, in it, or in place of the fields. */
+function detailedFields(message: unknown, fields: LogFields): LogFields {
+  const named = fields instanceof Error ? { error: fields } : fields;
+  if (typeof message !== 'object' || message === null) return withErrorDetails(named);
+  const first = isError(message) ? { error: message } : (message as LogFields);
+  const detailed = withErrorDetails(first);
+  return withErrorDetails(detailed === first ? named : { ...detailed, ...named });
 }

@@ -16,6 +16,8 @@ export interface LogHubOptions {
    * expensive.
    */
   readonly includeLocation?: boolean;
+  /** Adds `<key>.stack` and simple properties such as `<key>.code` for each error in a record; default false, as in hclog. */
+  readonly errorStacks?: boolean;
   /** Returns the minutes east of UTC at a given time (Unix milliseconds); default the time zone of the process. */
   readonly zoneOffsetMinutes?: (unixMs: number) => number;
 }
