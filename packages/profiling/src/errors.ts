@@ -8,6 +8,8 @@ export type ProfilingErrorDetail =
   | { readonly code: 'CPU_PROFILE_RUNNING' }
   /** A trace of this process is already running. Message: `execution tracer already enabled`. */
   | { readonly code: 'TRACE_RUNNING' }
+  /** A timed `allocs` profile of this process is already running. */
+  | { readonly code: 'ALLOCS_PROFILE_RUNNING' }
   /** The format is unknown or not available for this profile. Message: `invalid format "<format>": …`. */
   | { readonly code: 'PROFILE_FORMAT_INVALID'; readonly format: string }
   /** The data is not a pprof profile, or the profile cannot be compared with the other one. */

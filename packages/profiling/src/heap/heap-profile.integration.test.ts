@@ -1,5 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { eventually, SimClock } from '@steppe/testing';
 import { Session } from 'node:inspector/promises';
+import { createProfiler } from '../create-profiler.js';
 import { decodeProfile, totalOf } from '../testing/decode-profile.js';
 import { newTestProfiler } from '../testing/test-profiler.js';
 
@@ -75,7 +77,7 @@ describe('heap profile', () => {
     other.disconnect();
   });
 
-  test('requests never stop the sampler, so its history grows', async () => {
+  test('requests without a period never stop the sampler, so its history grows', async () => {
     const { profiler } = await started();
     const map = new Map<number, object>();
     growTheMap(map);
@@ -106,5 +108,56 @@ describe('heap profile', () => {
     const { profiler, close } = newTestProfiler();
     cleanups.push(close);
     expect(decodeProfile((await profiler.lookup('heap')).bytes).comments[0]).toContain('heap sampled since');
+  });
+});
+
+describe('allocs over a period', () => {
+  const ALLOCATED = 1;
+  /** Allocates 40 MB, of which nothing stays. */
+  function makeGarbage(): void {
+    const last: unknown[] = [];
+    for (let i = 0; i < 5_000; i += 1) last[0] = new Array<number>(1_000).fill(i + 0.5);
+  }
+  const bytesOf = (name: string, type: number, { bytes }: { readonly bytes: Uint8Array }): number =>
+    totalOf(decodeProfile(bytes), type, ({ functions }) => functions.includes(name));
+
+  async function capturing(before: () => void = () => undefined) {
+    const clock = new SimClock();
+    const profiler = createProfiler({ clock });
+    cleanups.push(profiler.close);
+    await profiler.lookup('heap');
+    before();
+    const aborting = new AbortController();
+    const capture = profiler.lookup('allocs', { deltaSeconds: 5, signal: aborting.signal });
+    await eventually(() => expect(clock.pending).toBe(1));
+    return { clock, profiler, capture, aborting };
+  }
+
+  test('includes collected objects, which heap shows neither meanwhile nor afterwards', async () => {
+    const map = new Map<number, object>();
+    const { clock, profiler, capture } = await capturing(() => growTheMap(map));
+    makeGarbage();
+    const meanwhile = await profiler.lookup('heap', { gc: 1 });
+    expect(bytesOf('makeGarbage', BYTES, meanwhile)).toBe(0);
+    expect(bytesOf('growTheMap', BYTES, meanwhile)).toBeGreaterThan(map.size);
+    await clock.advance(5_000);
+    expect(bytesOf('makeGarbage', ALLOCATED, await capture)).toBeGreaterThan(15_000_000);
+    makeGarbage();
+    expect(bytesOf('makeGarbage', BYTES, await profiler.lookup('heap'))).toBeLessThan(5_000_000);
+  });
+
+  test('runs one at a time, and an abort returns to sampling live objects', async () => {
+    const { profiler, capture, aborting } = await capturing();
+    await expect(profiler.lookup('allocs', { deltaSeconds: 1 })).rejects.toMatchObject({
+      code: 'ALLOCS_PROFILE_RUNNING',
+    });
+    aborting.abort(new Error('gone'));
+    await expect(capture).rejects.toThrow('gone');
+    const map = new Map<number, object>();
+    growTheMap(map);
+    makeGarbage();
+    const heap = await profiler.lookup('heap');
+    expect(bytesOf('growTheMap', BYTES, heap)).toBeGreaterThan(map.size);
+    expect(bytesOf('makeGarbage', BYTES, heap)).toBeLessThan(5_000_000);
   });
 });

@@ -15,17 +15,19 @@ export interface HeapProfileDeps {
 }
 
 /**
- * Live objects on the heap of the main thread (`heap`, `allocs`). V8's sampler provides no totals of past allocations, so
- * the `alloc_…` values repeat the `inuse_…` ones, and objects are counted in samples.
+ * Live objects on the heap of the main thread (`heap`, `allocs`), whose `alloc_…` values repeat the `inuse_…` ones. Over a
+ * period, `allocs` has all allocations instead. Objects are counted in samples.
  */
 export class HeapProfile implements ProfileContribution {
   readonly name: 'heap' | 'allocs';
+  readonly capture?: ProfileContribution['capture'];
   readonly #deps: HeapProfileDeps;
 
   /** @param name - `allocs` shows allocations first and, as in Go, never triggers a garbage collection */
   constructor(name: 'heap' | 'allocs', deps: HeapProfileDeps) {
     this.name = name;
     this.#deps = deps;
+    if (name === 'allocs') this.capture = (durationMs, request) => this.#captureAllocations(durationMs, request);
   }
 
   async collect({ debug, gc }: ProfileRequest): Promise<StackProfile | string> {
@@ -34,6 +36,16 @@ export class HeapProfile implements ProfileContribution {
     const samples = heapSamples(snapshot.profile, positions);
     const comments = this.#comments(snapshot);
     return debug === 0 ? this.#profile(samples, comments) : textForm(samples, comments);
+  }
+
+  async #captureAllocations(durationMs: number, { debug, signal }: ProfileRequest): Promise<StackProfile | string> {
+    const { sampler, positions, clock } = this.#deps;
+    const timeMs = clock.now();
+    const all = heapSamples(await sampler.captureAllocations(durationMs, signal), positions);
+    // V8 does not tell which of the objects are still in use.
+    const samples = all.map((sample) => ({ ...sample, values: [...sample.values.slice(0, 2), 0, 0] }));
+    const comments = ['all allocations of the period, including collected objects; inuse values are not measured'];
+    return debug === 0 ? { ...this.#profile(samples, comments), timeMs, durationMs } : textForm(samples, comments);
   }
 
   #profile(samples: readonly StackSample[], comments: readonly string[]): StackProfile {
@@ -60,7 +72,7 @@ export class HeapProfile implements ProfileContribution {
       restarted
         ? `heap sampler restarted at ${since} because another inspector client had stopped it: earlier allocations are missing`
         : `heap sampled since ${since}: earlier allocations are missing`,
-      'alloc values equal inuse values; objects count samples; memory outside the V8 heap of the main thread does not appear',
+      'alloc values equal inuse values, unless allocs is taken with seconds; objects count samples; memory outside the V8 heap of the main thread does not appear',
       ...Object.entries(this.#deps.process.memoryUsage()).map(([name, bytes]) => `memory ${name}: ${bytes} bytes`),
     ];
   }

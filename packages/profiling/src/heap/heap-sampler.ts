@@ -1,11 +1,14 @@
 import { errorMessage } from '@steppe/values';
-import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import { sleep, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
 import type { Session } from 'node:inspector/promises';
+import { profilingError } from '../errors.js';
 import { openSession } from '../inspector/inspector-session.js';
 import type { SampledHeap } from './heap-samples.js';
 
 /** Average number of allocated bytes per sample. This is Go's rate, which is cheap enough for continuous sampling. */
 export const HEAP_INTERVAL_BYTES = 524_288;
+
+const WITH_GARBAGE = { includeObjectsCollectedByMajorGC: true, includeObjectsCollectedByMinorGC: true };
 
 export interface HeapSamplerDeps {
   readonly clock: Clock;
@@ -23,8 +26,8 @@ export interface HeapSnapshot {
 
 /**
  * Samples the heap of the main thread. V8 has one sampler per thread, shared by all inspector clients. It is started once
- * with the agent, and no request stops it, because that would erase its history. If another client stops it, the next
- * reading restarts it and reports that.
+ * with the agent, and only a capture of allocations restarts it, because that erases its history. If another client
+ * stops it, the next reading restarts it and reports that.
  */
 export class HeapSampler implements Startable {
   readonly name = 'heap sampler';
@@ -33,6 +36,8 @@ export class HeapSampler implements Startable {
   #opening: Promise<Session> | undefined;
   #sinceMs = 0;
   #restarted = false;
+  /** Stands in for readings during a capture, whose samples include garbage. */
+  #beforeCapture: Promise<HeapSnapshot> | undefined;
 
   constructor(deps: HeapSamplerDeps) {
     this.#deps = deps;
@@ -64,6 +69,36 @@ export class HeapSampler implements Startable {
   async read({ collectGarbage }: { readonly collectGarbage: boolean }): Promise<HeapSnapshot> {
     const session = await this.#ensureSession();
     if (collectGarbage) await session.post('HeapProfiler.collectGarbage');
+    return this.#beforeCapture ?? this.#snapshot(session);
+  }
+
+  /**
+   * Samples all allocations of a period, including objects that are collected. V8 keeps every such sample, so this mode
+   * cannot stay on, and it changes modes only in a restart: afterwards, readings lack earlier allocations.
+   * @throws ALLOCS_PROFILE_RUNNING, PROFILING_UNAVAILABLE, or the reason of the signal
+   */
+  async captureAllocations(durationMs: number, signal: AbortSignal): Promise<SampledHeap> {
+    const opening = this.#ensureSession();
+    const session = await opening;
+    signal.throwIfAborted();
+    if (this.#beforeCapture !== undefined)
+      throw profilingError({ code: 'ALLOCS_PROFILE_RUNNING' }, 'allocation profiling already in use');
+    this.#beforeCapture = this.#snapshot(session);
+    try {
+      await this.#beforeCapture;
+      await this.#restartSampling(session, WITH_GARBAGE);
+      await sleep(this.#deps.clock, durationMs, { signal });
+      return await readSampledHeap(session);
+    } finally {
+      try {
+        if (this.#opening === opening) await this.#restartSampling(session);
+      } finally {
+        this.#beforeCapture = undefined;
+      }
+    }
+  }
+
+  async #snapshot(session: Session): Promise<HeapSnapshot> {
     let profile: SampledHeap;
     try {
       profile = await readSampledHeap(session);
@@ -95,8 +130,15 @@ export class HeapSampler implements Startable {
     }
   }
 
-  async #startSampling(session: Session): Promise<void> {
-    await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_INTERVAL_BYTES });
+  async #restartSampling(session: Session, mode: object = {}): Promise<void> {
+    // Fails if another client has stopped the sampler.
+    await session.post('HeapProfiler.stopSampling').catch(() => undefined);
+    await this.#startSampling(session, mode);
+    this.#restarted = false;
+  }
+
+  async #startSampling(session: Session, mode: object = {}): Promise<void> {
+    await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_INTERVAL_BYTES, ...mode });
     this.#sinceMs = this.#deps.clock.now();
   }
 }

@@ -13,6 +13,7 @@ const STATUSES: ReadonlyMap<string, number> = new Map<ProfilingErrorDetail['code
   ['PROFILE_FORMAT_INVALID', 400],
   ['CPU_PROFILE_RUNNING', 409],
   ['TRACE_RUNNING', 409],
+  ['ALLOCS_PROFILE_RUNNING', 409],
   ['PROFILING_UNAVAILABLE', 503],
 ]);
 
@@ -91,7 +92,8 @@ function indexPage(names: readonly string[], base: string): ProfileResult {
 ${[row('profile', 'CPU'), ...names.map((name) => row(name, name))].join('\n')}
 <li>${link('trace', 'trace')}
 </ul>
-<p>The parameter <code>seconds</code> sets the length of a CPU profile or a trace.</p>
+<p>The parameter <code>seconds</code> sets the length of a CPU profile or a trace. With it, <code>allocs</code>
+also shows objects that were collected.</p>
 `;
   return { bytes: Buffer.from(page), contentKind: 'html' };
 }

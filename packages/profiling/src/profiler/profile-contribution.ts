@@ -17,4 +17,6 @@ export interface ProfileContribution {
    * `debug`. Errors only affect this request.
    */
   collect(request: ProfileRequest): Promise<StackProfile | string>;
+  /** Takes the profile of a period. Without it, that is the difference between two results of `collect`. */
+  readonly capture?: ((durationMs: number, request: ProfileRequest) => Promise<StackProfile | string>) | undefined;
 }

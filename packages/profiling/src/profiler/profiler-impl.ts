@@ -10,7 +10,7 @@ import type { StackProfile } from '../stack/stack-profile.js';
 import type { SourcePositions } from '../stack/source-positions.js';
 import { captureTrace } from '../trace/trace-capture.js';
 import type { ProcessFacts } from './process-facts.js';
-import type { ProfileContribution } from './profile-contribution.js';
+import type { ProfileContribution, ProfileRequest } from './profile-contribution.js';
 import { captureMs } from './profile-integer.js';
 import type { CaptureOptions, CpuCaptureRequest, LookupOptions, ProfileResult, Profiler } from './profiler.js';
 
@@ -112,23 +112,22 @@ export class ProfilerImpl implements Profiler {
     if (debug !== 0 && stackFormat !== 'pprof') {
       throw profilingError({ code: 'PROFILE_FORMAT_INVALID', format }, 'format and debug cannot be combined');
     }
-    const collect = (): Promise<StackProfile | string> => profile.collect({ debug, gc, signal });
-    const collected = deltaSeconds > 0 ? await this.#change(collect, deltaSeconds, signal) : await collect();
+    const request = { debug, gc, signal };
+    const collected = await (deltaSeconds > 0
+      ? this.#change(profile, deltaSeconds, request)
+      : profile.collect(request));
     if (typeof collected === 'string') return { bytes: Buffer.from(collected), contentKind: 'text' };
     const formatted = await formatProfile(collected, stackFormat, name);
     // Nomad: a negative `debug` sets a text content type, although most profiles are then binary.
     return debug === 0 ? formatted : { bytes: formatted.bytes, contentKind: 'text' };
   }
 
-  async #change(
-    collect: () => Promise<StackProfile | string>,
-    seconds: number,
-    signal: AbortSignal,
-  ): Promise<StackProfile | string> {
-    const base = await collect();
+  async #change(source: ProfileContribution, seconds: number, request: ProfileRequest): Promise<StackProfile | string> {
     const durationMs = captureMs(seconds, this.#maxSeconds);
-    await sleep(this.#deps.clock, durationMs, { signal });
-    const profile = await collect();
+    if (source.capture !== undefined) return source.capture(durationMs, request);
+    const base = await source.collect(request);
+    await sleep(this.#deps.clock, durationMs, { signal: request.signal });
+    const profile = await source.collect(request);
     if (typeof base === 'string' || typeof profile === 'string') return profile;
     return { ...profileDifference(base, profile), durationMs };
   }
