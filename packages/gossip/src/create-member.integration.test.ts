@@ -1,5 +1,5 @@
-import { afterEach, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { eventually, RecordingLogger } from '@steppe/testing';
 import { createMember, type CreateMemberOptions } from './create-member.js';
 import type { PoolMember } from './membership/pool-member.js';
 
@@ -50,9 +50,93 @@ test('a join with the wrong key fails and names the address', async () => {
   });
 });
 
+test('the exception of a listener becomes a process warning with its stack, and later listeners run', async () => {
+  const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const member = await start();
+  const later = jest.fn();
+  member.on('greeting', function brokenListener() {
+    throw new Error('oops');
+  });
+  member.on('greeting', later);
+  member.send('greeting');
+  const detail = expect.stringContaining('brokenListener');
+  await eventually(() =>
+    expect(warn.mock.calls).toEqual([['a listener failed: oops', { type: 'GossipWarning', detail }]]),
+  );
+  expect(later).toHaveBeenCalledTimes(1);
+  warn.mockRestore();
+});
+
+test('onError gets the exceptions of every kind of listener', async () => {
+  const errors = new Set<unknown>();
+  const member = await start({ onError: (error) => errors.add((error as Error).message) });
+  const failing = (kind: string) => (): never => {
+    throw new Error(kind);
+  };
+  member.onMemberChange(failing('change'));
+  member.onDroppedEvents(failing('dropped'));
+  await start({ join: [member.address] });
+  for (let i = 0; i < 5_000; i += 1) member.send('burst', `${i}`);
+  await eventually(() => expect(errors).toEqual(new Set(['change', 'dropped'])));
+});
+
+test('a name that is taken fails the join without waiting, and its owner is told', async () => {
+  const errors: unknown[] = [];
+  const owner = await start({ name: 'alder', onError: (error) => errors.push(error) });
+  const other = await start({ join: [owner.address] });
+  for (const seed of [other, owner]) {
+    await expect(start({ name: 'alder', join: [seed.address], waitForSeedMs: 600_000 })).rejects.toMatchObject({
+      detail: { code: 'GOSSIP_NAME_TAKEN', address: owner.address, isAlive: true },
+    });
+  }
+  await eventually(() => expect(errors.at(-1)).toMatchObject({ code: 'GOSSIP_NAME_TAKEN' }));
+});
+
+test('the name of a failed member is taken, and that of one that has left is free', async () => {
+  const seed = await start({ timing: { probeIntervalMs: 100, probeTimeoutMs: 50, gossipToTheDeadMs: 600_000 } });
+  const statusOf = (name: string) => seed.members().find((member) => member.name === name)?.status;
+  const crashed = await start({ name: 'crashed', join: [seed.address] });
+  const spare = await start({ name: 'crashed' });
+  await crashed.stop();
+  await eventually(() => expect(statusOf('crashed')).toBe('failed'));
+  await expect(spare.join([seed.address])).rejects.toMatchObject({
+    detail: { code: 'GOSSIP_NAME_TAKEN', isAlive: false },
+  });
+  const calm = await start();
+  await (await start({ name: 'polite', join: [calm.address] })).leave();
+  await eventually(() => expect(calm.members().map(({ status }) => status)).toContain('left'));
+  expect((await start({ name: 'polite', join: [calm.address] })).members()).toHaveLength(2);
+});
+
+async function stoppedSeed(): Promise<PoolMember> {
+  const seed = await start();
+  await seed.stop();
+  return seed;
+}
+
+test('a member waits for a seed that starts later', async () => {
+  const { address } = await stoppedSeed();
+  const logger = new RecordingLogger();
+  const waiting = start({ join: [address], waitForSeedMs: Number.POSITIVE_INFINITY, logger });
+  await eventually(() => expect(logger.messages('warn')).toContain('waiting for a seed'));
+  await start({ port: Number(address.split(':')[1]) });
+  expect((await waiting).members()).toHaveLength(2);
+});
+
+test('the wait for a seed ends at its limit, or with its signal', async () => {
+  const { address } = await stoppedSeed();
+  await expect(start({ join: [address], waitForSeedMs: 50 })).rejects.toThrow(/no seed answered within 50 ms: .*127/);
+  const aborting = new AbortController();
+  const waiting = start({ join: [address], waitForSeedMs: 600_000, signal: aborting.signal });
+  aborting.abort(new Error('shutting down'));
+  await expect(waiting).rejects.toThrow('shutting down');
+});
+
 test.each<[CreateMemberOptions, string]>([
   [{ encryptKey: '' }, 'encryptKey must be 16, 24 or 32 bytes in base64'],
   [{ encryptKey: 'secret!' }, 'encryptKey must be 16, 24 or 32 bytes in base64'],
+  [{ waitForSeedMs: -1 }, 'waitForSeedMs must be at least 0'],
+  [{ join: ['127.0.0.1:0'], waitForSeedMs: Number.POSITIVE_INFINITY }, 'invalid port 0'],
   [{ name: '' }, 'name must have 1 to 128 bytes'],
   [{ tags: { port: 80 as never } }, 'the tag port must be a string'],
   [{ join: '127.0.0.1' as never }, 'join must be of type array'],

@@ -14,7 +14,9 @@ import { hostname } from 'node:os';
 import { gossipError } from './errors.js';
 import { LocalKeyring } from './keyring/local-keyring.js';
 import { LAN_TIMING, type MemberlistTiming } from './memberlist/options.js';
+import { MemberErrors } from './membership/member-errors.js';
 import { PoolMemberImpl, type PoolMember } from './membership/pool-member.js';
+import { waitForSeed } from './membership/wait-for-seed.js';
 import { Serf } from './serf/serf.js';
 import { NetTransport } from './transport/net-transport.js';
 
@@ -29,6 +31,12 @@ export interface CreateMemberOptions {
   readonly advertiseHost?: string;
   /** Members to join, each as `host` or `host:port`. Default: none, which starts a new pool. */
   readonly join?: readonly string[];
+  /** How long to retry while no member of `join` answers; may be `Infinity`. Default: 0, a single attempt. */
+  readonly waitForSeedMs?: number;
+  /** Cancels the start, which rejects with the signal's reason. Has no effect afterwards. */
+  readonly signal?: AbortSignal;
+  /** Gets the exceptions of listeners, and GOSSIP_NAME_TAKEN outside of a join. Default: a process warning. */
+  readonly onError?: (error: unknown) => void;
   /** The key of the pool: 16, 24 or 32 bytes in base64. Without it, anyone who can reach the port can join. */
   readonly encryptKey?: string | Secret;
   /** At most 512 bytes encoded. */
@@ -52,6 +60,9 @@ const OPTION_KINDS = {
   port: 'number',
   advertiseHost: 'string',
   join: 'array',
+  waitForSeedMs: 'number',
+  signal: 'object',
+  onError: 'function',
   encryptKey: ['string', 'object'],
   tags: 'object',
   timing: 'object',
@@ -63,8 +74,8 @@ const OPTION_KINDS = {
 
 /**
  * Starts a member on real sockets and joins its pool. It keeps the process alive until it leaves or stops.
- * @throws GOSSIP_LISTEN_FAILED, GOSSIP_JOIN_FAILED, GOSSIP_TAGS_TOO_LARGE, KEYRING_KEY_INVALID; RangeError or TypeError
- * for other invalid options. Nothing stays open then.
+ * @throws GOSSIP_LISTEN_FAILED, GOSSIP_JOIN_FAILED, GOSSIP_NAME_TAKEN, GOSSIP_TAGS_TOO_LARGE, KEYRING_KEY_INVALID;
+ * RangeError or TypeError for other invalid options. Nothing stays open then.
  */
 export async function createMember(options: CreateMemberOptions = {}): Promise<PoolMember> {
   checkOptions('createMember', options, OPTION_KINDS);
@@ -75,11 +86,15 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     metrics = noMetrics,
   } = options;
   const { name = randomName(random), host = '127.0.0.1', port = 0, advertiseHost, tags = {}, join = [] } = options;
+  const { waitForSeedMs = 0, signal } = options;
   checkValues(name, tags);
+  if (!(waitForSeedMs >= 0)) throw new RangeError(`waitForSeedMs must be at least 0, got ${waitForSeedMs}`);
+  signal?.throwIfAborted();
   if (advertiseHost === undefined && ['0.0.0.0', '::'].includes(host))
     throw new RangeError(`host ${host} needs advertiseHost`);
   const deps = { clock, random, logger, metrics };
   const timing = { ...LAN_TIMING, ...options.timing };
+  const errors = new MemberErrors(options.onError);
   const serf = new Serf(
     {
       memberlist: { ...timing, name, ...(advertiseHost === undefined ? {} : { advertise: { host: advertiseHost } }) },
@@ -87,14 +102,16 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     },
     {
       ...deps,
+      onError: (error) => errors.report(error),
       transport: new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, deps),
       ...(options.encryptKey === undefined ? {} : { keyring: createKeyring(options.encryptKey) }),
     },
   );
   await serf.start();
-  const member = new PoolMemberImpl(serf, { clock });
+  const member = new PoolMemberImpl(serf, { clock, errors });
   try {
-    if (join.length > 0) await member.join(join);
+    if (join.length > 0) await waitForSeed(member, join, { ...deps, waitMs: waitForSeedMs, signal });
+    signal?.throwIfAborted();
   } catch (error) {
     await member.stop();
     throw error;

@@ -10,6 +10,8 @@ export type GossipErrorDetail =
   | { readonly code: 'GOSSIP_DIAL_FAILED'; readonly address: string }
   /** None of the addresses could be joined. The message lists the causes. */
   | { readonly code: 'GOSSIP_JOIN_FAILED' }
+  /** The pool knows this member's name at another `address`. If that member has failed, the name becomes free later. */
+  | { readonly code: 'GOSSIP_NAME_TAKEN'; readonly member: string; readonly address: string; readonly isAlive: boolean }
   /** A key operation failed on some members. Message: `<n>/<total> nodes reported failure`. */
   | { readonly code: 'KEYRING_OPERATION_FAILED'; readonly failed: number; readonly total: number }
   /** A key is not valid base64. */

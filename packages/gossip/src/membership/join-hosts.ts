@@ -50,7 +50,7 @@ export async function joinHosts(
  * Parses `ip`, `ip:port`, `[ipv6]:port`, a DNS name with an optional port, or any of these after `nodename/`.
  * @returns the reason if the string is not a valid address
  */
-function parseJoinAddress(text: string, defaultPort: number): JoinAddress | string {
+export function parseJoinAddress(text: string, defaultPort: number): JoinAddress | string {
   const slash = text.indexOf('/');
   const address = slash === -1 ? text : text.slice(slash + 1);
   if (slash === 0) return 'empty node name provided';

@@ -5,6 +5,7 @@ import type { Serf } from '../serf/serf.js';
 import type { EventLoss, MemberEvent } from '../serf/serf-event.js';
 import { joinHosts } from './join-hosts.js';
 import { LoopLag } from './loop-lag.js';
+import type { MemberErrors } from './member-errors.js';
 
 /** A running member of a pool. Each `on…` method returns a function that unsubscribes the listener. */
 export interface PoolMember {
@@ -15,7 +16,7 @@ export interface PoolMember {
   readonly serf: Serf;
   /** All known members with any status, including this one. */
   members(): readonly Member[];
-  /** @param hosts - each `host` or `host:port`. @throws GOSSIP_JOIN_FAILED if none answers */
+  /** @param hosts - each `host` or `host:port`. @throws GOSSIP_JOIN_FAILED if none answers, GOSSIP_NAME_TAKEN */
   join(hosts: readonly string[]): Promise<void>;
   /** Replaces the tags. @throws GOSSIP_TAGS_TOO_LARGE, GOSSIP_BROADCAST_TIMEOUT */
   setTags(tags: Readonly<Record<string, string>>): Promise<void>;
@@ -40,9 +41,11 @@ export class PoolMemberImpl implements PoolMember {
   readonly name: string;
   readonly address: string;
   readonly serf: Serf;
+  readonly #errors: MemberErrors;
   #isStopped = false;
 
-  constructor(serf: Serf, { clock }: { readonly clock: Clock }) {
+  constructor(serf: Serf, { clock, errors }: { readonly clock: Clock; readonly errors: MemberErrors }) {
+    this.#errors = errors;
     const { name, address, port } = serf.local();
     this.name = name;
     this.address = joinHostPort(address, port);
@@ -56,8 +59,8 @@ export class PoolMemberImpl implements PoolMember {
     return this.serf.members();
   }
 
-  async join(hosts: readonly string[]): Promise<void> {
-    const { joined, errors } = await joinHosts(this.serf, hosts, {});
+  async join(hosts: readonly string[], options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    const { joined, errors } = await this.#errors.watchJoin(() => joinHosts(this.serf, hosts, options));
     if (joined === 0) throw gossipError({ code: 'GOSSIP_JOIN_FAILED' }, errors.join('; ') || 'no address to join');
   }
 

@@ -5,6 +5,12 @@ import { MemberCoalescing } from './member-coalescing.js';
 import type { MemberEvent, SerfEvent, UserEvent } from './serf-event.js';
 import { UserCoalescing } from './user-coalescing.js';
 
+interface EventHubDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
 export interface EventHubOptions {
   readonly memberCoalescing: CoalesceTiming;
   readonly userCoalescing: CoalesceTiming;
@@ -13,11 +19,13 @@ export interface EventHubOptions {
 /** Delivers events to the application, and coalesces bursts if configured. */
 export class EventHub {
   readonly #logger: Logger;
+  readonly #onError: EventHubDeps['onError'];
   readonly #listeners = new Set<(event: SerfEvent) => void>();
   readonly #members: Coalescer<MemberEvent>;
   readonly #users: Coalescer<UserEvent>;
 
-  constructor(options: EventHubOptions, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(options: EventHubOptions, { clock, logger, onError }: EventHubDeps) {
+    this.#onError = onError;
     this.#logger = logger;
     const emit = (event: SerfEvent): void => this.#tell(event);
     this.#members = new Coalescer(options.memberCoalescing, { strategy: new MemberCoalescing(), clock, emit });
@@ -49,6 +57,7 @@ export class EventHub {
         listener(event);
       } catch (error) {
         this.#logger.error('event listener failed', { event: event.type, error: errorMessage(error) });
+        this.#onError?.(error);
       }
     }
   }

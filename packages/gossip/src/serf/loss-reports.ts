@@ -8,6 +8,7 @@ const INTERVAL_MS = 1_000;
 export interface LossReportsDeps {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 /** Tells listeners about lost events: the first loss at once, later ones in sums. */
@@ -55,6 +56,7 @@ export class LossReports {
         listener(loss);
       } catch (error) {
         this.#deps.logger.error('listener for lost events failed', { error: errorMessage(error) });
+        this.#deps.onError?.(error);
       }
     }
   }

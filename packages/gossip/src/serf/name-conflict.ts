@@ -1,5 +1,6 @@
 import type { Logger } from '@steppe/runtime';
 import { joinHostPort } from '@steppe/values/internal';
+import { gossipError } from '../errors.js';
 import type { GossipNode } from '../memberlist/delegate.js';
 import { hostOf } from '../memberlist/ip-address.js';
 import { decodeConflictResponse } from '../wire/serf-codec.js';
@@ -11,6 +12,8 @@ export interface NameConflictOptions {
   readonly name: string;
   /** Whether the pool votes on who keeps the name. Otherwise, the conflict is only logged. */
   readonly vote: boolean;
+  /** Whether the name of a failed member may move to another address. */
+  readonly reclaimsDead?: boolean;
 }
 
 export interface NameConflictDeps {
@@ -19,6 +22,7 @@ export interface NameConflictDeps {
   readonly local: () => GossipNode;
   /** Called when the vote assigns the name to the other member. */
   readonly onLost: () => void;
+  readonly onError?: ((error: unknown) => void) | undefined;
   readonly logger: Logger;
 }
 
@@ -44,7 +48,24 @@ export class NameConflict {
       return;
     }
     this.#deps.logger.error('another member claims the name of this member', fields);
+    this.#report(other);
     if (this.#options.vote && !this.#voting) void this.#vote();
+  }
+
+  /** A failed member also keeps its name for a while, which the failure detector does not report as a conflict. */
+  checkJoin(nodes: readonly GossipNode[]): void {
+    if (this.#deps.onError === undefined) return;
+    const { name, host, port } = this.#deps.local();
+    const holder = nodes.find((node) => node.name === name && (node.host !== host || node.port !== port));
+    if (holder?.state === 'suspect' || (holder?.state === 'dead' && !this.#options.reclaimsDead)) this.#report(holder);
+  }
+
+  #report({ name, host, port, state }: GossipNode): void {
+    const address = joinHostPort(host, port);
+    const isAlive = state === 'alive';
+    const holder = isAlive ? `the member at ${address}` : `a failed member at ${address}, until the pool forgets it`;
+    const detail = { code: 'GOSSIP_NAME_TAKEN', member: name, address, isAlive } as const;
+    this.#deps.onError?.(gossipError(detail, `the name ${JSON.stringify(name)} is taken by ${holder}`));
   }
 
   async #vote(): Promise<void> {

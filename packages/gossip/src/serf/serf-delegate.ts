@@ -138,7 +138,8 @@ export class SerfDelegate implements MemberlistDelegate {
   }
 
   refuseMerge(nodes: readonly GossipNode[]): string | undefined {
-    const { guard } = this.#deps;
+    const { guard, conflict } = this.#deps;
+    conflict.checkJoin(nodes);
     if (guard === undefined) return undefined;
     for (const node of nodes) {
       const reason = guard(memberOfNode(node));

@@ -42,6 +42,8 @@ export interface SerfDeps {
   readonly codec?: PacketCodec;
   /** Refuses announced nodes, and every push/pull of a join that lists such a node. Default: accepts all. */
   readonly memberGuard?: MemberGuard;
+  /** Gets the exceptions of listeners, and GOSSIP_NAME_TAKEN whenever a peer reveals it. Must not throw. */
+  readonly onError?: (error: unknown) => void;
 }
 
 /** The connected components of one serf agent. */
@@ -94,7 +96,7 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
     { recentIntentMs: timing.recentIntentTimeoutMs, tombstoneMs: timing.recentIntentTimeoutMs },
     shared,
   );
-  const hub = new EventHub(timing, shared);
+  const hub = new EventHub(timing, { ...shared, onError: deps.onError });
   const labelBytes = label === '' ? 0 : LABEL_HEADER_BYTES + Buffer.byteLength(label);
   const broadcasts = new SerfBroadcasts(
     { ...timing, retransmitMult, maxMessageBytes: packetBytes - PACKET_OVERHEAD_BYTES - labelBytes },
@@ -112,8 +114,8 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
       },
     );
 
-  const missedEvents = new LossReports(shared);
-  const droppedEvents = new LossReports(shared);
+  const missedEvents = new LossReports({ ...shared, onError: deps.onError });
+  const droppedEvents = new LossReports({ ...shared, onError: deps.onError });
   const absences = new Absences({ eventClock, onLongAbsence: () => missedEvents.add(0) });
   const countDropped = (outcome: BroadcastOutcome): void => {
     if (outcome === 'dropped') droppedEvents.add(1);
@@ -177,11 +179,16 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
   });
   const pushPull = new PushPullState({ ...shared, table, intents, userEvents, memberClock, eventClock, queryClock });
   const conflict = new NameConflict(
-    { name, vote: options.resolveNameConflicts ?? false },
+    {
+      name,
+      vote: options.resolveNameConflicts ?? false,
+      reclaimsDead: (options.memberlist.deadNodeReclaimMs ?? 0) > 0,
+    },
     {
       ask: (query, payload) => queries.ask(query, payload),
       local: () => memberlist.local,
       onLost: hooks.onNameLost,
+      onError: deps.onError,
       logger,
     },
   );

@@ -1,0 +1,40 @@
+import { errorMessage, isSteppeError } from '@steppe/values';
+import { LRUCache } from '@steppe/values/internal';
+import { inspect } from 'node:util';
+
+/** Brings the errors of a member to its application: as the failure of a join, or else to `onError`. */
+export class MemberErrors {
+  readonly #onError: (error: unknown) => unknown;
+  readonly #joins = new Set<{ conflict?: unknown }>();
+  /** Every push/pull repeats a conflict. */
+  readonly #reported = new LRUCache<string, true>({ max: 64 });
+
+  constructor(onError: (error: unknown) => unknown = warn) {
+    this.#onError = onError;
+  }
+
+  report(error: unknown): void {
+    if (isSteppeError(error, 'GOSSIP_NAME_TAKEN')) {
+      for (const join of this.#joins) join.conflict = error;
+      if (this.#joins.size > 0 || this.#reported.has(error.message)) return;
+      this.#reported.set(error.message, true);
+    }
+    // Outside the protocol's stack, which a failing handler must not interrupt.
+    Promise.resolve(error).then(this.#onError).catch(warn);
+  }
+
+  /** @throws GOSSIP_NAME_TAKEN if that is reported during the join */
+  async watchJoin<T>(run: () => Promise<T>): Promise<T> {
+    const join: { conflict?: unknown } = {};
+    this.#joins.add(join);
+    const result = await run().finally(() => this.#joins.delete(join));
+    if (join.conflict !== undefined) throw join.conflict;
+    return result;
+  }
+}
+
+function warn(error: unknown): void {
+  const type = 'GossipWarning';
+  if (isSteppeError(error, 'GOSSIP_NAME_TAKEN')) process.emitWarning(error.message, { type, code: error.code });
+  else process.emitWarning(`a listener failed: ${errorMessage(error)}`, { type, detail: inspect(error) });
+}
