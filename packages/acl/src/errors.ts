@@ -1,5 +1,5 @@
-import { SteppeError } from '@steppe/values';
-import type { Position } from '@steppe/hcl';
+import { SteppeError } from '@steppe/values/browser/internal';
+import type { Position } from '@steppe/hcl/browser/internal';
 
 /** Error codes of this package. API clients match on the message of each. */
 export type AclErrorDetail =

@@ -3,13 +3,15 @@
  * @packageDocumentation
  */
 export { createAcl } from './standalone/create-acl.js';
-export type { AccessControl, CreateAclOptions } from './standalone/create-acl.js';
+export type { AccessControl } from './standalone/create-acl.js';
+export type { CreateAclOptions, PolicyCompiler } from './standalone/policy-compiler.js';
 export type { AclMiddleware, AclMiddlewareOptions } from './standalone/middleware.js';
 export type { Permissions } from './standalone/permissions.js';
 export type { Policy, ResourceDefinitions } from './standalone/policy.js';
 export type { AclResource, ResourceDefinition } from './language/resource.js';
 
-export { MAX_POLICY_BYTES, parsePolicy } from './language/parse-policy.js';
+export { parsePolicy } from './language/parse-policy.js';
+export { MAX_POLICY_BYTES } from './language/policy-size.js';
 export type { ParsePolicyOptions } from './language/parse-policy.js';
 export type {
   CapabilityRule,

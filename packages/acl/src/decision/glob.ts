@@ -1,4 +1,5 @@
-import { compareBytes } from '@steppe/values';
+import { compareBytes } from '@steppe/values/browser/internal';
+import { byteLength } from '../language/policy-size.js';
 
 /** A label with `*`, which matches any run of characters, including none and slashes. There is no other wildcard. */
 export class Glob {
@@ -18,7 +19,7 @@ export class Glob {
     this.prefix = pieces[0] ?? '';
     this.suffix = pieces.at(-1) ?? '';
     this.middles = pieces.slice(1, -1).filter((piece) => piece !== '');
-    this.literalBytes = Buffer.byteLength(text) - (pieces.length - 1);
+    this.literalBytes = byteLength(text) - (pieces.length - 1);
   }
 
   static isGlob(label: string): boolean {

@@ -1,4 +1,4 @@
-import { LRUCache } from '@steppe/values/internal';
+import { LRUCache } from '@steppe/values/browser/internal';
 import type { LabelledRule } from '../language/policy-rules.js';
 import { Glob } from './glob.js';
 import { GlobIndex } from './glob-index.js';

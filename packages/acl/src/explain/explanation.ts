@@ -1,4 +1,4 @@
-import type { LocatedRule } from './located-rule.js';
+import type { Position } from '@steppe/hcl/browser/internal';
 
 /** A policy with its name and text. */
 export interface NamedPolicy {
@@ -33,7 +33,12 @@ export interface Explanation {
 }
 
 /** The parts of a rule that an explanation cites. */
-export type CitedRule = Pick<LocatedRule, 'policy' | 'at' | 'block' | 'capabilities'>;
+export interface CitedRule {
+  readonly policy: string;
+  readonly at: Position;
+  readonly block: string;
+  readonly capabilities: readonly string[];
+}
 
 /** The rules that apply to a check, and the rules that would allow it. */
 export interface Matter {

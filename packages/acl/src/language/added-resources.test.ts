@@ -8,7 +8,8 @@ import { explain } from '../explain/explain.js';
 import { hashPolicy } from '../objects/content-hash.js';
 import { preparePolicy } from '../objects/policies.js';
 import { checkAddedResources } from './built-in-resources.js';
-import { MAX_POLICY_BYTES, parsePolicy } from './parse-policy.js';
+import { parsePolicy } from './parse-policy.js';
+import { MAX_POLICY_BYTES } from './policy-size.js';
 
 const INVOICE = { name: 'invoice', capabilities: ['view', 'approve'], policies: { read: ['view'] } };
 const view = (name: string) => resourceCheck(INVOICE, name, 'view');

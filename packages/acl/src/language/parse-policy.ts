@@ -5,11 +5,9 @@ import { checkRules } from './check-rules.js';
 import { decodePolicy, type WrittenRules } from './decode-policy.js';
 import { BUILT_IN_KINDS, LABELLED_KINDS, readPolicyDocument, type PolicyDocument } from './policy-document.js';
 import type { PolicyRules } from './policy-rules.js';
+import { MAX_POLICY_BYTES } from './policy-size.js';
 import type { AclResource } from './resource.js';
 import { findProblem } from './resource-rules.js';
-
-/** Maximum length of a policy text, in bytes. Differs from Nomad, which limits only the request. */
-export const MAX_POLICY_BYTES = 1024 * 1024;
 
 export interface ParsePolicyOptions {
   /**

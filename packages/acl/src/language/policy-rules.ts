@@ -1,4 +1,4 @@
-import type { Position } from '@steppe/hcl';
+import type { Position } from '@steppe/hcl/browser/internal';
 
 /** Common to all rules: the position in the text. */
 export interface Rule {

@@ -1,4 +1,4 @@
-import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl/browser/internal';
 import type { LabelledRule } from './policy-rules.js';
 import { capabilityWords, expandCapabilities, policyWords, type AclResource } from './resource.js';
 import { unknownWord } from './unknown-word.js';

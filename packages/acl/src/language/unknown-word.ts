@@ -1,4 +1,4 @@
-import { similarWord } from '@steppe/values';
+import { similarWord } from '@steppe/values/browser/internal';
 
 /** `unknown capability "aprove"; did you mean "approve"?`, or the list of known words if none is similar. */
 export function unknownWord(what: string, word: unknown, known: readonly string[]): string {

@@ -1,8 +1,8 @@
-import type { Hcl1Entry } from '@steppe/hcl';
-import { resourceCheck } from '../decision/checks.js';
+import type { Hcl1Entry } from '@steppe/hcl/browser/internal';
+import { AdditiveTable } from '../decision/additive-table.js';
 import { tableOf, type RuleTable } from '../decision/rule-table.js';
 import { checkInvalid } from '../errors.js';
-import { explainResource, type SourcedRule } from '../explain/explain-resource.js';
+import { explainAdditive, explainResource, type SourcedRule } from '../explain/explain-resource.js';
 import type { Explanation } from '../explain/explanation.js';
 import { checkCapability, checkName, type AclResource } from '../language/resource.js';
 import { resourceRules } from '../language/resource-rules.js';
@@ -35,7 +35,7 @@ interface ParsedPolicy {
 interface Compiled {
   readonly resource: AclResource;
   readonly rules: readonly SourcedRule[];
-  readonly table: RuleTable;
+  readonly table: RuleTable | AdditiveTable;
 }
 
 /** @throws ACL_CHECK_INVALID */
@@ -48,13 +48,18 @@ export function ofResource<T>(byName: ReadonlyMap<string, T>, resource: string):
 export class CompiledPermissions implements Permissions {
   readonly #compiled: ReadonlyMap<string, Compiled>;
 
-  constructor(resources: readonly AclResource[], policies: readonly ParsedPolicy[]) {
+  constructor(
+    resources: readonly AclResource[],
+    policies: readonly ParsedPolicy[],
+    { isAdditive }: { readonly isAdditive: boolean },
+  ) {
     this.#compiled = new Map(
       resources.map((resource) => {
         const rules = policies.flatMap(({ name, entries }) =>
           resourceRules(resource, entries).map((rule) => ({ source: name, rule })),
         );
-        return [resource.name, { resource, rules, table: tableOf(rules.map(({ rule }) => rule)) }];
+        const plain = rules.map(({ rule }) => rule);
+        return [resource.name, { resource, rules, table: isAdditive ? new AdditiveTable(plain) : tableOf(plain) }];
       }),
     );
   }
@@ -67,7 +72,9 @@ export class CompiledPermissions implements Permissions {
   }
 
   explain(kind: string, name: string, capability: string): Explanation {
-    const { resource, rules } = ofResource(this.#compiled, kind);
-    return explainResource(rules, resourceCheck(resource, name, capability));
+    const isAllowed = this.allows(kind, name, capability);
+    const { resource, rules, table } = ofResource(this.#compiled, kind);
+    const ask = { resource, name, capability };
+    return table instanceof AdditiveTable ? explainAdditive(rules, ask, isAllowed) : explainResource(rules, ask);
   }
 }

@@ -1,7 +1,7 @@
-import { errorMessage, isSteppeError, type SteppeError } from '@steppe/values';
-import { parseHcl1, type Hcl1Entry, type Hcl1SyntaxDetail, type Position } from '@steppe/hcl';
+import { errorMessage, isSteppeError, type SteppeError } from '@steppe/values/browser/internal';
+import { parseHcl1, type Hcl1Entry, type Hcl1SyntaxDetail, type Position } from '@steppe/hcl/browser/internal';
 import { policyInvalid } from '../errors.js';
-import { MAX_POLICY_BYTES } from '../language/parse-policy.js';
+import { byteLength, MAX_POLICY_BYTES } from '../language/policy-size.js';
 import type { AclResource, ResourceDefinition } from '../language/resource.js';
 import { findProblem } from '../language/resource-rules.js';
 
@@ -48,8 +48,7 @@ export function readPolicy(
   text: string,
   resources: readonly AclResource[] | undefined,
 ): readonly Hcl1Entry[] {
-  if (Buffer.byteLength(text) > MAX_POLICY_BYTES)
-    throw invalid(name, `the text is longer than ${MAX_POLICY_BYTES} bytes`);
+  if (byteLength(text) > MAX_POLICY_BYTES) throw invalid(name, `the text is longer than ${MAX_POLICY_BYTES} bytes`);
   const entries = entriesOf(name, text);
   const problem = resources && findProblem(resources, entries);
   if (problem !== undefined) throw invalid(name, problem.text, problem.at);

@@ -1,4 +1,4 @@
-import { SteppeError, shortenQuoted } from '@steppe/values';
+import { SteppeError, shortenQuoted } from '@steppe/values/browser/internal';
 
 /** A position in a source text. Both numbers start at 1; columns are characters. */
 export interface Position {

@@ -1,4 +1,4 @@
-import { cleanText, isSteppeError, shorten } from '@steppe/values';
+import { cleanText, isSteppeError, shorten } from '@steppe/values/browser/internal';
 import {
   MAX_DEPTH,
   MAX_SOURCE_LENGTH,

@@ -71,7 +71,7 @@ function decodeBytes(escapes: string): string {
   const bytes = [...escapes.matchAll(/\\(?:x(..)|(...))/g)].map(([, hex, octal = '']) =>
     hex === undefined ? Number.parseInt(octal, 8) : Number.parseInt(hex, 16),
   );
-  return Buffer.from(bytes).toString();
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(Uint8Array.from(bytes));
 }
 
 /** Reads `<<MARK … MARK`. With `<<-`, the indentation of the closing marker is removed from every line. */

@@ -1,0 +1,87 @@
+import { checkOptions, LRUCache } from '@steppe/values/browser/internal';
+import { policyInvalid } from '../errors.js';
+import { checkResource, type AclResource } from '../language/resource.js';
+import { unknownWord } from '../language/unknown-word.js';
+import { CompiledPermissions, type Permissions } from './permissions.js';
+import { policyText, readPolicy, type CapabilityOf, type Policy, type ResourceDefinitions } from './policy.js';
+
+export interface CreateAclOptions {
+  /**
+   * Whether unknown and invalid blocks are errors. Otherwise unknown blocks are ignored and invalid ones deny their label,
+   * which suits policies that several applications share. Default true.
+   */
+  readonly isStrict?: boolean;
+  /**
+   * How the rules that match a name combine. `most-specific`, the default and Nomad's way: one label decides. `additive`: the
+   * grants of all matching rules add up, and any matching deny removes them all.
+   */
+  readonly grants?: 'most-specific' | 'additive';
+}
+
+/** Compiles policies for a set of resources. */
+export interface PolicyCompiler<Resources extends ResourceDefinitions = ResourceDefinitions> {
+  /**
+   * Merges policies; their order never matters. Recently used sets are cached by their content.
+   * @throws ACL_POLICY_INVALID with the policy's name, line and column
+   */
+  compile(policies: readonly Policy<Resources>[]): Permissions<Resources>;
+}
+
+/** Makes it a type error if a shorthand lists a capability that its resource lacks. */
+export type Consistent<Resources extends ResourceDefinitions> = {
+  readonly [Kind in keyof Resources]: {
+    readonly policies?: Readonly<Record<string, readonly CapabilityOf<Resources[Kind]>[]>>;
+  };
+};
+
+/** Maximum number of compiled policy sets in the cache. */
+const COMPILED_SETS = 512;
+const GRANTS: readonly string[] = ['most-specific', 'additive'];
+const DEFINITION_KEYS: readonly string[] = ['capabilities', 'policies'];
+
+/**
+ * Declares kinds of resources and their capabilities, and returns access control for them.
+ * @example createAcl({ invoice: { capabilities: ['view', 'approve'], policies: { read: ['view'] } } })
+ * @throws a `TypeError` for an invalid definition
+ */
+export function createPolicyCompiler<const Resources extends ResourceDefinitions>(
+  definitions: Resources & NoInfer<Consistent<Resources>>,
+  options: CreateAclOptions = {},
+): PolicyCompiler<Resources> {
+  checkOptions('createAcl', options, { isStrict: 'boolean', grants: 'string' });
+  const { isStrict = true, grants = 'most-specific' } = options;
+  if (!GRANTS.includes(grants)) throw new TypeError(`createAcl: grants: ${unknownWord('value', grants, GRANTS)}`);
+  const resources = resourcesOf(definitions);
+  const cache = new LRUCache<string, CompiledPermissions>({ max: COMPILED_SETS });
+
+  function compile(policies: unknown): CompiledPermissions {
+    if (!Array.isArray(policies)) throw policyInvalid('expected a list of policies');
+    const texts = Array.from(policies, policyText);
+    const key = JSON.stringify(texts);
+    const permissions =
+      cache.get(key) ??
+      new CompiledPermissions(
+        resources,
+        texts.map(([name, text]) => ({ name, entries: readPolicy(name, text, isStrict ? resources : undefined) })),
+        { isAdditive: grants === 'additive' },
+      );
+    cache.set(key, permissions);
+    return permissions;
+  }
+
+  return { compile };
+}
+
+/** Validates and copies the definitions, so that later changes cannot disagree with the cache. */
+export function resourcesOf(definitions: ResourceDefinitions): readonly AclResource[] {
+  const resources = Object.entries(Object(definitions) as ResourceDefinitions).map(([name, definition]) => {
+    const resource = { ...definition, name };
+    checkResource(resource);
+    const unknown = Object.keys(definition).find((key) => !DEFINITION_KEYS.includes(key));
+    if (unknown !== undefined)
+      throw new TypeError(`invalid ACL resource "${name}": ${unknownWord('key', unknown, DEFINITION_KEYS)}`);
+    return structuredClone(resource);
+  });
+  if (resources.length === 0) throw new TypeError('createAcl needs at least one resource');
+  return resources;
+}
