@@ -28,7 +28,8 @@ test('@steppe/acl/browser bundles for browsers, and runs without the globals of 
     minify: true,
     platform: 'browser',
     write: false,
-  }).finally(stopEsbuild);
+  });
+  await stopEsbuild();
   const code = outputFiles[0]?.text ?? '';
   const reported: unknown[] = [];
   const report = (...values: unknown[]): number => reported.push(values);

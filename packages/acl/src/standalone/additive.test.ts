@@ -48,10 +48,9 @@ test('every set of three rules follows the definition', () => {
       set.map(({ label, word }) => ({ name: 'p', rules: { doc: { [label]: { capabilities: [word] } } } })),
     );
     return ['ab', 'a', 'b', 'axb', 'x'].some((name) => {
-      const words = set
-        .filter(({ label }) => new RegExp(`^${label.replace('*', '.*')}$`).test(name))
-        .map(({ word }) => word);
-      return permissions.allows('doc', name, 'edit') !== (words.includes('edit') && !words.includes('deny'));
+      const matching = set.filter(({ label }) => new RegExp(`^${label.replace('*', '.*')}$`).test(name));
+      const words = new Set(matching.map(({ word }) => word));
+      return permissions.allows('doc', name, 'edit') !== (words.has('edit') && !words.has('deny'));
     });
   });
   expect(wrong).toEqual([]);

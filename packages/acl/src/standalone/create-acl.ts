@@ -34,14 +34,14 @@ export function createAcl<const Resources extends ResourceDefinitions>(
   definitions: Resources & NoInfer<Consistent<Resources>>,
   options: CreateAclOptions = {},
 ): AccessControl<Resources> {
-  const { compile } = createPolicyCompiler<Resources>(definitions, options);
+  const compiler = createPolicyCompiler<Resources>(definitions, options);
   const byName = new Map(resourcesOf(definitions).map((resource) => [resource.name, resource]));
   return {
-    compile,
+    ...compiler,
     middleware(resource, capability, options) {
       checkCapability(ofResource(byName, resource), capability);
       const allows = (policies: unknown, name: string): boolean =>
-        (policies instanceof CompiledPermissions ? policies : compile(policies as Policy<Resources>[])).allows(
+        (policies instanceof CompiledPermissions ? policies : compiler.compile(policies as Policy<Resources>[])).allows(
           resource,
           name,
           capability,

@@ -19,8 +19,17 @@ export class MemberErrors {
       if (this.#joins.size > 0 || this.#reported.has(error.message)) return;
       this.#reported.set(error.message, true);
     }
-    // Outside the protocol's stack, which a failing handler must not interrupt.
-    Promise.resolve(error).then(this.#onError).catch(warn);
+    void this.#deliver(error);
+  }
+
+  async #deliver(error: unknown): Promise<void> {
+    // The handler may stop the member, so it must not run in the middle of a merge.
+    await Promise.resolve();
+    try {
+      await this.#onError(error);
+    } catch (thrown) {
+      warn(thrown);
+    }
   }
 
   /** @throws GOSSIP_NAME_TAKEN if that is reported during the join */

@@ -115,8 +115,9 @@ describe('allocs over a period', () => {
   const ALLOCATED = 1;
   /** Allocates 40 MB, of which nothing stays. */
   function makeGarbage(): void {
+    const numbers = Array.from({ length: 1_000 }, (_, i) => i + 0.5);
     const last: unknown[] = [];
-    for (let i = 0; i < 5_000; i += 1) last[0] = new Array<number>(1_000).fill(i + 0.5);
+    for (let i = 0; i < 5_000; i += 1) last[0] = numbers.slice();
   }
   const bytesOf = (name: string, type: number, { bytes }: { readonly bytes: Uint8Array }): number =>
     totalOf(decodeProfile(bytes), type, ({ functions }) => functions.includes(name));
@@ -124,7 +125,7 @@ describe('allocs over a period', () => {
   async function capturing(before: () => void = () => undefined) {
     const clock = new SimClock();
     const profiler = createProfiler({ clock });
-    cleanups.push(profiler.close);
+    cleanups.push(() => profiler.close());
     await profiler.lookup('heap');
     before();
     const aborting = new AbortController();
