@@ -22,11 +22,11 @@ export class MemberErrors {
     void this.#deliver(error);
   }
 
-  async #deliver(error: unknown): Promise<void> {
+  async #deliver(failure: unknown): Promise<void> {
     // The handler may stop the member, so it must not run in the middle of a merge.
     await Promise.resolve();
     try {
-      await this.#onError(error);
+      await this.#onError(failure);
     } catch (thrown) {
       warn(thrown);
     }

@@ -37,7 +37,7 @@ export function encodeStoredRecord(sequence: number, record: LogRecord): string 
     record.name,
     record.message,
     record.implied.map(storedField),
-    Object.entries(record.fields).map(storedField),
+    Object.keys(record.fields).map((key) => storedField([key, record.fields[key]])),
     position === undefined ? null : [position.file, position.line],
   ])}\n`;
 }
