@@ -9,6 +9,7 @@ import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import { commonModule } from './common-module.js';
 import { hostModule, httpListenerModule } from './host-module.js';
+import { createOtlpModule } from './otlp-module.js';
 import { createStatsdModule } from './statsd-module.js';
 
 /** The modules that every agent loads first, whatever its roles. */
@@ -28,6 +29,7 @@ export function baseModules(options: {
     rpcClientModule,
     commonModule,
     createStatsdModule(options.config),
+    createOtlpModule(options.config),
     httpListenerModule(options.httpListener),
   ];
 }

@@ -89,6 +89,8 @@ export interface DiskAllocDirsOptions {
   readonly above?: readonly string[];
   /** Without it, secrets are stored on disk. */
   readonly secrets?: SecretsMounts;
+  /** Awaited before the directory of an allocation is removed. Must not reject. */
+  readonly beforeRemoval?: (allocId: string) => Promise<void> | undefined;
 }
 
 /**
@@ -100,12 +102,14 @@ export class DiskAllocDirs implements AllocDirs {
   readonly #parents: AllocParents;
   readonly #above: readonly string[];
   readonly #secrets: SecretsMounts | undefined;
+  readonly #beforeRemoval: DiskAllocDirsOptions['beforeRemoval'];
 
-  constructor(directory: string | AllocParents, { above = [], secrets }: DiskAllocDirsOptions = {}) {
+  constructor(directory: string | AllocParents, { above = [], secrets, beforeRemoval }: DiskAllocDirsOptions = {}) {
     this.#parents = typeof directory === 'string' ? new AllocParents(directory) : directory;
     this.disks = new EphemeralDisks((allocId) => this.#parents.of(allocId));
     this.#above = above;
     this.#secrets = secrets;
+    this.#beforeRemoval = beforeRemoval;
   }
 
   get canMount(): boolean {
@@ -226,7 +230,7 @@ export class DiskAllocDirs implements AllocDirs {
   async #remove(allocId: string): Promise<void> {
     const root = this.root(allocId);
     const records = this.#records(allocId);
-    await Promise.all([this.discardSecrets(allocId), this.#secrets?.flush()]);
+    await Promise.all([this.#beforeRemoval?.(allocId), this.discardSecrets(allocId), this.#secrets?.flush()]);
     for (const task of directoriesIn(records)) await new PinnedMounts(join(root, task)).release();
     for (const path of [root, records]) await removePath(path);
     this.#parents.forget(allocId);

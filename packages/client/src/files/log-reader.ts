@@ -1,6 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { FilePosition } from '../drivers/supervisor/rotating-file.js';
 import { eventFrame, isOver, readFileFrames, waitForMore, type FileFrame } from './file-frames.js';
 
 export interface LogQuery {
@@ -13,6 +14,11 @@ export interface LogQuery {
    * `end` is the beginning of the newest file, so that a reader who follows the log sees its latest lines first.
    */
   readonly origin?: 'start' | 'end';
+  /**
+   * Resumes at a position that stays valid across rotations, in place of `offset` and `origin`. If its file is gone,
+   * reading begins with the next one. Entries that are not regular files are skipped, as the writer skips them.
+   */
+  readonly from?: FilePosition;
   /** Whether to wait for more at the end; default false. */
   readonly follow?: boolean;
 }
@@ -49,7 +55,7 @@ export class LogReader {
         if (!follow || !(await waitForMore(this.#clock, signal))) return;
         continue;
       }
-      const file = await this.#openIfExists(prefix + next);
+      const file = await this.#openIfExists(prefix + next, { skipsRefused: query.from !== undefined });
       if (file !== undefined) {
         const from = next === number ? position : 0;
         if (yield* this.#readFile(file, { prefix, number: next, position: from, follow, signal })) return;
@@ -96,9 +102,14 @@ export class LogReader {
   /** Finds the file and position where the query starts. */
   async #begin(
     prefix: string,
-    { offset = 0, origin = 'start' }: LogQuery,
+    { offset = 0, origin = 'start', from }: LogQuery,
   ): Promise<{ readonly number: number; readonly position: number }> {
     const numbers = await this.#listNumbers(prefix);
+    if (from !== undefined) {
+      // The numbers begin again after a task has deleted its logs.
+      const isReset = from.number > (numbers.at(-1) ?? from.number);
+      return isReset ? { number: 0, position: 0 } : { number: from.number, position: from.size };
+    }
     if (origin === 'end' && offset === 0) return { number: numbers.at(-1) ?? 0, position: 0 };
     const sizes: number[] = [];
     // One at a time, because a task can create more files than the agent may open.
@@ -124,12 +135,13 @@ export class LogReader {
     }
   }
 
-  async #openIfExists(name: string): Promise<FileHandle | undefined> {
+  async #openIfExists(name: string, { skipsRefused = false } = {}): Promise<FileHandle | undefined> {
     try {
       return await this.#directory.open(name);
     } catch (error) {
-      // Deleted by log rotation since the directory was read.
-      if ((error as { readonly code?: string }).code === 'CLIENT_FILE_NOT_FOUND') return undefined;
+      const { code } = error as { readonly code?: string };
+      // Log rotation may have deleted it since the directory was read.
+      if (code === 'CLIENT_FILE_NOT_FOUND' || (skipsRefused && code === 'CLIENT_FILE_REFUSED')) return undefined;
       throw error;
     }
   }
@@ -140,9 +152,13 @@ export class LogReader {
   }
 
   async #listNumbers(prefix: string): Promise<readonly number[]> {
-    return (await this.#directory.names())
-      .filter((name) => name.startsWith(prefix) && /^\d{1,9}$/.test(name.slice(prefix.length)))
-      .map((name) => Number(name.slice(prefix.length)))
-      .toSorted((a, b) => a - b);
+    return logNumbers(await this.#directory.names(), prefix);
   }
 }
+
+/** The numbers of the files `<prefix><n>` among the names, ascending. */
+export const logNumbers = (names: readonly string[], prefix: string): readonly number[] =>
+  names
+    .filter((name) => name.startsWith(prefix) && /^\d{1,9}$/.test(name.slice(prefix.length)))
+    .map((name) => Number(name.slice(prefix.length)))
+    .toSorted((a, b) => a - b);

@@ -3,12 +3,15 @@
  * @packageDocumentation
  */
 export { isPrivateDirReserved, reservePrivateDir } from '../alloc-fs/private-dir.js';
-export { PRIVATE_DIR } from '../alloc-fs/records.js';
+export { ifPresent } from '../alloc-fs/directory.js';
+export { PRIVATE_DIR, privateDirectory, SHARED_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
 export { ServerFinder } from '../di/server-finder.js';
 export { nodeDriverOptions } from '../drivers/node/node-options.js';
+export { logNumbers } from '../files/log-reader.js';
 export { RegionGuard } from '../region/region-guard.js';
 export { noRegionStore } from '../region/region-record.js';
+export { NodeStorage } from '../runtime/node-storage.js';
 export type { NodeSessionDeps } from '../runtime/node-session.js';
 export { NodeSession } from '../runtime/node-session.js';
 export { createServerParts } from '../runtime/parts/server-parts.js';

@@ -14,6 +14,13 @@ export interface NodeStorageDeps {
   readonly logger: Logger;
 }
 
+/** Reads the directories of allocations in the background, and must know when they go away. Its methods never reject. */
+interface DirectoryReader {
+  beforeRemoval(allocId: string): Promise<void>;
+  /** Called when a transient node stops, after its tasks have ended. */
+  close(): Promise<void>;
+}
+
 /** Decides where a node stores its state, allocations and volumes. */
 export class NodeStorage {
   /** Whether the agent kills its tasks and removes its data when it stops. */
@@ -22,6 +29,7 @@ export class NodeStorage {
   readonly allocRoot: string;
   readonly volumesRoot: string;
   readonly directories: DiskAllocDirs;
+  reader: DirectoryReader | undefined;
   readonly #options: ClientRuntimeOptions;
   readonly #secrets: SecretsMounts;
 
@@ -36,7 +44,11 @@ export class NodeStorage {
     const isEnabled = lists['alloc_dir.mounts'] !== 'false';
     this.#secrets = new SecretsMounts({ allocations: this.allocRoot, isEnabled }, deps);
     const above = [dataFolder, stateFolder].filter((path) => path !== undefined);
-    this.directories = new DiskAllocDirs(parents, { above, secrets: this.#secrets });
+    this.directories = new DiskAllocDirs(parents, {
+      above,
+      secrets: this.#secrets,
+      beforeRemoval: (allocId) => this.reader?.beforeRemoval(allocId),
+    });
   }
 
   /** Path of an entry in the state directory; `undefined` if the node is transient. */
@@ -49,6 +61,7 @@ export class NodeStorage {
   async close(): Promise<void> {
     await this.#secrets.flush();
     if (!this.isTransient) return;
+    await this.reader?.close();
     if (this.#options.allocFolder === undefined) await this.directories.removeAll();
     if (this.#options.volumesFolder === undefined) await rm(this.volumesRoot, { recursive: true, force: true });
   }

@@ -17,3 +17,5 @@ export { DEFAULT_MAX_LOGINS } from '../schema/agent-schema.js';
 export { ConfigEditor } from '../load/config-editor.js';
 export { completeVault } from '../flags/integration-variables.js';
 export { vaultTlsWarnings } from '../validate/unused-tls.js';
+export { otlpSettings } from '../schema/otlp-settings.js';
+export type { OtlpSettings } from '../schema/otlp-settings.js';

@@ -6,6 +6,7 @@ import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
 import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-defaults.js';
 import { DISK_PRESSURE_SETTINGS } from './disk-pressure-settings.js';
+import { OTLP_SETTINGS } from './otlp-settings.js';
 import { ROLLING_RESTART_SETTINGS } from './rolling-restart-settings.js';
 import { TEMPLATE_SETTINGS } from './template-settings.js';
 import { VAULT_KEYLESS, VAULT_SETTINGS } from './vault-settings.js';
@@ -473,6 +474,8 @@ export const AGENT_SCHEMA = {
   service_discovery: block(SERVICE_DISCOVERY_SETTINGS, { wire: false, isOptional: true }),
   /** Steppe only: a DNS server for services. */
   dns: block(DNS_SETTINGS, { wire: false, isOptional: true }),
+  /** Steppe only: sends the logs of tasks and of the agent to an OpenTelemetry receiver. */
+  otlp: block(OTLP_SETTINGS, { wire: false, isOptional: true }),
   /** Steppe only: limits on the overhead of profiling. */
   profiling: block(
     {
@@ -495,12 +498,16 @@ type Settings = ConfigOf<typeof AGENT_SCHEMA>;
 type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>;
 
 /** The complete configuration of an agent with every default filled in. */
-export type AgentConfig = Omit<Settings, 'extension' | 'serviceDiscovery' | 'dns' | 'acl' | 'client' | 'telemetry'> & {
+export type AgentConfig = Omit<
+  Settings,
+  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'client' | 'telemetry'
+> & {
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
   readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
   readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
   readonly serviceDiscovery?: Settings['serviceDiscovery'];
   readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit'>;
+  readonly otlp?: Partial<Settings['otlp']>;
   /** The `extension` blocks, in the order in which they are loaded. */
   readonly extension?: Settings['extension'];
   /** Set by `-dev`: both roles on loopback, without persistence. */

@@ -12,6 +12,7 @@ import { clientKeyProblem, clientKeyWarning } from './client-key.js';
 import { dnsProblem, dnsWarnings } from './dns-block.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
+import { otlpProblem, otlpWarnings } from './otlp-block.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 import { unusedTlsWarnings } from './unused-tls.js';
@@ -119,6 +120,7 @@ const RULES: readonly Rule[] = [
   },
   statsdProblem,
   dnsProblem,
+  otlpProblem,
   ({ tls }) => {
     const unknown = unknownCipher(tls.tlsCipherSuites);
     return unknown === undefined
@@ -162,7 +164,12 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
   warnings.push(...issuingWarnings(config), ...vaultConnectionWarnings(config), ...vaultIdentityWarnings(config));
-  warnings.push(...statsdWarnings(config), ...dnsWarnings(config), ...unusedTlsWarnings(config));
+  warnings.push(
+    ...statsdWarnings(config),
+    ...dnsWarnings(config),
+    ...otlpWarnings(config),
+    ...unusedTlsWarnings(config),
+  );
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

@@ -2,6 +2,7 @@ export type { ExtensionSource } from '../definition/extension.js';
 export { extensionError } from '../loading/extension-error.js';
 export { ForwardingLogger } from '../loading/forwarding-logger.js';
 export { loadExtensions } from '../loading/load-extensions.js';
+export { failureText } from '../calls/failure-text.js';
 export { describeFailure, withoutSecrets } from '../calls/without-secrets.js';
 export { isolatedPlacementRules } from '../di/isolated-placement-rules.js';
 export { resolveModule } from '../loading/resolve-module.js';

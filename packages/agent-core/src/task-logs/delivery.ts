@@ -1,0 +1,169 @@
+import type { TaskLogGap, TaskLogSink } from '@steppe/extension';
+import { failureText } from '@steppe/extension/internal';
+import { TimeSlicer, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
+import { raceDeadline, retry, WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import type { AllocationOutput } from './allocation-output.js';
+import { CHUNK_BYTES } from './log-chunk.js';
+import { TASK_LOG_METRICS } from './metrics.js';
+import type { OutputStream, StreamRead } from './output-stream.js';
+
+export interface DeliveryDeps {
+  readonly allocations: ReadonlyMap<string, AllocationOutput>;
+  /** Called after each batch. @param hasMoved - whether a cursor has moved */
+  readonly onCommit: (hasMoved: boolean) => Promise<void>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+const RETRY = { baseMs: 1_000, maxMs: 30_000 };
+const POLL_MS = 1_000;
+const MAX_LINES = 4_096;
+/** Further gaps are only logged and counted. */
+const MAX_WAITING_GAPS = 1_024;
+
+/** Delivers the output of all tasks to one sink. It reads the log files, so it has no queue, and holds only one batch. */
+export class Delivery {
+  readonly #sink: TaskLogSink;
+  readonly #deps: DeliveryDeps;
+  readonly #labels: { readonly sink: string };
+  readonly #pause: WakeableSleep;
+  readonly #ending = new AbortController();
+  readonly #gaps: TaskLogGap[] = [];
+  /** Index of the stream that the next batch begins with, so that a busy one cannot starve the others. */
+  #turn = 0;
+  #running: Promise<void> | undefined;
+  #isFinishing = false;
+  #isFailing = false;
+
+  constructor(sink: TaskLogSink, deps: DeliveryDeps) {
+    this.#sink = sink;
+    this.#deps = deps;
+    this.#labels = { sink: sink.name };
+    this.#pause = new WakeableSleep(deps);
+  }
+
+  start(): void {
+    // Every failure is retried, so this only rejects with the end of the delivery.
+    this.#running = this.#run().catch(() => undefined);
+  }
+
+  /** Delivers what has been written so far, and then ends. Gives up when the sink fails. */
+  async finish(): Promise<void> {
+    this.#isFinishing = true;
+    this.#pause.wake();
+    await (this.#isFailing ? this.abort() : this.#running);
+  }
+
+  /** Aborts the call in progress, and makes no further one. */
+  async abort(): Promise<void> {
+    this.#ending.abort(new Error('the agent is stopping'));
+    this.#pause.wake();
+    await this.#running;
+  }
+
+  /** Logs and counts a loss now, and tells the sink before its next lines. */
+  reportGap({ source }: OutputStream, reason: TaskLogGap['reason'], bytes: number): void {
+    if (bytes === 0) return;
+    const { logger, metrics } = this.#deps;
+    const { allocId, task, stream } = source;
+    logger.warn('task log sink has missed output', { ...this.#labels, alloc_id: allocId, task, stream, reason, bytes });
+    metrics.incrCounter(TASK_LOG_METRICS.lostBytes, bytes, { ...this.#labels, reason });
+    if (this.#gaps.length < MAX_WAITING_GAPS) this.#gaps.push({ ...source, reason, bytes });
+  }
+
+  async #run(): Promise<void> {
+    const slices = new TimeSlicer(this.#deps.clock);
+    while (!this.#ending.signal.aborted) {
+      const isLast = this.#isFinishing;
+      const { reads, hasMore } = await this.#readBatch(slices);
+      await this.#deliver(reads);
+      if (hasMore) continue;
+      if (isLast) return;
+      await this.#pause.wait(POLL_MS);
+    }
+  }
+
+  async #readBatch(slices: TimeSlicer): Promise<{ readonly reads: readonly StreamRead[]; readonly hasMore: boolean }> {
+    const { signal } = this.#ending;
+    const all = [...this.#deps.allocations.values()].flatMap((owner) =>
+      owner.streams.map((stream) => ({ owner, stream })),
+    );
+    const first = this.#turn;
+    const reads: StreamRead[] = [];
+    let [lines, bytes] = [0, 0];
+    for (const [i, { owner, stream }] of [...all.slice(first), ...all.slice(0, first)].entries()) {
+      if (slices.isOver) await slices.next({ signal });
+      const read = await this.#read(owner, stream, MAX_LINES - lines);
+      if (read === undefined) continue;
+      reads.push(read);
+      lines += read.lines.length;
+      bytes += read.bytes;
+      if (lines < MAX_LINES && bytes < CHUNK_BYTES) continue;
+      this.#turn = (Math.min(first, all.length) + i + 1) % all.length;
+      return { reads, hasMore: true };
+    }
+    return { reads, hasMore: reads.some(({ hasMore }) => hasMore) };
+  }
+
+  /** A stream that cannot be read is tried again with the next batch, and does not hold up the others. */
+  async #read(owner: AllocationOutput, stream: OutputStream, maxLines: number): Promise<StreamRead | undefined> {
+    const { allocations, logger } = this.#deps;
+    const { sink } = this.#labels;
+    try {
+      if (!stream.isDue(sink)) return undefined;
+      const read = await owner.queue.run(async () =>
+        allocations.get(owner.id) === owner ? stream.read(sink, maxLines) : undefined,
+      );
+      this.reportGap(stream, 'rotation', read?.lostBytes ?? 0);
+      return read;
+    } catch (error) {
+      const fields = { alloc_id: owner.id, task: stream.source.task, error: errorMessage(error) };
+      logger.warn('failed to read task output for a sink', { ...this.#labels, ...fields });
+      return undefined;
+    }
+  }
+
+  async #deliver(reads: readonly StreamRead[]): Promise<void> {
+    const { metrics, onCommit } = this.#deps;
+    const sink = this.#sink;
+    for (const gap of this.#gaps.splice(0)) await this.#call((options) => sink.handleGap?.({ ...gap }, options));
+    const lines = reads.flatMap((read) => read.lines);
+    if (lines.length > 0) {
+      // Each call gets its own copy, because a failed one may have changed it.
+      await this.#call((options) =>
+        sink.write(
+          lines.map((line) => ({ ...line })),
+          options,
+        ),
+      );
+      metrics.incrCounter(TASK_LOG_METRICS.delivered, lines.length, this.#labels);
+    }
+    for (const read of reads) read.commit();
+    if (reads.length > 0) await onCommit(lines.length > 0);
+  }
+
+  /** Repeats a call with backoff until it succeeds. Rejects only when the delivery ends. */
+  async #call(call: (options: { readonly signal: AbortSignal }) => void | Promise<void>): Promise<void> {
+    const { clock, random, logger, metrics } = this.#deps;
+    const { name, timeoutMs = DEFAULT_TIMEOUT_MS } = this.#sink;
+    const { signal } = this.#ending;
+    const onRetry = (error: unknown, { failures }: { readonly failures: number }): void => {
+      this.#isFailing = true;
+      logger.faults?.set(this, `task output cannot be delivered to the sink ${name}`);
+      logger.warn('task log sink failed', { ...this.#labels, attempt: failures, error: failureText(error) });
+      metrics.incrCounter(TASK_LOG_METRICS.failures, 1, this.#labels);
+    };
+    try {
+      await retry({ clock, random, signal, backoff: RETRY, onRetry, isRetryable: () => !this.#isFinishing }, () =>
+        raceDeadline({ clock, timeoutMs, signals: [signal] }, (deadline) => call({ signal: deadline })),
+      );
+    } finally {
+      this.#isFailing = false;
+      logger.faults?.set(this, undefined);
+    }
+  }
+}

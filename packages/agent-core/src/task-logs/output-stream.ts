@@ -1,0 +1,187 @@
+import type { FilePosition, TaskHookContext } from '@steppe/client';
+import type { TaskLogLine, TaskLogSource } from '@steppe/extension';
+import type { Clock } from '@steppe/runtime';
+import type { StoredStream } from './cursor-file.js';
+import { comparePositions, positionAt, splitLines, type LogChunk } from './log-chunk.js';
+import { LogFiles } from './log-files.js';
+
+/** The progress of one sink. */
+interface Cursor {
+  /** The first byte that it has not got; `undefined` for the oldest that is left. */
+  position: FilePosition | undefined;
+  /** The last read, if it reached the end of the log. */
+  atEnd?: { readonly number: number; readonly version: string; readonly flushAtMs: number } | undefined;
+  /** Whether it has got all of a retained log. */
+  isDone?: boolean;
+}
+
+export interface StreamRead {
+  readonly lines: readonly TaskLogLine[];
+  readonly bytes: number;
+  /** Bytes before these lines that rotation has deleted. */
+  readonly lostBytes: number;
+  readonly hasMore: boolean;
+  /** Moves the cursor past the lines. */
+  readonly commit: () => void;
+}
+
+export const START: FilePosition = { number: 0, size: 0 };
+/** How long an unfinished line waits for its end. */
+const FLUSH_MS = 5_000;
+/** Bounds what a task that keeps restarting adds while a sink is down. */
+const MAX_BREAKS = 64;
+const MIB = 1_048_576;
+
+/** The stdout or stderr of a task, and how far each sink has got in it. */
+export class OutputStream {
+  readonly source: TaskLogSource;
+  /** `undefined` until the client has restored the allocation, and after it has removed it. */
+  task: Pick<TaskHookContext, 'state' | 'task'> | undefined;
+  readonly #clock: Clock;
+  readonly #cursors: ReadonlyMap<string, Cursor>;
+  #files: LogFiles;
+  #isRetained = false;
+  #fileBytes: number;
+  #breaks: readonly FilePosition[];
+
+  /** @param stored - has a cursor for each sink */
+  constructor(source: TaskLogSource, root: string, stored: StoredStream, clock: Clock) {
+    this.source = source;
+    this.#clock = clock;
+    this.#files = new LogFiles(root, source);
+    this.#fileBytes = stored.fileBytes;
+    this.#breaks = stored.breaks;
+    this.#cursors = new Map(stored.cursors.map(({ sink, position }) => [sink, { position }]));
+  }
+
+  get stored(): StoredStream {
+    const { task, stream } = this.source;
+    const cursors = Array.from(this.#cursors, ([sink, { position }]) => ({ sink, position }));
+    return { task, stream, fileBytes: this.#rotatesAt(), breaks: this.#openBreaks(), cursors };
+  }
+
+  /** Whether all sinks have got all of a retained log. */
+  get isDone(): boolean {
+    return [...this.#cursors.values()].every(({ isDone }) => isDone === true);
+  }
+
+  /** The size of the files that a sink still needs. */
+  neededBytes(): number {
+    const ends = this.#files.list();
+    if (![...this.#cursors.keys()].some((sink) => this.unreadBytes(sink, ends) > 0)) return 0;
+    const first = this.#slowest().number;
+    return ends.reduce((sum, { number, size }) => sum + (number >= first ? size : 0), 0);
+  }
+
+  /** The bytes that a sink has not got, including those that rotation has deleted. */
+  unreadBytes(sink: string, ends: readonly FilePosition[] = this.#files.list()): number {
+    const { position } = this.#cursor(sink);
+    const from = position ?? START;
+    const left = ends.filter(({ number }) => number >= from.number);
+    const unread = left.map(({ number, size }) => (number === from.number ? Math.max(0, size - from.size) : size));
+    return unread.reduce((sum, bytes) => sum + bytes, this.#lostBytes(position, left[0]));
+  }
+
+  /** Ends the last line of a run, so that the next run does not continue it. */
+  endRun(): void {
+    const end = this.#files.list().at(-1);
+    if (end === undefined) return;
+    const earlier = this.#openBreaks().filter((position) => comparePositions(position, end) < 0);
+    this.#breaks = [...earlier, end].slice(-MAX_BREAKS);
+  }
+
+  /** Moves the files that a sink still needs below another root. May be repeated. */
+  retainIn(root: string): void {
+    this.#rotatesAt();
+    this.task = undefined;
+    this.#files.moveTo(root, this.#slowest().number);
+    this.#files = new LogFiles(root, this.source);
+    this.#isRetained = true;
+  }
+
+  /** Whether a read may find something. */
+  isDue(sink: string): boolean {
+    const { atEnd } = this.#cursor(sink);
+    return atEnd === undefined || this.#clock.monotonic() >= atEnd.flushAtMs || atEnd.version !== this.#version(atEnd);
+  }
+
+  /** Reads the next lines for a sink, which must commit them before it reads again. */
+  async read(sink: string, maxLines: number): Promise<StreamRead> {
+    const cursor = this.#cursor(sink);
+    const { position, atEnd } = cursor;
+    const [hasEnded, isRetained] = [this.#hasEnded(), this.#isRetained];
+    // Taken first, so that a write during the read is noticed.
+    const version = this.#version(atEnd ?? position ?? START);
+    const chunk = await this.#files.read(position ?? START, this.#clock);
+    const isStale = atEnd?.version === version && this.#clock.monotonic() >= atEnd.flushAtMs;
+    const rest = restOf(chunk, { hasEnded, isStale });
+    const { lines, length } = splitLines(chunk, { maxLines, breaks: this.#breaks, rest });
+    const hasMore = chunk.next !== 'nothing' || lines.length === maxLines;
+    const at = (index: number): FilePosition | undefined =>
+      chunk.data.length === 0 ? position : positionAt(chunk, index);
+    const flushAtMs = length < chunk.data.length ? this.#clock.monotonic() + FLUSH_MS : Number.POSITIVE_INFINITY;
+    const [next, end] = [at(length), at(chunk.data.length) ?? START];
+    const { namespace, jobId, group, allocId, task, stream } = this.source;
+    const readAtMs = Math.floor(this.#clock.now());
+    return {
+      lines: lines.map(({ text, isPartial, position: { number, size } }) => {
+        const id = `${allocId}/${task}.${stream}.${number}:${size}`;
+        return { namespace, jobId, group, allocId, task, stream, id, text, isPartial, readAtMs };
+      }),
+      bytes: length,
+      lostBytes: this.#lostBytes(position, chunk.files[0]?.position),
+      hasMore,
+      commit: () => {
+        cursor.position = next;
+        cursor.atEnd = hasMore ? undefined : { number: end.number, version, flushAtMs };
+        cursor.isDone = isRetained && !hasMore;
+      },
+    };
+  }
+
+  /** The bytes between a cursor and the first file that is left. Files are rotated at exactly their limit. */
+  #lostBytes(from: FilePosition | undefined, first: FilePosition | undefined): number {
+    if (from === undefined || first === undefined || first.number <= from.number) return 0;
+    const fileBytes = this.#rotatesAt();
+    const rest = this.#files.has(from.number) ? 0 : Math.max(0, fileBytes - from.size);
+    return rest + (first.number - from.number - 1) * fileBytes;
+  }
+
+  #rotatesAt(): number {
+    const megabytes = this.task?.task().logConfig?.maxFileSizeMb;
+    if (megabytes !== undefined) this.#fileBytes = megabytes * MIB;
+    return this.#fileBytes;
+  }
+
+  #hasEnded(): boolean {
+    return this.#isRetained || this.task?.state().state === 'dead';
+  }
+
+  #version({ number }: { readonly number: number }): string {
+    return `${this.#isRetained},${this.#hasEnded()},${this.#files.version(number)}`;
+  }
+
+  #slowest(): FilePosition {
+    return (
+      Array.from(this.#cursors.values(), ({ position }) => position ?? START).toSorted(comparePositions)[0] ?? START
+    );
+  }
+
+  #openBreaks(): FilePosition[] {
+    const slowest = this.#slowest();
+    return this.#breaks.filter((position) => comparePositions(position, slowest) > 0);
+  }
+
+  #cursor(sink: string): Cursor {
+    return this.#cursors.get(sink) as Cursor;
+  }
+}
+
+function restOf(
+  { next }: LogChunk,
+  { hasEnded, isStale }: { readonly hasEnded: boolean; readonly isStale: boolean },
+): 'leave' | 'partial' | 'whole' {
+  if (next !== 'nothing') return next === 'gap' ? 'partial' : 'leave';
+  if (hasEnded) return 'whole';
+  return isStale ? 'partial' : 'leave';
+}
