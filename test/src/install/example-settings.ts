@@ -6,6 +6,8 @@ export const EXAMPLE_SETTINGS: Readonly<Record<string, string>> = {
   'derived-keys': 'seed = "a seed that is long enough for the example"',
   'file-secrets': 'directory = "secrets"',
   'greeting-extension': 'greeting = "Servus"',
+  // `fetch` refuses this port, so nothing is sent.
+  'log-shipper': 'url = "http://127.0.0.1:1/logs"',
   'owners-page': 'runbooks = "https://wiki.example.com/runbooks"',
   'place-by-price': 'highest_price = 8',
   'registry-policy': 'registries = ["registry.internal"]',

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { FakeConsul, hasVault, ownLoopbackNetwork, skipUnless, VaultServer } from '@steppe/testing';
+import { OtlpReceiver } from '../otlp/otlp-receiver.js';
 import { SecretsProxy } from '../vault/secrets-proxy.js';
 import { repeatAll, type Activities } from './activity.js';
 import { startChecks, startConsulChecks } from './checks.js';
@@ -39,6 +40,13 @@ test('queries, abandoned streams, task restarts and collected jobs retain nothin
   expect(await findActivityLeaks({ ...(await startRequests(region)), ...(await startJobs(region, COPIES)) })).toEqual(
     [],
   );
+});
+
+test('sending the logs of restarted tasks and collected jobs with OTLP retains nothing', async () => {
+  const receiver = new OtlpReceiver();
+  await region.start(`otlp { endpoint = "${await receiver.start()}" }`);
+  expect(await findActivityLeaks(await startJobs(region, COPIES), region.agents.slice(1))).toEqual([]);
+  expect(receiver.bodiesOf('web-1-job')).toEqual(['started']);
 });
 
 test('reconnects and reports to Consul retain nothing', async () => {

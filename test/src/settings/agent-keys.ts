@@ -22,6 +22,7 @@ const api = (suite: string) => testedIn(`test/src/api/${suite}.test.ts`);
 const e2e = (suite: string) => testedIn(`test/src/e2e/${suite}.test.ts`);
 const introduction = api('node-introduction.system');
 const output = own('output.system');
+const otlp = testedIn('test/src/otlp/otlp.system.test.ts');
 const network = own('network.system');
 const server = own('server.system');
 const etcd = own('etcd.system');
@@ -144,6 +145,13 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   ),
   output('audit_log', 'enabled path', 'audit_log records a change in its file'),
   output('telemetry', 'disable_hostname use_node_name', 'telemetry { %s } chooses the label of the host'),
+  otlp('otlp', 'endpoint header.value', 'sends the logs of tasks and of the agent to the endpoint, with the headers'),
+  otlp('otlp', 'task_logs agent_log_level', 'task_logs and agent_log_level choose what is sent'),
+  otlp(
+    'otlp',
+    'ca_file ca_path cert_file key_file tls_server_name tls_skip_verify',
+    'verifies the receiver and presents a certificate, as the TLS settings say',
+  ),
   own('statsd.system')(
     'telemetry',
     'statsd_address statsite_address datadog_address datadog_tags',

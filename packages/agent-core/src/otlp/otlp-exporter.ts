@@ -41,8 +41,8 @@ export class OtlpExporter {
   readonly #deps: OtlpExporterDeps;
   readonly #url: URL;
   readonly #agent: HttpAgent;
-  /** The end of the pause that the receiver has asked for, monotonic. */
-  #pausedUntilMs = 0;
+  /** The end of the pause that the receiver has asked for, monotonic, by source. */
+  readonly #pausedUntilMs = new Map<string, number>();
 
   constructor(settings: OtlpSettings, deps: OtlpExporterDeps) {
     this.#settings = settings;
@@ -56,11 +56,12 @@ export class OtlpExporter {
   /** Makes one attempt. Rejects if the caller should repeat it, and resolves if the records were accepted or refused for good. */
   async export(source: 'tasks' | 'agent', resources: readonly ResourceLogs[], signal: AbortSignal): Promise<void> {
     const { clock, logger, metrics } = this.#deps;
-    const pauseMs = this.#pausedUntilMs - clock.monotonic();
+    const pauseMs = (this.#pausedUntilMs.get(source) ?? 0) - clock.monotonic();
+    this.#pausedUntilMs.delete(source);
     if (pauseMs > 0) await sleep(clock, pauseMs, { signal });
     const reply = await this.#post(encodeRequest(resources), signal);
     const count = resources.reduce((sum, { records }) => sum + records.length, 0);
-    const { rejected, message } = this.#outcome(reply, count);
+    const { rejected, message } = this.#outcome(source, reply, count);
     metrics.incrCounter(OTLP_METRICS.sent, count - rejected, { source });
     logger.faults?.set(`otlp.${source}`, rejected === 0 ? undefined : 'the OTLP receiver rejects log records');
     if (rejected > 0) {
@@ -75,6 +76,7 @@ export class OtlpExporter {
 
   /** @throws if the request should be repeated */
   #outcome(
+    source: string,
     { status, headers, body }: HttpReply,
     count: number,
   ): { readonly rejected: number; readonly message: string } {
@@ -89,7 +91,7 @@ export class OtlpExporter {
     if (status >= 400 && !RETRYABLE.has(status)) return { rejected: count, message };
     // A redirect is not followed, because the headers are meant for this endpoint. Repeating it keeps the records.
     const { clock } = this.#deps;
-    this.#pausedUntilMs = clock.monotonic() + retryAfterMs(headers['retry-after'] ?? '', clock);
+    this.#pausedUntilMs.set(source, clock.monotonic() + retryAfterMs(headers['retry-after'] ?? '', clock));
     throw new Error(message);
   }
 

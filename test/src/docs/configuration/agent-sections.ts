@@ -71,6 +71,25 @@ export const AGENT_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'otlp',
+    opening: 'Steppe only. See [Shipping logs with OTLP](../operating/otlp.md).',
+    keys: {
+      endpoint: [
+        'URL of an OTLP/HTTP receiver. `/v1/logs` is appended unless the path ends with it.',
+        'nothing is sent',
+      ],
+      'header.value': 'Value of the HTTP header that the label names, such as `Authorization`.',
+      task_logs: 'Sends the output of tasks.',
+      agent_log_level: "Lowest level of the agent's own records that is sent, regardless of `log_level`.",
+      ca_file: ['CA certificates that verify the receiver.', "the system's"],
+      ca_path: 'Directory of such certificates, if `ca_file` is not set.',
+      cert_file: 'Client certificate to present.',
+      key_file: 'Private key of `cert_file`.',
+      tls_server_name: ["Name to expect in the receiver's certificate.", 'the host of `endpoint`'],
+      tls_skip_verify: 'Accepts any certificate of the receiver.',
+    },
+  },
+  {
     block: 'service_discovery',
     opening: 'Steppe only. See [Healthy instances](../jobs/services.md#healthy-instances).',
     keys: {
