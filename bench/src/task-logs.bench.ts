@@ -12,7 +12,7 @@ const LINE_BYTES = 100;
 const WITHIN_MS = 60_000;
 /** Long enough for several attempts. */
 const OUTAGE_MS = 4_000;
-/** How much slower a line may be among ten times as many. */
+/** How much more a line may cost among ten times as many. */
 const MOST_RATIO = 1.5;
 /** How much the agent may grow with ten times the waiting output. */
 const MOST_GROWTH_MB = 10;
@@ -121,23 +121,23 @@ export async function run(): Promise<string> {
   const [few, many] = SIZES;
   const api = [await measureApi(few), await measureApi(many)] as const;
   const otlp = [await measureOtlp(few), await measureOtlp(many)] as const;
-  const isLinear = otlp[0].perSecond / otlp[1].perSecond <= MOST_RATIO;
+  const isLinear = otlp[1].cpuUsPerLine / otlp[0].cpuUsPerLine <= MOST_RATIO;
   const growthMb = otlp[1].memoryMb - otlp[0].memoryMb;
   return table(
     [`one task, lines of ${LINE_BYTES} bytes`, ...SIZES.map((size) => `${whole(size)} lines`), 'budget'],
     [
-      [
-        'lines per second to an OTLP receiver',
-        ...otlp.map(({ perSecond }) => whole(perSecond)),
-        budgetCell(`at most ${MOST_RATIO} × slower with more`, isLinear),
-      ],
+      ['lines per second to an OTLP receiver', ...otlp.map(({ perSecond }) => whole(perSecond)), ''],
       ['lines per second as plain bytes through the API', ...api.map(({ perSecond }) => whole(perSecond)), ''],
-      ['CPU time of the agent per line, OTLP', ...otlp.map(({ cpuUsPerLine }) => `${cpuUsPerLine.toFixed(1)} µs`), ''],
+      [
+        'CPU time of the agent per line, OTLP',
+        ...otlp.map(({ cpuUsPerLine }) => `${cpuUsPerLine.toFixed(1)} µs`),
+        budgetCell(`ratio ≤ ${MOST_RATIO}`, isLinear),
+      ],
       ['CPU time of the agent per line, API', ...api.map(({ cpuUsPerLine }) => `${cpuUsPerLine.toFixed(1)} µs`), ''],
       [
         'memory of the agent while the receiver is down',
         ...otlp.map(({ memoryMb }) => `${whole(memoryMb)} MB`),
-        budgetCell(`at most ${MOST_GROWTH_MB} MB more with more`, growthMb <= MOST_GROWTH_MB),
+        budgetCell(`difference ≤ ${MOST_GROWTH_MB} MB`, growthMb <= MOST_GROWTH_MB),
       ],
       [
         'memory of the agent after it has caught up',

@@ -22,7 +22,7 @@ class FileSink {
       import { ContainerModule } from 'inversify';
       import { appendFileSync } from 'node:fs';
       const write = (lines) => appendFileSync('${this.#file}', lines.map((line) => JSON.stringify(line) + ',').join(''));
-      export default new ContainerModule(({ bind }) => void bind(TaskLogSink).toConstantValue({ name: 'file', write }));`;
+      export default () => new ContainerModule(({ bind }) => void bind(TaskLogSink).toConstantValue({ name: 'file', write }));`;
     this.config = `extension "file" { module = "${cluster.write('sink.mjs', source)}" }`;
   }
 
@@ -63,7 +63,7 @@ describe('a server with the client role', () => {
   skipUnless(
     test,
     isRoot,
-    'needs root on Linux',
+    'needs root',
   )('delivers the output of exec', () => sink.expectOutput(agent, 'exec', shell(SCRIPT)));
 
   test.each(['process', 'thread'])('delivers the output of a module in a %s', (isolation) => {

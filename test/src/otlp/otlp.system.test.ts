@@ -83,8 +83,13 @@ test('sends the logs of tasks and of the agent to the endpoint, with the headers
     url: '/otlp/v1/logs',
     headers: { authorization: 'Bearer hunter2', 'content-type': 'application/x-protobuf', 'content-encoding': 'gzip' },
   });
+  receiver.replies.push({ status: 503 });
+  agent.logger.info('refused at first');
+  await logged(agent, /failed to export the agent's log/);
   await agent.agent.stop();
-  expect(receiver.bodiesOf('steppe')).toEqual(expect.arrayContaining(['agent started', 'stopping']));
+  expect(receiver.bodiesOf('steppe')).toEqual(
+    expect.arrayContaining(['agent started', 'refused at first', 'stopping']),
+  );
 });
 
 test('task_logs and agent_log_level choose what is sent', async () => {

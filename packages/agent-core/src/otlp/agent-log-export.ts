@@ -27,10 +27,9 @@ export class AgentLogExport {
   readonly #resource: Attributes;
   readonly #deps: AgentLogExportDeps;
   readonly #pause: WakeableSleep;
+  readonly #finishing = new AbortController();
   readonly #ending = new AbortController();
   readonly #running: Promise<void>;
-  #isFinishing = false;
-  #isFailing = false;
 
   /** Starts to export. */
   constructor(resource: Attributes, deps: AgentLogExportDeps) {
@@ -43,17 +42,17 @@ export class AgentLogExport {
 
   /** Sends the last records, unless the receiver fails or takes long. */
   async stop(): Promise<void> {
-    this.#isFinishing = true;
+    this.#finishing.abort();
     this.#pause.wake();
     const limit = { clock: this.#deps.clock, timeoutMs: FINISH_MS };
-    if (!this.#isFailing) await raceDeadline(limit, () => this.#running).catch(() => undefined);
+    await raceDeadline(limit, () => this.#running).catch(() => undefined);
     this.#ending.abort();
     await this.#running;
   }
 
   async #run(): Promise<void> {
     for (;;) {
-      const isLast = this.#isFinishing;
+      const isLast = this.#finishing.signal.aborted;
       const { records, isFull } = this.#takeBatch();
       if (records.length > 0) await this.#send(records);
       if (isFull) continue;
@@ -82,16 +81,14 @@ export class AgentLogExport {
 
   async #send(records: readonly OtlpRecord[]): Promise<void> {
     const { exporter, clock, random, logger } = this.#deps;
-    const { signal } = this.#ending;
     const onRetry = (error: unknown, { failures }: { readonly failures: number }): void => {
-      this.#isFailing = true;
       logger.faults?.set(this, "the agent's log cannot be sent to the OTLP receiver");
       logger.warn("failed to export the agent's log", { attempt: failures, error: failureText(error) });
     };
-    await retry({ clock, random, signal, backoff: RETRY, onRetry, isRetryable: () => !this.#isFinishing }, () =>
-      exporter.export('agent', [{ resource: this.#resource, records }], signal),
-    );
-    this.#isFailing = false;
+    const attempt = (): Promise<void> =>
+      exporter.export('agent', [{ resource: this.#resource, records }], this.#ending.signal);
+    // The stop cuts a delay short, because the receiver may be back.
+    await retry({ clock, random, signal: this.#finishing.signal, backoff: RETRY, onRetry }, attempt).catch(attempt);
     logger.faults?.set(this, undefined);
   }
 }

@@ -4,8 +4,6 @@ import { sleep, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import { openHttpRequest, readBody, type HttpReply } from '@steppe/runtime/http/internal';
 import { rateLimitedLogger, withDeadline } from '@steppe/runtime/internal';
 import { readClientTls } from '@steppe/runtime/tls/internal';
-import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 import { BUILD } from '../identity/build.js';
@@ -40,7 +38,6 @@ export class OtlpExporter {
   readonly #settings: OtlpSettings;
   readonly #deps: OtlpExporterDeps;
   readonly #url: URL;
-  readonly #agent: HttpAgent;
   /** The end of the pause that the receiver has asked for, monotonic, by source. */
   readonly #pausedUntilMs = new Map<string, number>();
 
@@ -50,7 +47,6 @@ export class OtlpExporter {
     this.#url = new URL(settings.endpoint);
     const path = this.#url.pathname.replace(/\/$/, '');
     this.#url.pathname = path.endsWith(LOGS_PATH) ? path : path + LOGS_PATH;
-    this.#agent = new (this.#url.protocol === 'https:' ? HttpsAgent : HttpAgent)({ keepAlive: true });
   }
 
   /** Makes one attempt. Rejects if the caller should repeat it, and resolves if the records were accepted or refused for good. */
@@ -68,10 +64,6 @@ export class OtlpExporter {
       metrics.incrCounter(OTLP_METRICS.dropped, rejected, { source, reason: 'rejected' });
       logger.error('the OTLP receiver has rejected log records', { source, records: rejected, error: message });
     } else if (message !== '') logger.warn('the OTLP receiver has sent a warning', { source, warning: message });
-  }
-
-  close(): void {
-    this.#agent.destroy();
   }
 
   /** @throws if the request should be repeated */
@@ -110,7 +102,7 @@ export class OtlpExporter {
         ? await readClientTls('otlp', { ...settings, verify: !settings.tlsSkipVerify })
         : undefined;
     return withDeadline({ clock: this.#deps.clock, timeoutMs: REQUEST_TIMEOUT_MS, signals: [stop] }, async (signal) => {
-      const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, signal, agent: this.#agent });
+      const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, signal });
       // The status decides, however long the body is.
       const reply = await readBody(response, MAX_REPLY_BYTES, { truncate: true });
       return { status: response.statusCode ?? 0, headers: response.headers, body: reply };

@@ -52,7 +52,6 @@ export class OtlpLogs {
 
   async stop(): Promise<void> {
     await this.#agentLog?.stop();
-    this.#exporter.close();
   }
 
   #resourceOf({ namespace, jobId, group, allocId, task }: TaskLogLine): Attributes {

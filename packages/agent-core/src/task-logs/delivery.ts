@@ -31,13 +31,12 @@ export class Delivery {
   readonly #deps: DeliveryDeps;
   readonly #labels: { readonly sink: string };
   readonly #pause: WakeableSleep;
+  readonly #finishing = new AbortController();
   readonly #ending = new AbortController();
   readonly #gaps: TaskLogGap[] = [];
   /** Index of the stream that the next batch begins with, so that a busy one cannot starve the others. */
   #turn = 0;
   #running: Promise<void> | undefined;
-  #isFinishing = false;
-  #isFailing = false;
 
   constructor(sink: TaskLogSink, deps: DeliveryDeps) {
     this.#sink = sink;
@@ -53,16 +52,15 @@ export class Delivery {
 
   /** Delivers what has been written so far, and then ends. Gives up when the sink fails. */
   async finish(): Promise<void> {
-    this.#isFinishing = true;
+    this.#finishing.abort();
     this.#pause.wake();
-    await (this.#isFailing ? this.abort() : this.#running);
+    await this.#running;
   }
 
   /** Aborts the call in progress, and makes no further one. */
   async abort(): Promise<void> {
     this.#ending.abort(new Error('the agent is stopping'));
-    this.#pause.wake();
-    await this.#running;
+    await this.finish();
   }
 
   /** Logs and counts a loss now, and tells the sink before its next lines. */
@@ -78,7 +76,7 @@ export class Delivery {
   async #run(): Promise<void> {
     const slices = new TimeSlicer(this.#deps.clock);
     while (!this.#ending.signal.aborted) {
-      const isLast = this.#isFinishing;
+      const isLast = this.#finishing.signal.aborted;
       const { reads, hasMore } = await this.#readBatch(slices);
       await this.#deliver(reads);
       if (hasMore) continue;
@@ -146,23 +144,20 @@ export class Delivery {
     if (reads.length > 0) await onCommit(lines.length > 0);
   }
 
-  /** Repeats a call with backoff until it succeeds. Rejects only when the delivery ends. */
+  /** Repeats a call with backoff until it succeeds. When the delivery finishes, it makes one more attempt at once. */
   async #call(call: (options: { readonly signal: AbortSignal }) => void | Promise<void>): Promise<void> {
     const { clock, random, logger, metrics } = this.#deps;
     const { name, timeoutMs = DEFAULT_TIMEOUT_MS } = this.#sink;
-    const { signal } = this.#ending;
     const onRetry = (error: unknown, { failures }: { readonly failures: number }): void => {
-      this.#isFailing = true;
       logger.faults?.set(this, `task output cannot be delivered to the sink ${name}`);
       logger.warn('task log sink failed', { ...this.#labels, attempt: failures, error: failureText(error) });
       metrics.incrCounter(TASK_LOG_METRICS.failures, 1, this.#labels);
     };
+    const attempt = (): Promise<void> =>
+      raceDeadline({ clock, timeoutMs, signals: [this.#ending.signal] }, (signal) => call({ signal }));
     try {
-      await retry({ clock, random, signal, backoff: RETRY, onRetry, isRetryable: () => !this.#isFinishing }, () =>
-        raceDeadline({ clock, timeoutMs, signals: [signal] }, (deadline) => call({ signal: deadline })),
-      );
+      await retry({ clock, random, signal: this.#finishing.signal, backoff: RETRY, onRetry }, attempt).catch(attempt);
     } finally {
-      this.#isFailing = false;
       logger.faults?.set(this, undefined);
     }
   }

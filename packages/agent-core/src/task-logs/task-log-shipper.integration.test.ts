@@ -243,6 +243,17 @@ test('a transient node reports what it cannot deliver before it stops', async ()
   expect(counters).toEqual({ 'task_logs.delivered up': 1, 'task_logs.lost_bytes down collection': 7 });
 });
 
+test('a stop does not wait for the delay of a sink that has recovered', async () => {
+  const sink = new Sink('sink', 'down');
+  const shipper = await load([sink]);
+  new Allocation().attach(shipper).write('line\n');
+  shipper.start();
+  await eventually(() => expect(counters).toEqual({ 'task_logs.failures sink': 1 }));
+  sink.mode = 'up';
+  await shipper.close();
+  expect(sink.texts).toEqual(['line']);
+});
+
 test('links and directories with the names of logs are not read, and replaced logs are read again', async () => {
   const sink = new Sink();
   const allocation = new Allocation().attach(await start(sink));

@@ -1,10 +1,12 @@
 import type { AllocHookContext, AttachedHook, TaskHook, TaskHookContext } from '@steppe/client';
+import { Directory, removeTree, using } from '@steppe/client/files';
+import { ifPresent } from '@steppe/client/internal';
 import type { TaskLogSink } from '@steppe/extension';
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { raceDeadline, rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { existsSync } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AllocationOutput } from './allocation-output.js';
 import { CursorFile, type StoredAllocation } from './cursor-file.js';
@@ -215,9 +217,12 @@ export class TaskLogShipper {
   }
 
   async #deleteFiles(allocId: string): Promise<void> {
-    await rm(join(this.#options.retainedDirectory, allocId), { recursive: true, force: true }).catch((error: unknown) =>
-      this.#deps.logger.warn('failed to delete task output', { alloc_id: allocId, error: errorMessage(error) }),
-    );
+    try {
+      const parent = ifPresent(() => Directory.open(this.#options.retainedDirectory));
+      if (parent !== undefined) await using(parent, () => removeTree(parent, allocId));
+    } catch (error) {
+      this.#deps.logger.warn('failed to delete task output', { alloc_id: allocId, error: errorMessage(error) });
+    }
   }
 
   /** The timer must not outlast the agent. */
