@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { readPublishedModule } from './service-classes.mjs';
 
 /** Options for esbuild. */
 export const COMMONJS = {
@@ -35,7 +36,8 @@ export async function writeCommonJs({ directory, modules, target }) {
   const vendored = new Map();
   const apart = {
     name: 'modules stay apart',
-    setup({ onResolve }) {
+    setup({ onResolve, onLoad }) {
+      onLoad({ filter: /\.js$/ }, ({ path }) => ({ contents: readPublishedModule(path) }));
       onResolve({ filter: /.*/ }, ({ path, kind, importer }) => {
         if (kind === 'entry-point') return undefined;
         if (path.startsWith('.')) return { path: path.replace(/\.m?js$/, '.cjs'), external: true };

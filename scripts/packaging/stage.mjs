@@ -5,6 +5,7 @@ import { build } from 'esbuild';
 import { COMMONJS, commonJsPath, writeCommonJs } from './commonjs.mjs';
 import { writeLicenses } from './licenses.mjs';
 import { lmdbBinary } from './lmdb-binary.mjs';
+import { readPublishedModule } from './service-classes.mjs';
 
 /**
  * Writes the files of a library package: the modules that its entries reach, as ES modules and as CommonJS, with their types.
@@ -24,9 +25,9 @@ export async function stagePackage({ directory, manifest }, target) {
   const modules = await modulesBehind(all);
   for (const module of modules) {
     mkdirSync(dirname(join(target, module)), { recursive: true });
-    for (const file of [module, `${module}.map`]) {
-      if (existsSync(join(directory, file))) copyFileSync(join(directory, file), join(target, file));
-    }
+    writeFileSync(join(target, module), readPublishedModule(join(directory, module)));
+    const map = `${module}.map`;
+    if (existsSync(join(directory, map))) copyFileSync(join(directory, map), join(target, map));
   }
   const bundled = await writeCommonJs({ directory, modules: await modulesBehind(entries), target });
 

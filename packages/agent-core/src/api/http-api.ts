@@ -39,6 +39,10 @@ import type { ApiRelay } from '../relay/api-relay.js';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import type { Reloadable } from '../reload/reloader.js';
 
+/** A client agent forwards only the routes that it knows. */
+const NO_ROUTE_ON_CLIENT =
+  'This client agent has no such route. If an extension adds it, load the extension here too, or ask a server.';
+
 export interface HttpApiOptions {
   readonly config: AgentConfig;
   readonly identity: AgentIdentity;
@@ -121,6 +125,7 @@ export class HttpApi implements Startable, Reloadable {
       contributions: deps.express,
       routes: this.#routes.handler,
       shortcut: (request, response) => dispatcher.handleRoute(request, response),
+      notFoundText: identity.roles.server ? undefined : NO_ROUTE_ON_CLIENT,
       logger,
     });
     const { handler } = this.#host;

@@ -3,7 +3,7 @@ import type { CliCommand } from '@steppe/extension';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
 import { delimiter } from 'node:path';
-import { isObject } from '@steppe/values/internal';
+import { contract as is, isObject } from '@steppe/values/internal';
 import { BUILT_IN, CommandTable } from '../dispatch/command-table.js';
 import { oneLine } from '../format/control-characters.js';
 import { CLIENT_FLAGS } from '../shared/command.js';
@@ -21,9 +21,15 @@ const NAME = /^[a-z][a-z\d-]*( [a-z][a-z\d-]*)*$/;
 const FLAG_NAME = /^[a-z][\w-]*$/i;
 const FLAG_KINDS: readonly unknown[] = ['bool', 'string', 'strings', 'int'];
 const RESERVED_FLAGS: ReadonlySet<string> = new Set([...Object.keys(CLIENT_FLAGS), 'h', 'help']);
-const OPTIONAL_TEXTS = ['groupSynopsis', 'help', 'takes'];
-
-type Fields = Readonly<Record<string, unknown>>;
+const COMMAND = is.object<CliCommand>({
+  name: is.text,
+  synopsis: is.text,
+  groupSynopsis: is.optional(is.text),
+  help: is.optional(is.text),
+  flags: is.optional(is.valid('an object', (flags) => typeof flags === 'object')),
+  takes: is.optional(is.text),
+  run: is.callable,
+});
 
 /**
  * Adds the commands of the program and of extensions to the built-in ones. Whatever is broken is left out and reported, and
@@ -87,7 +93,8 @@ function checkCommand(command: unknown): void {
   if (typeof name !== 'string' || !NAME.test(name)) {
     throw new Error(`a name must be lower-case words with one space between them, got ${inspect(name)}`);
   }
-  const problem = conflictOf(name.split(' ')) ?? fieldProblem(command) ?? flagsProblem(command['flags'] ?? {});
+  COMMAND(command, { subject: `"${name}"`, path: '' });
+  const problem = conflictOf(name.split(' ')) ?? flagsProblem(command['flags'] ?? {});
   if (problem !== undefined) throw new Error(`"${name}" ${problem}`);
 }
 
@@ -99,15 +106,7 @@ function conflictOf(words: readonly string[]): string | undefined {
   return BUILT_IN.wordsAfter(words).size > 0 ? 'is a built-in group of commands' : undefined;
 }
 
-function fieldProblem(command: Fields): string | undefined {
-  if (typeof command['synopsis'] !== 'string') return 'has no synopsis';
-  if (typeof command['run'] !== 'function') return 'has no function "run"';
-  const wrong = OPTIONAL_TEXTS.find((key) => typeof (command[key] ?? '') !== 'string');
-  return wrong === undefined ? undefined : `needs a string as "${wrong}"`;
-}
-
-function flagsProblem(flags: unknown): string | undefined {
-  if (!isObject(flags) && !Array.isArray(flags)) return 'needs an object as "flags"';
+function flagsProblem(flags: object): string | undefined {
   for (const [name, spec] of Object.entries(flags)) {
     if (!FLAG_NAME.test(name)) return `has a flag with the invalid name ${inspect(name)}`;
     if (RESERVED_FLAGS.has(name)) return `redefines -${name}, which every command has`;

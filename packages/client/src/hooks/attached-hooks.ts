@@ -29,6 +29,7 @@ interface Slot {
   /** `undefined` while the hook has nothing to do. */
   hook: AttachedHook | undefined;
   isSetUp: boolean;
+  hasFailed?: boolean;
 }
 
 /** Calls the hooks of one allocation, in their order and one call at a time. */
@@ -112,12 +113,12 @@ export class AttachedHooks {
   }
 
   report(): Partial<AllocReport> {
-    return Object.assign({}, ...this.#slots.map(({ hook }) => hook?.report?.())) as Partial<AllocReport>;
+    return Object.assign({}, ...this.#ask((hook) => hook.report?.())) as Partial<AllocReport>;
   }
 
   checks(): readonly CheckResult[] {
-    return this.#slots
-      .flatMap(({ hook }) => hook?.checks?.() ?? [])
+    return this.#ask((hook) => hook.checks?.() ?? [])
+      .flat()
       .map((check) =>
         check.status === 'failure' ? { ...check, output: this.#deps.redaction.text(check.output) } : check,
       );
@@ -125,7 +126,7 @@ export class AttachedHooks {
 
   /** The worst that any hook says. */
   servicesHealth(): ServicesHealth {
-    const all = new Set(this.#slots.map(({ hook }) => hook?.servicesHealth?.()));
+    const all = new Set(this.#ask((hook) => hook.servicesHealth?.(), ['failing']));
     return (['failing', 'unknown'] as const).find((health) => all.has(health)) ?? 'passing';
   }
 
@@ -183,6 +184,19 @@ export class AttachedHooks {
         this.#warn(slot, error);
       }
     }
+  }
+
+  /** Collects the hooks' answers. One that throws gives `instead`, and is logged once, because these calls are frequent. */
+  #ask<T>(call: (hook: AttachedHook) => T, instead: readonly NoInfer<T>[] = []): readonly T[] {
+    return this.#slots.flatMap((slot) => {
+      try {
+        return slot.hook === undefined ? [] : [call(slot.hook)];
+      } catch (error) {
+        if (slot.hasFailed !== true) this.#warn(slot, error);
+        slot.hasFailed = true;
+        return instead;
+      }
+    });
   }
 
   #warn({ contribution }: Slot, error: unknown): void {

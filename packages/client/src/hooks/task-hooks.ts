@@ -16,6 +16,7 @@ interface Slot extends TaskHookSource {
   hook: TaskHook | undefined;
   /** How far the hook has been called for the current run. */
   stage: 'idle' | 'prepared' | 'started';
+  hasFailed?: boolean;
 }
 
 /** Calls the hooks of one task, in their order and one call at a time. */
@@ -55,12 +56,12 @@ export class TaskHooks {
   }
 
   references(): Variables {
-    return Object.fromEntries(this.#slots.flatMap(({ hook }) => Object.entries(hook?.references?.() ?? {})));
+    return Object.fromEntries(this.#ask((hook) => Object.entries(hook.references?.() ?? {})));
   }
 
   /** The secrets that the hooks declare, and the identity tokens in the environment. */
   *secretValues(): Iterable<string> {
-    for (const { hook } of this.#slots) yield* hook?.secretValues?.() ?? [];
+    yield* this.#ask((hook) => [...(hook.secretValues?.() ?? [])]);
     const env = this.#task.environment();
     for (const identity of identitiesOf(this.#task.task())) if (identity.env) yield env[tokenVariable(identity)] ?? '';
   }
@@ -153,6 +154,21 @@ export class TaskHooks {
         this.#task.note(TASK_EVENTS.hookFailed(slot.name, errorMessage(error)));
       }
     }
+  }
+
+  /** Collects the hooks' answers. One that throws fails the task, which must not run with a part of them. */
+  #ask<T>(call: (hook: TaskHook) => readonly T[]): readonly T[] {
+    return this.#slots.flatMap((slot) => {
+      try {
+        return slot.hook === undefined ? [] : call(slot.hook);
+      } catch (error) {
+        // Later, because recording an event asks for the secrets again.
+        if (slot.hasFailed !== true)
+          queueMicrotask(() => this.#task.fail(TASK_EVENTS.hookFailed(slot.name, errorMessage(error))));
+        slot.hasFailed = true;
+        return [];
+      }
+    });
   }
 
   #notify(call: (hook: TaskHook) => void): void {

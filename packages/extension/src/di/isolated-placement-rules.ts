@@ -1,7 +1,9 @@
 import { Clock, Logger, Random } from '@steppe/runtime/di';
+import { contract } from '@steppe/values/internal';
 import { Container } from 'inversify';
 import type { LoadedExtension } from '../definition/index.js';
 import { PlacementRule } from '../placement/index.js';
+import { placementRuleContract } from '../placement/rule-contract.js';
 
 export interface IsolatedRuleDeps {
   readonly clock: Clock;
@@ -15,7 +17,7 @@ export interface IsolatedRuleDeps {
  * @throws what the container throws if a rule needs more
  */
 export function isolatedPlacementRules(
-  { modules }: Pick<LoadedExtension, 'modules'>,
+  { name, modules }: Pick<LoadedExtension, 'name' | 'modules'>,
   { clock, random, logger }: IsolatedRuleDeps,
 ): readonly PlacementRule[] {
   const container = new Container({ defaultScope: 'Singleton' });
@@ -23,5 +25,8 @@ export function isolatedPlacementRules(
   container.bind(Random).toConstantValue(random);
   container.bind(Logger).toConstantValue(logger);
   for (const module of modules) container.load(module);
-  return container.getAll(PlacementRule);
+  const check = placementRuleContract();
+  return container
+    .getAll(PlacementRule)
+    .map((rule) => check(rule, contract.placeOf(`extension "${name}"`, 'PlacementRule', rule)) as PlacementRule);
 }

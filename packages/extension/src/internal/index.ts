@@ -4,6 +4,7 @@ export { ForwardingLogger } from '../loading/forwarding-logger.js';
 export { loadExtensions } from '../loading/load-extensions.js';
 export { describeFailure, withoutSecrets } from '../calls/without-secrets.js';
 export { isolatedPlacementRules } from '../di/isolated-placement-rules.js';
+export { placementRuleContract } from '../placement/rule-contract.js';
 export { resolveModule } from '../loading/resolve-module.js';
 export { SecretStore } from '../secrets/secret-store.js';
 export type {

@@ -23,6 +23,8 @@ export interface ExpressHostDeps {
   readonly routes: RequestHandler;
   /** Handles a request without Express. @returns false, with no side effect, if none matches */
   readonly shortcut: (request: IncomingMessage, response: ServerResponse) => boolean;
+  /** The text of the 404 for a path below `/v1`. Default: none. */
+  readonly notFoundText?: string | undefined;
   readonly logger: Logger;
 }
 
@@ -56,7 +58,7 @@ export class ExpressHost {
   readonly handler: RequestHandler = (request, response, next) => {
     const { shortcut, routes } = this.#deps;
     if (this.#hasShortcut && request.url?.startsWith('/v1/') === true && shortcut(request, response)) return;
-    const fallThrough = next ?? ((): void => sendNotFound(response));
+    const fallThrough = next ?? ((): void => this.#sendNotFound(request, response));
     if (this.#app === undefined) {
       routes(request, response, fallThrough);
       return;
@@ -64,6 +66,13 @@ export class ExpressHost {
     this.#hasNext.set(response, next !== undefined);
     handleAsSubApp(this.#app, request, response, fallThrough);
   };
+
+  #sendNotFound({ url }: IncomingMessage, response: ServerResponse): void {
+    const text = url?.startsWith('/v1/') === true ? this.#deps.notFoundText : undefined;
+    response.statusCode = 404;
+    if (text !== undefined) response.setHeader('Content-Type', 'text/plain; charset=utf-8');
+    response.end(text);
+  }
 
   #mount(app: Express): Express {
     const ordered = inOrder(this.#deps.contributions);
@@ -95,7 +104,7 @@ export class ExpressHost {
     app.use((request, response, next) => {
       // Express answers OPTIONS for its own routes once no layer is left.
       if (shouldYield(response) || request.method === 'OPTIONS') next();
-      else sendNotFound(response);
+      else this.#sendNotFound(request, response);
     });
     const onError: ErrorRequestHandler = (error, _request, response, next) => {
       if (shouldYield(response)) next(error);
@@ -115,11 +124,6 @@ function sendError(response: ServerResponse, error: unknown, logger: Logger): vo
   if (response.headersSent) return void response.destroy();
   for (const name of ['Content-Encoding', 'Content-Length']) response.removeHeader(name);
   response.writeHead(code, { 'Content-Type': 'text/plain; charset=utf-8' }).end(STATUS_CODES[code]);
-}
-
-function sendNotFound(response: ServerResponse): void {
-  response.statusCode = 404;
-  response.end();
 }
 
 /** Runs an Express app. Before a request falls through to the host application, its prototypes are restored. */

@@ -36,6 +36,8 @@ export function writeReply(res: ServerResponse, reply: Reply, options: WriteOpti
       return writeStream(res, reply, options);
     case 'chunks':
       return writeChunks(res, reply, options);
+    default:
+      throw new TypeError('the handler returned no reply, such as json(value) or empty()');
   }
 }
 

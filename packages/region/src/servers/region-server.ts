@@ -25,4 +25,6 @@ export interface ServerReport {
   readonly ageMs: number;
   /** Its wall clock, Unix milliseconds; missing in reports of earlier versions. */
   readonly nowMs?: number;
+  /** The names of its extensions; missing in reports of earlier versions. */
+  readonly extensions?: readonly string[];
 }

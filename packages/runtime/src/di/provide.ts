@@ -1,4 +1,5 @@
 import type { BindToFluentSyntax, ServiceIdentifier } from 'inversify';
+import { CONTRIBUTION_GUARD, type ContributionGuard } from '../contribution/guard.js';
 import type { Logger as LoggerType } from '../index.js';
 import { Logger } from './tokens.js';
 
@@ -37,8 +38,20 @@ export function provide<T, const D extends Dependencies>(
     isMultiple,
     optional,
   }));
-  const factory = (...resolved: never[]): T =>
-    create(Object.fromEntries(named.map(({ name, map }, at) => [name, map(resolved[at] as never)])) as Injected<D>);
+  const isGuarded = tokens.some(({ isMultiple }) => isMultiple);
+  if (isGuarded) tokens.push({ serviceIdentifier: CONTRIBUTION_GUARD, isMultiple: false, optional: true });
+  const factory = (...resolved: unknown[]): T => {
+    const guard = resolved[named.length] as ContributionGuard | undefined;
+    const entries = named.map(({ name, map, serviceIdentifier, isMultiple }, at) => {
+      const value = resolved[at];
+      const isChecked = isMultiple === true && guard !== undefined;
+      return [
+        name,
+        map((isChecked ? (value as unknown[]).map((each) => guard(serviceIdentifier, each)) : value) as never),
+      ];
+    });
+    return create(Object.fromEntries(entries) as Injected<D>);
+  };
   // inversify types its tokens as a tuple, which a record cannot express.
   binding.toResolvedValue(factory, tokens as never).inSingletonScope();
 }

@@ -43,3 +43,4 @@ export { FairQuota } from '../waiting/fair-quota.js';
 export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';
 export { closeInheritableDescriptors, exclusiveStdio } from '../program/inheritable-descriptors.js';
 export { spawnHelper } from '../program/spawn-helper.js';
+export { CONTRIBUTION_GUARD, type ContributionGuard } from '../contribution/guard.js';

@@ -1,19 +1,22 @@
 import { HEALTHY } from '@steppe/agent-core';
-import { AgentIdentity, HealthCheck, StatsSection } from '@steppe/agent-core/di';
+import { AgentHost, AgentIdentity, HealthCheck, StatsSection } from '@steppe/agent-core/di';
 import { AgentClock, LeaveRequests, serverDir, StatusPing } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
+import { EventSubscriber } from '@steppe/extension';
 import { Membership } from '@steppe/gossip/di';
 import { HealthWatch, StateReads } from '@steppe/region';
 import { ServerClocks } from '@steppe/region/internal';
 import { ClusterView } from '@steppe/region-api/di';
 import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { Clock, MetricSource, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, many, MetricSource, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, ServerState, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { RegionServers } from '../cluster/region-servers.js';
 import { ServerDeparture } from '../cluster/server-departure.js';
 import { ServerStats, StateStats } from '../cluster/server-stats.js';
+import { ExtensionComparison } from '../cluster/extension-comparison.js';
+import { OrphanedData } from '../cluster/orphaned-data.js';
 import { fetchServerReport, ServerReports } from '../rpc/server-reports.js';
 
 /** Timeout for the ping to the target of a leadership transfer. */
@@ -43,8 +46,8 @@ export const clusterModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(ServerReports),
-    { state: StateStore, leadership: Leadership, ownClock: AgentClock, clock: Clock },
-    (deps) => new ServerReports(deps),
+    { state: StateStore, leadership: Leadership, ownClock: AgentClock, extensions: ExtensionComparison, clock: Clock },
+    ({ extensions, ...deps }) => new ServerReports({ ...deps, extensions: extensions.own }),
   );
   bind(RpcContribution).toService(ServerReports);
   provide(
@@ -97,6 +100,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
     bind(HealthWatch),
     {
       clocks: ServerClocks,
+      extensions: ExtensionComparison,
       servers: RegionServers,
       state: StateStore,
       leadership: Leadership,
@@ -105,7 +109,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
       clock: Clock,
       logger: namedLogger('nomad.autopilot'),
     },
-    ({ clocks, servers, state, leadership, storage: { peers }, rpc, clock, logger }) =>
+    ({ clocks, extensions, servers, state, leadership, storage: { peers }, rpc, clock, logger }) =>
       new HealthWatch(
         { needsMajority: peers !== undefined },
         {
@@ -113,7 +117,9 @@ export const clusterModule = new ContainerModule(({ bind }) => {
           leadership,
           servers: () => servers.listAll(),
           ask: (address, options) =>
-            clocks.read(address, (offset) => fetchServerReport(rpc, address, { ...options, offset })),
+            clocks
+              .read(address, (offset) => fetchServerReport(rpc, address, { ...options, offset }))
+              .then((report) => extensions.note(address, report)),
           onDidPoll: (polled) => clocks.assess(polled),
           clock,
           logger,
@@ -134,4 +140,16 @@ export const clusterModule = new ContainerModule(({ bind }) => {
   provide(bind(StateStats), { state: StateStore, leadership: Leadership }, (deps) => new StateStats(deps));
   bind(StatsSection).toService(ServerStats);
   bind(StatsSection).toService(StateStats);
+  provide(
+    bind(ExtensionComparison),
+    { host: AgentHost, logger: namedLogger('nomad') },
+    ({ host, logger }) => new ExtensionComparison(host.extensions ?? [], logger),
+  );
+  provide(
+    bind(OrphanedData),
+    { state: StateStore, subscribers: many(EventSubscriber), logger: namedLogger('nomad') },
+    (deps) => new OrphanedData(deps),
+  );
+  bind(Startable).toService(OrphanedData);
+  bind(StatsSection).toService(OrphanedData);
 });

@@ -20,6 +20,7 @@ export interface ServerReportsDeps {
   readonly state: StateStore;
   readonly leadership: Leadership;
   readonly ownClock: Pick<AgentClock, 'update'>;
+  readonly extensions?: readonly string[];
   readonly clock: Clock;
 }
 
@@ -27,7 +28,7 @@ export interface ServerReportsDeps {
 export class ServerReports implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
-  constructor({ state, leadership, ownClock, clock }: ServerReportsDeps) {
+  constructor({ state, leadership, ownClock, extensions = [], clock }: ServerReportsDeps) {
     const report = async (offset: ClockOffset | null): Promise<ServerReport> => {
       ownClock.update(isOffset(offset) ? offset : undefined);
       const begunAt = clock.monotonic();
@@ -36,7 +37,7 @@ export class ServerReports implements RpcContribution {
         () => clock.monotonic() - begunAt,
         () => state.ageMs,
       );
-      return { index: state.index, term: leadership.term, ageMs, nowMs: clock.now() };
+      return { index: state.index, term: leadership.term, ageMs, nowMs: clock.now(), extensions };
     };
     this.endpoints = [rpcEndpoint(StatusServerReport, report)];
   }

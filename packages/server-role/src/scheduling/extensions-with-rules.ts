@@ -17,7 +17,7 @@ export function extensionsWithRules(
   const problems: string[] = [];
   for (const { modules, ...source } of extensions) {
     try {
-      const own = isolatedPlacementRules({ modules }, { clock, random, logger: silentLogger });
+      const own = isolatedPlacementRules({ name: source.name, modules }, { clock, random, logger: silentLogger });
       if (own.length > 0) sources.push(source);
       found.push(...own);
     } catch (error) {

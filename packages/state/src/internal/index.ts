@@ -25,3 +25,4 @@ export { IMPORT_RECORDS, importKey } from '../tables/imports.js';
 export { SERVICE_EXISTENCE } from '../tables/services.js';
 export { checkedJsonCodec } from '../table/checked-json-codec.js';
 export { staticVolumesOf } from '../tables/nodes.js';
+export { orphanedTables } from '../store/orphaned-tables.js';

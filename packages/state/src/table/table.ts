@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/values';
+import { originalOf, jsonProblem } from '@steppe/values/internal';
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 
@@ -13,6 +14,8 @@ export type Unindexed<Row extends RowIndexes> = Omit<Row, keyof RowIndexes>;
 
 /** Encodes rows as strings. What `encode` writes, this and later versions must be able to `decode`. */
 export interface RowCodec<Row> {
+  /** Throws for a row that `encode` would change. Called before each write. */
+  check?(row: Row): void;
   encode(row: Row): string;
   /** Throws on invalid input. */
   decode(text: string): Row;
@@ -79,11 +82,17 @@ export const isTableName = (name: string): boolean => /^[a-z][a-z0-9_]{0,62}$/.t
 
 /** Whether two declarations mean the same table. */
 export const isSameTable = (a: Table, b: Table): boolean =>
-  a === b || (a.name === b.name && a.isBuiltIn === true && b.isBuiltIn === true);
+  a === b || (a.name === b.name && a.isBuiltIn === true && b.isBuiltIn === true) || originalOf(a) === originalOf(b);
 
-/** Stores rows as JSON. Only for plain data: `undefined` fields are omitted, and dates, maps and classes are lost. */
+/** Stores rows as JSON. It omits `undefined` fields, and refuses what JSON would change, such as dates, maps and `NaN`. */
 export function jsonCodec<Row>(): RowCodec<Row> {
-  return { encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
+  return { check: checkJson, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
+}
+
+function checkJson(row: unknown): void {
+  const found = jsonProblem(row);
+  if (found !== undefined)
+    throw new TypeError(`row${found.path} cannot be stored as JSON, because it is ${found.kind}`);
 }
 
 /** Encodes a non-negative integer as a string with the same sort order, for numeric indexes such as `createIndex`. */
@@ -132,6 +141,7 @@ export function prepareChange<Row extends RowIndexes>(
   row: Unindexed<Row>,
   storedAt: (key: string) => Row | undefined,
 ): PreparedRow<Row> {
+  table.codec.check?.(row);
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);
@@ -201,8 +211,11 @@ function deepFreeze<T>(value: T): T {
   return Object.freeze(value);
 }
 
+const TEXTS = { encode: ({ text }: { text: string }) => text, decode: (text: string) => ({ text }) };
+
 /** A stored table that is not declared here. Its rows are kept and copied unchanged. */
 export function undeclaredTable(name: string): Table {
-  const texts = { encode: ({ text }: { text: string }) => text, decode: (text: string) => ({ text }) };
-  return { name, key: () => '', codec: texts, indexes: {} };
+  return { name, key: () => '', codec: TEXTS, indexes: {} };
 }
+
+export const isUndeclared = ({ codec }: Table): boolean => codec === TEXTS;

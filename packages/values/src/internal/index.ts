@@ -14,3 +14,7 @@ export { isObject } from '../types/is-object.js';
 export { LRUCache } from '../cache/lru-cache.js';
 export { NumberLiteral, parseExactJson } from '../json/exact-json.js';
 export { isPrivateAddress } from '../addresses/interfaces.js';
+export { jsonProblem } from '../json/json-problem.js';
+export { contract } from '../contract/contract-namespace.js';
+export type { Contract, Place } from '../contract/contract.js';
+export { originalOf, viewOf } from '../contract/view.js';

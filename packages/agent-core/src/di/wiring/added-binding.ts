@@ -40,9 +40,16 @@ export class AddedBinding {
     return serviceName(this.service);
   }
 
-  /** @returns the syntax to hand to the module */
-  observe<T>(syntax: BindToFluentSyntax<T>): BindToFluentSyntax<T> {
-    return intercept(syntax, (method, args, call) => {
+  /**
+   * @param own - translates a token to the one that the agent has bound
+   * @returns the syntax to hand to the module
+   */
+  observe<T>(
+    syntax: BindToFluentSyntax<T>,
+    own: (service: ServiceIdentifier) => ServiceIdentifier,
+  ): BindToFluentSyntax<T> {
+    return intercept(syntax, (method, given, call) => {
+      const args = method === 'toService' ? [own(given[0] as ServiceIdentifier)] : given;
       const next = call(...this.#interceptArguments(method, args)) as BindWhenOnFluentSyntax<T> | undefined;
       if (next === undefined) return undefined;
       this.identifier = next.getIdentifier();

@@ -1,5 +1,8 @@
 import type { Clock, Logger, Startable } from '@steppe/runtime';
+import { contract } from '@steppe/values/internal';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
+import { contracts } from '../contracts/contracts.js';
+import { pointName } from './service-names.js';
 
 const DEACTIVATION_TIMEOUT_MS = 5_000;
 
@@ -17,11 +20,28 @@ interface DeactivationDeps {
 /** The instances that extensions and other added modules have created: where each comes from, and how it ends. */
 export class AddedServices {
   readonly #origins = new WeakMap<object, string>();
+  /** By type, for values that are not objects. */
+  readonly #primitives = new Map<string, string>();
   readonly #deactivations: Deactivation[] = [];
   #deactivated: Promise<void> | undefined;
 
   created(origin: string, instance: unknown): void {
-    if (typeof instance === 'object' && instance !== null) this.#origins.set(instance, origin);
+    if (Object(instance) === instance) this.#origins.set(instance as object, origin);
+    else this.#primitives.set(typeof instance, origin);
+  }
+
+  /**
+   * Holds a contribution to the contract of its point, unless it is built in.
+   * @returns a view that also checks the results of its methods
+   * @throws CONTRIBUTION_INVALID naming its origin
+   */
+  checked(point: unknown, value: unknown): unknown {
+    const origin = Object(value) === value ? this.#origins.get(value as object) : this.#primitives.get(typeof value);
+    const check = origin === undefined ? undefined : contracts().get(point);
+    if (origin === undefined || check === undefined) return value;
+    const view = check(value, contract.placeOf(origin, pointName(point), value));
+    this.created(origin, view);
+    return view;
   }
 
   runAtStop(origin: string, service: string, run: () => unknown): void {

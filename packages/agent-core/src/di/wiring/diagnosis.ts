@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { ServiceIdentifier } from 'inversify';
 import type { AddedBinding } from './added-binding.js';
 import type { Override, Wiring } from './module-loader.js';
@@ -46,7 +46,7 @@ export class Diagnosis {
   /** Shortens the container's long message to the problem, the service and the modules that are involved. */
   explain(error: unknown): string {
     const text = errorMessage(error);
-    if (error instanceof WiringProblem) return text;
+    if (error instanceof WiringProblem || isSteppeError(error, 'CONTRIBUTION_INVALID')) return text;
     const { bindings } = this.#wiring;
     const problem = text.split('\n')[0]?.trim() ?? text;
     const missing = quotedService(/^No bindings found for service: "(.*)"/, text);
@@ -111,7 +111,7 @@ export class Diagnosis {
 }
 
 const COPY_HINT =
-  '. Another class of that name is bound, so this one probably comes from a second copy of its package. The apps contain their own copies; use a token or a contribution point';
+  '. Another class of that name is bound, so this one probably comes from a second copy of its package. Install the packages in the version of the app';
 
 const hasClass = (services: Iterable<ServiceIdentifier>, name: string): boolean =>
   [...services].some((each) => typeof each === 'function' && isSameClassName(each.name, name));

@@ -1,13 +1,4 @@
-import {
-  Authenticator,
-  ConsoleEntry,
-  EventSubscriber,
-  JobAdmission,
-  PlacementRule,
-  SecretProvider,
-  TemplateFunction,
-} from '@steppe/extension';
-import { errorMessage, similarWord } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import {
   ContainerModule,
   type BindingIdentifier,
@@ -16,32 +7,12 @@ import {
   type ContainerModuleLoadOptions,
   type ServiceIdentifier,
 } from 'inversify';
-import { HttpRouteContribution } from '../tokens.js';
+import { contracts } from '../contracts/contracts.js';
 import { AddedBinding, type Callback, type Handler } from './added-binding.js';
 import type { AddedServices } from './added-services.js';
-import { serviceName } from './service-names.js';
+import { ownCopy, publishedClasses } from './class-copies.js';
+import { pointName, serviceName } from './service-names.js';
 import { ASYNC_ADVICE, refusePromise, WiringProblem } from './wiring-problem.js';
-
-interface Members {
-  readonly method?: string;
-  /** Members whose absence is not an error, so that a misspelling would go unnoticed. */
-  readonly optional: readonly string[];
-}
-
-const POINTS: ReadonlyMap<ServiceIdentifier, Members> = new Map<ServiceIdentifier, Members>([
-  [Authenticator, { method: 'authenticate', optional: ['order'] }],
-  [ConsoleEntry, { optional: ['requires', 'group', 'order'] }],
-  [EventSubscriber, { method: 'handle', optional: ['handleGap', 'timeoutMs'] }],
-  [JobAdmission, { method: 'admit', optional: ['order', 'timeoutMs'] }],
-  [PlacementRule, { optional: ['appliesTo', 'isFeasible', 'score'] }],
-  [SecretProvider, { method: 'read', optional: ['version'] }],
-  [TemplateFunction, { method: 'call', optional: ['ttlMs'] }],
-]);
-const ROUTE: Members = { optional: ['acl', 'answeredBy', 'confidential', 'describes', 'mutates', 'revealsSecrets'] };
-
-const TOKEN_NAMES: ReadonlySet<string> = new Set(
-  [...POINTS.keys(), HttpRouteContribution].map((token) => /\b(\w+)\)$/.exec(String(token))?.[1] ?? ''),
-);
 
 /** A call that only has an effect if its service is bound. */
 export interface Override {
@@ -71,6 +42,8 @@ export class ModuleLoader implements Wiring {
   isComposing = true;
   readonly #container: Container;
   readonly #services: AddedServices;
+  /** The targets of built-in bindings with `toService`. */
+  readonly #aliases = new Map<ServiceIdentifier, ServiceIdentifier>();
   #deactivations: (Override & { readonly handler: Handler })[] = [];
 
   constructor(container: Container, services: AddedServices) {
@@ -86,7 +59,13 @@ export class ModuleLoader implements Wiring {
           bind: (service) => {
             this.bound.add(service);
             this.builtIn.add(service);
-            return options.bind(service);
+            const syntax = options.bind(service);
+            const toService = syntax.toService.bind(syntax);
+            syntax.toService = (target) => {
+              this.#aliases.set(service, target);
+              toService(target);
+            };
+            return syntax;
           },
         }),
       ),
@@ -122,16 +101,25 @@ export class ModuleLoader implements Wiring {
     }
   }
 
+  /** Call after the last module, so that a class of an installed package also injects the agent's own service. */
+  bindClassCopies(): void {
+    for (const copy of publishedClasses()) {
+      const own = ownCopy(copy, this.builtIn);
+      if (own !== copy && this.bound.has(own)) this.#container.bind(copy).toService(own);
+    }
+  }
+
   #observe(options: ContainerModuleLoadOptions, origin: string): ContainerModuleLoadOptions {
     const note = (call: Override['call'], service: ServiceIdentifier): Override => {
       const override = { call, service, origin };
       if (!this.bound.has(service)) this.misses.push(override);
       return override;
     };
+    const own = <T>(service: ServiceIdentifier<T>): ServiceIdentifier<T> => ownCopy(service, this.builtIn);
     const bind = <T>(service: ServiceIdentifier<T>): BindToFluentSyntax<T> =>
-      this.#add(service, origin).observe(options.bind(service));
-    const remove = (call: Override['call'], what: BindingIdentifier | ServiceIdentifier): void => {
-      if (typeof what !== 'object') note(call, what);
+      this.#add(own(service), origin).observe(options.bind(own(service)), own);
+    const remove = (call: Override['call'], given: BindingIdentifier | ServiceIdentifier): void => {
+      const what = typeof given === 'object' ? given : note(call, own(given)).service;
       options.unbind(what);
       this.#forget(what);
     };
@@ -142,17 +130,43 @@ export class ModuleLoader implements Wiring {
     return {
       ...options,
       bind,
+      isBound: (service, ...rest) => options.isBound(own(service), ...rest),
       rebind,
       rebindAsync: (service) => Promise.resolve(rebind(service)),
       unbind: (what) => remove('unbind', what),
       unbindAsync: (what) => Promise.resolve(remove('unbind', what)),
       onActivation: (service, activation) => {
-        note('onActivation', service);
-        const what = `onActivation of ${serviceName(service)}`;
-        options.onActivation(service, this.#guarded(activation as Callback, origin, what) as typeof activation);
+        this.#makeObservable(note('onActivation', own(service)).service);
+        options.onActivation(
+          own(service),
+          this.#activation(service, activation as Callback, origin) as typeof activation,
+        );
       },
-      onDeactivation: (service, handler) =>
-        void this.#deactivations.push({ ...note('onDeactivation', service), handler: handler as Handler }),
+      onDeactivation: (service, handler) => {
+        this.#makeObservable(own(service));
+        this.#deactivations.push({ ...note('onDeactivation', own(service)), handler: handler as Handler });
+      },
+    };
+  }
+
+  /** The container activates no alias, so a service that is one gets a binding of its own. */
+  #makeObservable(service: ServiceIdentifier): void {
+    const target = this.#aliases.get(service);
+    if (target === undefined || contracts().has(service) || !this.bound.has(target)) return;
+    this.#aliases.delete(service);
+    this.#container.rebind(service).toResolvedValue((instance: unknown) => instance, [target]);
+  }
+
+  /** What a handler returns in place of an instance comes from its module. */
+  #activation(service: ServiceIdentifier, handler: Callback, origin: string): Callback {
+    const what = `onActivation of ${serviceName(service)}`;
+    const guarded = this.#guarded(handler, origin, what);
+    return (context, instance) => {
+      const result = guarded(context, instance);
+      if (result === instance) return result;
+      if (result === undefined) throw new WiringProblem(`${origin}: ${what} must return the instance or a replacement`);
+      this.#services.created(origin, result);
+      return result;
     };
   }
 
@@ -164,6 +178,7 @@ export class ModuleLoader implements Wiring {
       onCreated: (instance) => this.#handleCreated(binding, instance),
     });
     this.bound.add(service);
+    this.#aliases.delete(service);
     this.bindings.push(binding);
     return binding;
   }
@@ -188,15 +203,16 @@ export class ModuleLoader implements Wiring {
       return;
     }
     this.bound.delete(what);
+    this.#aliases.delete(what);
     this.bindings = this.bindings.filter(({ service }) => service !== what);
     this.#deactivations = this.#deactivations.filter(({ service }) => service !== what);
   }
 
   #handleCreated(binding: AddedBinding, instance: unknown): void {
     const { origin, name, identifier, type, onDeactivation } = binding;
-    const problem = contributionProblem(binding.service, instance);
-    if (problem !== undefined) throw new WiringProblem(`${origin}: ${name}: ${problem}`);
     this.#services.created(origin, instance);
+    // Also for services that collect contributions without `many`.
+    this.#services.checked(binding.service, instance);
     if (!binding.isSingleton) return;
     if (onDeactivation !== undefined) this.#services.runAtStop(origin, name, () => onDeactivation(instance));
     // Only unbinding makes the container call the `@preDestroy` methods of a class.
@@ -207,33 +223,16 @@ export class ModuleLoader implements Wiring {
 }
 
 const attributed = (cause: unknown, prefix: string): WiringProblem =>
-  cause instanceof WiringProblem ? cause : new WiringProblem(`${prefix}: ${errorMessage(cause)}`, { cause });
+  cause instanceof WiringProblem
+    ? cause
+    : isSteppeError(cause, 'CONTRIBUTION_INVALID')
+      ? new WiringProblem(cause.message, { cause })
+      : new WiringProblem(`${prefix}: ${errorMessage(cause)}`, { cause });
 
 /** Finds a mistake that the type checker would have found, for extensions in JavaScript. */
 function tokenProblem(service: unknown): string | undefined {
   if (service === undefined) return 'a token is undefined; check the spelling of its import';
-  if (typeof service !== 'string' || !TOKEN_NAMES.has(service)) return undefined;
+  if (typeof service !== 'string' || ![...contracts().keys()].some((point) => pointName(point) === service))
+    return undefined;
   return `"${service}" is a string; import the token ${service} instead`;
-}
-
-/** Finds a missing method or a misspelt member of a contribution. */
-function contributionProblem(service: ServiceIdentifier, contribution: unknown): string | undefined {
-  if (service !== HttpRouteContribution) return memberProblem(contribution, POINTS.get(service));
-  const { routes } = Object(contribution) as { readonly routes?: unknown };
-  if (!Array.isArray(routes)) return undefined;
-  return routes.map((route) => memberProblem(route, ROUTE)).find((problem) => problem !== undefined);
-}
-
-function memberProblem(value: unknown, members: Members | undefined): string | undefined {
-  if (members === undefined || typeof value !== 'object' || value === null) return undefined;
-  const { method, optional } = members;
-  if (method !== undefined && typeof Reflect.get(value, method) !== 'function') return `${method} must be a function`;
-  // An instance of a class has fields of its own, which may resemble any name.
-  if (value.constructor?.name !== 'Object') return undefined;
-  const absent = optional.filter((name) => !(name in value));
-  for (const key of Object.keys(value).filter((name) => !optional.includes(name) && name !== method)) {
-    const similar = similarWord(key, absent);
-    if (similar !== undefined) return `unknown member ${key}; did you mean ${similar}?`;
-  }
-  return undefined;
 }

@@ -10,3 +10,9 @@ export function serviceName(service: ServiceIdentifier): string {
 export const isSameClassName = (a: string, b: string): boolean => a !== '' && unbundled(a) === unbundled(b);
 
 const unbundled = (name: string): string => name.replace(/^_|(?<!\d)\d+$/g, '');
+
+/** The name of a contribution point's token, without its package. */
+export const pointName = (point: unknown): string =>
+  serviceName(point as symbol)
+    .split('/')
+    .at(-1) ?? '';

@@ -2,6 +2,7 @@ import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { token } from '@steppe/runtime/di';
+import { CONTRIBUTION_GUARD, type ContributionGuard } from '@steppe/runtime/internal';
 import { SteppeError } from '@steppe/values';
 import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Agent as AgentType } from '../../lifecycle/agent.js';
@@ -37,11 +38,13 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
   const loader = new ModuleLoader(container, services);
   const diagnosis = new Diagnosis(loader, () => missingRole(container));
   container.bind(AddedServices).toConstantValue(services);
+  container.bind<ContributionGuard>(CONTRIBUTION_GUARD).toConstantValue((point, each) => services.checked(point, each));
   try {
     for (const { module, origin } of entries) {
       if (origin === undefined) loader.loadBuiltIn(module);
       else loader.load(module, origin);
     }
+    loader.bindClassCopies();
     loader.registerDeactivations();
     diagnosis.checkOverrides();
     completeWrappers(container);

@@ -1,6 +1,7 @@
 import { AGENT_CHECKS } from './agent-checks.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
+import { EXTENSION_CHECKS } from './extension-checks.js';
 import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
 import { NODE_CHECKS } from './node-checks.js';
@@ -16,6 +17,7 @@ export const CHECKS: readonly Check[] = [
   ...MACHINE_CHECKS,
   ...REGION_CHECKS,
   ...SERVER_CHECKS,
+  ...EXTENSION_CHECKS,
   ...AGENT_CHECKS,
   ...SECURITY_CHECKS,
   CONFINEMENT_CHECK,

@@ -37,6 +37,10 @@ export interface AgentSettings {
   readonly certificates: readonly Expiring[];
   /** `undefined` if the agent does not report it. */
   readonly state: StateSettings | undefined;
+  /** Their names; those from packages as `NAME@VERSION`. */
+  readonly extensions: readonly string[];
+  /** Stored data without an extension on this server, such as `table quotas`. */
+  readonly orphaned: readonly string[];
 }
 
 interface StateSettings {
@@ -89,7 +93,9 @@ const SELF = object({
     TLSConfig: object({ EnableHTTP: flag, EnableRPC: flag }),
     Vaults: list(object({ Name: text, Enabled: flag })),
   }),
+  extensions: list(object({ Name: text, Version: text })),
   stats: object({
+    orphaned: object({ tables: text, cursors: text }),
     client: object({ node_id: text }),
     serf: object({ encrypted: text }),
     tls: TLS_STATS,
@@ -116,7 +122,7 @@ export async function readSettings(
   target: AgentTarget,
   options: RequestOptions,
 ): Promise<AgentSettings> {
-  const { member, config, stats } = decodeValue(SELF, await client.get('/v1/agent/self', target, options));
+  const { member, config, stats, extensions } = decodeValue(SELF, await client.get('/v1/agent/self', target, options));
   const [memberName, nodeId] = [member.Name, stats.client.node_id];
   // Nomad ignores the target, and a node must not pass for a server.
   if ((target.server_id ?? memberName) !== memberName || (target.node_id ?? nodeId) !== nodeId) {
@@ -135,6 +141,11 @@ export async function readSettings(
     hasVault: config.Vaults.some((vault) => vault.Name === 'default' && vault.Enabled),
     certificates: certificatesOf(stats.tls),
     state: stats.state && stateOf(stats.state),
+    extensions: extensions.map(({ Name, Version }) => (Version === '' ? Name : `${Name}@${Version}`)),
+    orphaned: [
+      ...labelled('table', stats.orphaned.tables),
+      ...labelled('cursor of subscriber', stats.orphaned.cursors),
+    ],
   };
 }
 
@@ -163,6 +174,9 @@ export async function readDiagnostics(
     })),
   };
 }
+
+const labelled = (label: string, names: string): readonly string[] =>
+  names === '' ? [] : names.split(',').map((name) => `${label} ${name}`);
 
 const isProblem = ({ isFailed, message }: CheckResult): boolean => isFailed || message !== 'ok';
 

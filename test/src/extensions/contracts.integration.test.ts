@@ -1,0 +1,114 @@
+import { describe, expect, test } from '@jest/globals';
+import { many, provide } from '@steppe/extension';
+import { Startable } from '@steppe/runtime/di';
+import { createServerAgent } from '@steppe/server';
+import { ContainerModule, type ContainerModuleLoadOptions } from 'inversify';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../workspace/workspace-dirs.js';
+import { ROWS } from './contribution-rows.js';
+
+type Methods = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+
+/** Members that are one of two alternatives. */
+const ALTERNATIVES = new Set(['url', 'score']);
+
+function compose(load: (options: ContainerModuleLoadOptions) => void): void {
+  const extensions = [{ name: 'acme', module: '', config: {}, modules: [new ContainerModule(load)] }];
+  createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions });
+}
+
+/** Composes an agent with a contribution. @returns it as the agent's services get it */
+function contribute(token: unknown, value: unknown, { isAlias = false } = {}): Methods {
+  let collected: unknown;
+  compose(({ bind }) => {
+    const [point, own] = [token as symbol, Symbol('own')];
+    bind(isAlias ? own : point).toConstantValue(value);
+    if (isAlias) bind(point).toService(own);
+    if (token === Startable) return;
+    provide(bind(Startable), { all: many(point) }, ({ all }) => {
+      collected = all.at(-1);
+      return { name: 'collector', phase: 'work', start: async () => undefined, stop: async () => undefined };
+    });
+  });
+  return collected as Methods;
+}
+
+test('every contribution point has a row', () => {
+  const sources = ['packages', 'apps'].flatMap((parent) =>
+    readdirSync(join(root, parent)).flatMap((name) =>
+      readdirSync(join(root, parent, name, 'src'), { recursive: true, encoding: 'utf8' })
+        .filter((file) => /^[^.]+\.ts$/.test(file))
+        .map((file) => readFileSync(join(root, parent, name, 'src', file), 'utf8')),
+    ),
+  );
+  const points = Array.from(
+    sources.join('').matchAll(/\b(?:many|getAll(?:Async)?)\(([A-Z]\w+)\)/g),
+    ([, name]) => name,
+  );
+  // Agents ignore commands: own-commands.test.ts of the command line has their table.
+  expect([...Object.keys(ROWS), 'CliCommand'].toSorted()).toEqual([...new Set(points)].toSorted());
+});
+
+describe.each(Object.entries(ROWS))('%s', (point, { token, valid, mistakes = {}, results = {} }) => {
+  const named = (message: string): Error =>
+    expect.objectContaining({
+      message: expect.stringMatching(
+        new RegExp(`extension "acme": ${point}.*${message.replaceAll(/[?()[\]]/g, '\\$&')}`),
+      ),
+    }) as unknown as Error;
+
+  test('may be an instance of a class with more members', () => {
+    class Own {
+      readonly #count = 1;
+      count(): number {
+        return this.#count;
+      }
+    }
+    const more = point === 'ErrorTable' ? {} : { orders: 1, closed: false };
+    const collected = contribute(token, Object.freeze(Object.assign(new Own(), valid, more)));
+    if (token !== Startable) expect([collected instanceof Own, collected['count']?.()]).toEqual([true, 1]);
+  });
+
+  test('must be an object, also behind an alias', () => {
+    expect(() => contribute(token, 'text', { isAlias: true })).toThrow(named('must be an object, but is a string'));
+  });
+
+  test('needs each of its members', () => {
+    for (const member of Object.keys(valid).filter((each) => !ALTERNATIVES.has(each))) {
+      const { [member]: _, ...others } = valid;
+      expect(() => contribute(token, others)).toThrow(named(`${member} must be`));
+    }
+  });
+
+  for (const [message, members] of Object.entries(mistakes)) {
+    test(`stops the start: ${message}`, () => {
+      expect(() => contribute(token, { ...valid, ...members })).toThrow(named(message));
+    });
+  }
+
+  for (const [method, [result, message]] of Object.entries(results)) {
+    test(`fails the call: ${message}`, async () => {
+      const collected = contribute(token, { ...valid, [method]: () => result }, { isAlias: true });
+      await expect(async () => collected[method]?.({})).rejects.toThrow(named(message));
+    });
+  }
+});
+
+test.each([
+  ['a token is undefined', undefined],
+  ['"HealthCheck" is a string; import the token', 'HealthCheck'],
+])('a wrong token stops the start: %s', (message, token) => {
+  expect(() => contribute(token, {})).toThrow(`extension "acme": ${message}`);
+});
+
+test('an activation must return something', () => {
+  expect(() => compose(({ onActivation }) => onActivation<unknown>(Startable, () => undefined))).toThrow(
+    'extension "acme": onActivation of @steppe/runtime/Startable must return the instance',
+  );
+});
+
+test('a plain object may keep state beside its methods', () => {
+  const sink = { closed: false, lines: [], write: () => undefined };
+  expect(contribute(ROWS['LogSink']?.token, sink)).toBe(sink);
+});
