@@ -30,8 +30,14 @@ const running = (exit: unknown): object => ({
   detach: nothing,
   usage: () => ({ memoryBytes: 0, userMs: 0, systemMs: 0, pids: [] }),
 });
+/** Its note makes the agent ask for secrets to redact. */
+function untilStopped(): object {
+  let stop = nothing as () => void;
+  const exit = new Promise((resolve) => (stop = () => resolve(EXIT)));
+  return { ...running(exit), notes: ['Started'], stop };
+}
 /** What the driver and the hook return, by the ID of the job. */
-const STARTS: Readonly<Record<string, unknown>> = { start: { pid: 1 }, exit: running(0) };
+const STARTS: Readonly<Record<string, unknown>> = { start: { pid: 1 }, exit: running(0), secrets: untilStopped() };
 const HOOKS: Readonly<Record<string, (allocation: AllocHookContext) => unknown>> = {
   attach: async () => ({}),
   task: () => ({ forTask: () => 1 }),

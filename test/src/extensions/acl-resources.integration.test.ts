@@ -62,7 +62,7 @@ describe.each([
 ])('a %s does not start', (_, start) => {
   test.each([
     ['a built-in block of policies has this name', createModule([{ name: 'quota', capabilities: ['x'] }])],
-    ['invalid ACL resource undefined', createModule([null as never])],
+    ['AclResource must be an object, but is null', createModule([null as never])],
     ['share the key "invoice"', createModule([invoice, invoice])],
     [
       'the route /v1/a requires the ACL resource "invoice", which is not bound',

@@ -11,7 +11,7 @@ afterAll(() => cluster.stop());
 
 const module = cluster.write(
   'quota.mjs',
-  `import { empty, LEADER_OF_REGION } from '@steppe/agent';
+  `import { empty } from '@steppe/agent';
   import { HttpRouteContribution } from '@steppe/agent/di';
   import { EventSubscriber, provide } from '@steppe/extension';
   import { defineTable } from '@steppe/state';
@@ -23,7 +23,7 @@ const module = cluster.write(
     bind(EventSubscriber).toConstantValue({ name: 'usage', topics: ['Job'], handle: () => undefined });
     provide(bind(HttpRouteContribution), { state: StateStore }, ({ state }) => ({
       routes: [{
-        path: '/v1/acme/quota', methods: ['PUT'], summary: 'Sets a quota.', acl: undefined, answeredBy: LEADER_OF_REGION,
+        path: '/v1/acme/quota', methods: ['PUT'], summary: 'Sets a quota.', acl: undefined,
         handle: () => state.transact((tx) => tx.put(QUOTAS, { id: 'default' })).then(() => empty()),
       }],
     }));

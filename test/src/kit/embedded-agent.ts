@@ -44,7 +44,7 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
     onActivation(Logger, (_, instance) => (logger = instance));
     onActivation(DefaultMetrics, (_, instance) => (metrics = instance));
     if (!config.server.enabled) return;
-    // The store's token is an alias, which has no activation. A contribution without routes gets it and changes nothing.
+    // A contribution without routes gets it and changes nothing.
     bind(HttpRouteContribution).toDynamicValue((context) => {
       store = context.get(StateStore);
       return { routes: [] };

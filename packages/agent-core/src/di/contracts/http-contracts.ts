@@ -133,7 +133,7 @@ function isPlainCheck(name: unknown): boolean {
 }
 
 function reply(): Contract {
-  const status = is.valid('an HTTP status', isStatus);
+  const status = is.number;
   const headers = is.optional(is.record(is.anything));
   const bytes = is.valid('a string or bytes', (body) => typeof body === 'string' || ArrayBuffer.isView(body));
   const kinds = {
