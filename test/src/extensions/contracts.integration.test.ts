@@ -47,7 +47,7 @@ test('every contribution point has a row', () => {
     ([, name]) => name,
   );
   // Agents ignore commands: own-commands.test.ts of the command line has their table.
-  expect([...Object.keys(ROWS), 'CliCommand'].toSorted()).toEqual([...new Set(points)].toSorted());
+  expect(new Set([...Object.keys(ROWS), 'CliCommand'])).toEqual(new Set(points));
 });
 
 describe.each(Object.entries(ROWS))('%s', (point, { token, valid, mistakes = {}, results = {} }) => {

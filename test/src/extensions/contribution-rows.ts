@@ -32,7 +32,6 @@ const endpoints: Omit<Row, 'token'> = {
   mistakes: { 'endpoints[0].method must be an object': { endpoints: [{ handle: nothing }] } },
 };
 const sink: Omit<Row, 'token'> = { valid: { write: nothing }, mistakes: { 'level must be one of': { level: 'loud' } } };
-const { name: table, key, codec, indexes } = defineTable({ name, key: () => 'key' });
 
 /** All contribution points of an agent, by the name of their token. */
 export const ROWS: Readonly<Record<string, Row>> = {
@@ -165,7 +164,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   },
   StateTable: {
     token: StateTable,
-    valid: { name: table, key, codec, indexes },
+    valid: { ...defineTable({ name, key: () => 'key' }) },
     mistakes: { 'indexes.team must be an object, but is a function': { indexes: { team: nothing } } },
     results: { key: [undefined, 'key() must be a well-formed string, but is undefined'] },
   },

@@ -76,6 +76,6 @@ testWithEtcd('servers with different extensions show in the log of the leader an
   await eventually(async () => {
     const output = servers.map(({ program }) => program.output).join('');
     expect(output).toMatch(/a server has other extensions than the leader: .*(lacks|adds)=quota/);
-    expect(await doctor(servers[0])).toMatch(/\[warning\] extensions\.servers: server s2\.global\n.*have: quota/);
+    expect(await doctor(servers[0])).toMatch(/\[warning\] extensions\.servers: server s2\.one\n.*have: quota/);
   });
 });

@@ -11,7 +11,7 @@ import type { StatsSection } from '../../stats/stats-section.js';
 export function agentContracts(): Readonly<Record<string, Contract>> {
   const [number, text, close] = [is.optional(is.number), is.optional(is.text), is.optional(is.callable)];
   const sink = { level: is.optional(is.oneOf(...LOG_LEVELS)), write: is.callable, close };
-  const bytes = is.valid('bytes', ArrayBuffer.isView);
+  const bytes = is.valid('bytes', (chunk) => ArrayBuffer.isView(chunk));
   return {
     '@steppe/runtime/Startable': is.object<Startable>({
       name: is.text,
