@@ -5,6 +5,7 @@ export { loadExtensions } from '../loading/load-extensions.js';
 export { failureText } from '../calls/failure-text.js';
 export { describeFailure, withoutSecrets } from '../calls/without-secrets.js';
 export { isolatedPlacementRules } from '../di/isolated-placement-rules.js';
+export { placementRuleContract } from '../placement/rule-contract.js';
 export { resolveModule } from '../loading/resolve-module.js';
 export { SecretStore } from '../secrets/secret-store.js';
 export type {
