@@ -6,7 +6,7 @@ import { ContainerModule, type ContainerModuleLoadOptions } from 'inversify';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
-import { ROWS } from './contribution-rows.js';
+import { ROWS, type Row } from './contribution-rows.js';
 
 type Methods = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 
@@ -100,6 +100,14 @@ test.each([
   ['"HealthCheck" is a string; import the token', 'HealthCheck'],
 ])('a wrong token stops the start: %s', (message, token) => {
   expect(() => contribute(token, {})).toThrow(`extension "acme": ${message}`);
+});
+
+test('a duplicate key names the extensions that contribute to its point', () => {
+  const { token, valid } = ROWS['TaskLogSink'] as Row;
+  const twice = ({ bind }: ContainerModuleLoadOptions): void => {
+    for (const sink of [{ ...valid }, { ...valid }]) bind(token as symbol).toConstantValue(sink);
+  };
+  expect(() => compose(twice)).toThrow(/share the key "acme".*; TaskLogSink is bound by extension "acme"/);
 });
 
 test('an activation must return something', () => {

@@ -184,6 +184,15 @@ export const ROWS: Readonly<Record<string, Row>> = {
       find: [null, 'find() must be an object, but is null'],
     },
   },
+  TaskLogSink: {
+    token: extension.TaskLogSink,
+    valid: { name, write: nothing },
+    mistakes: {
+      'handleGap must be a function': { handleGap: true },
+      'timeoutMs must be a number from 1': { timeoutMs: 0 },
+      'name must be 1 to 128 letters': { name: 'two words' },
+    },
+  },
   TemplateFunction: {
     token: extension.TemplateFunction,
     valid: { name, call: () => '' },

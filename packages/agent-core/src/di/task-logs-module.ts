@@ -1,10 +1,10 @@
 import { AllocationHook, NodeIdentity } from '@steppe/client/di';
 import { NodeStorage, privateDirectory } from '@steppe/client/internal';
 import { TaskLogSink } from '@steppe/extension';
+import { collectByKey } from '@steppe/runtime';
 import { Clock, many, Metrics, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
-import { checkSinks } from '../task-logs/check-sinks.js';
 import type { TaskLogShipper } from '../task-logs/task-log-shipper.js';
 
 /** Has a shipper once the agent starts, and only with a sink, so that other agents never load its code. */
@@ -35,7 +35,7 @@ export const taskLogsModule = new ContainerModule(({ bind }) => {
       metrics: Metrics,
     },
     ({ slot, storage, identity, ...deps }): Startable => {
-      checkSinks(deps.sinks);
+      collectByKey('TaskLogSink', deps.sinks, ({ name }) => name);
       return {
         name: 'task-log-cursors',
         // Before the client restores allocations, and until it removes no more.

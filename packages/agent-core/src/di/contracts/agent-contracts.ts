@@ -44,6 +44,7 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
     '@steppe/profiling/ProfileContribution': is.object<ProfileContribution>({
       name: is.text,
       collect: is.asyncMethod(profile()),
+      capture: is.optional(is.asyncMethod(profile())),
     }),
     '@steppe/rpc/RpcContribution': rpcContribution(),
     '@steppe/rpc/ReverseRpcContribution': rpcContribution(),

@@ -6,9 +6,14 @@ import type {
   RunningTask,
   TaskHook,
 } from '@steppe/client';
-import type { SecretProvider, TemplateFunction } from '@steppe/extension';
+import type { SecretProvider, TaskLogSink, TemplateFunction } from '@steppe/extension';
 import { contract as is, viewOf, type Contract, type Place } from '@steppe/values/internal';
 import { types } from 'node:util';
+
+const SINK_NAME = /^[\w@][\w@./-]{0,127}$/;
+const MAX_SINK_TIMEOUT_MS = 3_600_000;
+
+const isSinkTimeout = (ms: unknown): boolean => typeof ms === 'number' && ms >= 1 && ms <= MAX_SINK_TIMEOUT_MS;
 
 /** The contracts of what extends the client role, by the id of the token. */
 export function clientContracts(): Readonly<Record<string, Contract>> {
@@ -42,6 +47,15 @@ export function clientContracts(): Readonly<Record<string, Contract>> {
       name: is.text,
       version: is.optional(is.text),
       read: is.eitherMethod(is.optional(is.object({ values: is.record(is.text), ttlMs: is.optional(is.number) }))),
+    }),
+    '@steppe/extension/TaskLogSink': is.object<TaskLogSink>({
+      name: is.valid(
+        '1 to 128 letters, digits and "_@./-"',
+        (name) => typeof name === 'string' && SINK_NAME.test(name),
+      ),
+      timeoutMs: is.optional(is.valid(`a number from 1 to ${MAX_SINK_TIMEOUT_MS}`, isSinkTimeout)),
+      write: is.callable,
+      handleGap: is.optional(is.callable),
     }),
     '@steppe/extension/TemplateFunction': is.object<TemplateFunction>({
       name: is.text,

@@ -2,7 +2,7 @@ import { errorMessage, isSteppeError } from '@steppe/values';
 import type { ServiceIdentifier } from 'inversify';
 import type { AddedBinding } from './added-binding.js';
 import type { Override, Wiring } from './module-loader.js';
-import { isSameClassName, serviceName } from './service-names.js';
+import { isSameClassName, pointName, serviceName } from './service-names.js';
 import { ASYNC_ADVICE, WiringProblem } from './wiring-problem.js';
 
 export type Role = 'server' | 'client';
@@ -55,6 +55,9 @@ export class Diagnosis {
     const duplicates = bindings.filter(({ name }) => name === ambiguous);
     if (duplicates.length > 0)
       return `${originsOf(duplicates)}: ${ambiguous} is bound more than once; use rebind to replace it`;
+    const point = /^two contributions to (\w+) share/.exec(problem)?.[1];
+    const contributors = bindings.filter(({ service }) => pointName(service) === point);
+    if (contributors.length > 0) return `${problem}; ${point} is bound by ${originsOf(contributors)}`;
     const classes = bindings.filter(({ type, isCreated }) => type !== undefined && !isCreated);
     if (text.startsWith('Unexpected asynchronous service') && classes.length > 0) {
       const names = classes.map(({ name }) => name).join(' or ');

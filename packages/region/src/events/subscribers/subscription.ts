@@ -1,9 +1,9 @@
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
+import { failureText } from '@steppe/extension/internal';
 import type { Metrics } from '@steppe/runtime';
 import { raceDeadline, retry, WakeableSleep, type SharedSlicer } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { encodeJson } from '@steppe/values';
-import { failureText } from '../../contributions/failure-text.js';
 import { oldestPosition } from '../event-stream.js';
 import { eventsOf, type StateEvents } from '../state-events.js';
 import { Cursor, epochOf, type CursorDeps } from './cursor.js';

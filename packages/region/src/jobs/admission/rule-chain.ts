@@ -1,11 +1,11 @@
 import { sameSpecification, type Job } from '@steppe/domain';
 import { scalingProblem } from '@steppe/domain/internal';
 import type { AdmissionReader, AdmissionRequest, JobAdmission } from '@steppe/extension';
+import { failureText } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
-import { failureText } from '../../contributions/failure-text.js';
 import { checkJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import { NAMESPACE_RULE } from './namespace-rule.js';

@@ -1,1 +1,0 @@
-export { failureText } from '@steppe/extension/internal';
