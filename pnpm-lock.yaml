@@ -940,9 +940,18 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../api
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/http':
+        specifier: workspace:*
+        version: link:../http
+      '@steppe/log-stream':
+        specifier: workspace:*
+        version: link:../log-stream
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime

@@ -114,6 +114,7 @@ function forWorker(entries) {
     if (file.startsWith('packages/agent/') && WORKER_FORMS.has(name)) {
       return { as, name, module: here('worker-forms.mjs') };
     }
+    if (name === 'defineTable') return { as, name, module: here('worker-forms.mjs') };
     const definition = new RegExp(`^export const ${name}\\b[^=]*=\\s*token\\b[^;]*?\\(\\s*'([^']+)'`, 'm');
     return { as, token: definition.exec(readFileSync(module, 'utf8'))?.[1] };
   };

@@ -1,4 +1,4 @@
-// The names of `@steppe/agent` that the worker provides to extensions without the server's share in them.
+// The names that the worker provides to extensions without the server's share in them.
 import { AGENT_ERRORS } from '@steppe/agent-core/internal';
 import { errorFactory, TableErrorMapper as PipelineErrorMapper } from '@steppe/http';
 import { HTTP_ERRORS } from '@steppe/http/internal';
@@ -25,3 +25,6 @@ export class TableErrorMapper extends PipelineErrorMapper {
     super(TABLES);
   }
 }
+
+/** Extensions declare their tables when they are imported. A worker stores nothing, so it needs no codec. */
+export const defineTable = (definition) => Object.freeze({ indexes: {}, ...definition });

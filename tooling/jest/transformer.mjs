@@ -18,8 +18,8 @@ export default {
       jsc: {
         target: 'es2023',
         keepClassNames: true,
-        parser: { syntax: 'typescript' },
-        transform: { useDefineForClassFields: true },
+        parser: { syntax: 'typescript', decorators: true },
+        transform: { useDefineForClassFields: true, legacyDecorator: true },
       },
       module: { type: filename.endsWith('.cts') ? 'commonjs' : 'es6' },
       sourceMaps: 'inline',

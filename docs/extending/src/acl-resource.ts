@@ -1,7 +1,12 @@
-import { defineRoute, json } from '@steppe/agent';
-import { HttpRouteContribution } from '@steppe/agent/di';
-import { AclResource, defineAclResource, defineExtension } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import {
+  AclResource,
+  ContainerModule,
+  defineAclResource,
+  defineExtension,
+  defineRoute,
+  HttpRouteContribution,
+  json,
+} from '@steppe/extension';
 
 const invoice = defineAclResource({
   name: 'invoice',

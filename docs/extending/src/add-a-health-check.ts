@@ -1,10 +1,7 @@
-import { HEALTHY, type HealthCheck as HealthCheckType, type HealthResult } from '@steppe/agent';
-import { HealthCheck } from '@steppe/agent/di';
-import { provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, HealthCheck, HEALTHY, provide, type HealthResult } from '@steppe/extension';
 
 /** Reports the server role as unhealthy while the process exceeds its memory limit. */
-class MemoryCheck implements HealthCheckType {
+class MemoryCheck implements HealthCheck {
   readonly name = 'memory';
   readonly role = 'server';
   readonly #limitBytes: number;

@@ -1,10 +1,7 @@
-import type { LogSink as LogSinkType } from '@steppe/log-stream';
-import { LogSink } from '@steppe/log-stream/di';
-import { provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, LogSink, provide } from '@steppe/extension';
 
 /** Sends warnings and errors to a web service. */
-class WebhookSink implements LogSinkType {
+class WebhookSink implements LogSink {
   readonly level = 'warn';
   readonly #url: string;
 

@@ -1,5 +1,4 @@
-import { MetricSink } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, MetricSink } from '@steppe/extension';
 
 /** Posts the agent's metrics to a web service, as JSON. */
 export const metricsWebhookModule = (url: string): ContainerModule =>

@@ -1,10 +1,7 @@
-import { defineRoute, json, shapes, type HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
-import { HttpRouteContribution } from '@steppe/agent/di';
-import { provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineRoute, HttpRouteContribution, json, provide, shapes } from '@steppe/extension';
 
 /** `GET /v1/acme/greeting?name=…`, with the same checks, encodings and errors as the built-in routes. */
-class GreetingRoutes implements HttpRouteContributionType {
+class GreetingRoutes implements HttpRouteContribution {
   readonly routes = [
     defineRoute({
       path: '/v1/acme/greeting',

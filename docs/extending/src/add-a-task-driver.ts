@@ -1,14 +1,22 @@
-import type { RunningTask, TaskDriver as TaskDriverType, TaskExit, TaskStart } from '@steppe/client';
-import { TaskDriver } from '@steppe/client/di';
-import { Clock, provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import {
+  Clock,
+  ContainerModule,
+  provide,
+  TaskDriver,
+  type RunningTask,
+  type TaskExit,
+  type TaskStart,
+} from '@steppe/extension';
+import * as v from 'valibot';
 
+const SETTINGS = v.strictObject({ ms: v.pipe(v.number(), v.minValue(0)) });
 const DONE: TaskExit = { exitCode: 0, signal: 0, oomKilled: false, reason: '' };
 const STOPPED: TaskExit = { ...DONE, signal: 15 };
 
 /** The driver `timer`, whose tasks wait for `ms` milliseconds. */
-export class TimerDriver implements TaskDriverType {
+export class TimerDriver implements TaskDriver {
   readonly name = 'timer';
+  readonly configSchema = SETTINGS;
   readonly #clock: Clock;
 
   constructor({ clock }: { readonly clock: Clock }) {
@@ -20,8 +28,7 @@ export class TimerDriver implements TaskDriverType {
   }
 
   async start({ config }: TaskStart): Promise<RunningTask> {
-    const { ms } = config;
-    if (typeof ms !== 'number') throw new Error(`driver "timer": ms must be a number, got ${JSON.stringify(ms)}`);
+    const { ms } = v.parse(SETTINGS, config);
     const { promise: exit, resolve: end } = deferred<TaskExit>();
     const timer = this.#clock.setTimer(ms, () => end(DONE));
     const stop = async (): Promise<void> => {

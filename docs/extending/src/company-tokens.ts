@@ -1,5 +1,4 @@
-import { Authenticator, defineExtension } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { Authenticator, ContainerModule, defineExtension } from '@steppe/extension';
 import { createPublicKey, verify } from 'node:crypto';
 
 type Claims = Partial<{ aud: string; sub: string; exp: number; groups: string[] }>;

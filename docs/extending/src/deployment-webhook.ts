@@ -1,5 +1,4 @@
-import { defineExtension, EventSubscriber } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, EventSubscriber } from '@steppe/extension';
 
 export default defineExtension({
   setup: ({ config: { url } }) => {

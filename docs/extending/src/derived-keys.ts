@@ -1,5 +1,4 @@
-import { defineExtension, TemplateFunction } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, TemplateFunction } from '@steppe/extension';
 import { createHmac } from 'node:crypto';
 
 /** `{{ derivedKey "cookies" }}` is the same in all allocations of a job, and no other job can compute it. */

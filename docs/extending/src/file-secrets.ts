@@ -1,5 +1,4 @@
-import { defineExtension, SecretProvider } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, SecretProvider } from '@steppe/extension';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 

@@ -1,7 +1,4 @@
-import { defineRoute, json } from '@steppe/agent';
-import { HttpRouteContribution } from '@steppe/agent/di';
-import { defineExtension } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, defineRoute, HttpRouteContribution, json } from '@steppe/extension';
 import * as v from 'valibot';
 
 export default defineExtension({

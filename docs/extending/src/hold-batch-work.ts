@@ -1,9 +1,8 @@
 import type { Evaluation } from '@steppe/domain';
-import { PlacementRule } from '@steppe/extension';
-import { Clock, Logger, many, provide, Random } from '@steppe/runtime/di';
+import { Random } from '@steppe/runtime/di';
 import { builtInScheduler, type Planner, type SchedulerContribution, type SchedulerDeps } from '@steppe/scheduler';
 import { BatchScheduler } from '@steppe/scheduler/di';
-import { ContainerModule } from 'inversify';
+import { Clock, ContainerModule, Logger, many, PlacementRule, provide } from '@steppe/extension';
 
 /** UTC hours in which batch jobs may start: `from` is included, `to` is not. */
 export interface OpenHours {

@@ -1,7 +1,6 @@
 import { wrapDriver } from '@steppe/client';
 import { DefaultRawExecDriver, RawExecDriver } from '@steppe/client/di';
-import { namedLogger, provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, namedLogger, provide } from '@steppe/extension';
 
 /**
  * Lets the driver `raw_exec` run only certain programs, and logs each start.

@@ -1,15 +1,15 @@
-import { defineExtension, JobAdmission, type AdmissionContext, type AdmissionRequest } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, JobAdmission } from '@steppe/extension';
+import type { AdmissionContext, AdmissionRequest, AdmittedJob } from '@steppe/extension';
 
 /** Memory that a job reserves, in MB. Periodic and parameterized jobs count through their children. */
-function memoryOf(job: AdmissionRequest['job']): number {
+function memoryOf(job: AdmittedJob): number {
   if (job.stop || job.periodic?.enabled || (job.parameterized && !job.dispatched)) return 0;
-  const tasks = job.taskGroups.flatMap(({ count, tasks: each }) => each.map(({ resources }) => ({ count, resources })));
-  return tasks.reduce((sum, { count, resources }) => sum + (count ?? 1) * (resources?.memoryMb ?? 0), 0);
+  const sizes = job.taskGroups.flatMap(({ count, tasks }) => tasks.map(({ resources }) => count * resources.memoryMb));
+  return sizes.reduce((sum, size) => sum + size, 0);
 }
 
 /** Limits the memory of a namespace to its metadata `quota_mb`. */
-function admit({ job, stored, namespace }: AdmissionRequest, { reader }: AdmissionContext) {
+function admit({ job, stored, namespace }: AdmissionRequest<AdmittedJob>, { reader }: AdmissionContext) {
   if (namespace.meta['quota_mb'] === undefined) return undefined;
   const quota = Number(namespace.meta['quota_mb']);
   if (Number.isNaN(quota)) throw new Error(`quota_mb of namespace ${namespace.name} is not a number`);

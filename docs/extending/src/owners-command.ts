@@ -1,5 +1,4 @@
-import { CliCommand, defineCommand, defineExtension } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { CliCommand, ContainerModule, defineCommand, defineExtension } from '@steppe/extension';
 
 export default defineExtension({
   setup: ({ config }) => {

@@ -1,5 +1,4 @@
-import { ConsoleEntry, defineExtension } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ConsoleEntry, ContainerModule, defineExtension } from '@steppe/extension';
 
 // Runs in the browser. Keep a larger page in a file: `page: { file: new URL('page.js', import.meta.url) }`.
 const source = `export default async ({ element, client, signal }) => {

@@ -1,5 +1,4 @@
-import { defineExtension, PlacementRule } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, PlacementRule } from '@steppe/extension';
 
 /** Keeps jobs off nodes that cost more than their budget, and prefers cheap nodes. */
 export default defineExtension({

@@ -1,10 +1,7 @@
-import type { AllocationHook as AllocationHookType, AttachedHook, AllocHookContext } from '@steppe/client';
-import { AllocationHook } from '@steppe/client/di';
-import { provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { AllocationHook, ContainerModule, provide, type AllocHookContext, type AttachedHook } from '@steppe/extension';
 
 /** Sets `CACHE_ADDRESS` in every task, from the node metadata `rack_cache`. */
-class RackCache implements AllocationHookType {
+class RackCache implements AllocationHook {
   readonly name = 'rack_cache';
 
   attach(allocation: AllocHookContext): AttachedHook | undefined {

@@ -1,5 +1,4 @@
-import { defineExtension, JobAdmission } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, JobAdmission } from '@steppe/extension';
 
 export default defineExtension({
   setup: ({ config: { registries } }) => {

@@ -1,6 +1,4 @@
-import type { LogFields, Logger as LoggerType } from '@steppe/runtime';
-import { Logger } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, Logger, type LogFields } from '@steppe/extension';
 
 /** Receives one log record. */
 export type Write = (line: {
@@ -11,7 +9,7 @@ export type Write = (line: {
 }) => void;
 
 /** Passes all log records of the agent to a function. Live streams (`monitor`) read the built-in log, so they stay empty. */
-class ForwardingLogger implements LoggerType {
+class ForwardingLogger implements Logger {
   readonly name: string;
   readonly #write: Write;
   readonly #fields: LogFields;
@@ -32,11 +30,11 @@ class ForwardingLogger implements LoggerType {
     return true;
   }
 
-  named(name: string): LoggerType {
+  named(name: string): Logger {
     return new ForwardingLogger(this.#write, this.name === '' ? name : `${this.name}.${name}`, this.#fields);
   }
 
-  with(fields: LogFields): LoggerType {
+  with(fields: LogFields): Logger {
     return new ForwardingLogger(this.#write, this.name, { ...this.#fields, ...fields });
   }
 

@@ -1,7 +1,6 @@
 import type { HttpErrorMapper as HttpErrorMapperType, HttpFailure } from '@steppe/agent';
 import { DefaultHttpErrorMapper, HttpErrorMapper } from '@steppe/agent/di';
-import { provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, provide } from '@steppe/extension';
 
 /** Counts errors by status, and delegates to the wrapped mapper. */
 class CountingErrorMapper implements HttpErrorMapperType {

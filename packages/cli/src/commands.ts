@@ -5,6 +5,7 @@ import { AUDIT_GROUP } from './audit/commands.js';
 import { DEPLOYMENT_GROUP } from './deployment/commands.js';
 import { DOCTOR_GROUP } from './doctor/commands.js';
 import { EVAL_GROUP } from './eval/commands.js';
+import { EXTENSION_GROUP } from './extension/commands.js';
 import { FMT_GROUP } from './fmt/commands.js';
 import { GOSSIP_GROUP } from './gossip/commands.js';
 import { IMPORT_GROUP } from './import/commands.js';
@@ -43,6 +44,7 @@ const GROUPS: readonly CommandGroup[] = [
   AGENT_GROUP,
   AUDIT_GROUP,
   DOCTOR_GROUP,
+  EXTENSION_GROUP,
   FMT_GROUP,
   GOSSIP_GROUP,
   IMPORT_GROUP,

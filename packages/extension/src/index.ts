@@ -11,3 +11,7 @@ export * from './secrets/index.js';
 export * from './placement/index.js';
 export * from './commands/index.js';
 export * from './console/index.js';
+export * from './facade/index.js';
+export * from './health/index.js';
+export * from './jobs/index.js';
+export * from './routes/index.js';

@@ -4,8 +4,7 @@
  */
 export { errorFactory } from './errors/error-table.js';
 export { TableErrorMapper } from './errors/error-mapper.js';
-/** Builders of JSON schemas for the descriptions of routes. */
-export * as shapes from './openapi/json-schema.js';
+export { shapes } from './openapi/shapes.js';
 export { CHOSEN_BY_HANDLER, defineContract, routesOf } from './routing/contracts.js';
 export type { ChoosingHandler, RouteContracts, RouteHandlers } from './routing/contracts.js';
 export type {

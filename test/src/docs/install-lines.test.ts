@@ -20,7 +20,9 @@ test.each(README_EXAMPLES)(
     // Programs that need most packages run an agent, and therefore the container.
     if (installs.includes(ALL)) return expect(installs).toEqual([ALL, 'inversify']);
     const needed = [...new Set([name, ...imports].flatMap(withDependencies))].toSorted();
-    expect(installs).toEqual([`./tarballs/steppe-${needed.length === 1 ? name : `{${needed.join(',')}}`}-0.*.tgz`]);
+    const ours = `./tarballs/steppe-${needed.length === 1 ? name : `{${needed.join(',')}}`}-0.*.tgz`;
+    if (name === 'extension') return expect(installs).toEqual([ours, 'inversify']);
+    expect(installs).toEqual([ours]);
     expect(program).not.toContain('inversify');
   },
 );

@@ -48,6 +48,13 @@ test.each(['server', 'worker'] as const)('the %s from its tarball runs every exa
   expect(cluster.agent(via).program.output).not.toMatch(/\[ERROR\].*extension/);
 });
 
+test('the worker forwards the routes that use a table and read jobs', async () => {
+  const worker = cluster.agent('worker');
+  await worker.request('/v1/acme/note/a', { method: 'PUT', body: { Text: 'kept' } });
+  expect(await worker.json('/v1/acme/notes')).toMatchObject([{ id: 'a', text: 'kept' }]);
+  expect(await worker.json('/v1/acme/cpu')).toEqual([]);
+});
+
 test('a job that is sent to the worker passes admission, placement and a template function', async () => {
   const submit = (task: object) =>
     cluster.agent('worker').request('/v1/jobs', {

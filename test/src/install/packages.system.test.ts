@@ -81,7 +81,14 @@ describe('the tarballs of all packages, installed with npm', () => {
         filter: (file) => !file.endsWith('.test.ts'),
       });
       const checks = { strict: true, exactOptionalPropertyTypes: true, skipLibCheck: false };
-      const language = { target: 'ES2023', module: 'NodeNext', types: ['node'], rootDir: 'src', outDir: 'out' };
+      const language = {
+        target: 'ES2023',
+        module: 'NodeNext',
+        experimentalDecorators: true,
+        types: ['node'],
+        rootDir: 'src',
+        outDir: 'out',
+      };
       project.write('tsconfig.json', JSON.stringify({ compilerOptions: { ...checks, ...language }, include: ['src'] }));
       const all = entries().map((entry, index) => [`entry${index}`, entry] as const);
       const modules = all.map(([name, entry]) => `import * as ${name} from '${entry}';\nvoid ${name};\n`);

@@ -15,9 +15,7 @@ export const AgentIdentity = token<core.AgentIdentity>('@steppe/agent/AgentIdent
 export type AgentHost = core.AgentHost;
 export const AgentHost = token<core.AgentHost>('@steppe/agent/AgentHost');
 
-/** Contribution point: routes of the HTTP API. */
-export type HttpRouteContribution = http.HttpRouteContribution;
-export const HttpRouteContribution = token<http.HttpRouteContribution>('@steppe/agent/HttpRouteContribution');
+export { HealthCheck, HttpRouteContribution } from '@steppe/extension';
 
 /** Replaceable: the Express application, the same as `agent.app`. Bound by `expressModule`. */
 export type ExpressApp = Express;
@@ -26,10 +24,6 @@ export const ExpressApp = token<Express>('@steppe/agent/ExpressApp');
 /** Contribution point: middleware and routes on the Express app. */
 export type ExpressContribution = http.ExpressContribution;
 export const ExpressContribution = token<http.ExpressContribution>('@steppe/agent/ExpressContribution');
-
-/** Contribution point: conditions for a role's health. */
-export type HealthCheck = core.HealthCheck;
-export const HealthCheck = token<core.HealthCheck>('@steppe/agent/HealthCheck');
 
 /** Contribution point: sections of the statistics in `GET /v1/agent/self`. */
 export type StatsSection = core.StatsSection;

@@ -18,9 +18,10 @@ import { JOB_FILE_FLAGS, readJob } from './job-input.js';
 const FLAGS = { ...CLIENT_FLAGS, ...JOB_FILE_FLAGS } as const satisfies FlagTable;
 
 /** Both strings are empty for a valid job. */
-type Validation = Pick<JobValidateResponse, 'Error' | 'Warnings'>;
+type Validation = Pick<JobValidateResponse, 'Error' | 'Warnings'> & { readonly DriverConfigValidated?: boolean };
 
 const WITHOUT_AGENT = "Driver configuration not validated since connection to Nomad agent couldn't be established.\n\n";
+const NOT_VALIDATED = 'The servers could not validate all driver configuration. Nodes check it when tasks start.\n\n';
 /** Valid under any limit: servers configure the range of priorities. */
 const ANY_PRIORITY = 50;
 
@@ -46,6 +47,7 @@ export const jobValidate = defineCommand({
       io.writeError(`Job validation errors:\n${found.Error.trimEnd()}\n`);
       return 1;
     }
+    if (found.DriverConfigValidated === false) io.writeOut(NOT_VALIDATED);
     io.writeOut('Job validation successful\n');
     return 0;
   },

@@ -1,5 +1,6 @@
 import type { DriverInfo, TaskLogConfig, TaskResources } from '@steppe/domain';
 import type { Contribution } from '@steppe/runtime';
+import type { ConfigSchema } from '@steppe/values/internal';
 import type { Readable, Writable } from 'node:stream';
 import type { GroupNetworks } from './group-networks.js';
 import type { DriverAbilities, DriverNetwork, AllocContext } from './alloc-context.js';
@@ -150,6 +151,11 @@ export interface RunningTask {
 /** Contribution point: a way to run tasks. The key is `name`. */
 export interface TaskDriver extends Contribution {
   readonly name: string;
+  /**
+   * A Standard Schema for the `config` of tasks. Servers that have the driver warn about a job that does not match, and the node
+   * fails such a task without calling `start`. It only checks: the driver gets the settings as the job has them.
+   */
+  readonly configSchema?: ConfigSchema | undefined;
   /** Default: {@link PLAIN_DRIVER}. */
   readonly abilities?: DriverAbilities;
   /**

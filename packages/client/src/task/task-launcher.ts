@@ -1,5 +1,6 @@
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { TASK_EVENTS } from '../task-events.js';
+import { checkConfig } from '../drivers/check-config.js';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
@@ -46,6 +47,7 @@ export class TaskLauncher {
       throw hookFailure(TASK_EVENTS.driverFailure(reason), 'stop');
     }
     try {
+      if (driver.configSchema !== undefined) await checkConfig(driver, start.config);
       return await driver.start(start);
     } catch (error) {
       if (start.signal?.aborted === true && error === start.signal.reason) throw error;

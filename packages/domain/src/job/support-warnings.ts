@@ -1,4 +1,4 @@
-import { driverSettingWarnings } from './driver-settings.js';
+import { driverSettingWarnings, type DriverSchemas } from './driver-settings.js';
 import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
 import { ignoredServiceKeys } from './ignored-service-keys.js';
@@ -6,17 +6,17 @@ import type { Job } from './job.js';
 import { csiWarnings, essentialParts, leftOutParts, unsupportedParts } from './unsupported-parts.js';
 
 /**
- * Warnings for everything in a job that Steppe does not act on. They do not depend on the cluster.
+ * Warnings for everything in a job that Steppe does not act on.
  * @param given - the job as submitted, which still has the fields that servers drop
  * @param canonical - the job as it is stored
  */
-export function supportWarnings(given: Job, canonical: Job): readonly string[] {
+export function supportWarnings(given: Job, canonical: Job, schemas?: DriverSchemas): readonly string[] {
   const unsupported = unsupportedParts(canonical);
   return [
     ...ignoredKeys(given),
     ...ignoredServiceKeys(given),
     ...failingUses(canonical),
-    ...driverSettingWarnings(canonical),
+    ...driverSettingWarnings(canonical, schemas),
     ...csiWarnings(canonical),
     ...(unsupported === '' ? [] : [unsupported]),
   ];

@@ -42,7 +42,10 @@ export interface ObjectSchema extends JsonSchema {
 export type Shape = JsonSchema | WireShape;
 
 /** A schema with the types of a value in memory and in JSON. They are only markers, so any schema is assignable to it. */
-export interface JsonType<_Value, _Json = _Value> extends JsonSchema {}
+export interface JsonType<_Value, _Json = _Value> extends JsonSchema {
+  /** Never set. It lets TypeScript infer both types from intersections and copies too. */
+  readonly '~types'?: JsonType<_Value, _Json>;
+}
 
 /** Kept beside the schemas, so that these stay plain JSON. A value without an encoder is its own JSON. */
 const encoders = new WeakMap<Shape, unknown>();

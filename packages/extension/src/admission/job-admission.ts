@@ -2,6 +2,7 @@ import type { ResolvedCaller } from '@steppe/acl';
 import type { Job, Namespace } from '@steppe/domain';
 import { token } from '@steppe/runtime/di';
 import type { RowIndexes, Table } from '@steppe/state';
+import type { AdmittedJob } from '../jobs/admitted-job.js';
 
 /**
  * Why a job is checked. `register` includes starting a stopped job; `launch` is a periodic launch, scheduled or forced;
@@ -17,13 +18,16 @@ export type AdmissionOperation =
   | 'dispatch'
   | 'launch';
 
-/** What a rule decides on. The jobs and the namespace are frozen. */
-export interface AdmissionRequest {
+/**
+ * What a rule decides on. The jobs and the namespace are frozen.
+ * @typeParam Checked - an agent always passes an {@link AdmittedJob}; the default lets a test pass any job
+ */
+export interface AdmissionRequest<Checked extends Job = Job> {
   readonly operation: AdmissionOperation;
   /** A valid job with all defaults, and with the changes of earlier rules. For `dispatch` and `launch`, the child. */
-  readonly job: Job;
+  readonly job: Checked;
   /** The newest stored version of the job; `undefined` for a new job. */
-  readonly stored: Job | undefined;
+  readonly stored: Checked | undefined;
   readonly namespace: Namespace;
   /** `undefined` if the leader acts on its own: for a scheduled launch, or when it fails a deployment. */
   readonly caller: Pick<ResolvedCaller, 'accessorId' | 'name' | 'acl' | 'workload'> | undefined;
@@ -35,9 +39,9 @@ export interface AdmissionReader {
    * The newest version of each job in a namespace, or in all with `*`; also of stopped and dead ones. A change of the
    * status between `pending` and `running` is not checked again.
    */
-  jobs(namespace: string): readonly Job[];
+  jobs(namespace: string): readonly AdmittedJob[];
   /** One job, as in {@link jobs}. */
-  job(namespace: string, id: string): Job | undefined;
+  job(namespace: string, id: string): AdmittedJob | undefined;
   get<Row extends RowIndexes>(table: Table<Row>, key: string): Row | undefined;
   /** All rows of a table, by key. */
   rows<Row extends RowIndexes>(table: Table<Row>): readonly Row[];
@@ -63,7 +67,7 @@ export interface AdmissionResult {
 }
 
 /** Contribution point: a rule that refuses, changes or warns about jobs. It runs on the leader. */
-export interface JobAdmission {
+export interface JobAdmission<Checked extends Job = Job> {
   /** Unique; shown to users with the rule's refusals and warnings. */
   readonly name: string;
   /** Lower values run first; equal ones in the order of their bindings. Default: 0. */
@@ -76,8 +80,8 @@ export interface JobAdmission {
    * @param options - declare it as an {@link AdmissionContext} to use the reader
    */
   admit(
-    request: AdmissionRequest,
+    request: AdmissionRequest<Checked>,
     options: { readonly signal: AbortSignal; readonly reader?: AdmissionReader },
   ): AdmissionResult | undefined | Promise<AdmissionResult | undefined>;
 }
-export const JobAdmission = token<JobAdmission>('@steppe/extension/JobAdmission');
+export const JobAdmission = token<JobAdmission<AdmittedJob>>('@steppe/extension/JobAdmission');

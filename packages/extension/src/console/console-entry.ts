@@ -14,13 +14,15 @@ interface Entry {
   readonly requires?: PlainCheckName | AclCheck;
 }
 
-interface Link extends Entry {
+/** An entry that opens another site. */
+export interface ConsoleLink extends Entry {
   /** An `http` or `https` URL, which opens in a new tab. */
   readonly url: string;
   readonly page?: never;
 }
 
-interface Page extends Entry {
+/** An entry that is shown inside the console. */
+export interface ConsolePage extends Entry {
   /**
    * An ES module for browsers, whose default export is called with a `ConsolePageContext`. A file is an absolute path or a
    * `file:` URL, and is read when the agent starts.
@@ -29,6 +31,9 @@ interface Page extends Entry {
   readonly url?: never;
 }
 
-/** Contribution point: a link or a page in the navigation of the web console. Agents without a console ignore it. */
-export type ConsoleEntry = Link | Page;
+/**
+ * Contribution point: a link or a page in the navigation of the web console. Agents without a console ignore it. A class
+ * implements {@link ConsoleLink} or {@link ConsolePage}.
+ */
+export type ConsoleEntry = ConsoleLink | ConsolePage;
 export const ConsoleEntry = token<ConsoleEntry>('@steppe/extension/ConsoleEntry');

@@ -1,11 +1,13 @@
 import type { ApiClient } from '@steppe/api';
 
+/** `HTMLElement` in a program with the types of the DOM. Node programs need not have them. */
+type PageElement = typeof globalThis extends { HTMLElement: { prototype: infer Element } } ? Element : unknown;
+
 /**
  * The argument of a page's default export, which runs in the browser and may be async. It is called again, with a new
  * element, when the address or the signed-in token changes.
- * @typeParam Element - `HTMLElement`; a parameter so that Node programs need no DOM types
  */
-export interface ConsolePageContext<Element> {
+export interface ConsolePageContext<Element = PageElement> {
   /** Empty, below the page's heading. */
   readonly element: Element;
   /** Sends the signed-in token and the selected region. */

@@ -1,2 +1,3 @@
 export { ConsoleEntry } from './console-entry.js';
+export type { ConsoleLink, ConsolePage } from './console-entry.js';
 export type { ConsolePageContext } from './console-page-context.js';

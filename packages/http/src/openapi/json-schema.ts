@@ -1,5 +1,5 @@
 import type { AnyWireSchema } from '@steppe/domain';
-import type { JsonSchema, ObjectSchema, Shape, WireShape } from '@steppe/domain/internal';
+import type { JsonSchema, JsonType, ObjectSchema, Shape, WireShape } from '@steppe/domain/internal';
 
 export {
   ANYTHING,
@@ -17,11 +17,20 @@ export {
 } from '@steppe/domain/internal';
 export type { JsonSchema, JsonType, ObjectSchema, Shape, WireShape } from '@steppe/domain/internal';
 
+type Fields = Readonly<Record<string, Shape>>;
+
+/** The type of the JSON that a shape describes; `unknown` for a wire schema or a handwritten one. */
+type JsonOf<S> = S extends JsonType<never, infer Json> ? Json : unknown;
+
+type ObjectOf<Required, Optional> = { [Name in keyof Required]: JsonOf<Required[Name]> } & {
+  [Name in keyof Optional]?: JsonOf<Optional[Name]>;
+};
+
 /** An object. @param optional - fields that may be missing */
-export const objectOf = (
-  fields: Readonly<Record<string, Shape>>,
-  optional: Readonly<Record<string, Shape>> = {},
-): ObjectSchema => ({
+export const objectOf = <Required extends Fields, Optional extends Fields = Record<never, Shape>>(
+  fields: Required,
+  optional?: Optional,
+): ObjectSchema & JsonType<never, ObjectOf<Required, Optional>> => ({
   type: 'object',
   properties: { ...fields, ...optional },
   required: Object.keys(fields),

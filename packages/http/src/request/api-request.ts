@@ -55,8 +55,8 @@ export interface AuditedEnrollment {
   readonly name: string;
 }
 
-/** A request as handlers receive it. */
-export class ApiRequest<Parameters = unknown> {
+/** A request as handlers receive it. @typeParam Checked - the type that `describes.body` of its route has checked */
+export class ApiRequest<Parameters = unknown, Checked = unknown> {
   readonly path: PathParameters;
   readonly query: Query;
   /** The common parameters; defaults on routes that ignore them. */
@@ -173,10 +173,10 @@ export class ApiRequest<Parameters = unknown> {
   }
 
   /**
-   * Reads the body as JSON. `Body` is not checked here; the pipeline has checked `describes.body` of the route.
+   * Reads the body as JSON, which the pipeline has checked against `describes.body`. Another `Body` is only a cast.
    * @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE
    */
-  async json<Body = unknown>(): Promise<Body> {
+  async json<Body = Checked>(): Promise<Body> {
     return jsonBody(await this.body()) as Body;
   }
 

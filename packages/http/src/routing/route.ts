@@ -1,4 +1,5 @@
-import type { RouteDescription } from '../openapi/route-description.js';
+import type { JsonType, Shape } from '../openapi/json-schema.js';
+import type { OtherContent, RouteDescription } from '../openapi/route-description.js';
 import type { BodyContract } from '../request/request-body.js';
 import type { AnsweredBy } from './answered-by.js';
 import type { ApiRequest } from '../request/api-request.js';
@@ -91,8 +92,22 @@ export interface HttpRouteContribution {
   readonly routes: readonly AnyHttpRoute[];
 }
 
-/** Infers the parameter type of a route from its `parameters` function. */
-export function defineRoute<Parameters = undefined>(route: HttpRoute<Parameters>): AnyHttpRoute {
+/** A route whose handler knows the type of its body, unless one of the flags turns the pipeline's check off. */
+type TypedRoute<Parameters, Body, IsUnchecked> = Omit<RouteContract<Parameters>, 'describes'> & {
+  readonly describes?: Omit<RouteDescription, 'body'> & {
+    readonly body?: JsonType<never, Body> | Shape | OtherContent;
+  };
+  readonly validatesOwnBody?: IsUnchecked;
+  readonly webSocket?: IsUnchecked;
+  readonly handle: (
+    request: ApiRequest<Parameters, [IsUnchecked] extends [true] ? unknown : Body>,
+  ) => Reply | Promise<Reply>;
+};
+
+/** Infers the parameter type of a route from its `parameters` function, and that of `request.json()` from `describes.body`. */
+export function defineRoute<Parameters = undefined, Body = unknown, IsUnchecked extends boolean = boolean>(
+  route: TypedRoute<Parameters, Body, IsUnchecked>,
+): AnyHttpRoute {
   return withBodyDescription(route);
 }
 

@@ -7,6 +7,7 @@ import {
   type Job,
   type JobDiff,
 } from '@steppe/domain';
+import { areDriverSettingsChecked } from '@steppe/domain/internal';
 import { FAILED_METRIC_WIRE } from '@steppe/domain/internal';
 import { bytes, json, namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
@@ -48,7 +49,7 @@ export const checkHandlers = ({
   clock,
 }: CheckHandlersDeps): RouteHandlers<typeof CHECK_ROUTES> => ({
   validate: (request) =>
-    validate(request, async (job) =>
+    validate(request, settings, async (job) =>
       examineWithRules(
         job,
         { caller: await resolveAdmissionCaller(request), callerSignal: () => request.signal },
@@ -85,23 +86,31 @@ export const checkHandlers = ({
   },
 });
 
-async function validate(request: ApiRequest, examine: (job: Job) => Promise<ExaminedJob>): Promise<Reply> {
+async function validate(
+  request: ApiRequest,
+  { driverSchemas }: JobSettings,
+  examine: (job: Job) => Promise<ExaminedJob>,
+): Promise<Reply> {
   try {
     const { job, warnings } = await VALIDATE_BODY.read(request);
     await VALIDATE_JOB.authorize(request, job.namespace);
     const examined = await examine(job);
-    return validationReply({ ...examined, warnings: [...examined.warnings, ...warnings] });
+    const isValidated = areDriverSettingsChecked(examined.job, driverSchemas);
+    return validationReply({ ...examined, warnings: [...examined.warnings, ...warnings] }, isValidated);
   } catch (error) {
     if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;
     // After an error status, Nomad's command line validates the job itself, and would call it valid.
     await VALIDATE_JOB.authorize(request, namespaceOf(request.query));
-    return validationReply({ problems: [error.message], warnings: [] });
+    return validationReply({ problems: [error.message], warnings: [] }, false);
   }
 }
 
-const validationReply = ({ problems, warnings }: Pick<ExaminedJob, 'problems' | 'warnings'>): Reply =>
+const validationReply = (
+  { problems, warnings }: Pick<ExaminedJob, 'problems' | 'warnings'>,
+  isValidated: boolean,
+): Reply =>
   json({
-    DriverConfigValidated: true,
+    DriverConfigValidated: isValidated,
     ValidationErrors: problems.length === 0 ? null : problems,
     Error: problems.length === 0 ? '' : problemText(problems),
     Warnings: warningText(warnings),

@@ -1,6 +1,7 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
-import { JobAdmission } from '@steppe/extension';
+import type { DriverSchemas } from '@steppe/domain/internal';
+import { JobAdmission, JobReader, TaskDriver } from '@steppe/extension';
 import {
   JobDispatches,
   JobParser,
@@ -10,27 +11,41 @@ import {
   PeriodicLauncher,
   StateReads,
 } from '@steppe/region';
-import { JobAdmissions, JobHealthCache, JobHealthMetrics, SEARCH_CONTEXTS } from '@steppe/region/internal';
-import { Clock, many, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import {
+  createJobReader,
+  JobAdmissions,
+  JobHealthCache,
+  JobHealthMetrics,
+  SEARCH_CONTEXTS,
+} from '@steppe/region/internal';
+import { Clock, Logger, many, MetricSource, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { JobSettings, SearchContext, ServerHost } from '../shared/tokens.js';
 import { JOBS_API } from './contract.js';
+import { driverSchemas } from './driver-schemas.js';
 import { jobsHandlers } from './handlers.js';
 import { vaultJobSettings } from './vault-settings.js';
 
+const Schemas = token<DriverSchemas>('@steppe/region-api/DriverSchemas');
+
 export const jobsModule = new ContainerModule(({ bind }) => {
+  bind(Schemas).toDynamicValue((context) =>
+    driverSchemas(() => context.getAll(TaskDriver), context.get(Logger).named('nomad')),
+  );
+  provide(bind(JobReader), { state: StateStore }, createJobReader);
   provide(
     bind(JobSettings),
-    { config: AgentConfig, identity: AgentIdentity },
-    ({ config: { server }, config, identity: { region } }) => ({
+    { config: AgentConfig, identity: AgentIdentity, schemas: Schemas },
+    ({ config: { server }, config, identity: { region }, schemas }) => ({
       region,
       defaultPriority: server.jobDefaultPriority,
       maxPriority: server.jobMaxPriority,
       maxCount: server.jobMaxCount,
       maxSourceBytes: server.jobMaxSourceSizeBytes,
       trackedVersions: server.jobTrackedVersions,
+      driverSchemas: schemas,
       ...vaultJobSettings(config),
     }),
   );

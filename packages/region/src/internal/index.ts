@@ -9,6 +9,7 @@ export { LoginTokens, subjectOf } from '../auth-methods/login-tokens.js';
 export type { Claims } from '../auth-methods/mapped-claims.js';
 export { EVENT_CURSORS } from '../events/subscribers/event-cursors.js';
 export { EventSubscriptions } from '../events/subscribers/event-subscriptions.js';
+export { createJobReader } from '../jobs/job-reader.js';
 export { examineWithRules } from '../jobs/admission/examine-with-rules.js';
 export { JobAdmissions } from '../jobs/admission/job-admissions.js';
 export { EVENT_SOURCES } from '../events/built-in-sources.js';

@@ -75,7 +75,7 @@ export function checkJob(reader: StateReader, given: Job, settings: JobSettings)
       ...jobWarnings(job, { memoryOversubscription }),
       ...consulWarnings(reader, job),
       ...(settings.hasVault === true ? vaultWarnings(job) : []),
-      ...supportWarnings(given, job),
+      ...supportWarnings(given, job, settings.driverSchemas),
     ],
   };
 }

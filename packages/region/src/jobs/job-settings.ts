@@ -1,4 +1,5 @@
 import type { TaskIdentity } from '@steppe/domain';
+import type { DriverSchemas } from '@steppe/domain/internal';
 
 /** Job settings from the agent's configuration. */
 export interface JobSettings {
@@ -18,4 +19,6 @@ export interface JobSettings {
   readonly hasVault?: boolean;
   /** `vault.default_identity`, for tasks that use Vault and have no identity for it. */
   readonly vaultIdentity?: TaskIdentity | undefined;
+  /** For the drivers of extensions. Default: their settings are not checked. */
+  readonly driverSchemas?: DriverSchemas | undefined;
 }

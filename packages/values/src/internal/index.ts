@@ -11,6 +11,8 @@ export { checkOptions } from '../options/check-options.js';
 export { bracketHost, joinHostPort } from '../addresses/host-port.js';
 export { formatDurationMs } from '../time/go-duration.js';
 export { isObject } from '../types/is-object.js';
+export { describeIssue, isUnknownKey, locateIssue } from '../schema/config-schema.js';
+export type { ConfigIssue, ConfigSchema } from '../schema/config-schema.js';
 export { LRUCache } from '../cache/lru-cache.js';
 export { NumberLiteral, parseExactJson } from '../json/exact-json.js';
 export { isPrivateAddress } from '../addresses/interfaces.js';

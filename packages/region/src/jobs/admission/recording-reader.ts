@@ -1,5 +1,5 @@
 import type { Job } from '@steppe/domain';
-import type { AdmissionReader } from '@steppe/extension';
+import type { AdmissionReader, AdmittedJob } from '@steppe/extension';
 import { JOBS, type RowIndexes, type StateReader, type Table } from '@steppe/state';
 import { jobOfRow, readJob } from '../../scheduling/job-rows.js';
 
@@ -21,7 +21,11 @@ export class RecordingReader {
     job: (namespace: string, id: string) => {
       this.#namespaces.add(requireText(namespace, 'job', 'a namespace'));
       const key = { namespace, id: requireText(id, 'job', 'an id') };
-      return this.#record(['job', namespace, id], (state) => [readJob(state, key)], isSameJob)[0];
+      return this.#record(
+        ['job', namespace, id],
+        (state) => [readJob(state, key) as AdmittedJob | undefined],
+        isSameJob,
+      )[0];
     },
     get: <Row extends RowIndexes>(table: Table<Row>, key: string) =>
       this.#record(['get', nameOf(table, 'get'), requireText(key, 'get', 'a key')], (state) => [
@@ -64,9 +68,10 @@ export class RecordingReader {
   }
 }
 
-const listJobs = (state: StateReader, namespace: string): readonly Job[] =>
-  Array.from(state.range(JOBS, namespace === ALL_NAMESPACES ? {} : { prefix: `${namespace}/` }), (row) =>
-    jobOfRow(state, row),
+const listJobs = (state: StateReader, namespace: string): readonly AdmittedJob[] =>
+  Array.from(
+    state.range(JOBS, namespace === ALL_NAMESPACES ? {} : { prefix: `${namespace}/` }),
+    (row) => jobOfRow(state, row) as AdmittedJob,
   );
 
 /** Does not tell `pending` from `running`, or each admitted job would invalidate another decision when it starts. */

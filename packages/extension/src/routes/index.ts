@@ -1,0 +1,1 @@
+export { HttpRouteContribution } from './route-contribution.js';
