@@ -171,7 +171,9 @@ test('add a task driver', async () => {
   const texts = allocations.flatMap(({ TaskStates }) =>
     TaskStates['main']?.Events.map((event) => event.DisplayMessage),
   );
-  expect(texts).toEqual(expect.arrayContaining(['Exit Code: 0', 'driver "timer": ms must be a number, got "soon"']));
+  expect(texts).toEqual(
+    expect.arrayContaining(['Exit Code: 0', 'timer: config.ms: Invalid type: Expected number but received <string>']),
+  );
 });
 
 test('prepare tasks', async () => {

@@ -1,5 +1,5 @@
 import { apiError, ContainerModule, defineExtension, defineRoute, HttpRouteContribution } from '@steppe/extension';
-import { injectable, injectOptional, JobReader, json } from '@steppe/extension';
+import { injectable, injectOptional, JobReader, json, shapes } from '@steppe/extension';
 
 @injectable()
 class CpuRoutes implements HttpRouteContribution {
@@ -14,6 +14,9 @@ class CpuRoutes implements HttpRouteContribution {
       // The reader checks no permissions, and this route shows all namespaces.
       acl: { requires: ['Mgmt'], tokenErrors: 'plain' },
       answeredBy: { kind: 'leader' },
+      describes: {
+        reply: shapes.listOf(shapes.objectOf({ Namespace: shapes.TEXT, ID: shapes.TEXT, CPU: shapes.INTEGER })),
+      },
       handle: () => json(this.#usage()),
     }),
   ];

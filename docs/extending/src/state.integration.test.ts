@@ -22,10 +22,10 @@ const put = (path: string, body: object) => agent.request(path, { method: 'PUT',
 const lastChange = (): string | undefined => agent.log.findLast((line) => line.includes('notes changed'));
 
 test('notes are written, read, watched, and restored from a snapshot', async () => {
-  const first = [{ id: 'a', text: 'first' }];
+  const first = { a: 'first' };
   expect(await put('/v1/acme/note/a', { Text: 1 })).toMatchObject({ status: 400 });
   await put('/v1/acme/note/a', { Text: 'first' });
-  expect((await agent.request('/v1/acme/notes')).body).toMatchObject(first);
+  expect((await agent.request('/v1/acme/notes')).body).toEqual(first);
 
   const [url, headers] = [`${agent.url}/v1/operator/snapshot`, { 'X-Nomad-Token': agent.token }];
   const snapshot = await (await fetch(url, { headers })).arrayBuffer();
@@ -33,7 +33,7 @@ test('notes are written, read, watched, and restored from a snapshot', async () 
   await eventually(() => expect(lastChange()).toContain('count=2'));
 
   expect((await fetch(url, { method: 'PUT', headers, body: snapshot })).status).toBe(200);
-  expect((await agent.request('/v1/acme/notes')).body).toMatchObject(first);
+  expect((await agent.request('/v1/acme/notes')).body).toEqual(first);
   await eventually(() => expect(lastChange()).toContain('count=1'));
 });
 

@@ -3,6 +3,7 @@ import { HttpRouteContribution, StateStore, StateTable, type RowIndexes } from '
 
 type Note = RowIndexes & { readonly id: string; readonly text: string };
 export const NOTES = defineTable<Note>({ name: 'acme_notes', key: ({ id }) => id });
+const textsOf = (notes: readonly Note[]) => Object.fromEntries(notes.map(({ id, text }) => [id, text]));
 
 const routesOf = (state: () => StateStore) => [
   defineRoute({
@@ -24,7 +25,8 @@ const routesOf = (state: () => StateStore) => [
     summary: 'Lists the notes.',
     acl: { requires: ['OperatorRead'], tokenErrors: 'plain' },
     answeredBy: { kind: 'leader' },
-    handle: () => json(state().snapshot().rows(NOTES)),
+    describes: { reply: shapes.mapOf(shapes.TEXT) },
+    handle: () => json(textsOf(state().snapshot().rows(NOTES))),
   }),
 ];
 

@@ -51,7 +51,7 @@ test.each(['server', 'worker'] as const)('the %s from its tarball runs every exa
 test('the worker forwards the routes that use a table and read jobs', async () => {
   const worker = cluster.agent('worker');
   await worker.request('/v1/acme/note/a', { method: 'PUT', body: { Text: 'kept' } });
-  expect(await worker.json('/v1/acme/notes')).toMatchObject([{ id: 'a', text: 'kept' }]);
+  expect(await worker.json('/v1/acme/notes')).toEqual({ a: 'kept' });
   expect(await worker.json('/v1/acme/cpu')).toEqual([]);
 });
 

@@ -110,7 +110,7 @@ class GreetingRoutes implements HttpRouteContribution {
       summary: 'Greets the caller.',
       acl: { requires: ['AgentRead'], tokenErrors: 'plain' },
       // The agent checks the body, and \`request.json()\` has its type.
-      describes: { body: shapes.objectOf({ Name: shapes.TEXT }) },
+      describes: { body: shapes.objectOf({ Name: shapes.TEXT }), reply: shapes.objectOf({ Greeting: shapes.TEXT }) },
       handle: async (request) => {
         const { Name } = await request.json();
         return json({ Greeting: this.greeter.greet(Name) });

@@ -33,6 +33,12 @@ describe('job validate', () => {
     expect(seen()).toEqual(['PUT /v1/validate/job?region=asia&namespace=team']);
   });
 
+  test('says if the servers could not check the settings of a driver', async () => {
+    const { run } = await start({ body: { DriverConfigValidated: false, Error: '', Warnings: '' } });
+    const { code, out } = await run('job validate', ['-'], HCL);
+    expect([code, out]).toEqual([0, expect.stringMatching(/could not validate all driver.*successful/s)]);
+  });
+
   test('prints the warnings for the file and those of the servers, then the errors', async () => {
     const Error = '1 error occurred:\n\t* Missing task driver\n\n';
     const Warnings = '1 warning:\n\n* cron is deprecated';

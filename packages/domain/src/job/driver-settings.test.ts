@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { canonicalJob } from './canonical-job.js';
-import { driverSettingWarnings } from './driver-settings.js';
+import { driverSettingWarnings } from './driver-warnings.js';
 import { parseJobHcl } from './file/parse-job-hcl.js';
 
 function warnings(driver: string, config: string): readonly string[] {

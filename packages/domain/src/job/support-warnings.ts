@@ -1,4 +1,4 @@
-import { driverSettingWarnings, type DriverSchemas } from './driver-settings.js';
+import { driverSettingWarnings, type DriverSchemas } from './driver-warnings.js';
 import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
 import { ignoredServiceKeys } from './ignored-service-keys.js';

@@ -1,0 +1,103 @@
+import { errorMessage, goQuote, shorten, similarWord } from '@steppe/values';
+import { describeIssue, isUnknownKey, locateIssue, type ConfigIssue, type ConfigSchema } from '@steppe/values/internal';
+import { DRIVER_SETTINGS } from './driver-settings.js';
+import type { Job } from './job.js';
+import type { Task } from './task.js';
+
+const BY_DRIVER: ReadonlyMap<string, readonly string[]> = new Map(Object.entries(DRIVER_SETTINGS));
+/** Suggestions take time, and a job can have thousands of keys. */
+const MAX_WARNINGS = 20;
+const MAX_KEY_LENGTH = 64;
+
+/** Finds the schema that the driver of an extension declares for its settings. */
+export type DriverSchemas = (driver: string) => ConfigSchema | undefined;
+
+interface Finding {
+  readonly problems: Iterable<string>;
+  /** Whether all settings could be checked. */
+  readonly isComplete: boolean;
+}
+
+const UNCHECKED: Finding = { problems: [], isComplete: false };
+
+/** Warnings for settings that a driver refuses or needs. Not errors: a node may have another driver of that name. */
+export function driverSettingWarnings({ taskGroups }: Job, schemas?: DriverSchemas): readonly string[] {
+  const warnings: string[] = [];
+  for (const group of taskGroups) {
+    for (const task of group.tasks) {
+      for (const problem of check(task, schemas).problems) {
+        warnings.push(`task ${goQuote(task.name)} of group ${goQuote(group.name)} will not start: ${problem}`);
+        if (warnings.length === MAX_WARNINGS) return warnings;
+      }
+    }
+  }
+  return warnings;
+}
+
+/** Whether {@link driverSettingWarnings} has checked the settings of every task. */
+export const areDriverSettingsChecked = ({ taskGroups }: Job, schemas?: DriverSchemas): boolean =>
+  taskGroups.every(({ tasks }) => tasks.every((task) => check(task, schemas).isComplete));
+
+function check(task: Task, schemas: DriverSchemas | undefined): Finding {
+  const known = BY_DRIVER.get(task.driver);
+  if (known !== undefined) return { problems: builtInProblems(task, known), isComplete: true };
+  const schema = schemas?.(task.driver);
+  if (schema === undefined) return UNCHECKED;
+  try {
+    return checkWithSchema(task, schema);
+  } catch (error) {
+    const reason = shorten(errorMessage(error));
+    return { problems: [`the schema of ${nameOf(task)} failed: ${reason}`], isComplete: false };
+  }
+}
+
+function checkWithSchema(task: Task, schema: ConfigSchema): Finding {
+  const result = schema['~standard'].validate(task.config);
+  if ('then' in result) {
+    // Jobs are checked in transactions, which cannot wait. The node reports a rejection.
+    result.catch(() => undefined);
+    return UNCHECKED;
+  }
+  const { issues = [] } = result;
+  // Only the node knows the value of an expression.
+  const certain = issues.filter(
+    (issue) => isUnknownKey(issue) || !hasExpression(locateIssue(issue, task.config).value),
+  );
+  const problems = certain.slice(0, MAX_WARNINGS).map((issue) => schemaProblem(task, schema, issue));
+  return { problems, isComplete: certain.length === issues.length };
+}
+
+const hasExpression = (value: unknown): boolean => typeof value === 'string' && value.includes('${');
+
+function schemaProblem(task: Task, schema: ConfigSchema, issue: ConfigIssue): string {
+  const { keys, value } = locateIssue(issue, task.config);
+  const [key] = keys;
+  if (keys.length === 1 && typeof key === 'string') {
+    if (value === undefined) return missingSetting(task, key);
+    // A Standard Schema does not list its keys, but one of Valibot does.
+    if (isUnknownKey(issue))
+      return unknownSetting(task, key, Object.keys((schema as { entries?: object }).entries ?? {}));
+  }
+  return `${nameOf(task)} refuses its settings: ${shorten(describeIssue(issue, task.config))}`;
+}
+
+function* builtInProblems(task: Task, known: readonly string[]): Generator<string> {
+  const [required = ''] = known;
+  let isMissing = (task.config[required] ?? '') === '';
+  for (const key of Object.keys(task.config)) {
+    if (known.includes(key)) continue;
+    if (similarWord(key, known) === required) isMissing = false;
+    yield unknownSetting(task, key, known);
+  }
+  if (isMissing) yield missingSetting(task, required);
+}
+
+const nameOf = ({ driver }: Task): string => `the driver ${goQuote(driver)}`;
+
+const missingSetting = (task: Task, key: string): string => `${nameOf(task)} needs ${goQuote(key)} in config`;
+
+function unknownSetting(task: Task, key: string, known: readonly string[]): string {
+  const similar = similarWord(key, known);
+  const hint = similar === undefined ? '' : `. Did you mean ${goQuote(similar)}?`;
+  return `${nameOf(task)} has no setting ${goQuote(key.slice(0, MAX_KEY_LENGTH))}${hint}`;
+}
