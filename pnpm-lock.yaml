@@ -383,9 +383,6 @@ importers:
       '@steppe/extension':
         specifier: workspace:*
         version: link:../../packages/extension
-      '@steppe/log-stream':
-        specifier: workspace:*
-        version: link:../../packages/log-stream
       '@steppe/region':
         specifier: workspace:*
         version: link:../../packages/region

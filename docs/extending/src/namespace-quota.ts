@@ -1,5 +1,11 @@
-import { ContainerModule, defineExtension, JobAdmission } from '@steppe/extension';
-import type { AdmissionContext, AdmissionRequest, AdmittedJob } from '@steppe/extension';
+import {
+  ContainerModule,
+  defineExtension,
+  JobAdmission,
+  type AdmissionContext,
+  type AdmissionRequest,
+  type AdmittedJob,
+} from '@steppe/extension';
 
 /** Memory that a job reserves, in MB. Periodic and parameterized jobs count through their children. */
 function memoryOf(job: AdmittedJob): number {

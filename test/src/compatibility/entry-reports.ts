@@ -3,6 +3,8 @@ import { ApiReport, keyOf, type PublicName } from './api-report.js';
 import { DeclarationGraph, type Origin } from './declaration-graph.js';
 import { readEntries, exportsOf } from './surface.js';
 
+const FACADE = '@steppe/extension';
+
 /** Entries that the compatibility promise does not cover. */
 export const isPrivate = (entry: string): boolean =>
   ['@steppe/testing', '@steppe/consul/di', '@steppe/dns/di'].includes(entry) || entry.endsWith('/internal');
@@ -19,7 +21,9 @@ export function entryReports(root: string): ReadonlyMap<string, string> {
         return origin !== undefined && isAbsolute(origin.module) ? [{ entry, name, origin }] : [];
       }),
     );
-  const publicNames = new Map(exports.toReversed().map((each) => [keyOf(each.origin), each]));
+  // The report of a library must not name its types through the re-exports for extensions.
+  const preferred = exports.toSorted((a, b) => Number(a.entry === FACADE) - Number(b.entry === FACADE));
+  const publicNames = new Map(preferred.toReversed().map((each) => [keyOf(each.origin), each]));
   const largeTypes = new Set<string>();
   const reports = new Map<string, string>();
   for (const entry of entries.keys()) {

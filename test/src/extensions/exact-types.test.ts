@@ -1,6 +1,16 @@
 import { expect, test } from '@jest/globals';
-import { ConsoleEntry, ContainerModule, defineRoute, empty, JobAdmission, shapes } from '@steppe/extension';
-import type { AdmissionRequest, ConsoleLink, ConsolePage, ConsolePageContext } from '@steppe/extension';
+import {
+  ConsoleEntry,
+  ContainerModule,
+  defineRoute,
+  empty,
+  JobAdmission,
+  shapes,
+  type AdmissionRequest,
+  type ConsoleLink,
+  type ConsolePage,
+  type ConsolePageContext,
+} from '@steppe/extension';
 import { Container } from 'inversify';
 
 // The build checks the types in this file.

@@ -26,8 +26,11 @@ type ObjectOf<Required, Optional> = { [Name in keyof Required]: JsonOf<Required[
   [Name in keyof Optional]?: JsonOf<Optional[Name]>;
 };
 
+// oxlint-disable-next-line typescript/no-generated-empty-object-type -- it is meant to have no keys
+type NoFields = Record<never, Shape>;
+
 /** An object. @param optional - fields that may be missing */
-export const objectOf = <Required extends Fields, Optional extends Fields = Record<never, Shape>>(
+export const objectOf = <Required extends Fields, Optional extends Fields = NoFields>(
   fields: Required,
   optional?: Optional,
 ): ObjectSchema & JsonType<never, ObjectOf<Required, Optional>> => ({

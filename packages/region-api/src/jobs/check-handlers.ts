@@ -7,8 +7,7 @@ import {
   type Job,
   type JobDiff,
 } from '@steppe/domain';
-import { areDriverSettingsChecked } from '@steppe/domain/internal';
-import { FAILED_METRIC_WIRE } from '@steppe/domain/internal';
+import { areDriverSettingsChecked, FAILED_METRIC_WIRE } from '@steppe/domain/internal';
 import { bytes, json, namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import {
