@@ -1,5 +1,4 @@
-import { defineExtension, TaskLogSink } from '@steppe/extension';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, defineExtension, TaskLogSink } from '@steppe/extension';
 
 export default defineExtension({
   setup: ({ config: { url } }) => {

@@ -176,6 +176,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   TaskDriver: {
     token: TaskDriver,
     valid: { name, fingerprint: nothing, start: nothing, recover: nothing },
+    mistakes: { 'configSchema must be a Standard Schema': { configSchema: { type: 'object' } } },
     results: {
       abilitiesFor: [{ fileSystem: 'image' }, 'abilitiesFor().fileSystem must be one of'],
       fingerprint: [{ attributes: {} }, 'fingerprint().detected must be a boolean'],

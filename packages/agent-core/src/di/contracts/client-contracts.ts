@@ -7,7 +7,7 @@ import type {
   TaskHook,
 } from '@steppe/client';
 import type { SecretProvider, TaskLogSink, TemplateFunction } from '@steppe/extension';
-import { contract as is, viewOf, type Contract, type Place } from '@steppe/values/internal';
+import { contract as is, viewOf, type ConfigSchema, type Contract, type Place } from '@steppe/values/internal';
 import { types } from 'node:util';
 
 const SINK_NAME = /^[\w@][\w@./-]{0,127}$/;
@@ -80,6 +80,9 @@ function isEncodable(result: unknown): boolean {
   }
 }
 
+const isStandardSchema = (schema: unknown): boolean =>
+  typeof (schema as Partial<ConfigSchema> | null)?.['~standard']?.validate === 'function';
+
 function taskDriver(): Contract {
   const [place, name] = [is.oneOf('node', 'own'), is.optional(is.text)];
   const abilities = is.optional(
@@ -97,6 +100,7 @@ function taskDriver(): Contract {
   return is.object({
     name: is.text,
     order: is.optional(is.number),
+    configSchema: is.optional(is.valid('a Standard Schema', isStandardSchema)),
     abilities,
     abilitiesFor: is.optional(is.method(abilities)),
     groupNetworks: is.optional(
