@@ -83,7 +83,7 @@ export class OtlpReceiver {
     const { resourceLogs } = ExportLogsServiceRequest.toObject(message, { longs: String, enums: String });
     const { status, headers, body } = this.replies.shift() ?? { status: 200 };
     this.requests.push({ url: request.url, method: request.method, headers: request.headers });
-    for (const { resource, scopeLogs } of status === 200 ? resourceLogs : []) {
+    for (const { resource, scopeLogs } of status === 200 && typeof body !== 'string' ? resourceLogs : []) {
       for (const record of scopeLogs.flatMap(({ logRecords }) => logRecords)) {
         const attributes = objectOf(record.attributes);
         this.records.push({

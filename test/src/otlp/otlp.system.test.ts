@@ -105,7 +105,7 @@ test('task_logs and agent_log_level choose what is sent', async () => {
   expect(receiver.requests[0]?.url).toBe('/v1/logs');
 });
 
-test('repeats only what the specification allows, and reports what the receiver rejects', async () => {
+test('repeats a request unless its records are refused, and reports those', async () => {
   const receiver = new OtlpReceiver();
   const agent = await embedSingleNode(
     cluster,
@@ -113,8 +113,10 @@ test('repeats only what the specification allows, and reports what the receiver 
     telemetry { prometheus_metrics = true }
     otlp { endpoint = "${await receiver.start()}" agent_log_level = "off" header "X-Key" { value = "hunter2" } }`,
   );
-  for (const status of [429, 502, 503, 504]) {
-    receiver.replies.push({ status });
+  const loginPage = { status: 200, headers: { 'Content-Type': 'text/html' }, body: '<form>' };
+  for (const reply of [{ status: 401 }, { status: 500 }, { status: 503 }, loginPage]) {
+    const { status } = reply;
+    receiver.replies.push(reply);
     await run(agent, `retried-${status}`, 'echo kept');
     await eventually(() => expect(receiver.bodiesOf(`retried-${status}`)).toEqual(['kept']));
   }

@@ -9,6 +9,8 @@ import { constants, gzip } from 'node:zlib';
 import { BUILD } from '../identity/build.js';
 import { decodePartialSuccess, decodeStatusMessage, encodeRequest, type ResourceLogs } from './otlp-messages.js';
 
+type Source = 'tasks' | 'agent';
+
 export interface OtlpExporterDeps {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -25,8 +27,10 @@ export const OTLP_METRICS = {
 
 const LOGS_PATH = '/v1/logs';
 const PROTOBUF = 'application/x-protobuf';
-/** The specification forbids repeating a request after any other 4xx or 5xx. */
-const RETRYABLE: ReadonlySet<number> = new Set([429, 502, 503, 504]);
+/** The receiver refuses these records themselves. */
+const REFUSED: ReadonlySet<number> = new Set([400, 413, 422]);
+/** A collector also answers 500 for records that it can never take, which must not block all later ones. */
+const MAX_INTERNAL_ERRORS = 10;
 const REQUEST_TIMEOUT_MS = 30_000;
 const MAX_RETRY_AFTER_MS = 600_000;
 const MAX_REPLY_BYTES = 64 * 1_024;
@@ -39,25 +43,32 @@ export class OtlpExporter {
   readonly #deps: OtlpExporterDeps;
   readonly #url: URL;
   /** The end of the pause that the receiver has asked for, monotonic, by source. */
-  readonly #pausedUntilMs = new Map<string, number>();
+  readonly #pausedUntilMs = new Map<Source, number>();
+  readonly #internalErrors: Record<Source, number> = { tasks: 0, agent: 0 };
+  /** Each has its own rate limit. */
+  readonly #loggers: Readonly<Record<Source, Logger>>;
 
   constructor(settings: OtlpSettings, deps: OtlpExporterDeps) {
     this.#settings = settings;
-    this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock, LOG_RATE) };
+    this.#deps = deps;
+    const limited = (): Logger => rateLimitedLogger(deps.logger, deps.clock, LOG_RATE);
+    this.#loggers = { tasks: limited(), agent: limited() };
     this.#url = new URL(settings.endpoint);
     const path = this.#url.pathname.replace(/\/$/, '');
     this.#url.pathname = path.endsWith(LOGS_PATH) ? path : path + LOGS_PATH;
   }
 
   /** Makes one attempt. Rejects if the caller should repeat it, and resolves if the records were accepted or refused for good. */
-  async export(source: 'tasks' | 'agent', resources: readonly ResourceLogs[], signal: AbortSignal): Promise<void> {
-    const { clock, logger, metrics } = this.#deps;
+  async export(source: Source, resources: readonly ResourceLogs[], signal: AbortSignal): Promise<void> {
+    const { clock, metrics } = this.#deps;
+    const logger = this.#loggers[source];
     const pauseMs = (this.#pausedUntilMs.get(source) ?? 0) - clock.monotonic();
     this.#pausedUntilMs.delete(source);
     if (pauseMs > 0) await sleep(clock, pauseMs, { signal });
     const reply = await this.#post(encodeRequest(resources), signal);
     const count = resources.reduce((sum, { records }) => sum + records.length, 0);
     const { rejected, message } = this.#outcome(source, reply, count);
+    this.#internalErrors[source] = 0;
     metrics.incrCounter(OTLP_METRICS.sent, count - rejected, { source });
     logger.faults?.set(`otlp.${source}`, rejected === 0 ? undefined : 'the OTLP receiver rejects log records');
     if (rejected > 0) {
@@ -66,21 +77,27 @@ export class OtlpExporter {
     } else if (message !== '') logger.warn('the OTLP receiver has sent a warning', { source, warning: message });
   }
 
-  /** @throws if the request should be repeated */
+  /**
+   * The specification repeats only after 429 and 502 to 504. But a wrong token or path must not discard a node's backlog.
+   * @throws if the request should be repeated
+   */
   #outcome(
-    source: string,
+    source: Source,
     { status, headers, body }: HttpReply,
     count: number,
   ): { readonly rejected: number; readonly message: string } {
     const isProtobuf = headers['content-type']?.startsWith(PROTOBUF) === true;
     const secrets = this.#settings.header.map(({ value }) => value.reveal());
     if (status >= 200 && status < 300) {
+      if (headers['content-type']?.startsWith('text/html') === true && body.length > 0)
+        throw new Error('the OTLP receiver answered with a web page: check otlp.endpoint and its headers');
       const { rejected, message } = decodePartialSuccess(isProtobuf ? body : new Uint8Array());
       return { rejected: Math.min(rejected, count), message: withoutSecrets(message, secrets) };
     }
     const text = withoutSecrets(isProtobuf ? decodeStatusMessage(body) : body.toString(), secrets).trim();
     const message = `the OTLP receiver answered ${status}${text === '' ? '' : `: ${text}`}`;
-    if (status >= 400 && !RETRYABLE.has(status)) return { rejected: count, message };
+    if (status === 500) this.#internalErrors[source] += 1;
+    if (REFUSED.has(status) || this.#internalErrors[source] >= MAX_INTERNAL_ERRORS) return { rejected: count, message };
     // A redirect is not followed, because the headers are meant for this endpoint. Repeating it keeps the records.
     const { clock } = this.#deps;
     this.#pausedUntilMs.set(source, clock.monotonic() + retryAfterMs(headers['retry-after'] ?? '', clock));
