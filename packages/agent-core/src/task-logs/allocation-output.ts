@@ -61,6 +61,7 @@ export class AllocationOutput {
         stored.cursors.find((cursor) => cursor.sink === sink) ?? {
           sink,
           position: lateSinks.includes(sink) ? undefined : START,
+          resets: 0,
         },
     );
     const source = { ...this.#identity, task: stored.task, stream: stored.stream };

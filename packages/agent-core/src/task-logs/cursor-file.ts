@@ -16,7 +16,7 @@ const STREAM = v.object({
   /** Where earlier runs of the task have ended. */
   breaks: v.array(POSITION),
   /** The first byte that a sink has not got. Without a position, that is the oldest byte left. */
-  cursors: v.array(v.object({ sink: v.string(), position: v.optional(POSITION) })),
+  cursors: v.array(v.object({ sink: v.string(), position: v.optional(POSITION), resets: COUNT })),
 });
 const ALLOCATION = v.object({
   namespace: v.string(),

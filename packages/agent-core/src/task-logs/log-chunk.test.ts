@@ -38,6 +38,14 @@ test('an unfinished line, and lines beyond the limit, are left for the next read
   expect(await split([frame(0, 0, 'a\nb\nc')], { maxLines: 1, rest: 'whole' })).toMatchObject({ length: 2 });
 });
 
+test('a flush leaves an unfinished character for the next read', async () => {
+  const flush = (bytes: Buffer) => split([frame(0, 0, bytes)], { rest: 'flush' });
+  const bytes = Buffer.from('5 €');
+  expect(await flush(bytes)).toMatchObject({ texts: ['5 €'], length: 5 });
+  expect(await flush(bytes.subarray(0, 4))).toMatchObject({ texts: ['5 '], length: 2 });
+  expect(await flush(bytes.subarray(2, 4))).toMatchObject({ texts: [], length: 0 });
+});
+
 test('a break ends a line, but adds none after a line feed', async () => {
   const breaks = [2, 12, 14].map((size) => ({ number: 0, size }));
   expect((await split([frame(0, 10, 'abc\nd\n')], { breaks })).texts).toEqual(['ab', 'c', 'd']);

@@ -19,8 +19,11 @@ interface SplitOptions {
   readonly maxLines: number;
   /** Positions at which a line ends without a line feed. */
   readonly breaks: readonly FilePosition[];
-  /** What to do with an unfinished line at the end: leave it for the next read, or return it as partial or as whole. */
-  readonly rest: 'leave' | 'partial' | 'whole';
+  /**
+   * What to do with an unfinished line at the end: leave it for the next read, or return it as partial or as whole. `flush`
+   * returns it as partial, but leaves an unfinished character.
+   */
+  readonly rest: 'leave' | 'flush' | 'partial' | 'whole';
 }
 
 const MAX_LINE_BYTES = 64 * 1_024;
@@ -82,7 +85,11 @@ export function splitLines(
     } else if (end === stop) take(end, end, false);
     else if (end === feed) take(end > from && data[end - 1] === CARRIAGE_RETURN ? end - 1 : end, end + 1, false);
     else if (rest === 'leave') break;
-    else take(end, end, rest === 'partial');
+    else if (rest === 'flush') {
+      const cut = endOfCharacters(data);
+      if (cut > from) take(cut, cut, true);
+      break;
+    } else take(end, end, rest === 'partial');
   }
   return { lines, length: from };
 }
@@ -92,6 +99,14 @@ function indexOf({ data, files }: LogChunk, { number, size }: FilePosition): num
   const file = files.find(({ position }) => position.number === number);
   const index = file === undefined ? -1 : file.index + size - file.position.size;
   return index > data.length ? -1 : index;
+}
+
+/** The length of the data without a last character that lacks bytes. */
+function endOfCharacters(data: Buffer): number {
+  const start = characterStart(data, data.length - 1);
+  // The leading ones of the first byte count the bytes of the character.
+  const length = Math.clz32(~((data[start] ?? 0) << 24));
+  return start + length > data.length ? start : data.length;
 }
 
 /** Moves an index back to the first byte of its character, which has at most three more. */

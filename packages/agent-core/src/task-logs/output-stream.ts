@@ -9,6 +9,8 @@ import { LogFiles } from './log-files.js';
 interface Cursor {
   /** The first byte that it has not got; `undefined` for the oldest that is left. */
   position: FilePosition | undefined;
+  /** How often the log has begun anew, because it was truncated. Positions recur then, but ids must not. */
+  resets: number;
   /** The last read, if it reached the end of the log. */
   atEnd?: { readonly number: number; readonly version: string; readonly flushAtMs: number } | undefined;
   /** Whether it has got all of a retained log. */
@@ -51,12 +53,12 @@ export class OutputStream {
     this.#files = new LogFiles(root, source);
     this.#fileBytes = stored.fileBytes;
     this.#breaks = stored.breaks;
-    this.#cursors = new Map(stored.cursors.map(({ sink, position }) => [sink, { position }]));
+    this.#cursors = new Map(stored.cursors.map(({ sink, position, resets }) => [sink, { position, resets }]));
   }
 
   get stored(): StoredStream {
     const { task, stream } = this.source;
-    const cursors = Array.from(this.#cursors, ([sink, { position }]) => ({ sink, position }));
+    const cursors = Array.from(this.#cursors, ([sink, { position, resets }]) => ({ sink, position, resets }));
     return { task, stream, fileBytes: this.#rotatesAt(), breaks: this.#openBreaks(), cursors };
   }
 
@@ -122,17 +124,21 @@ export class OutputStream {
     const flushAtMs = length < chunk.data.length ? this.#clock.monotonic() + FLUSH_MS : Number.POSITIVE_INFINITY;
     const [next, end] = [at(length), at(chunk.data.length) ?? START];
     const { namespace, jobId, group, allocId, task, stream } = this.source;
+    const begin = chunk.files[0]?.position;
+    const isReset = begin !== undefined && position !== undefined && comparePositions(begin, position) < 0;
+    const resets = cursor.resets + (isReset ? 1 : 0);
     const readAtMs = Math.floor(this.#clock.now());
     return {
       lines: lines.map(({ text, isPartial, position: { number, size } }) => {
-        const id = `${allocId}/${task}.${stream}.${number}:${size}`;
+        const id = `${allocId}/${task}.${stream}.${number}:${size}${resets === 0 ? '' : `~${resets}`}`;
         return { namespace, jobId, group, allocId, task, stream, id, text, isPartial, readAtMs };
       }),
       bytes: length,
-      lostBytes: this.#lostBytes(position, chunk.files[0]?.position),
+      lostBytes: this.#lostBytes(position, begin),
       hasMore,
       commit: () => {
         cursor.position = next;
+        cursor.resets = resets;
         cursor.atEnd = hasMore ? undefined : { number: end.number, version, flushAtMs };
         cursor.isDone = isRetained && !hasMore;
       },
@@ -180,8 +186,8 @@ export class OutputStream {
 function restOf(
   { next }: LogChunk,
   { hasEnded, isStale }: { readonly hasEnded: boolean; readonly isStale: boolean },
-): 'leave' | 'partial' | 'whole' {
+): 'leave' | 'flush' | 'partial' | 'whole' {
   if (next !== 'nothing') return next === 'gap' ? 'partial' : 'leave';
   if (hasEnded) return 'whole';
-  return isStale ? 'partial' : 'leave';
+  return isStale ? 'flush' : 'leave';
 }

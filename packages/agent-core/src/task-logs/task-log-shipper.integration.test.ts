@@ -233,6 +233,17 @@ test('beyond 256 MiB of retained output, the oldest is dropped and reported', as
   await until(() => expect(sink.gaps.map(({ allocId }) => allocId)).toEqual([all[0].id, all[2].id]));
 });
 
+test('lines after a truncation get new ids', async () => {
+  const sink = new Sink();
+  const allocation = new Allocation().attach(await start(sink)).write('same\nsame\n');
+  await until(() => expect(sink.lines).toHaveLength(2));
+  truncateSync(join(allocation.logs, 'main.stdout.0'));
+  allocation.write('same\n');
+  await until(() => expect(sink.lines).toHaveLength(3));
+  allocation.write('same\n');
+  await until(() => expect(new Set(sink.lines.map(({ id }) => id)).size).toBe(4));
+});
+
 test('a transient node reports what it cannot deliver before it stops', async () => {
   const [up, down] = [new Sink('up'), new Sink('down', 'down')];
   const shipper = await load([up, down], { isTransient: true });
