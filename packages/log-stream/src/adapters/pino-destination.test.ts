@@ -15,6 +15,20 @@ function recordOf(options: LoggerOptions, fields: object = {}): Readonly<Record<
   return JSON.parse(line) as Record<string, string>;
 }
 
+test('a field named level does not replace the level', () => {
+  expect(recordOf({}, { level: 'gold' })).toMatchObject({ '@level': 'error', level: 'gold' });
+  expect(recordOf({})).not.toHaveProperty('level');
+});
+
+test('the message and the error may have other keys', () => {
+  const options = { messageKey: 'message', errorKey: 'failure', serializers: { failure: stdSerializers.err } };
+  expect(recordOf(options, { failure: new Error('not charged') })).toMatchObject({
+    '@message': 'failed',
+    failure: 'not charged',
+    'failure.stack': expect.stringMatching(/^Error: not charged\n +at /),
+  });
+});
+
 test.each([
   ['the default serializer', stdSerializers.err],
   ['errWithCause', stdSerializers.errWithCause],

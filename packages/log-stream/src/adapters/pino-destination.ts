@@ -13,6 +13,7 @@ export interface PinoDestination {
 
 /** Keys of every pino line that the hub sets itself. */
 const OWN_KEYS = new Set(['level', 'time', 'msg', 'name', 'pid', 'hostname', 'v']);
+const FIRST_LEVEL = /^\{"level":"?(\w+)[",}]/;
 /** Later than the year 5000 as Unix seconds, and in 1973 as milliseconds. */
 const MAX_SECONDS = 1e11;
 /** Lowest pino level number for each record level. */
@@ -37,10 +38,15 @@ export function pinoDestination(logger: Logger): PinoDestination {
         logger.info(line.trimEnd());
         return;
       }
-      const { msg = '', name } = record;
-      const level = levelOf(record['level']) ?? levelNamed(record['severity']);
-      const fields = extraFields(record);
-      if (level === undefined && 'level' in record) fields['level'] = record['level'];
+      const { name } = record;
+      const messageKey = 'msg' in record ? 'msg' : 'message';
+      // A field named `level` repeats the key, after pino's own.
+      const own = FIRST_LEVEL.exec(line)?.[1] ?? record['level'];
+      const level = levelOf(own) ?? levelNamed(record['severity']);
+      const { [messageKey]: msg = '', ...others } = record;
+      const fields = extraFields(others);
+      if ('level' in record && (level === undefined || textValue(own) !== textValue(record['level'])))
+        fields['level'] = record['level'];
       const named = typeof name === 'string' && name !== '' ? logger.named(name) : logger;
       const message = textValue(msg);
       const time = timeOf(record['time']);
@@ -67,20 +73,24 @@ function levelOf(level: unknown): RecordLevel | undefined {
   return LEVELS.find(([from]) => number >= from)?.[1] ?? 'trace';
 }
 
+const hasStack = (value: unknown): boolean => isObject(value) && typeof value['stack'] === 'string';
+
 const extraFields = (record: Readonly<Record<string, unknown>>): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(record)
       .filter(([key]) => !OWN_KEYS.has(key))
-      .flatMap(([key, value]) => (key === 'err' ? errorFields(value) : [[key, value]])),
+      .flatMap(([key, value]) =>
+        key === 'err' || hasStack(value) ? errorFields(key === 'err' ? 'error' : key, value) : [[key, value]],
+      ),
   );
 
 /** Pino serializes errors as objects. */
-function errorFields(error: unknown): readonly LogField[] {
-  if (!isObject(error) || !('message' in error)) return [['error', error]];
+function errorFields(name: string, error: unknown): readonly LogField[] {
+  if (!isObject(error) || !('message' in error)) return [[name, error]];
   const { message, type: _type, stack: _stack, cause: _cause, ...properties } = error;
   const stack = fullStack(error);
   const details = { ...properties, ...(stack === message ? {} : { stack }) };
-  return [['error', message], ...Object.entries(details).map(([key, value]): LogField => [`error.${key}`, value])];
+  return [[name, message], ...Object.entries(details).map(([key, value]): LogField => [`${name}.${key}`, value])];
 }
 
 /** Pino writes Unix milliseconds, Unix seconds or ISO 8601. */
