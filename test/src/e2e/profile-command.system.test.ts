@@ -50,6 +50,16 @@ describe('steppe profile', () => {
     expect(JSON.parse(readFileSync(file('trace.json'), 'utf8'))).toHaveProperty('traceEvents');
   });
 
+  test('allocs: captures a period with -seconds, but not for the parameter that Nomad sends with every lookup', async () => {
+    expect((await profile('allocs', 'period.pb.gz', '-seconds=1')).code).toBe(0);
+    expect(decodePprof(readFileSync(file('period.pb.gz'))).durationMs).toBe(1_000);
+    const get = (query: string) => fetch(`${agent.url}/v1/agent/pprof/${query}`);
+    expect(decodePprof(Buffer.from(await (await get('allocs?seconds=30')).arrayBuffer())).durationMs).toBe(0);
+    for (const query of ['allocs?duration=0s', 'allocs?duration=soon', 'heap?duration=1s']) {
+      expect((await get(query)).status).toBe(400);
+    }
+  });
+
   test('supports other formats, past profiles and other targets', async () => {
     const [node] = (await (await fetch(`${agent.url}/v1/nodes`)).json()) as readonly { readonly ID: string }[];
     const asked: readonly (readonly [kind: string, name: string, args: readonly string[], shows: RegExp])[] = [

@@ -7,6 +7,7 @@ export const AGENT_ERRORS = {
     text: (parameter: string, what: string) => `${parameter} is not supported for ${what}`,
   },
   PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
+  PROFILE_DURATION_INVALID: { status: 400, text: (reason: string) => `invalid duration: ${reason}` },
   ALLOC_ID_MISSING: { status: 400, text: 'must provide a valid alloc id' },
   ALLOC_TASK_MISSING: { status: 400, text: 'must provide task name' },
   ALLOC_TASK_UNKNOWN: { status: 404, text: (task: string) => `unknown task name "${task}"` },

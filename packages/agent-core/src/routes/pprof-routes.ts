@@ -34,6 +34,10 @@ export class PprofRoutes implements HttpRouteContribution {
               ...TEXT,
               description: 'Returns the recorded CPU profile of this period, such as `5m`, instead of a new one.',
             },
+            duration: {
+              ...TEXT,
+              description: 'Makes `allocs` capture all allocations of this period, such as `10s`, including garbage.',
+            },
             ...AGENT,
           },
           reply: [{ media: 'application/octet-stream' }, { media: 'text/plain' }, { media: 'text/html' }],
@@ -60,7 +64,9 @@ export class PprofRoutes implements HttpRouteContribution {
             debug: parseProfileInteger(query.get('debug')),
             gc: parseProfileInteger(query.get('gc')),
             format: formatOf(query, name),
-            sinceMs: sinceOf(query, name),
+            sinceMs: periodOf(query, 'since', name),
+            // Not `seconds`, which Nomad's clients send with every lookup.
+            durationMs: periodOf(query, 'duration', name),
           };
         },
         // Nomad: without a target, a client agent forwards the request to a server.
@@ -71,7 +77,7 @@ export class PprofRoutes implements HttpRouteContribution {
           acceptsEmptyName: true,
           olderServersForward: true,
         },
-        handle: async ({ parameters: { name, seconds, debug, gc, format, sinceMs }, signal }) => {
+        handle: async ({ parameters: { name, seconds, debug, gc, format, sinceMs, durationMs = 0 }, signal }) => {
           switch (name) {
             case 'cmdline':
               return profileReply(profiler.cmdline());
@@ -83,8 +89,10 @@ export class PprofRoutes implements HttpRouteContribution {
               );
             case 'trace':
               return profileReply(await profiler.trace({ seconds, signal }));
-            default:
-              return profileReply(await profiler.lookup(name, { debug, gc, format, signal }));
+            default: {
+              const deltaSeconds = Math.ceil(durationMs / 1_000);
+              return profileReply(await profiler.lookup(name, { debug, gc, format, deltaSeconds, signal }));
+            }
           }
         },
       }),
@@ -100,14 +108,23 @@ function formatOf(query: Query, name: string): ProfileFormat {
   return parseProfileFormat(text);
 }
 
-/** The start of a past profile in milliseconds before now, a parameter specific to Steppe. */
-function sinceOf(query: Query, name: string): number | undefined {
-  const text = query.get('since');
+/** Parameters specific to Steppe: the profile that takes each, and its error. */
+const PERIODS = {
+  since: ['profile', 'PROFILE_SINCE_INVALID'],
+  duration: ['allocs', 'PROFILE_DURATION_INVALID'],
+} as const;
+
+/** In milliseconds. */
+function periodOf(query: Query, parameter: keyof typeof PERIODS, name: string): number | undefined {
+  const [profile, code] = PERIODS[parameter];
+  const text = query.get(parameter);
   if (text === '') return undefined;
-  if (name !== 'profile') throw agentError('PROFILE_PARAMETER', 'since', name);
+  if (name !== profile) throw agentError('PROFILE_PARAMETER', parameter, name);
   try {
-    return Number(parseGoDuration(text)) / 1e6;
+    const ms = Number(parseGoDuration(text)) / 1e6;
+    if (parameter === 'duration' && ms <= 0) throw new Error('it must be positive');
+    return ms;
   } catch (error) {
-    throw agentError('PROFILE_SINCE_INVALID', errorMessage(error));
+    throw agentError(code, errorMessage(error));
   }
 }

@@ -6,7 +6,7 @@ export const PROFILE_GROUP: CommandGroup = {
     {
       name: 'profile allocs',
       synopsis: 'save an allocation profile of an agent to a file',
-      load: async () => (await import('./profile-capture.js')).lookupProfile('allocs'),
+      load: async () => (await import('./profile-capture.js')).profileAllocs,
     },
     {
       name: 'profile block',

@@ -68,6 +68,19 @@ export const lookupProfile = (name: string) =>
     },
   });
 
+export const profileAllocs = defineCommand({
+  flags: { ...STACK_FLAGS, seconds: { kind: 'int', usage: 'capture all allocations of this time, including garbage' } },
+  takes: '',
+  help: 'Saves the profile "allocs" of an agent and shows its top functions. Without -seconds, it has only live objects.',
+  run: async ({ flags, io }) => {
+    const time: RequestParameters = flags.seconds === undefined ? {} : { duration: `${secondsOf(flags)}s` };
+    const client = createCommandClient({ flags, io });
+    return saveStacks('allocs', flags, io.writeOut, async (extra) =>
+      download(client, 'allocs', flags, { ...time, ...extra }),
+    );
+  },
+});
+
 export const profileTrace = defineCommand({
   flags: { ...TARGET_FLAGS, seconds: SECONDS_FLAG },
   takes: '',
