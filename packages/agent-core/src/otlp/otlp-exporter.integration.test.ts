@@ -24,7 +24,6 @@ async function exporterFor(status: number) {
         ),
       );
     }
-    exporter.close();
     return outcomes;
   };
   return { send, logger };
@@ -44,5 +43,5 @@ test("the losses of the agent's records do not crowd those of tasks out of the l
   const { send, logger } = await exporterFor(400);
   await send('agent', 10);
   await send('tasks', 1);
-  expect(logger.records.at(-1)).toMatchObject({ level: 'error', fields: { source: 'tasks', records: 1 } });
+  expect(logger.lines.at(-1)).toMatchObject({ level: 'error', fields: { source: 'tasks', records: 1 } });
 });
