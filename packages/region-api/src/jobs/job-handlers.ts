@@ -37,7 +37,7 @@ import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { ofJob } from '../shared/watch-targets.js';
 import { jobError } from './errors.js';
-import { writeAsAuthor } from './job-author.js';
+import { resolveAdmissionCaller, writeAsAuthor } from './job-author.js';
 import type { JOB_ROUTES } from './job-contract.js';
 import { jobIn } from './job-in-path.js';
 import { EVALUATE_BODY, integerParameter, keyOf, REVERT_BODY, SCALE_BODY, submissionVersion } from './job-requests.js';
@@ -138,7 +138,9 @@ export const jobHandlers = (
 
   evaluate: async (request) => {
     const key = keyOf(request);
-    return jobWritten(await jobs.evaluate(key, await EVALUATE_BODY.read(request)));
+    const options = await EVALUATE_BODY.read(request);
+    const author = { caller: await resolveAdmissionCaller(request), callerSignal: () => request.signal };
+    return jobWritten(await jobs.evaluate(key, { ...options, ...author }));
   },
 
   revert: async (request) => {

@@ -177,21 +177,31 @@ export class JobRegistry {
   }
 
   /**
-   * Creates a new evaluation for a job.
+   * Creates a new evaluation for a job. Admission rules can refuse that of a dead job, which may then run again.
    * @param forceReschedule - replaces failed allocations now, regardless of the reschedule policy
-   * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, JOB_HELD, and what a transaction throws
+   * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, JOB_HELD, JOB_ADMISSION_*, and what a transaction throws
    */
-  async evaluate(key: JobKey, { forceReschedule }: { readonly forceReschedule: boolean }): Promise<JobWrite> {
+  async evaluate(
+    key: JobKey,
+    { forceReschedule, ...author }: { readonly forceReschedule: boolean } & Pick<JobAuthor, 'caller' | 'callerSignal'>,
+  ): Promise<JobWrite> {
     const existing = requireJob(this.#deps.state.snapshot(), key);
     if (isLaunchedOnly(existing)) {
       throw regionError('JOB_ONLY_LAUNCHED', existing.periodic === undefined ? 'parameterized' : 'periodic');
     }
     requireReleased(this.#deps.state.snapshot(), key);
+    const admit = (reader: StateReader, review: Review): Job => {
+      const job = requireJob(reader, key);
+      if (job.status === 'dead' && !job.stop) requireAdmitted(review(reader, job, 'register'));
+      return job;
+    };
     if (forceReschedule) {
+      // A refusal must leave no marks, on which a later evaluation would act.
+      await withReview(this.#deps, author, (review) => admit(this.#deps.state.snapshot(), review));
       await this.#setDesiredTransition(key, { forceReschedule: true }, ({ clientStatus }) => clientStatus === 'failed');
     }
-    return this.#write((tx, stamp) => {
-      const job = requireJob(tx, key);
+    return this.#writeReviewed(author, (tx, stamp, review) => {
+      const job = admit(tx, review);
       return { jobModifyIndex: job.jobModifyIndex, evaluation: newEvaluation(job, stamp.of('job-register')) };
     });
   }
@@ -318,7 +328,7 @@ export class JobRegistry {
   }
 
   #writeReviewed(
-    author: JobAuthor,
+    author: Pick<JobAuthor, 'caller' | 'callerSignal'>,
     work: (tx: StateTransaction, stamp: Stamp, review: Review) => JobChange,
   ): Promise<JobWrite> {
     return withReview(this.#deps, author, (review) => this.#write((tx, stamp) => work(tx, stamp, review)));

@@ -102,6 +102,10 @@ describe('changes', () => {
 
 describe('a broken rule is named, and admits nothing', () => {
   const changing = (changes: object) => (request: AdmissionRequest) => ({ job: { ...request.job, ...changes } });
+  const changingTask = (changes: object) => (request: AdmissionRequest) => {
+    const [group] = request.job.taskGroups;
+    return changing({ taskGroups: [{ ...group, tasks: [{ ...group?.tasks[0], ...changes }] }] })(request);
+  };
   test.each<[string, (request: AdmissionRequest) => unknown]>([
     ['boom', () => Promise.reject(new Error('boom'))],
     ['invalid result', () => false],
@@ -116,6 +120,10 @@ describe('a broken rule is named, and admits nothing', () => {
     ['unknown field "Meta"', changing({ Meta: {} })],
     ['from type "service" to "batch"', changing({ type: 'batch' })],
     ['malformed', changing({ priority: 'high' })],
+    ['job.priority cannot be stored as JSON', changing({ priority: Number.NaN })],
+    ['tasks[0].config.at cannot be stored as JSON', changingTask({ config: { at: new Date(0) } })],
+    ['unknown field "taskGroups[0].tasks[0].User"', changingTask({ User: 'nobody' })],
+    ['unknown field "taskGroups[0].tasks[0].Leader"', changingTask({ Leader: false })],
     ['must be idempotent', ({ job }) => ({ job: { ...job, priority: job.priority + 1 } })],
   ])('%s', async (text, admit) => {
     const error: unknown = await serverWith(admit as Admit)
@@ -283,6 +291,17 @@ describe('a rule that came later', () => {
     await expect(server.scale(2)).rejects.toMatchObject(REFUSED);
     await server.jobs.deregister(KEY, { purge: true, evalPriority: 0, noShutdownDelay: false });
     expect(region.job()).toBeUndefined();
+  });
+
+  test('can refuse to evaluate a dead job, but not a live or stopped one', async () => {
+    await serverWith().register();
+    const evaluate = (forceReschedule: boolean) => serverWith(refuse).jobs.evaluate(KEY, { forceReschedule });
+    await evaluate(true);
+    await region.state.transact((tx) => tx.put(JOBS, { ...KEY, version: 0, status: 'dead' }));
+    await expect(evaluate(true)).rejects.toMatchObject(REFUSED);
+    await expect(evaluate(false)).rejects.toMatchObject(REFUSED);
+    await serverWith().register({ Stop: true });
+    await evaluate(true);
   });
 
   test('does not block stopping with the file of a job that another rule has changed', async () => {

@@ -2,6 +2,7 @@ import { changeProblem, JOB_WIRE, type Job } from '@steppe/domain';
 import { jobSizeProblem } from '@steppe/domain/internal';
 import type { AdmissionResult } from '@steppe/extension';
 import { encodeJson, errorMessage } from '@steppe/values';
+import { jsonProblem } from '@steppe/values/internal';
 
 /** The fields of a job that are not part of its specification. */
 const SERVER_FIELDS = [
@@ -59,15 +60,39 @@ function decodeTexts(fields: Readonly<Record<string, unknown>>, key: string): re
 function decodeChanged(returned: unknown, job: Job): Job {
   if (typeof returned !== 'object' || returned === null) throw new Error('invalid result: job must be an object');
   const unknown = Object.keys(returned).find((key) => !(key in JOB_WIRE.fields));
-  if (unknown !== undefined) throw new Error(`the changed job has the unknown field "${unknown}"`);
+  if (unknown !== undefined) throw unknownField(unknown);
+  const lossy = jsonProblem(returned);
+  // The settings of a driver may have integers that only a bigint can hold.
+  if (lossy !== undefined && lossy.path !== jsonProblem(job)?.path)
+    throw new Error(`job${lossy.path} cannot be stored as JSON, because it is ${lossy.kind}`);
   const given = returned as Job;
   const fixed = FIXED_FIELDS.find((field) => JSON.stringify(given[field]) !== JSON.stringify(job[field]));
   if (fixed !== undefined) throw new Error(`a rule cannot change the field "${fixed}" of a job`);
-  const changed = withSpecification(job, throughJson(given));
+  const decoded = throughJson(given);
+  const dropped = droppedField(given, decoded);
+  if (dropped !== undefined) throw unknownField(dropped.slice(1));
+  const changed = withSpecification(job, decoded);
   const problem = changeProblem(changed, job);
   if (problem !== undefined) throw new Error(problem);
   return changed;
 }
+
+const unknownField = (path: string): Error => new Error(`the changed job has the unknown field "${path}"`);
+
+/** The path of the first field that decoding has dropped, such as one spelt as in the API. Empty ones may be omitted. */
+function droppedField(given: unknown, decoded: unknown): string | undefined {
+  if (typeof given !== 'object' || given === null || typeof decoded !== 'object' || decoded === null) return undefined;
+  for (const [key, value] of Object.entries(given)) {
+    const step = Array.isArray(given) ? `[${key}]` : `.${key}`;
+    if (!Object.hasOwn(decoded, key) && !isEmpty(value)) return step;
+    const below = droppedField(value, Reflect.get(decoded, key));
+    if (below !== undefined) return step + below;
+  }
+  return undefined;
+}
+
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || value === null || value === '' || (Array.isArray(value) && value.length === 0);
 
 /** Subjects a job to the type checks and size limits of a request. */
 function throughJson(job: Job): Job {
