@@ -4551,6 +4551,8 @@ export interface Paths {
         format?: 'pprof' | 'collapsed' | 'cpuprofile' | 'html' | 'speedscope';
         /** Returns the recorded CPU profile of this period, such as `5m`, instead of a new one. */
         since?: string;
+        /** Makes `allocs` capture all allocations of this period, such as `10s`, including garbage. */
+        duration?: string;
         /** Node that answers: its ID, a prefix of it, or its name. */
         node_id?: string;
         /** Server that answers: its name, its ID, or `leader`. */
