@@ -36,10 +36,12 @@ test.each([
 });
 
 test('every file that is named like a test, or declares tests at its top level, is in exactly one tier', () => {
+  // It has the text of the test that `extension init` writes.
+  const template = 'packages/cli/src/extension/project-files.ts';
   const tests = sources.filter(
     (path) =>
       /\.(test|spec|prop|sim|integration|system)\.\w+$/.test(path) ||
-      /^(test|describe)[.(]/m.test(readFileSync(join(root, path), 'utf8')),
+      (path !== template && /^(test|describe)[.(]/m.test(readFileSync(join(root, path), 'utf8'))),
   );
   expect(tests.length).toBeGreaterThan(500);
   expect(scheduled.toSorted()).toEqual(tests.toSorted());

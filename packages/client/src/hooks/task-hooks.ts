@@ -61,7 +61,8 @@ export class TaskHooks {
 
   /** The secrets that the hooks declare, and the identity tokens in the environment. */
   *secretValues(): Iterable<string> {
-    yield* this.#ask((hook) => [...(hook.secretValues?.() ?? [])]);
+    // A failure must reach the redaction, which then withholds the whole text.
+    for (const { hook } of this.#slots) yield* hook?.secretValues?.() ?? [];
     const env = this.#task.environment();
     for (const identity of identitiesOf(this.#task.task())) if (identity.env) yield env[tokenVariable(identity)] ?? '';
   }
@@ -162,7 +163,7 @@ export class TaskHooks {
       try {
         return slot.hook === undefined ? [] : call(slot.hook);
       } catch (error) {
-        // Later, because recording an event asks for the secrets again.
+        // Later, because the caller is in the middle of a step of the task.
         if (slot.hasFailed !== true)
           queueMicrotask(() => this.#task.fail(TASK_EVENTS.hookFailed(slot.name, errorMessage(error))));
         slot.hasFailed = true;
