@@ -1,6 +1,6 @@
 import { identitiesOf } from '@steppe/domain';
 import { SerialQueue } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { tokenVariable } from '../identity/token-destinations.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { TaskStartContext, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
@@ -26,6 +26,8 @@ export class TaskHooks {
   readonly #queue = new SerialQueue();
   /** Whether the task runs, as far as the hooks are concerned. */
   #isStarted = false;
+  /** Whether the event for a broken contract is being recorded. */
+  #isFailing = false;
 
   constructor(task: TaskHookContext, sources: readonly TaskHookSource[]) {
     this.#task = task;
@@ -61,8 +63,19 @@ export class TaskHooks {
 
   /** The secrets that the hooks declare, and the identity tokens in the environment. */
   *secretValues(): Iterable<string> {
-    // A failure must reach the redaction, which then withholds the whole text.
-    for (const { hook } of this.#slots) yield* hook?.secretValues?.() ?? [];
+    for (const slot of this.#slots) {
+      try {
+        yield* slot.hook?.secretValues?.() ?? [];
+      } catch (error) {
+        // The message of a broken contract has no values, so its own event may show it.
+        if (isSteppeError(error, 'CONTRIBUTION_INVALID')) {
+          if (this.#isFailing) continue;
+          this.#failOnce(slot, error);
+        }
+        // The redaction then withholds the whole text.
+        throw error;
+      }
+    }
     const env = this.#task.environment();
     for (const identity of identitiesOf(this.#task.task())) if (identity.env) yield env[tokenVariable(identity)] ?? '';
   }
@@ -163,11 +176,22 @@ export class TaskHooks {
       try {
         return slot.hook === undefined ? [] : call(slot.hook);
       } catch (error) {
-        // Later, because the caller is in the middle of a step of the task.
-        if (slot.hasFailed !== true)
-          queueMicrotask(() => this.#task.fail(TASK_EVENTS.hookFailed(slot.name, errorMessage(error))));
-        slot.hasFailed = true;
+        this.#failOnce(slot, error);
         return [];
+      }
+    });
+  }
+
+  #failOnce(slot: Slot, error: unknown): void {
+    if (slot.hasFailed === true) return;
+    slot.hasFailed = true;
+    // Later, because recording an event asks for the secrets again.
+    queueMicrotask(() => {
+      this.#isFailing = isSteppeError(error, 'CONTRIBUTION_INVALID');
+      try {
+        this.#task.fail(TASK_EVENTS.hookFailed(slot.name, errorMessage(error)));
+      } finally {
+        this.#isFailing = false;
       }
     });
   }
