@@ -110,6 +110,27 @@ test('a duplicate key names the extensions that contribute to its point', () => 
   expect(() => compose(twice)).toThrow(/share the key "acme".*; TaskLogSink is bound by extension "acme"/);
 });
 
+test.each([
+  ['StateTable', { name: 'jobs' }, 'two tables have the same name, "jobs"'],
+  ['EventSubscriber', { topics: ['job'] }, 'unknown topic "job"'],
+  ['EventSubscriber', { timeoutMs: 0 }, 'timeoutMs must be a number from 1'],
+  [
+    'HttpRouteContribution',
+    { routes: [{ path: '/v1/jobs', methods: ['GET'], acl: undefined, handle: () => 1 }] },
+    'declare GET /v1/jobs',
+  ],
+])('an error of the service that collects %s names the extension: %j', (point, members, message) => {
+  const { token, valid } = ROWS[point] as Row;
+  expect(() => contribute(token, { ...valid, ...members })).toThrow(
+    new RegExp(`${message}.*; ${point} is bound by extension "acme"`),
+  );
+});
+
+test.each([{ orders: 0 }, { orders: 5, order: undefined }])('state may resemble a member: %j', (state) => {
+  const { token, valid } = ROWS['HealthCheck'] as Row;
+  expect(contribute(token, { ...valid, ...state })['orders']).toBe(state.orders);
+});
+
 test('an activation must return something', () => {
   expect(() => compose(({ onActivation }) => onActivation<unknown>(Startable, () => undefined))).toThrow(
     'extension "acme": onActivation of @steppe/runtime/Startable must return the instance',

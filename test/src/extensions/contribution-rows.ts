@@ -69,7 +69,11 @@ export const ROWS: Readonly<Record<string, Row>> = {
   ExpressContribution: {
     token: agent.ExpressContribution,
     valid: { mount: nothing },
-    mistakes: { 'order must be a number, but is a string': { order: 'first' } },
+    mistakes: {
+      'order must be a number, but is a string': { order: 'first' },
+      'mount() failed: .*JSON': { mount: () => JSON.parse('') as unknown },
+      'did you mean order? If not, rename it, or set order too': { orders: 1 },
+    },
   },
   Fingerprinter: {
     token: Fingerprinter,
@@ -94,6 +98,9 @@ export const ROWS: Readonly<Record<string, Row>> = {
       'acl.requires[0] must be the name of an ACL check': routeWith({ acl: { requires: ['Admin'] } }),
       'acl.requires[0] must be an object, but is undefined': routeWith({ acl: { requires: [undefined] } }),
       'acl has the unknown member strikt': routeWith({ acl: { requires: [], strikt: true } }),
+      '{id}: path has an unsupported pattern': routeWith({ acl: undefined, path: '/v1/acme/{id}' }),
+      ':b: path has an unsupported pattern': routeWith({ acl: undefined, path: '/v1/acme/:a/:b' }),
+      'rest: path has an unsupported pattern': routeWith({ acl: undefined, path: '/v1/acme/*rest' }),
       'methods[0] must be one of': routeWith({ acl: undefined, methods: ['get'] }),
       'answeredBy must be an object': routeWith({ acl: undefined, answeredBy: 'leader' }),
     },

@@ -15,6 +15,7 @@ import {
   ExpressHost,
   HttpListener,
   loadTlsOptions,
+  MiddlewareWatch,
   MountedApi,
   OriginGuard,
   ParseErrors,
@@ -38,6 +39,7 @@ import { OperationMeter } from '../metrics/operation-meter.js';
 import type { ApiRelay } from '../relay/api-relay.js';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import type { Reloadable } from '../reload/reloader.js';
+import { AddedRoutes } from './added-routes.js';
 
 /** A client agent forwards only the routes that it knows. */
 const NO_ROUTE_ON_CLIENT =
@@ -62,6 +64,8 @@ export interface HttpApiDeps {
   readonly admission?: RequestAdmission | undefined;
   readonly certificateCheck?: ((socket: TLSSocket) => void) | undefined;
   readonly mounted: MountedRoutes;
+  /** Knows which extension a contribution comes from. */
+  readonly added?: { originOf(contribution: object): string | undefined } | undefined;
   readonly targets: TargetResolver;
   readonly relay: ApiRelay;
   /** Receives requests that other agents forward. */
@@ -85,6 +89,7 @@ export class HttpApi implements Startable, Reloadable {
   /** @param path - where the API is mounted, such as `/cluster` */
   readonly upgradeHandlerAt: (path: string) => UpgradeHandler;
   readonly #host: ExpressHost;
+  readonly #added: AddedRoutes;
   /** The routes on the Express app, which a program can serve itself while the agent is not running. */
   readonly #routes: MountedApi;
   readonly #listener: HttpListener | undefined;
@@ -95,7 +100,10 @@ export class HttpApi implements Startable, Reloadable {
     const responseHeaders = validHeaders(config.httpApiResponseHeaders);
     const options = { responseHeaders, aclEnabled: config.acl.enabled };
     const meter = new OperationMeter({ metrics, clock });
-    this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(routes)));
+    const originOf = (contribution: object): string | undefined => deps.added?.originOf(contribution);
+    const added = new AddedRoutes(options, { originOf, clock, logger, startLogger: deps.logger });
+    this.#added = added;
+    this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(added.watched(routes))));
     const { table } = this;
     const pipeline = new RequestPipeline(
       {
@@ -104,7 +112,19 @@ export class HttpApi implements Startable, Reloadable {
         authoritativeRegion: config.server.authoritativeRegion,
         parameterDefaults: config.serviceDiscovery?.onlyHealthy === true ? { healthy: 'true' } : {},
       },
-      { table, gate, targets, relay, errors, errorTables, audit, admission: deps.admission, clock, logger },
+      {
+        table,
+        gate,
+        targets,
+        relay,
+        errors,
+        errorTables,
+        audit,
+        admission: deps.admission,
+        originOf: (route) => added.originOf(route),
+        clock,
+        logger,
+      },
     );
     relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);
@@ -126,6 +146,7 @@ export class HttpApi implements Startable, Reloadable {
       routes: this.#routes.handler,
       shortcut: (request, response) => dispatcher.handleRoute(request, response),
       notFoundText: identity.roles.server ? undefined : NO_ROUTE_ON_CLIENT,
+      watch: new MiddlewareWatch({ originOf, clock, logger }),
       logger,
     });
     const { handler } = this.#host;
@@ -165,6 +186,7 @@ export class HttpApi implements Startable, Reloadable {
   }
 
   async start(): Promise<void> {
+    this.#added.warnOfOpenRoutes();
     // Before the listener, which accepts requests as soon as its first address is bound.
     this.#routes.start();
     try {
@@ -179,6 +201,7 @@ export class HttpApi implements Startable, Reloadable {
   async stop(): Promise<void> {
     await Promise.all([this.#listener?.stop(), this.mounted.stop()]);
     await this.#routes.stop();
+    this.#added.stop();
   }
 
   /** @throws if the certificates are unusable */

@@ -29,6 +29,7 @@ import {
   TargetResolver,
   TokenSubstitution,
 } from './tokens.js';
+import { AddedServices } from './wiring/added-services.js';
 
 /** The HTTP API: authorization, errors, forwarding and the audit log. */
 export const httpModule = new ContainerModule(({ bind }) => {
@@ -83,6 +84,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       admission: optional(RequestAdmission),
       certificateCheck: optional(ClientCertificateCheck),
       mounted: MountedRoutes,
+      added: optional(AddedServices),
       listener: optional(HttpListenerSwitch),
       clock: Clock,
       logger: namedLogger('http'),

@@ -28,7 +28,10 @@ export type ErrorFactory<Table extends ErrorTable> = <Code extends CodeWithText<
 /** Returns a function that creates the errors of a table and fills values into their texts. */
 export function errorFactory<Table extends ErrorTable>(table: Table): ErrorFactory<Table> {
   return (code, ...values) => {
-    const { status, text = code } = table[code] as ErrorRow;
+    const row: ErrorRow | undefined = table[code];
+    if (row === undefined)
+      throw new TypeError(`unknown error code "${code}"; errorFactory(table) creates errors of your own`);
+    const { status, text = code } = row;
     return new SteppeError({ code, status }, typeof text === 'string' ? text : text(...(values as never[])));
   };
 }

@@ -1,8 +1,9 @@
-import { inOrder, type Contribution, type Logger } from '@steppe/runtime';
+import { inOrder, type Contribution, type LogFields, type Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { ErrorRequestHandler, Express } from 'express';
 import { STATUS_CODES, type IncomingMessage, type ServerResponse } from 'node:http';
 import loadExpress from './load-express.cjs';
+import type { MiddlewareWatch } from './middleware-watch.js';
 import type { RequestHandler } from './request-handler.js';
 
 /**
@@ -25,6 +26,7 @@ export interface ExpressHostDeps {
   readonly shortcut: (request: IncomingMessage, response: ServerResponse) => boolean;
   /** The text of the 404 for a path below `/v1`. Default: none. */
   readonly notFoundText?: string | undefined;
+  readonly watch?: MiddlewareWatch;
   readonly logger: Logger;
 }
 
@@ -77,10 +79,12 @@ export class ExpressHost {
   #mount(app: Express): Express {
     const ordered = inOrder(this.#deps.contributions);
     const inFront = ordered.filter(({ order = 0 }) => order < 0);
-    for (const contribution of inFront) contribution.mount(app);
+    const { watch } = this.#deps;
+    const mount = (each: ExpressContribution): void => (watch === undefined ? each.mount(app) : watch.mount(app, each));
+    for (const contribution of inFront) mount(contribution);
     this.#hasShortcut = app.router.stack.length === 0;
     app.use(this.#deps.routes);
-    for (const contribution of ordered.slice(inFront.length)) contribution.mount(app);
+    for (const contribution of ordered.slice(inFront.length)) mount(contribution);
     this.#mountFallbacks(app);
     return app;
   }
@@ -108,19 +112,19 @@ export class ExpressHost {
     });
     const onError: ErrorRequestHandler = (error, _request, response, next) => {
       if (shouldYield(response)) next(error);
-      else sendError(response, error, this.#deps.logger);
+      else sendError(response, error, this.#deps.logger, this.#deps.watch?.failureOf(response, error));
     };
     app.use(onError);
   }
 }
 
 /** Replaces the default of Express, which sends the stack to any caller and prints the error with the request body. */
-function sendError(response: ServerResponse, error: unknown, logger: Logger): void {
+function sendError(response: ServerResponse, error: unknown, logger: Logger, fields?: LogFields): void {
   const { status } = Object(error) as { readonly status?: unknown };
   const code = typeof status === 'number' && Number.isInteger(status) && status >= 400 && status < 600 ? status : 500;
   // The messages of body parsers quote the body.
   if (code < 500) logger.debug('request rejected by middleware', { code });
-  else logger.error('request failed', { error: errorMessage(error), code });
+  else logger.error('request failed', { error: errorMessage(error), ...fields, code });
   if (response.headersSent) return void response.destroy();
   for (const name of ['Content-Encoding', 'Content-Length']) response.removeHeader(name);
   response.writeHead(code, { 'Content-Type': 'text/plain; charset=utf-8' }).end(STATUS_CODES[code]);

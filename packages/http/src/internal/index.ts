@@ -18,6 +18,8 @@ export { decodedBody, RequestBody, wireBody } from '../request/request-body.js';
 export type { HandlerCheck } from '../access/acl-rule.js';
 export { OriginGuard } from '../access/origin-guard.js';
 export { createExpressApp, ExpressHost } from '../hosting/express-host.js';
+export { MiddlewareWatch, SLOW_REPLY_MS } from '../hosting/middleware-watch.js';
+export { failureFields } from '../errors/failure-fields.js';
 export { MountedApi } from '../hosting/mounted-api.js';
 export { HttpListener } from '../listener/http-listener.js';
 export { ParseErrors } from '../listener/parse-errors.js';

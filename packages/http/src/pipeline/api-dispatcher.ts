@@ -145,7 +145,9 @@ export class ApiDispatcher {
   /** Sends a reply, or an error in its place, for example if a header is invalid: the caller must not be left waiting. */
   #send(res: ServerResponse, reply: Reply, options: WriteOptions): void {
     const onFailure = (error: unknown): void => {
-      const failure = this.#deps.pipeline.fail(apiError('REPLY_UNWRITABLE', errorMessage(error)));
+      const match = this.#deps.table.match(splitUrl(res.req).path);
+      const route = match && routeFor(match, res.req.method ?? '');
+      const failure = this.#deps.pipeline.fail(apiError('REPLY_UNWRITABLE', errorMessage(error)), undefined, route);
       if (res.headersSent) return void res.destroy();
       discardHeaders(res, reply);
       void writeReply(res, failure, { ...options, encoding: undefined });

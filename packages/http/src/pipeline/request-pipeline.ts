@@ -3,6 +3,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { failureLevel, rowsByCode, type HttpErrorMapper } from '../errors/error-mapper.js';
+import { failureFields } from '../errors/failure-fields.js';
 import { BodyBudget } from '../request/body-budget.js';
 import { BoundedCall, type BoundedCallDeps } from '../request/bounded-call.js';
 import type { Destination } from '../routing/destination.js';
@@ -55,6 +56,8 @@ export interface RequestPipelineDeps {
   readonly errorTables?: readonly ErrorTable[];
   readonly audit: RequestAuditor;
   readonly admission?: RequestAdmission | undefined;
+  /** Names the extension of a route; `undefined` for a built-in one. */
+  readonly originOf?: (route: AnyHttpRoute) => string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -114,10 +117,10 @@ export class RequestPipeline {
       if (!('then' in reply)) return finish(accounts, reply);
       return reply.then(
         (settled) => finish(accounts, settled),
-        (error: unknown) => finish(accounts, this.fail(error, call)),
+        (error: unknown) => finish(accounts, this.fail(error, call, route)),
       );
     } catch (error) {
-      return finish(accounts, this.fail(error, call));
+      return finish(accounts, this.fail(error, call, route));
     }
   }
 
@@ -137,12 +140,14 @@ export class RequestPipeline {
    * The reply for an error.
    * @param call - if its caller has disconnected, the error is expected and logged at debug level
    */
-  fail(cause: unknown, call?: Pick<ApiCall, 'signal'>): Reply {
+  fail(cause: unknown, call?: Pick<ApiCall, 'signal'>, route?: AnyHttpRoute): Reply {
     const error = (call && this.#deps.admission?.explain(cause)) ?? cause;
     const { status, text } = this.#deps.errors.map(error);
     if (status >= 500) {
       const level = call?.signal.aborted === true ? 'debug' : failureLevel(error, status, this.#errorRows);
-      this.#deps.logger[level]('request failed', { error, code: status });
+      const origin = route && this.#deps.originOf?.(route);
+      const fields = origin === undefined ? { error } : { origin, route: route?.path, ...failureFields(error) };
+      this.#deps.logger[level]('request failed', { ...fields, code: status });
     }
     const reply = plainText(status, text);
     if (!isSteppeError(error)) return reply;

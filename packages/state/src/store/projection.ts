@@ -32,8 +32,8 @@ export class Projection implements EngineSink {
   constructor(tables: readonly Table[], listener: ProjectionListener) {
     this.#declared = tables;
     this.#listener = listener;
-    const names = new Set(tables.map(({ name }) => name));
-    if (names.size !== tables.length) throw new RangeError('two tables have the same name');
+    const repeated = tables.map(({ name }) => name).find((name, at, names) => names.indexOf(name) < at);
+    if (repeated !== undefined) throw new RangeError(`two tables have the same name, "${repeated}"`);
     this.#tables = runSync(this.#load(EMPTY_IMAGE));
     this.#snapshot = new StateSnapshot(EMPTY_IMAGE.index, this.#tables);
   }

@@ -1,5 +1,5 @@
-import { SteppeError } from '../errors/steppe-error.js';
-import { jsonProblem } from '../json/json-problem.js';
+import { errorMessage, SteppeError } from '../errors/steppe-error.js';
+import { encodingProblem, jsonProblem } from '../json/json-problem.js';
 import { similarWord } from '../text/similar-word.js';
 import { isObject } from '../types/is-object.js';
 import { kindOf } from '../types/kind-of.js';
@@ -25,8 +25,9 @@ type Members<T> = Readonly<Record<keyof T, Contract>>;
 
 type Callable = (...args: unknown[]) => unknown;
 
-export function violation({ subject, path }: Place, problem: string): Error {
-  return new SteppeError({ code: 'CONTRIBUTION_INVALID' }, `${subject}${path === '' ? '' : `: ${path}`} ${problem}`);
+export function violation({ subject, path }: Place, problem: string, options?: { readonly cause: unknown }): Error {
+  const message = `${subject}${path === '' ? '' : `: ${path}`} ${problem}`;
+  return new SteppeError({ code: 'CONTRIBUTION_INVALID' }, message, options);
 }
 
 export const inside = ({ subject, path }: Place, step: string): Place => ({
@@ -70,6 +71,13 @@ export const storable: Contract = (value, at) => {
   throw violation({ ...at, path: at.path + found.path }, `cannot be stored as JSON, because it is ${found.kind}`);
 };
 
+/** A value of which `encodeJson` loses nothing. Unlike a stored one, it need not be read back as it is. */
+export const encodable: Contract = (value, at) => {
+  const found = encodingProblem(value);
+  if (found === undefined) return value;
+  throw violation({ ...at, path: at.path + found.path }, `cannot be sent as JSON, because it is ${found.kind}`);
+};
+
 const array = valid('an array', Array.isArray);
 
 export const list =
@@ -94,7 +102,7 @@ const objectLike = valid('an object', (value) => isObject(value) && !isThenable(
 
 /**
  * An object with these members. It may have others, as TypeScript allows, unless one looks like a misspelling of an absent
- * member and would fit there.
+ * member and would fit there. One whose value is 0 is taken for a counter.
  * @param options - `exact` refuses all other keys, for objects in which a misplaced one would do harm. An instance of a
  * class may always have more fields.
  */
@@ -109,8 +117,10 @@ export function object<T = Record<string, unknown>>(members: Members<NoInfer<T>>
       if (Object.hasOwn(known, key)) continue;
       const absent = Object.keys(known).filter((name) => !(name in fields));
       const similar = similarWord(key, absent);
-      if (!exact && (similar === undefined || !fits(known[similar], fields[key], at))) continue;
-      throw violation(at, `has the unknown member ${key}${similar === undefined ? '' : `; did you mean ${similar}?`}`);
+      if (!exact && (similar === undefined || fields[key] === 0 || !fits(known[similar], fields[key], at))) continue;
+      const guess = similar === undefined ? '' : `; did you mean ${similar}?`;
+      const remedy = exact ? '' : ` If not, rename it, or set ${similar} too, if only to undefined`;
+      throw violation(at, `has the unknown member ${key}${guess}${remedy}`);
     }
     return checkMembers(fields, known, at);
   };
@@ -171,20 +181,63 @@ export const immediate =
     throw violation(at, 'returned a promise, but must be synchronous');
   };
 
+/** A thrown `null` or `undefined` tells nothing. Callers may depend on any other value. */
+const thrown = (error: unknown, at: Place): unknown =>
+  error ?? violation(at, `threw ${kindOf(error)} instead of an Error`);
+
+function attempt(call: Callable, args: readonly unknown[], at: Place): unknown {
+  try {
+    return call(...args);
+  } catch (error) {
+    throw thrown(error, at);
+  }
+}
+
+const awaited = (value: unknown, result: Contract, at: Place): Promise<unknown> =>
+  Promise.resolve(value).then(
+    (settled) => result(settled, at),
+    (error: unknown) => {
+      throw thrown(error, at);
+    },
+  );
+
 /** A synchronous method. */
 export const method = (result: Contract): Contract =>
-  intercepted((call, args, at) => immediate(result)(call(...args), at));
+  intercepted((call, args, at) => immediate(result)(attempt(call, args, at), at));
 
 /** A method that its callers expect to return a promise. It is given one if it is synchronous. */
 export const asyncMethod = (result: Contract = anything): Contract =>
-  intercepted(async (call, args, at) => result(await call(...args), at));
+  intercepted(async (call, args, at) => {
+    try {
+      return result(await call(...args), at);
+    } catch (error) {
+      throw thrown(error, at);
+    }
+  });
 
 /** A method that may return its result, or a promise of it. */
 export const eitherMethod = (result: Contract): Contract =>
   intercepted((call, args, at) => {
-    const value = call(...args);
-    return isThenable(value) ? Promise.resolve(value).then((settled) => result(settled, at)) : result(value, at);
+    const value = attempt(call, args, at);
+    return isThenable(value) ? awaited(value, result, at) : result(value, at);
   });
+
+/** A method whose errors are only shown, so that they can be replaced by ones that name it. */
+export const reported = (contract: Contract): Contract => {
+  const naming = intercepted((call, args, at) => {
+    const fail = (cause: unknown): never => {
+      if (cause === undefined || cause === null) throw thrown(cause, at);
+      throw violation(at, `failed: ${errorMessage(cause)}`, { cause });
+    };
+    try {
+      const value = call(...args);
+      return isThenable(value) ? Promise.resolve(value).catch(fail) : value;
+    } catch (error) {
+      return fail(error);
+    }
+  });
+  return (value, at) => contract(naming(value, at), at);
+};
 
 const thenable = valid('a promise', isThenable);
 

@@ -48,5 +48,11 @@ export function errorMessage(error: unknown): string {
 
 function ownMessage(error: unknown): string {
   const message = typeof error === 'object' && error !== null && 'message' in error ? error.message : undefined;
-  return typeof message === 'string' ? message : String(error);
+  if (typeof message === 'string') return message;
+  try {
+    return String(error);
+  } catch {
+    // An object without a prototype has no `toString`.
+    return 'an object that is not an Error';
+  }
 }

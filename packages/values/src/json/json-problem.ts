@@ -1,4 +1,5 @@
 import { kindOf } from '../types/kind-of.js';
+import { JsonSnapshot } from './json.js';
 
 /** A part of a value that JSON would change or lose. */
 export interface JsonProblem {
@@ -22,6 +23,36 @@ export function jsonProblem(value: unknown, parents: Set<object> = new Set()): J
     if (found !== undefined) return { ...found, path: (isList ? `[${key}]` : `.${key}`) + found.path };
   }
   parents.delete(value);
+  return undefined;
+}
+
+/** Deeper parts are left to the encoder, because the stack is limited. */
+const MAX_DEPTH = 500;
+
+/** Finds the first part of a value that `encodeJson` would fail on, or would turn into `{}` or `null`. */
+export function encodingProblem(input: unknown, parents: Set<object> = new Set()): JsonProblem | undefined {
+  if (typeof input !== 'object' || input === null) return isLost(input) ? { path: '', kind: kindOf(input) } : undefined;
+  if (input instanceof JsonSnapshot || ArrayBuffer.isView(input) || parents.size >= MAX_DEPTH) return undefined;
+  if (parents.has(input)) return { path: '', kind: 'a circular reference' };
+  parents.add(input);
+  const value: unknown = 'toJSON' in input && typeof input.toJSON === 'function' ? input.toJSON() : input;
+  const found = value === input ? problemInParts(input, parents) : encodingProblem(value, parents);
+  parents.delete(input);
+  return found;
+}
+
+const isLost = (value: unknown): boolean =>
+  typeof value === 'number' ? !Number.isFinite(value) : typeof value === 'function' || typeof value === 'symbol';
+
+function problemInParts(value: object, parents: Set<object>): JsonProblem | undefined {
+  const isList = Array.isArray(value);
+  const isInstance = !isList && !hasOnlyFields(value);
+  if (isInstance && Object.keys(value).length === 0) return { path: '', kind: kindOf(value) };
+  for (const [key, part] of isList ? value.entries() : Object.entries(value)) {
+    // Classes keep bound methods in fields.
+    const found = isInstance && typeof part === 'function' ? undefined : encodingProblem(part, parents);
+    if (found !== undefined) return { ...found, path: (isList ? `[${key}]` : `.${key}`) + found.path };
+  }
   return undefined;
 }
 

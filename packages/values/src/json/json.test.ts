@@ -16,6 +16,17 @@ describe('encodeJson', () => {
     expect(encodeJson(value)).toBe(text);
   });
 
+  test.each([false, true])('refuses a cycle, but not a deep value that occurs twice (pretty: %p)', (pretty) => {
+    const list: unknown[] = [];
+    list.push({ list }, list);
+    const wrapped = { toJSON: (): object => ({ wrapped }) };
+    for (const value of [list, wrapped]) expect(() => encodeJson(value, { pretty })).toThrow('circular reference');
+    const shared = { a: [1] };
+    let deep: unknown = [shared, shared];
+    for (let depth = 0; depth < 300; depth += 1) deep = [deep];
+    expect(JSON.parse(encodeJson(deep, { pretty }))).toEqual(deep);
+  });
+
   test('the pretty format has four spaces of indentation and a final newline, also with a snapshot', () => {
     const value = { list: [1, { a: 'x' }], empty: [], none: {}, snapshot: new JsonSnapshot({ z: 1 }) };
     expect(encodeJson(value, { pretty: true })).toBe(

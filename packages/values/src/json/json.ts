@@ -31,6 +31,7 @@ export class JsonSnapshot {
   }
 }
 
+/** @throws a `TypeError` if the value contains itself */
 export function encodeJson(value: unknown, { pretty = false }: JsonEncodeOptions = {}): string {
   return pretty ? `${encodePretty(value, '\n', MAX_CALLS)}\n` : encodeCompact(value);
 }
@@ -154,13 +155,18 @@ function appendObject(pieces: string[], object: Encodable, calls: number): void 
   pieces.push(opening === '{' ? '{}' : '}');
 }
 
-/** The iterative variant, which is slower. */
+/** The iterative variant, which is slower. Every cycle is deep enough to get here, so only this one looks for them. */
 function appendDeep(pieces: string[], input: unknown): void {
   /** Stack of values to encode. Strings are literal output. */
-  const pending: (string | { readonly value: unknown })[] = [{ value: input }];
+  const pending: (string | { readonly value: unknown } | { readonly ended: unknown })[] = [{ value: input }];
+  const parents = new Set<unknown>();
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (typeof next === 'string') {
       pieces.push(next);
+      continue;
+    }
+    if ('ended' in next) {
+      parents.delete(next.ended);
       continue;
     }
     const scalar = encodeScalar(next.value);
@@ -168,6 +174,9 @@ function appendDeep(pieces: string[], input: unknown): void {
       pieces.push(scalar);
       continue;
     }
+    if (parents.has(next.value)) throw new TypeError('cannot encode a circular reference as JSON');
+    parents.add(next.value);
+    pending.push({ ended: next.value });
     const value = next.value instanceof JsonSnapshot ? next.value.value : withToJson(next.value as object);
     const isList = Array.isArray(value);
     if (typeof value !== 'object' || value === null) pending.push({ value });

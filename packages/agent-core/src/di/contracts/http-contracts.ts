@@ -13,7 +13,7 @@ export function httpContracts(): Readonly<Record<string, Contract>> {
     '@steppe/agent/HttpRouteContribution': is.object<HttpRouteContribution>({ routes: is.list(route()) }),
     '@steppe/agent/ExpressContribution': is.object<ExpressContribution>({
       order: is.optional(is.number),
-      mount: is.callable,
+      mount: is.reported(is.callable),
     }),
     '@steppe/agent/ErrorTable': is.record(errorRow),
   };
@@ -21,12 +21,28 @@ export function httpContracts(): Readonly<Record<string, Contract>> {
 
 const isStatus = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 100 && Number(value) <= 999;
 
+const rooted = is.valid('a string that begins with "/"', (path) => typeof path === 'string' && path.startsWith('/'));
+
+/** The route table would take any other pattern literally, so that the route is never found. */
+const routePath: Contract = (path, at) => {
+  const shape = String(rooted(path, at)).split('/').map(segmentKind).join('');
+  if (/^l+(?:\*|[:+](?:l+:)?l*)?$/.test(shape)) return path;
+  throw is.violation(at, 'has an unsupported pattern; write it like /a/:id, /a/:id+/b, /a/:id/b/:name or /a/*');
+};
+
+/** `l` for a literal, `:` for a parameter, `+` for one with slashes, `*` for a subtree, and `?` for anything else. */
+function segmentKind(segment: string): string {
+  if (segment === '*') return '*';
+  if (/^:\w+\+?$/.test(segment)) return segment.endsWith('+') ? '+' : ':';
+  return /^[:*]|[{}?]/.test(segment) ? '?' : 'l';
+}
+
 function route(): Contract {
   const option = is.optional(is.flag);
   const methods = is.list(is.oneOf('GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'));
   const members = is.object<AnyHttpRoute>(
     {
-      path: is.valid('a string that begins with "/"', (path) => typeof path === 'string' && path.startsWith('/')),
+      path: routePath,
       methods: is.depending((value) => (value === 'any' ? is.text : methods)),
       mutates: option,
       cors: option,
@@ -137,7 +153,7 @@ function reply(): Contract {
   const headers = is.optional(is.record(is.anything));
   const bytes = is.valid('a string or bytes', (body) => typeof body === 'string' || ArrayBuffer.isView(body));
   const kinds = {
-    json: { headers },
+    json: { headers, value: is.encodable },
     empty: { status, headers },
     bytes: { status, headers, body: bytes },
     stream: { headers, run: is.asyncMethod() },

@@ -44,6 +44,11 @@ export class AddedServices {
     return view;
   }
 
+  /** `undefined` for what is built in. */
+  originOf(instance: object): string | undefined {
+    return this.#origins.get(instance);
+  }
+
   runAtStop(origin: string, service: string, run: () => unknown): void {
     this.#deactivations.push({ origin, service, run });
   }

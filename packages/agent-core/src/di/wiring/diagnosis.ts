@@ -55,7 +55,7 @@ export class Diagnosis {
     const duplicates = bindings.filter(({ name }) => name === ambiguous);
     if (duplicates.length > 0)
       return `${originsOf(duplicates)}: ${ambiguous} is bound more than once; use rebind to replace it`;
-    const point = /^two contributions to (\w+) share/.exec(problem)?.[1];
+    const point = pointOf(problem);
     const contributors = bindings.filter(({ service }) => pointName(service) === point);
     if (contributors.length > 0) return `${problem}; ${point} is bound by ${originsOf(contributors)}`;
     const classes = bindings.filter(({ type, isCreated }) => type !== undefined && !isCreated);
@@ -118,6 +118,12 @@ const COPY_HINT =
 
 const hasClass = (services: Iterable<ServiceIdentifier>, name: string): boolean =>
   [...services].some((each) => typeof each === 'function' && isSameClassName(each.name, name));
+
+/** The contribution point whose collector has reported a problem. */
+const pointOf = (problem: string): string | undefined =>
+  problem.startsWith('two tables have the same name')
+    ? 'StateTable'
+    : /^(?:two contributions|a contribution|the contribution "[^"]*") to (\w+) /.exec(problem)?.[1];
 
 const originsOf = (bindings: readonly AddedBinding[]): string =>
   [...new Set(bindings.map(({ origin }) => origin))].join(', ');

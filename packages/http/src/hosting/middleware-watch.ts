@@ -1,0 +1,88 @@
+import type { Clock, LogFields, Logger } from '@steppe/runtime';
+import type { ErrorRequestHandler, Express, Request, RequestHandler, Response } from 'express';
+import { failureFields } from '../errors/failure-fields.js';
+
+/** After this time without a reply, the extension that holds a request is named in the log. */
+export const SLOW_REPLY_MS = 30_000;
+
+export interface MiddlewareWatchDeps {
+  /** `undefined` for a contribution that is built in. */
+  readonly originOf: (contribution: object) => string | undefined;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The stay of a request in the layers of one contribution. */
+interface Visit {
+  readonly origin: string;
+  readonly path: string;
+  cancelWarning?: () => void;
+}
+
+/** Names the extension whose middleware fails a request, or neither answers it nor passes it on. */
+export class MiddlewareWatch {
+  readonly #deps: MiddlewareWatchDeps;
+  /** Both by response. */
+  readonly #visits = new WeakMap<object, Visit>();
+  readonly #failed = new WeakMap<object, Visit>();
+
+  constructor(deps: MiddlewareWatchDeps) {
+    this.#deps = deps;
+  }
+
+  /** Mounts a contribution between layers that note when a request enters and leaves it. */
+  mount(app: Express, contribution: { mount(app: Express): void }): void {
+    const origin = this.#deps.originOf(contribution);
+    if (origin === undefined) return contribution.mount(app);
+    const { stack } = app.router;
+    const start = stack.length;
+    contribution.mount(app);
+    // Any layer would cost the API its shortcut.
+    if (stack.length === start) return;
+    const enter: RequestHandler = (request, response, next) => {
+      const visit = { origin, path: request.path };
+      this.#visits.set(response, visit);
+      next();
+      if (this.#visits.get(response) === visit) this.#warnLater(visit, request, response);
+    };
+    const leave: RequestHandler = (_request, response, next) => {
+      this.#leave(response);
+      next();
+    };
+    const fail: ErrorRequestHandler = (error, _request, response, next) => {
+      const visit = this.#leave(response);
+      if (visit !== undefined) this.#failed.set(response, visit);
+      next(error);
+    };
+    app.use(leave, fail, enter);
+    stack.splice(start, 0, ...stack.splice(-1));
+  }
+
+  /** The log fields for an error, if it comes from the middleware of an extension. */
+  failureOf(response: object, error: unknown): LogFields | undefined {
+    const visit = this.#failed.get(response);
+    return visit && { origin: visit.origin, path: visit.path, ...failureFields(error) };
+  }
+
+  #leave(response: Response): Visit | undefined {
+    const visit = this.#visits.get(response);
+    this.#visits.delete(response);
+    visit?.cancelWarning?.();
+    return visit;
+  }
+
+  #warnLater(visit: Visit, { originalUrl }: Request, response: Response): void {
+    if (response.headersSent || response.destroyed || /[?&]index=/.test(originalUrl)) return;
+    const { clock, logger } = this.#deps;
+    const timer = clock.setTimer(SLOW_REPLY_MS, () => {
+      const fields = { origin: visit.origin, path: visit.path, seconds: SLOW_REPLY_MS / 1_000 };
+      if (!response.headersSent) logger.warn('middleware has neither answered nor called next()', fields);
+    });
+    const cancel = (): void => {
+      timer.cancel();
+      response.off('close', cancel);
+    };
+    visit.cancelWarning = cancel;
+    response.on('close', cancel);
+  }
+}
