@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { AGENT_READ, apiError, checkedByHandler, chunks, json, stream } from '@steppe/agent';
+import { apiError, chunks, json, stream } from '@steppe/agent';
 import { ExpressContribution, HealthCheck, HttpRouteContribution } from '@steppe/agent/di';
 import { devAgentConfig } from '@steppe/config';
+import { AGENT_READ, checkedByHandler } from '@steppe/http';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import type { Express } from 'express';
 import { ContainerModule } from 'inversify';
