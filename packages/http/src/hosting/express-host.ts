@@ -80,7 +80,8 @@ export class ExpressHost {
     const ordered = inOrder(this.#deps.contributions);
     const inFront = ordered.filter(({ order = 0 }) => order < 0);
     const { watch } = this.#deps;
-    const mount = (each: ExpressContribution): void => (watch === undefined ? each.mount(app) : watch.mount(app, each));
+    const mount = (each: ExpressContribution): void =>
+      watch === undefined ? each.mount(app) : watch.mount(app, each, each === inFront[0]);
     for (const contribution of inFront) mount(contribution);
     this.#hasShortcut = app.router.stack.length === 0;
     app.use(this.#deps.routes);

@@ -30,13 +30,16 @@ export class MiddlewareWatch {
     this.#deps = deps;
   }
 
-  /** Mounts a contribution between layers that note when a request enters and leaves it. */
-  mount(app: Express, contribution: { mount(app: Express): void }): void {
+  /**
+   * Mounts a contribution between layers that note when a request enters and leaves it.
+   * @param isFirst - reading the router creates it, after which settings such as `strict routing` have no effect
+   */
+  mount(app: Express, contribution: { mount(app: Express): void }, isFirst: boolean): void {
     const origin = this.#deps.originOf(contribution);
     if (origin === undefined) return contribution.mount(app);
-    const { stack } = app.router;
-    const start = stack.length;
+    const start = isFirst ? 0 : app.router.stack.length;
     contribution.mount(app);
+    const { stack } = app.router;
     // Any layer would cost the API its shortcut.
     if (stack.length === start) return;
     const enter: RequestHandler = (request, response, next) => {
