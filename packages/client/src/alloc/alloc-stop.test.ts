@@ -102,3 +102,49 @@ test('a poststart task runs to its end after the main task, and only then sideca
   await runner.ended;
   expect(driver.history.slice(3)).toEqual(['stop proxy default 5000@6000']);
 });
+
+describe('a task that may still run after its stop', () => {
+  async function stuck() {
+    const created = createRunner();
+    await created.start();
+    const task = created.driver.tasks.get('main');
+    if (task === undefined) throw new Error('not started');
+    task.stop = async () => task.end({ ...GOOD_END, exitCode: -1, reason: 'may still be running', mayStillRun: true });
+    return created;
+  }
+
+  test.each<[string, (created: ReturnType<typeof createRunner>) => unknown]>([
+    ['a stop', ({ runner }) => runner.stop()],
+    ['a restart', ({ runner }) => runner.restart({ task: 'main', allTasks: false })],
+  ])('fails at %s, says so last, and gets no second copy', async (_, act) => {
+    const created = await stuck();
+    void act(created);
+    await created.clock.advance(600_000);
+    expect(created.runner.report.taskStates['main']).toMatchObject({ state: 'dead', failed: true });
+    expect(created.message()).toContain('may still be running');
+    expect(created.driver.history).toEqual(['start main@0']);
+  });
+
+  test('counts as running at a shutdown of the machine', async () => {
+    const { clock, runner } = await stuck();
+    void runner.halt();
+    await clock.advance(600_000);
+    expect(runner.report.taskStates['main']?.state).toBe('running');
+  });
+});
+
+test('a stop aborts the signal of the prepare of an allocation hook', async () => {
+  let signal: AbortSignal | undefined;
+  const attach: AllocationHook['attach'] = () => ({
+    prepare: (options) => {
+      signal = options?.signal;
+      return new Promise((resolve) => signal?.addEventListener('abort', () => resolve()));
+    },
+  });
+  const { clock, runner, start } = createRunner({}, { hooks: [{ name: 'waits', attach }] });
+  await start();
+  expect(signal?.aborted).toBe(false);
+  void runner.stop();
+  await clock.advance(0);
+  expect([signal?.aborted, runner.isTerminal]).toEqual([true, true]);
+});

@@ -67,6 +67,8 @@ export interface TaskExit {
   readonly oomKilled: boolean;
   /** Why the task was killed; empty if it exited by itself. */
   readonly reason: string;
+  /** The task could not be stopped, which `reason` must say. It fails without a restart. Default: false. */
+  readonly mayStillRun?: boolean;
 }
 
 /** Current resource usage of a task. */

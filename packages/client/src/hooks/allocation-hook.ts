@@ -57,9 +57,10 @@ export interface AttachedHook {
   setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /**
    * Called before the first task starts, again before all tasks of the allocation restart, and also when the agent has
-   * restarted, while tasks may be running. A failure fails the allocation, unless tasks are running.
+   * restarted, while tasks may be running. A failure fails the allocation, unless tasks are running. The agent always
+   * passes a signal, which aborts as for `setUp`.
    */
-  prepare?(): Promise<void>;
+  prepare?(options?: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /** A newer version of the job or of the allocation applies, or the group has another address. Tasks keep running. */
   updated?(): void;
   /** All tasks will be stopped. Their group's shutdown delay waits until this has settled. */

@@ -163,7 +163,7 @@ export class AttachedHooks {
       await attributeFailure(slot, (hook) => hook.setUp?.({ signal }));
       slot.isSetUp = true;
     }
-    for (const slot of slots) if (!signal.aborted) await attributeFailure(slot, (hook) => hook.prepare?.());
+    for (const slot of slots) if (!signal.aborted) await attributeFailure(slot, (hook) => hook.prepare?.({ signal }));
   }
 
   async #callEach(slots: readonly Slot[], call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {

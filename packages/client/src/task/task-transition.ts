@@ -204,9 +204,13 @@ function handleExit(step: Step, exit: TaskExit): void {
   const { phase } = step;
   if (phase.kind !== 'reaping' && !hasProcess(phase)) return;
   const stop = stopOf(phase);
-  forgetRun(step);
   step.note(TASK_EVENTS.terminated(exit));
+  // The handle stays, so that the next agent finds out whether the task runs.
+  if (exit.mayStillRun === true && stop?.goal === 'halt') return;
+  forgetRun(step);
   step.effects.push({ kind: 'abort' }, { kind: 'withdraw' });
+  // A restart could run a second copy in the same directory.
+  if (exit.mayStillRun === true) return die(step, { failed: true });
   if (stop?.goal === 'kill' && hasProcess(phase)) step.note(TASK_EVENTS.killed());
   const afterReboot = phase.kind === 'reaping' && phase.afterReboot;
   if (stop !== undefined && (stop.goal === 'kill' || !afterReboot)) handleStopped(step, stop);

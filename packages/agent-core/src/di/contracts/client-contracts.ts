@@ -141,7 +141,15 @@ function runningTask(): Contract {
     notes: is.optional(is.list(is.text)),
     network: is.optional(is.object({ address: is.text, isAdvertised: is.flag, ports: is.record(is.number) })),
     hasEnded: is.optional(is.flag),
-    exit: is.promise(is.object({ exitCode: is.number, signal: is.number, oomKilled: is.flag, reason: is.text })),
+    exit: is.promise(
+      is.object({
+        exitCode: is.number,
+        signal: is.number,
+        oomKilled: is.flag,
+        reason: is.text,
+        mayStillRun: is.optional(is.flag),
+      }),
+    ),
     signal: is.asyncMethod(),
     stop: is.asyncMethod(),
     usage: is.asyncMethod(

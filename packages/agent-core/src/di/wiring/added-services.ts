@@ -1,7 +1,9 @@
 import type { Clock, Logger, Startable } from '@steppe/runtime';
 import { contract } from '@steppe/values/internal';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
+import type { CallWatch } from '../contracts/call-watch.js';
 import { contracts } from '../contracts/contracts.js';
+import { withTimeLimits } from '../contracts/time-limits.js';
 import { pointName } from './service-names.js';
 
 const DEACTIVATION_TIMEOUT_MS = 5_000;
@@ -23,7 +25,12 @@ export class AddedServices {
   /** By type, for values that are not objects. */
   readonly #primitives = new Map<string, string>();
   readonly #deactivations: Deactivation[] = [];
+  readonly #calls: CallWatch;
   #deactivated: Promise<void> | undefined;
+
+  constructor(calls: CallWatch) {
+    this.#calls = calls;
+  }
 
   created(origin: string, instance: unknown): void {
     if (Object(instance) === instance) this.#origins.set(instance as object, origin);
@@ -32,14 +39,15 @@ export class AddedServices {
 
   /**
    * Holds a contribution to the contract of its point, unless it is built in.
-   * @returns a view that also checks the results of its methods
+   * @returns a view that also checks the results of its methods, and limits their time
    * @throws CONTRIBUTION_INVALID naming its origin
    */
   checked(point: unknown, value: unknown): unknown {
     const origin = Object(value) === value ? this.#origins.get(value as object) : this.#primitives.get(typeof value);
     const check = origin === undefined ? undefined : contracts().get(point);
     if (origin === undefined || check === undefined) return value;
-    const view = check(value, contract.placeOf(origin, pointName(point), value));
+    const place = contract.placeOf(origin, pointName(point), value);
+    const view = withTimeLimits(point, check(value, place), place.subject, this.#calls);
     this.created(origin, view);
     return view;
   }
@@ -78,6 +86,7 @@ export class AddedServices {
   }
 
   async #deactivate({ clock, logger }: DeactivationDeps): Promise<void> {
+    this.#calls.close();
     for (const { origin, service, run } of this.#deactivations.toReversed()) {
       try {
         await runWithTimeout(run, clock);

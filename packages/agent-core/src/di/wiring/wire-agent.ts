@@ -1,11 +1,12 @@
 import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import { token } from '@steppe/runtime/di';
+import { Clock, Logger, token } from '@steppe/runtime/di';
 import { CONTRIBUTION_GUARD, type ContributionGuard } from '@steppe/runtime/internal';
 import { SteppeError } from '@steppe/values';
 import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Agent as AgentType } from '../../lifecycle/agent.js';
+import { CallWatch } from '../contracts/call-watch.js';
 import { Agent } from '../tokens.js';
 import { AddedServices } from './added-services.js';
 import { Diagnosis, type Role } from './diagnosis.js';
@@ -34,7 +35,8 @@ export interface ModuleEntry {
  */
 export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
   const container = new Container({ defaultScope: 'Singleton' });
-  const services = new AddedServices();
+  const calls = new CallWatch(() => ({ clock: container.get(Clock), logger: container.get(Logger).named('agent') }));
+  const services = new AddedServices(calls);
   const loader = new ModuleLoader(container, services);
   const diagnosis = new Diagnosis(loader, () => missingRole(container));
   container.bind(AddedServices).toConstantValue(services);
