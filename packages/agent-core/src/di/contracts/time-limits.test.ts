@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import type { AllocationHook, RunningTask, TaskDriver, TaskStart } from '@steppe/client';
-import { Deferred, silentLogger, type Logger, type Startable } from '@steppe/runtime';
+import { Deferred, silentLogger, type Logger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
 import { viewOf } from '@steppe/values/internal';
@@ -8,14 +8,16 @@ import type { Reloadable } from '../../reload/reloader.js';
 import { CallWatch } from './call-watch.js';
 import { withTimeLimits } from './time-limits.js';
 
+type Contribution = TaskDriver & AllocationHook & Reloadable;
+
 const HOUR_MS = 3_600_000;
 const never = (): Promise<never> => new Promise(() => undefined);
 
-function limit<T>(point: string, contribution: object) {
+function limit(point: string, contribution: object) {
   const clock = new SimClock();
   const warn = jest.fn<Logger['warn']>();
   const calls = new CallWatch(() => ({ clock, logger: viewOf(silentLogger, new Map([['warn', warn]])) }));
-  const view = withTimeLimits(Symbol.for(`@steppe/${point}`), contribution, 'acme', calls) as T;
+  const view = withTimeLimits(Symbol.for(`@steppe/${point}`), contribution, 'acme', calls) as Contribution;
   const abort = new AbortController();
   const start = { signal: abort.signal } as TaskStart & { signal: AbortSignal };
   return { clock, warn, calls, view, abort, start };
@@ -32,7 +34,7 @@ function follow(call: Promise<unknown> | undefined): { state: string } {
 
 test('a start may wait until its signal aborts, and a task that comes too late is stopped', async () => {
   const late = new Deferred<object>();
-  const { view, clock, abort, start } = limit<TaskDriver>('client/TaskDriver', { start: () => late.promise });
+  const { view, clock, abort, start } = limit('client/TaskDriver', { start: () => late.promise });
   const outcome = follow(view.start(start));
   await clock.advance(HOUR_MS);
   abort.abort();
@@ -52,7 +54,7 @@ test.each([
   ['fails', () => Promise.reject(new Error('busy')), ' (last error: busy)'],
 ])('a task whose stop %s is given up after its kill timeout and the grace time', async (_, stop, detail) => {
   const driver = { start: async () => ({ exit: never(), stop }) };
-  const { view, clock, start } = limit<TaskDriver>('client/TaskDriver', driver);
+  const { view, clock, start } = limit('client/TaskDriver', driver);
   const task = await view.start(start);
   const exit = follow(task.exit);
   follow(task.stop({ signal: '', timeoutMs: 120_000 }));
@@ -68,7 +70,7 @@ test.each([
 test('a task that stops in time keeps its exit status, and nothing is logged', async () => {
   const exit = new Deferred<object>();
   const inner = { exit: exit.promise, stop: async () => exit.resolve({ exitCode: 3 }) };
-  const { view, clock, start, warn } = limit<TaskDriver>('client/TaskDriver', { start: async () => inner });
+  const { view, clock, start, warn } = limit('client/TaskDriver', { start: async () => inner });
   const task: RunningTask = await view.start(start);
   await task.stop({ signal: '', timeoutMs: 1_000 });
   await clock.advance(HOUR_MS);
@@ -76,7 +78,7 @@ test('a task that stops in time keeps its exit status, and nothing is logged', a
 });
 
 test('a recovery fails after a minute, except after a reboot', async () => {
-  const { view, clock, start } = limit<TaskDriver>('client/TaskDriver', { recover: never });
+  const { view, clock, start } = limit('client/TaskDriver', { recover: never });
   const outcomes = [false, true].map((afterReboot) => follow(view.recover({}, { ...start, afterReboot })));
   await clock.advance(HOUR_MS);
   expect(outcomes.map(({ state }) => state)).toEqual(['acme: recover() did not finish within 1m0s', 'pending']);
@@ -84,7 +86,7 @@ test('a recovery fails after a minute, except after a reboot', async () => {
 
 test('a hook may prepare until its signal aborts, and clean up for a minute', async () => {
   const hook = { attach: () => ({ prepare: never, tearDown: never, forTask: () => ({ stopping: never }) }) };
-  const { view, clock, abort, start } = limit<AllocationHook>('client/AllocationHook', hook);
+  const { view, clock, abort, start } = limit('client/AllocationHook', hook);
   const attached = view.attach({} as never);
   const calls = [attached?.prepare?.(start), attached?.tearDown?.(), attached?.forTask?.({} as never)?.stopping?.()];
   const outcomes = calls.map(follow);
@@ -100,14 +102,14 @@ test('a hook may prepare until its signal aborts, and clean up for a minute', as
 });
 
 test('a reload fails after a minute', async () => {
-  const { view, clock } = limit<Reloadable>('agent/Reloadable', { reload: never });
+  const { view, clock } = limit('agent/Reloadable', { reload: never });
   const outcome = follow(view.reload({} as never));
   await clock.advance(60_000);
   expect(outcome.state).toBe('acme: reload() did not finish within 1m0s');
 });
 
 test('slow calls of one method share a warning every ten minutes, until the agent has stopped', async () => {
-  const { view, clock, start, warn, calls } = limit<Startable>('runtime/Startable', { start: never });
+  const { view, clock, start, warn, calls } = limit('runtime/Startable', { start: never });
   const outcomes = [follow(view.start(start)), follow(view.start(start))];
   await clock.advance(615_000);
   calls.close();
