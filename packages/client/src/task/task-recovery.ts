@@ -1,6 +1,7 @@
 import type { Task } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import { viewOf } from '@steppe/values/internal';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { Redaction } from './redaction.js';
 import type { TaskLauncherDeps } from './task-launcher.js';
@@ -89,7 +90,7 @@ export class TaskRecovery {
       if (task === undefined) continue;
       start.report?.(`Task recovered, but it cannot restart or run commands: ${problem}`);
       // Process drivers share their records, so this one might run a command outside of the task's sandbox.
-      return Object.assign<RunningTask, object>(task, { execute: undefined });
+      return viewOf(task, new Map([['execute', undefined]]));
     }
     throw new Error(problem);
   }
