@@ -29,14 +29,9 @@ async function exporterFor(status: number) {
   return { send, logger };
 }
 
-test.each([401, 403, 404])('records are kept for as long as the receiver answers %i', async (status) => {
+test.each([401, 403, 404, 500])('records are kept for as long as the receiver answers %i', async (status) => {
   const { send } = await exporterFor(status);
   expect(new Set(await send('tasks', 12))).toEqual(new Set(['kept']));
-});
-
-test('records that keep causing an internal error are dropped, and the next ones get all their attempts', async () => {
-  const { send } = await exporterFor(500);
-  expect(await send('tasks', 11)).toEqual([...Array<string>(9).fill('kept'), 'dropped', 'kept']);
 });
 
 test("the losses of the agent's records do not crowd those of tasks out of the log", async () => {

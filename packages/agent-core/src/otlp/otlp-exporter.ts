@@ -29,8 +29,6 @@ const LOGS_PATH = '/v1/logs';
 const PROTOBUF = 'application/x-protobuf';
 /** The receiver refuses these records themselves. */
 const REFUSED: ReadonlySet<number> = new Set([400, 413, 422]);
-/** A collector also answers 500 for records that it can never take, which must not block all later ones. */
-const MAX_INTERNAL_ERRORS = 10;
 const REQUEST_TIMEOUT_MS = 30_000;
 const MAX_RETRY_AFTER_MS = 600_000;
 const MAX_REPLY_BYTES = 64 * 1_024;
@@ -44,7 +42,6 @@ export class OtlpExporter {
   readonly #url: URL;
   /** The end of the pause that the receiver has asked for, monotonic, by source. */
   readonly #pausedUntilMs = new Map<Source, number>();
-  readonly #internalErrors: Record<Source, number> = { tasks: 0, agent: 0 };
   /** Each has its own rate limit. */
   readonly #loggers: Readonly<Record<Source, Logger>>;
 
@@ -68,7 +65,6 @@ export class OtlpExporter {
     const reply = await this.#post(encodeRequest(resources), signal);
     const count = resources.reduce((sum, { records }) => sum + records.length, 0);
     const { rejected, message } = this.#outcome(source, reply, count);
-    this.#internalErrors[source] = 0;
     metrics.incrCounter(OTLP_METRICS.sent, count - rejected, { source });
     logger.faults?.set(`otlp.${source}`, rejected === 0 ? undefined : 'the OTLP receiver rejects log records');
     if (rejected > 0) {
@@ -78,7 +74,7 @@ export class OtlpExporter {
   }
 
   /**
-   * The specification repeats only after 429 and 502 to 504. But a wrong token or path must not discard a node's backlog.
+   * The specification repeats only after 429 and 502 to 504. But a wrong token or an outage must not discard a node's backlog.
    * @throws if the request should be repeated
    */
   #outcome(
@@ -96,8 +92,7 @@ export class OtlpExporter {
     }
     const text = withoutSecrets(isProtobuf ? decodeStatusMessage(body) : body.toString(), secrets).trim();
     const message = `the OTLP receiver answered ${status}${text === '' ? '' : `: ${text}`}`;
-    if (status === 500) this.#internalErrors[source] += 1;
-    if (REFUSED.has(status) || this.#internalErrors[source] >= MAX_INTERNAL_ERRORS) return { rejected: count, message };
+    if (REFUSED.has(status)) return { rejected: count, message };
     // A redirect is not followed, because the headers are meant for this endpoint. Repeating it keeps the records.
     const { clock } = this.#deps;
     this.#pausedUntilMs.set(source, clock.monotonic() + retryAfterMs(headers['retry-after'] ?? '', clock));
