@@ -33,11 +33,18 @@ export const isUnknownKey = ({ message }: ConfigIssue): boolean => message.start
 /** Names the key and its problem, but not its value. */
 export function describeIssue(issue: ConfigIssue, config: unknown): string {
   const { keys, value } = locateIssue(issue, config);
-  const place = `config${keys.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`)).join('')}`;
+  const place = placeOf(keys);
+  // Valibot takes a list for an object with the key "0".
+  const parent = locateIssue({ ...issue, path: keys.slice(0, -1) }, config);
+  if (isUnknownKey(issue) && Array.isArray(parent.value))
+    return `${placeOf(parent.keys)} is a list, but the schema expects an object`;
   if (isUnknownKey(issue)) return `${place} is not known`;
   if (issue.message.startsWith('Invalid key:') && value === undefined) return `${place} is missing`;
   return `${place}: ${withoutValue(issue.message, value)}`;
 }
+
+const placeOf = (keys: readonly PropertyKey[]): string =>
+  `config${keys.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`)).join('')}`;
 
 /** Schemas quote what they have received, which may be a secret. */
 function withoutValue(message: string, value: unknown): string {
