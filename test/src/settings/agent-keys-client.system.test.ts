@@ -161,7 +161,8 @@ test('max_kill_timeout caps the kill timeout of a task', async () => {
   const { ID } = await run(node, 'web', task);
   await eventually(() => readFileSync(join(node.dataDir, 'alloc', ID, 'main/local/ready')));
   await node.json(`/v1/allocation/${ID}/stop`, {});
-  await node.clock.fireHours(7);
+  // Not the time limit of `stop`, which is a little longer. It applies because the test rebinds the driver.
+  await node.clock.fire(6.9 * HOUR_MS, 7 * HOUR_MS);
   await eventually(async () =>
     expect(await node.json(`/v1/allocation/${ID}`)).toMatchObject({ ClientStatus: 'complete' }),
   );
