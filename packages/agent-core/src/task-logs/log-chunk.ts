@@ -5,7 +5,7 @@ export interface LogChunk {
   readonly data: Buffer;
   /** Where in `data` each file begins, and the position of that byte. Empty without data. */
   readonly files: readonly { readonly index: number; readonly position: FilePosition }[];
-  /** What follows: more bytes, bytes that do not continue these, or nothing so far. */
+  /** The log after this chunk: more bytes, bytes after a gap, or nothing so far. */
   readonly next: 'more' | 'gap' | 'nothing';
 }
 
@@ -20,7 +20,7 @@ interface SplitOptions {
   /** Positions at which a line ends without a line feed. */
   readonly breaks: readonly FilePosition[];
   /**
-   * What to do with an unfinished line at the end: leave it for the next read, or return it as partial or as whole. `flush`
+   * Handling of an unfinished last line: leave it for the next read, or return it as partial or as whole. `flush`
    * returns it as partial, but leaves an unfinished character.
    */
   readonly rest: 'leave' | 'flush' | 'partial' | 'whole';

@@ -157,7 +157,7 @@ export class ModuleLoader implements Wiring {
     this.#container.rebind(service).toResolvedValue((instance: unknown) => instance, [target]);
   }
 
-  /** What a handler returns in place of an instance comes from its module. */
+  /** A replacement that the handler returns is attributed to the handler's module. */
   #activation(service: ServiceIdentifier, handler: Callback, origin: string): Callback {
     const what = `onActivation of ${serviceName(service)}`;
     const guarded = this.#guarded(handler, origin, what);
