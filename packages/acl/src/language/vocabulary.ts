@@ -48,8 +48,10 @@ const FINE = [
 ];
 /** Enterprise capabilities, which every edition accepts. */
 const ENTERPRISE = ['sentinel-override', 'submit-recommendation'];
+/** Steppe's own. No policy word stands for them, so that a policy from Nomad grants no more than it did there. */
+const OWN = ['alloc-port-forward', 'alloc-profile'];
 
-export const NAMESPACE_CAPABILITIES: ReadonlySet<string> = new Set([...COARSE, ...FINE, ...ENTERPRISE]);
+export const NAMESPACE_CAPABILITIES: ReadonlySet<string> = new Set([...COARSE, ...FINE, ...ENTERPRISE, ...OWN]);
 export const VARIABLE_CAPABILITIES: ReadonlySet<string> = new Set(['list', 'read', 'write', 'destroy', 'deny']);
 export const OPERATOR_CAPABILITIES: ReadonlySet<string> = new Set([
   'deny',
