@@ -706,6 +706,9 @@ importers:
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1
+      jiti:
+        specifier: 2.7.0
+        version: 2.7.0
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7

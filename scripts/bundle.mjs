@@ -149,7 +149,19 @@ for (const [name, directory] of later) {
 }
 const loaders = Array.from(later.keys(), (name) => `exports['${name}'] = () => require('./${name}.cjs');\n`);
 writeFileSync(`${OUT}/libraries.cjs`, loaders.toSorted().join(''));
-if (isServer) metafiles.push(await bundleConsole(`${OUT}/console`));
+if (isServer) {
+  // Built alone, so that it splits no chunk that agents load. It gets `@steppe/domain` as a provided module.
+  const evaluator = await build({
+    entryPoints: { 'job-evaluator': '@steppe/cli/programs/job-evaluator' },
+    ...alone,
+    ...compact,
+    external: ['@steppe/domain'],
+    plugins: [directImports],
+    metafile: true,
+    banner,
+  });
+  metafiles.push(evaluator.metafile, await bundleConsole(`${OUT}/console`));
+}
 // `init` and `join` install these.
 cpSync('../../packaging/systemd', `${OUT}/systemd`, { recursive: true });
 writeLicenses(metafiles, `${OUT}/LICENSES.txt`);

@@ -180,6 +180,15 @@ export type {
   TaskDiff,
   TaskGroupDiff,
 } from './job/diff/diff-shapes.js';
+export { defineJob } from './job/definition/define-job.js';
+export type { DefinedJob } from './job/definition/define-job.js';
+export type {
+  DriverConfigs,
+  JobDefinition,
+  TaskDefinition,
+  TaskGroupDefinition,
+} from './job/definition/generated/job-definition.js';
+export type { Duration } from './job/definition/string-types.js';
 export { checkJob } from './job/source-check/check-job.js';
 export type { CheckedJob, CheckJobOptions } from './job/source-check/check-job.js';
 export type { JobFinding } from './job/source-check/job-finding.js';

@@ -6,18 +6,26 @@ import { join } from 'node:path';
 import { startDevAgent } from '../kit/test-agent.js';
 import { typescriptTypes } from '../openapi/typescript-types.js';
 import { root } from '../workspace/workspace-dirs.js';
-
-const FILE = join(root, 'packages/api/src/generated/paths.ts');
+import { jobTypes } from './job-types.js';
 
 /** `UPDATE_DOCS=1` writes the types instead of comparing them. */
+function expectGenerated(path: string, input: string): void {
+  const file = join(root, path);
+  const types = execFileSync(join(root, 'node_modules/.bin/biome'), ['format', `--stdin-file-path=${file}`], {
+    cwd: root,
+    input,
+    encoding: 'utf8',
+  });
+  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(file, types);
+  else expect(readFileSync(file, 'utf8')).toBe(types);
+}
+
 test('@steppe/api has the types of all requests', async () => {
   const started = await startDevAgent();
   await started.stop();
-  const types = execFileSync(join(root, 'node_modules/.bin/biome'), ['format', `--stdin-file-path=${FILE}`], {
-    cwd: root,
-    input: typescriptTypes(apiDocument(started.agent.routes)),
-    encoding: 'utf8',
-  });
-  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(FILE, types);
-  else expect(readFileSync(FILE, 'utf8')).toBe(types);
+  expectGenerated('packages/api/src/generated/paths.ts', typescriptTypes(apiDocument(started.agent.routes)));
+});
+
+test('defineJob has the types of the job schema and the driver settings', () => {
+  expectGenerated('packages/domain/src/job/definition/generated/job-definition.ts', jobTypes());
 });

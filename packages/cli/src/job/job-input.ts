@@ -50,6 +50,10 @@ export const JOB_FILE_FLAGS = {
   },
 } as const satisfies FlagTable;
 
+/** Only the name of a local file can make it run, never its content. */
+const MODULE_FILE = /\.[cm]?[jt]s$/;
+const MODULE_ADVICE = '\nTypeScript and JavaScript run only from files that end in .ts, .mts, .cts, .js, .mjs or .cjs.';
+
 interface ReadOptions {
   readonly flags: FlagValues<typeof JOB_FILE_FLAGS>;
   readonly args: readonly string[];
@@ -68,15 +72,35 @@ export async function readJob({ flags, args, io }: ReadOptions): Promise<JobSour
     throw new Error('Invalid job options: cannot use variables with JSON files.');
   }
   if (isUrl(path)) throw new Error(`Jobs are read from files: download ${path} first.`);
+  const isModule = MODULE_FILE.test(path);
+  if (isModule) refuseModuleFlags(flags, path);
   for (const ignored of (flags.var ?? []).filter((given) => splitFlag(given) === undefined)) {
     io.writeError(`-var ${shorten(ignored)} is ignored because it has no value: use -var NAME=VALUE\n`);
   }
   const name = path === '-' ? 'stdin' : basename(path);
-  const source = decodeJob(await readBytes(path, io), name, path);
+  const text = decodeJob(await readBytes(path, io), name, path);
+  // Servers store the resulting JSON as the source, so no reader of a submission ever gets code.
+  const source = isModule ? await runModule(path, io) : text;
   const read =
     flags.json === true || isApiForm(source) ? ofApiForm(source, path) : ofJobFile(source, { name, path, flags, io });
   const vaultNamespace = flags['vault-namespace'];
   return vaultNamespace === undefined ? read : { ...read, job: { ...read.job, VaultNamespace: vaultNamespace } };
+}
+
+function refuseModuleFlags(flags: ReadOptions['flags'], path: string): void {
+  if (flags.json === true) throw new Error(`Invalid job options: -json is for JSON files, but ${path} is a program.`);
+  const flag = (['var', 'var-file', 'hcl2-strict'] as const).find((name) => flags[name] !== undefined);
+  if (flag === undefined) return;
+  throw new Error(`Invalid job options: -${flag} is for HCL files. ${path} can read values from process.env.`);
+}
+
+async function runModule(path: string, io: CliIo): Promise<string> {
+  const { evaluateJob } = await import('./module/evaluate-job.js');
+  try {
+    return await evaluateJob(path, io);
+  } catch (error) {
+    throw failed(path, errorMessage(error), error);
+  }
 }
 
 const failed = (path: string, problem: string, cause?: unknown): Error =>
@@ -134,7 +158,7 @@ function ofJobFile(
     ['bcrypt', bcryptFunction()] as const,
   ]);
   const { job, error, diagnostics, declared } = parseJobFile(source, { name, variables, functions });
-  if (job === undefined) throw failed(path, error);
+  if (job === undefined) throw failed(path, /^export default /m.test(source) ? error + MODULE_ADVICE : error);
   const submission = { Source: source, Format: 'hcl2', ...submittedVariables(variables, declared) } as const;
   return { path, job: withId(job as JobDocument, path), submission, warnings: diagnostics.map(formatDiagnostic) };
 }

@@ -97,7 +97,7 @@ export {
   encodeBindingRuleStub,
 } from '../acl/binding-rule.js';
 export type { BindingRule, BindingRuleChange } from '../acl/binding-rule.js';
-export { DRIVER_SETTINGS } from '../job/driver-settings.js';
+export { DRIVER_CONFIGS, DRIVER_SETTINGS } from '../job/driver-settings.js';
 export { areDriverSettingsChecked } from '../job/driver-warnings.js';
 export type { DriverSchemas } from '../job/driver-warnings.js';
 export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';

@@ -1,12 +1,13 @@
 import { integer, list, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { always, labelled, named, ofBits } from '../wire/written-form.js';
+import { always, among, labelled, named, ofBits } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 /** A condition that nodes must meet. */
 export const CONSTRAINT_WIRE = wireSchema('Constraint', {
   /** Left side: a target such as `${attr.kernel.name}`, or a literal. */
   left: always(named('attribute', text('LTarget'))),
   right: always(named('value', text('RTarget'))),
-  operand: always(named('operator', text('Operand'))),
+  operand: always(named('operator', among(CHOICES.constraintOperand, text('Operand')))),
 });
 export type Constraint = WireOf<typeof CONSTRAINT_WIRE>;
 
@@ -14,7 +15,7 @@ export type Constraint = WireOf<typeof CONSTRAINT_WIRE>;
 export const AFFINITY_WIRE = wireSchema('Affinity', {
   left: always(named('attribute', text('LTarget'))),
   right: always(named('value', text('RTarget'))),
-  operand: always(named('operator', text('Operand'))),
+  operand: always(named('operator', among(CHOICES.affinityOperand, text('Operand')))),
   /** -100 to 100, not 0. */
   weight: ofBits(8, integer('Weight', 50)),
 });

@@ -12,6 +12,8 @@ const MAX_KEY_LENGTH = 64;
 /** Finds the schema that the driver of an extension declares for its settings. */
 export type DriverSchemas = (driver: string) => ConfigSchema | undefined;
 
+type DriverUse = Pick<Task, 'driver' | 'config'>;
+
 interface Finding {
   readonly problems: Iterable<string>;
   /** Whether all settings could be checked. */
@@ -38,7 +40,7 @@ export function driverSettingWarnings({ taskGroups }: Job, schemas?: DriverSchem
 export const areDriverSettingsChecked = ({ taskGroups }: Job, schemas?: DriverSchemas): boolean =>
   taskGroups.every(({ tasks }) => tasks.every((task) => check(task, schemas).isComplete));
 
-function check(task: Task, schemas: DriverSchemas | undefined): Finding {
+function check(task: DriverUse, schemas: DriverSchemas | undefined): Finding {
   const known = BY_DRIVER.get(task.driver);
   if (known !== undefined) return { problems: builtInProblems(task, known), isComplete: true };
   const schema = schemas?.(task.driver);
@@ -51,7 +53,7 @@ function check(task: Task, schemas: DriverSchemas | undefined): Finding {
   }
 }
 
-function checkWithSchema(task: Task, schema: ConfigSchema): Finding {
+export function checkWithSchema(task: DriverUse, schema: ConfigSchema): Finding {
   const result = schema['~standard'].validate(task.config);
   if ('then' in result) {
     // Jobs are checked in transactions, which cannot wait. The node reports a rejection.
@@ -67,9 +69,9 @@ function checkWithSchema(task: Task, schema: ConfigSchema): Finding {
   return { problems, isComplete: certain.length === issues.length };
 }
 
-const hasExpression = (value: unknown): boolean => typeof value === 'string' && value.includes('${');
+export const hasExpression = (value: unknown): boolean => typeof value === 'string' && value.includes('${');
 
-function schemaProblem(task: Task, schema: ConfigSchema, issue: ConfigIssue): string {
+function schemaProblem(task: DriverUse, schema: ConfigSchema, issue: ConfigIssue): string {
   const { keys, value } = locateIssue(issue, task.config);
   const [key] = keys;
   if (keys.length === 1 && typeof key === 'string') {
@@ -81,7 +83,7 @@ function schemaProblem(task: Task, schema: ConfigSchema, issue: ConfigIssue): st
   return `${nameOf(task)} refuses its settings: ${shorten(describeIssue(issue, task.config))}`;
 }
 
-function* builtInProblems(task: Task, known: readonly string[]): Generator<string> {
+function* builtInProblems(task: DriverUse, known: readonly string[]): Generator<string> {
   const [required = ''] = known;
   let isMissing = (task.config[required] ?? '') === '';
   for (const key of Object.keys(task.config)) {
@@ -92,11 +94,11 @@ function* builtInProblems(task: Task, known: readonly string[]): Generator<strin
   if (isMissing) yield missingSetting(task, required);
 }
 
-const nameOf = ({ driver }: Task): string => `the driver ${goQuote(driver)}`;
+const nameOf = ({ driver }: DriverUse): string => `the driver ${goQuote(driver)}`;
 
-const missingSetting = (task: Task, key: string): string => `${nameOf(task)} needs ${goQuote(key)} in config`;
+const missingSetting = (task: DriverUse, key: string): string => `${nameOf(task)} needs ${goQuote(key)} in config`;
 
-function unknownSetting(task: Task, key: string, known: readonly string[]): string {
+function unknownSetting(task: DriverUse, key: string, known: readonly string[]): string {
   const similar = similarWord(key, known);
   const hint = similar === undefined ? '' : `. Did you mean ${goQuote(similar)}?`;
   return `${nameOf(task)} has no setting ${goQuote(key.slice(0, MAX_KEY_LENGTH))}${hint}`;

@@ -1,12 +1,13 @@
 import { duration, flag, text, textList, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { always, named } from '../wire/written-form.js';
+import { always, among, named } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 /** A workload identity, and how the task receives its token. */
 export const IDENTITY_WIRE = wireSchema('WorkloadIdentity', {
   name: always(text('Name')),
   audience: named('aud', textList('Audience')),
   /** Effect on the task when its token is renewed: `noop` (also if empty), `restart` or `signal`. */
-  changeMode: always(text('ChangeMode')),
+  changeMode: always(among(CHOICES.tokenChange, text('ChangeMode'))),
   changeSignal: always(text('ChangeSignal')),
   /** Whether the token is in an environment variable: `NOMAD_TOKEN` for the default identity, `NOMAD_TOKEN_<name>` for others. */
   env: always(flag('Env')),

@@ -12,12 +12,13 @@ import {
   wireSchema,
   type WireOf,
 } from '../wire/wire-schema.js';
-import { always, asArgument, filledLate, jsonOnly, labelled, named } from '../wire/written-form.js';
+import { always, among, asArgument, filledLate, jsonOnly, labelled, named } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE, SPREAD_WIRE } from './constraint.js';
 import { MULTIREGION_WIRE, PARAMETERIZED_WIRE, PERIODIC_WIRE } from './launches.js';
 import { MIGRATE_STRATEGY_WIRE, RESCHEDULE_POLICY_WIRE, UPDATE_STRATEGY_WIRE } from './policies.js';
 import type { JobNetwork } from './resources.js';
 import { TASK_GROUP_WIRE } from './task-group.js';
+import { CHOICES } from './choices.js';
 
 export type JobStatus = 'pending' | 'running' | 'dead';
 
@@ -46,7 +47,7 @@ const SPECIFICATION = {
   id: named('id', text('ID')),
   name: text('Name'),
   /** `service`, `batch`, `system` or `sysbatch`. */
-  type: text('Type'),
+  type: among(CHOICES.jobType, text('Type')),
   /** From 1 to the agent's `job_max_priority`; 0 stands for the default. */
   priority: integer('Priority'),
   /** Whether a plan is applied atomically. */

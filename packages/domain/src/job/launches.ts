@@ -1,5 +1,6 @@
 import { flag, integer, list, object, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { always, jsonOnly, labelled, named } from '../wire/written-form.js';
+import { always, among, jsonOnly, labelled, named } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 /** Schedule of a periodic job. */
 export const PERIODIC_WIRE = wireSchema('PeriodicConfig', {
@@ -17,7 +18,7 @@ export type PeriodicLaunches = WireOf<typeof PERIODIC_WIRE>;
 /** Parameters that a job requires when it is dispatched. */
 export const PARAMETERIZED_WIRE = wireSchema('ParameterizedJobConfig', {
   /** `optional`, `required` or `forbidden`. */
-  payload: always(text('Payload')),
+  payload: always(among(CHOICES.payload, text('Payload'))),
   metaRequired: textList('MetaRequired'),
   metaOptional: textList('MetaOptional'),
 });

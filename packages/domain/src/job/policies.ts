@@ -1,5 +1,6 @@
 import { duration, flag, integer, nullIfZero, text, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { filledLate } from '../wire/written-form.js';
+import { among, filledLate } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 /** Whether and when a task that has exited is restarted on its node. */
 export const RESTART_POLICY_WIRE = wireSchema('RestartPolicy', {
@@ -8,7 +9,7 @@ export const RESTART_POLICY_WIRE = wireSchema('RestartPolicy', {
   intervalMs: duration('Interval'),
   delayMs: duration('Delay'),
   /** `fail`: the allocation fails when no attempts are left; `delay`: it waits for the next interval. */
-  mode: text('Mode'),
+  mode: among(CHOICES.restartMode, text('Mode')),
   renderTemplates: flag('RenderTemplates'),
 });
 export type RestartPolicy = WireOf<typeof RESTART_POLICY_WIRE>;
@@ -19,7 +20,7 @@ export const RESCHEDULE_POLICY_WIRE = wireSchema('ReschedulePolicy', {
   intervalMs: duration('Interval'),
   delayMs: duration('Delay'),
   /** `constant`, `exponential` or `fibonacci`. */
-  delayFunction: text('DelayFunction'),
+  delayFunction: among(CHOICES.delayFunction, text('DelayFunction')),
   maxDelayMs: duration('MaxDelay'),
   unlimited: flag('Unlimited'),
 });
@@ -30,7 +31,7 @@ export const UPDATE_STRATEGY_WIRE = wireSchema('UpdateStrategy', {
   staggerMs: duration('Stagger', 30_000),
   maxParallel: integer('MaxParallel', 1),
   /** `checks`, `task_states` or `manual`. */
-  healthCheck: text('HealthCheck', 'checks'),
+  healthCheck: among(CHOICES.updateHealth, text('HealthCheck', 'checks')),
   minHealthyTimeMs: duration('MinHealthyTime', 10_000),
   healthyDeadlineMs: duration('HealthyDeadline', 300_000),
   /** 0 for no deadline. */
@@ -44,7 +45,7 @@ export type UpdateStrategy = WireOf<typeof UPDATE_STRATEGY_WIRE>;
 /** How many allocations migrate from a draining node at once. */
 export const MIGRATE_STRATEGY_WIRE = wireSchema('MigrateStrategy', {
   maxParallel: integer('MaxParallel', 1),
-  healthCheck: text('HealthCheck', 'checks'),
+  healthCheck: among(CHOICES.migrateHealth, text('HealthCheck', 'checks')),
   minHealthyTimeMs: duration('MinHealthyTime', 10_000),
   healthyDeadlineMs: duration('HealthyDeadline', 300_000),
 });
@@ -58,6 +59,6 @@ export const DISCONNECT_STRATEGY_WIRE = wireSchema('DisconnectStrategy', {
   stopOnClientAfterMs: filledLate(nullIfZero(duration('StopOnClientAfter'))),
   replace: flag('Replace', true),
   /** `best_score`, `keep_original`, `keep_replacement` or `longest_running`. */
-  reconcile: text('Reconcile', 'best_score'),
+  reconcile: among(CHOICES.reconcile, text('Reconcile', 'best_score')),
 });
 export type DisconnectStrategy = WireOf<typeof DISCONNECT_STRATEGY_WIRE>;

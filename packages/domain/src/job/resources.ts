@@ -1,6 +1,7 @@
 import { flag, integer, list, object, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { always, asArgument, filledLate, labelled, named } from '../wire/written-form.js';
+import { always, among, asArgument, filledLate, labelled, named } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from './constraint.js';
+import { CHOICES } from './choices.js';
 
 const PORT_WIRE = wireSchema('Port', {
   label: text('Label'),
@@ -49,7 +50,7 @@ export type RequestedDevice = WireOf<typeof DEVICE_WIRE>;
 
 const NUMA_WIRE = wireSchema('NUMA', {
   /** `none`, `prefer` or `require`. */
-  affinity: always(text('Affinity', 'none')),
+  affinity: always(among(CHOICES.numaAffinity, text('Affinity', 'none'))),
   devices: textList('Devices'),
 });
 

@@ -1,5 +1,6 @@
 import { anyMap, flag, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { always } from '../wire/written-form.js';
+import { always, among } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 /** How a task gets a Vault token. */
 export const VAULT_WIRE = wireSchema('Vault', {
@@ -11,7 +12,7 @@ export const VAULT_WIRE = wireSchema('Vault', {
   env: flag('Env', true),
   disableFile: flag('DisableFile'),
   /** Effect on the task when its token is renewed: `restart`, `signal` or `noop`. */
-  changeMode: text('ChangeMode', 'restart'),
+  changeMode: among(CHOICES.tokenChange, text('ChangeMode', 'restart')),
   changeSignal: text('ChangeSignal'),
   allowTokenExpiration: flag('AllowTokenExpiration'),
 });

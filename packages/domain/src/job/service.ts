@@ -14,9 +14,10 @@ import {
   type WireField,
   type WireOf,
 } from '../wire/wire-schema.js';
-import { always, filledLate, jsonOnly, named } from '../wire/written-form.js';
+import { always, among, filledLate, jsonOnly, named } from '../wire/written-form.js';
 import { CONNECT_WIRE } from './connect.js';
 import { IDENTITY_WIRE } from './identity.js';
+import { CHOICES } from './choices.js';
 
 /** When a task is restarted because of failed checks. */
 const CHECK_RESTART_WIRE = wireSchema('CheckRestart', {
@@ -43,18 +44,18 @@ export type CheckRestart = WireOf<typeof CHECK_RESTART_WIRE>;
 const CHECK_WIRE = wireSchema('ServiceCheck', {
   name: always(text('Name')),
   /** `http`, `tcp`, `script` or `grpc`. */
-  type: always(text('Type')),
+  type: always(among(CHOICES.checkType, text('Type'))),
   command: always(text('Command')),
   args: textList('Args'),
   path: always(text('Path')),
   protocol: always(text('Protocol')),
   portLabel: always(named('port', text('PortLabel'))),
   expose: always(flag('Expose')),
-  addressMode: always(text('AddressMode')),
+  addressMode: always(among(CHOICES.checkAddress, text('AddressMode'))),
   advertise: always(nullIfZero(text('Advertise'))),
   intervalMs: always(duration('Interval')),
   timeoutMs: always(duration('Timeout')),
-  initialStatus: always(text('InitialStatus')),
+  initialStatus: always(among(CHOICES.checkStatus, text('InitialStatus'))),
   notes: always(text('Notes')),
   tlsServerName: always(named('tls_server_name', text('TLSServerName'))),
   tlsSkipVerify: always(named('tls_skip_verify', flag('TLSSkipVerify'))),
@@ -68,7 +69,7 @@ const CHECK_WIRE = wireSchema('ServiceCheck', {
   failuresBeforeCritical: always(integer('FailuresBeforeCritical')),
   failuresBeforeWarning: always(integer('FailuresBeforeWarning')),
   body: always(text('Body')),
-  onUpdate: always(text('OnUpdate')),
+  onUpdate: always(among(CHOICES.onUpdate, text('OnUpdate'))),
 });
 export type ServiceCheck = WireOf<typeof CHECK_WIRE>;
 
@@ -79,7 +80,7 @@ export const SERVICE_WIRE = wireSchema('Service', {
   canaryTags: textList('CanaryTags'),
   enableTagOverride: always(flag('EnableTagOverride')),
   portLabel: always(named('port', text('PortLabel'))),
-  addressMode: always(text('AddressMode', 'auto')),
+  addressMode: always(among(CHOICES.serviceAddress, text('AddressMode', 'auto'))),
   address: always(text('Address')),
   checks: named('check', list('Checks', CHECK_WIRE)),
   checkRestart: object('CheckRestart', CHECK_RESTART_WIRE),
@@ -89,11 +90,11 @@ export const SERVICE_WIRE = wireSchema('Service', {
   taggedAddresses: textMap('TaggedAddresses'),
   taskName: always(named('task', text('TaskName'))),
   /** Which check results an update requires: `require_healthy`, `ignore_warnings` or `ignore`. */
-  onUpdate: always(text('OnUpdate', 'require_healthy')),
+  onUpdate: always(among(CHOICES.onUpdate, text('OnUpdate', 'require_healthy'))),
   identity: object('Identity', IDENTITY_WIRE),
   weights: object('Weights', wireSchema({ passing: always(integer('Passing')), warning: always(integer('Warning')) })),
   /** Service registry: `consul` or `nomad`. */
-  provider: always(text('Provider', 'consul')),
+  provider: always(among(CHOICES.provider, text('Provider', 'consul'))),
   cluster: always(text('Cluster', 'default')),
   kind: always(text('Kind')),
   /** Namespace in the registry; set by servers. */

@@ -1,3 +1,4 @@
+import { shortDurationWarnings } from './document/durations.js';
 import { driverSettingWarnings, type DriverSchemas } from './driver-warnings.js';
 import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
@@ -6,7 +7,7 @@ import type { Job } from './job.js';
 import { csiWarnings, essentialParts, leftOutParts, unsupportedParts } from './unsupported-parts.js';
 
 /**
- * Warnings for everything in a job that Steppe does not act on.
+ * Warnings for everything in a job that Steppe does not act on, or not as its author expects.
  * @param given - the job as submitted, which still has the fields that servers drop
  * @param canonical - the job as it is stored
  */
@@ -15,6 +16,7 @@ export function supportWarnings(given: Job, canonical: Job, schemas?: DriverSche
   return [
     ...ignoredKeys(given),
     ...ignoredServiceKeys(given),
+    ...shortDurationWarnings(given),
     ...failingUses(canonical),
     ...driverSettingWarnings(canonical, schemas),
     ...csiWarnings(canonical),

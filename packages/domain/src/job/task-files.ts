@@ -10,7 +10,8 @@ import {
   wireSchema,
   type WireOf,
 } from '../wire/wire-schema.js';
-import { always, named } from '../wire/written-form.js';
+import { always, among, named } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 /** A file or directory that is downloaded before the task starts. */
 export const ARTIFACT_WIRE = wireSchema('TaskArtifact', {
@@ -18,7 +19,7 @@ export const ARTIFACT_WIRE = wireSchema('TaskArtifact', {
   options: named('options', textMap('GetterOptions')),
   headers: named('headers', textMap('GetterHeaders')),
   /** `any`, `file` or `dir`. */
-  mode: named('mode', text('GetterMode', 'any')),
+  mode: named('mode', among(CHOICES.artifactMode, text('GetterMode', 'any'))),
   insecure: named('insecure', flag('GetterInsecure')),
   destination: named('destination', text('RelativeDest')),
   chown: always(flag('Chown')),
@@ -39,7 +40,7 @@ export const TEMPLATE_WIRE = wireSchema('Template', {
   destination: named('destination', text('DestPath')),
   data: named('data', text('EmbeddedTmpl')),
   /** Effect on the task when the file changes: `restart`, `signal`, `script` or `noop`. */
-  changeMode: text('ChangeMode', 'restart'),
+  changeMode: among(CHOICES.templateChange, text('ChangeMode', 'restart')),
   changeSignal: text('ChangeSignal'),
   changeScript: object('ChangeScript', CHANGE_SCRIPT_WIRE),
   once: flag('Once'),

@@ -10,7 +10,7 @@ import {
   wireSchema,
   type WireOf,
 } from '../wire/wire-schema.js';
-import { always, asArgument, labelled, named, required } from '../wire/written-form.js';
+import { always, among, asArgument, labelled, named, required } from '../wire/written-form.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from './constraint.js';
 import { IDENTITY_WIRE } from './identity.js';
 import { LOG_CONFIG_WIRE } from './log-config.js';
@@ -21,10 +21,11 @@ import { CONSUL_WIRE, SECRET_WIRE, VAULT_WIRE } from './secrets.js';
 import { SERVICE_WIRE } from './service.js';
 import { ARTIFACT_WIRE, TEMPLATE_WIRE } from './task-files.js';
 import { CSI_PLUGIN_WIRE, VOLUME_MOUNT_WIRE } from './volumes.js';
+import { CHOICES } from './choices.js';
 
 const LIFECYCLE_WIRE = wireSchema('TaskLifecycle', {
   /** `prestart`, `poststart` or `poststop`. */
-  hook: required(always(text('Hook'))),
+  hook: required(always(among(CHOICES.hook, text('Hook')))),
   /** Whether the task runs alongside the main tasks, instead of before or after them. */
   sidecar: always(flag('Sidecar')),
 });

@@ -1,6 +1,7 @@
 import { allocationIndex, type Allocation } from '../allocation/allocation.js';
 import { duration, flag, object, text, textList, wireSchema, type WireOf } from '../wire/wire-schema.js';
-import { always, filledLate, named } from '../wire/written-form.js';
+import { always, among, filledLate, named } from '../wire/written-form.js';
+import { CHOICES } from './choices.js';
 
 const MOUNT_OPTIONS_WIRE = wireSchema('CSIMountOptions', {
   fsType: always(named('fs_type', text('FSType'))),
@@ -11,7 +12,7 @@ const MOUNT_OPTIONS_WIRE = wireSchema('CSIMountOptions', {
 export const VOLUME_WIRE = wireSchema('VolumeRequest', {
   name: text('Name'),
   /** `host` or `csi`. */
-  type: always(text('Type')),
+  type: always(among(CHOICES.volumeType, text('Type'))),
   source: always(text('Source')),
   readOnly: always(flag('ReadOnly')),
   /** Whether a replacement is placed on the node with the volume. */
@@ -36,7 +37,7 @@ export const VOLUME_MOUNT_WIRE = wireSchema('VolumeMount', {
   destination: filledLate(text('Destination')),
   readOnly: flag('ReadOnly'),
   /** `private`, `host-to-task` or `bidirectional`. */
-  propagationMode: text('PropagationMode', 'private'),
+  propagationMode: among(CHOICES.propagation, text('PropagationMode', 'private')),
   selinuxLabel: named('selinux_label', text('SELinuxLabel')),
 });
 export type VolumeMount = WireOf<typeof VOLUME_MOUNT_WIRE>;
@@ -45,7 +46,7 @@ export type VolumeMount = WireOf<typeof VOLUME_MOUNT_WIRE>;
 export const CSI_PLUGIN_WIRE = wireSchema('TaskCSIPluginConfig', {
   id: always(named('id', text('ID'))),
   /** `controller`, `node` or `monolith`. */
-  type: always(text('Type')),
+  type: always(among(CHOICES.csiPluginType, text('Type'))),
   mountDir: always(text('MountDir', '/csi')),
   stagePublishBaseDir: always(text('StagePublishBaseDir', '/local/csi')),
   healthTimeoutMs: always(duration('HealthTimeout', 30_000)),

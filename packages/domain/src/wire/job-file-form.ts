@@ -14,6 +14,8 @@ export interface WrittenForm {
   readonly isRequired?: boolean;
   /** Whether the field stays `null` when defaults are filled in, and gets its zero value only in the stored job. */
   readonly isFilledLate?: boolean;
+  /** The valid values of a string. Only `defineJob` refuses others while reading; otherwise the checks of jobs do. */
+  readonly choices?: readonly string[];
   /** Size of an integer in bits; default 64. */
   readonly bits?: number;
   /** Whether a map of texts can be given as an argument, in addition to a block or instead of one. */

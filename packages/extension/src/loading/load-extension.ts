@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { SystemClock, type Clock, type Logger } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -10,6 +8,7 @@ import { describeLoadError, describeSyntaxError } from './load-errors.js';
 import { extensionError } from './extension-error.js';
 import { checkWriters } from './file-writers.js';
 import { ForwardingLogger, type LogTarget } from './forwarding-logger.js';
+import { importFile, provideModules, type Exports } from './provide-modules.js';
 import { resolveModule } from './resolve-module.js';
 
 export interface LoadOptions {
@@ -29,13 +28,6 @@ const STDERR: LogTarget = {
     process.stderr.write(`[${level.toUpperCase()}] ${names.join('.')}: ${message}${pairs.join('')}\n`);
   },
 };
-
-/** Beside the chunks of the stock programs. It makes imports of Steppe's packages resolve to the program's own. */
-const REGISTER = './provided/register.mjs';
-
-interface Exports {
-  readonly default?: unknown;
-}
 
 /** @throws EXTENSION_NOT_LOADED */
 export async function loadExtension(
@@ -93,8 +85,7 @@ const isContainerModule = (value: unknown): value is ContainerModule =>
 
 /** Imports an ES module or a CommonJS module, and returns its default export. */
 async function importExtension(file: string): Promise<Extension> {
-  const register = fileURLToPath(new URL(REGISTER, import.meta.url));
-  if (existsSync(register)) await importFile(register);
+  await provideModules();
   let exports: Exports;
   try {
     exports = await importFile(file);
@@ -110,10 +101,4 @@ async function importExtension(file: string): Promise<Extension> {
       ? `${file} has no default export`
       : `the default export of ${file} must be a function, such as the result of defineExtension`,
   );
-}
-
-function importFile(file: string): Promise<Exports> {
-  const url = pathToFileURL(file);
-  // In the CommonJS form of this package, `import()` is `require`, which takes no URL.
-  return import(url.pathname === file ? file : url.href) as Promise<Exports>;
 }

@@ -3,20 +3,15 @@ import { formatDurationMs } from '@steppe/values/internal';
 import type { DisconnectStrategy, MigrateStrategy, RestartPolicy, UpdateStrategy } from '../policies.js';
 import type { ScalingPolicy } from '../scaling.js';
 import { partProblems } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
 const MIN_INTERVAL_MS = 5_000;
-const RECONCILE_OPTIONS: ReadonlySet<string> = new Set([
-  '',
-  'keep_original',
-  'keep_replacement',
-  'best_score',
-  'longest_running',
-]);
+const RECONCILE_OPTIONS: ReadonlySet<string> = new Set(['', ...CHOICES.reconcile]);
 
 /** Problems with a restart policy. */
 export function restartProblems({ mode, attempts, intervalMs, delayMs }: RestartPolicy): readonly string[] {
   const problems: string[] = [];
-  if (mode !== 'fail' && mode !== 'delay') problems.push(`Unsupported restart mode: ${goQuote(mode)}`);
+  if (!CHOICES.restartMode.includes(mode)) problems.push(`Unsupported restart mode: ${goQuote(mode)}`);
   if (attempts === 0 && mode !== 'fail') problems.push(`Restart policy ${goQuote(mode)} with 0 attempts is ambiguous`);
   if (intervalMs < MIN_INTERVAL_MS)
     problems.push(`Interval can not be less than 5s (got ${formatDurationMs(intervalMs)})`);
@@ -33,7 +28,7 @@ export function updateProblems(update: UpdateStrategy): readonly string[] {
   const { healthCheck, maxParallel, canary, autoPromote, staggerMs } = update;
   const { minHealthyTimeMs, healthyDeadlineMs, progressDeadlineMs } = update;
   const problems: string[] = [];
-  if (!['checks', 'task_states', 'manual'].includes(healthCheck)) {
+  if (!CHOICES.updateHealth.includes(healthCheck)) {
     problems.push(`Invalid health check given: ${goQuote(healthCheck)}`);
   }
   if (maxParallel < 0) problems.push(`Max parallel can not be less than zero: ${maxParallel} < 0`);
@@ -68,7 +63,7 @@ export function migrateProblems(migrate: MigrateStrategy): readonly string[] {
   const problems: string[] = [];
   if (maxParallel < 0) problems.push(`MaxParallel must be >= 0 but found ${maxParallel}`);
   if (healthCheck === '') problems.push('Missing HealthCheck');
-  else if (healthCheck !== 'checks' && healthCheck !== 'task_states') {
+  else if (!CHOICES.migrateHealth.includes(healthCheck)) {
     problems.push(`Invalid HealthCheck: ${goQuote(healthCheck)}`);
   }
   if (minHealthyTimeMs < 0) problems.push(`MinHealthyTime is ${formatDurationMs(minHealthyTimeMs)} and must be >= 0`);

@@ -4,8 +4,9 @@ import { placementProblems } from './constraints.js';
 import { groupProblems } from './group.js';
 import { parameterProblems, periodicProblems } from './launches.js';
 import { partProblems, repeatedNames } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
-const TYPES: ReadonlySet<string> = new Set(['service', 'batch', 'system', 'sysbatch']);
+const TYPES: ReadonlySet<string> = new Set(CHOICES.jobType);
 const CORE_TYPE = '_core';
 const MAX_DESCRIPTION = 1_000;
 

@@ -4,10 +4,11 @@ import { cronSpecs } from '../cron/next-launch.js';
 import { timeZone } from '../cron/time-zone.js';
 import type { DispatchParameters, PeriodicLaunches } from '../launches.js';
 import { partProblems } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
 /** Limited because the next time of every expression is computed at each launch. */
 const MAX_SPECS = 1_000;
-const PAYLOADS: ReadonlySet<string> = new Set(['', 'optional', 'required', 'forbidden']);
+const PAYLOADS: ReadonlySet<string> = new Set(['', ...CHOICES.payload]);
 
 /** Whether jobs of a type run to completion, so that they can be launched repeatedly. */
 const isBatch = (type: string): boolean => type === 'batch' || type === 'sysbatch';

@@ -1,10 +1,11 @@
 import { goQuote } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { ReschedulePolicy } from '../policies.js';
+import { CHOICES } from '../choices.js';
 
 const MIN_DELAY_MS = 5_000;
 const MIN_INTERVAL_MS = 15_000;
-const FUNCTIONS: ReadonlySet<string> = new Set(['constant', 'exponential', 'fibonacci']);
+const FUNCTIONS: ReadonlySet<string> = new Set(CHOICES.delayFunction);
 
 /** Problems with a reschedule policy. */
 export function rescheduleProblems(policy: ReschedulePolicy): readonly string[] {

@@ -3,11 +3,12 @@ import type { TaskLogConfig } from '../log-config.js';
 import type { RequestedDevice, TaskResources } from '../resources.js';
 import { affinityProblems, operandProblems } from './constraints.js';
 import { partProblems } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
 const MIN_CPU = 1;
 const MIN_MEMORY_MB = 10;
 export const MIN_DISK_MB = 10;
-const NUMA_AFFINITIES: ReadonlySet<string> = new Set(['none', 'prefer', 'require']);
+const NUMA_AFFINITIES: ReadonlySet<string> = new Set(CHOICES.numaAffinity);
 const DISTINCT: ReadonlySet<string> = new Set(['distinct_hosts', 'distinct_property']);
 
 /** Problems with the resources that a task requires. */

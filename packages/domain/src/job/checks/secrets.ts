@@ -5,8 +5,9 @@ import type { TaskSecret, VaultAccess } from '../secrets.js';
 import type { Task } from '../task.js';
 import { DEFAULT_IDENTITY } from '../task-identities.js';
 import { partProblems, repeatedNames } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
-const VAULT_CHANGE_MODES: ReadonlySet<string> = new Set(['noop', 'signal', 'restart']);
+const VAULT_CHANGE_MODES: ReadonlySet<string> = new Set(CHOICES.tokenChange);
 const IDENTITY_CHANGE_MODES: ReadonlySet<string> = new Set(['', ...VAULT_CHANGE_MODES]);
 const IDENTITY_NAME = /^[a-zA-Z0-9-_]{1,128}$/;
 const SECRET_NAME = /^[a-zA-Z0-9_]{1,128}$/;

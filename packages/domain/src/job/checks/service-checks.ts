@@ -3,16 +3,17 @@ import { formatDurationMs } from '@steppe/values/internal';
 import { MAX_NAME_LENGTH } from '../canonical/canonical-service.js';
 import type { CheckRestart, Service, ServiceCheck } from '../service.js';
 import { firstProblem, partProblems } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
 const MIN_MS = 1_000;
 const MAX_NOTES = 255;
-const CONSUL_TYPES = ['grpc', 'tcp', 'http', 'script'];
+const CONSUL_TYPES = CHOICES.checkType;
 const NOMAD_TYPES = ['tcp', 'http'];
 /** Types of checks that connect to a port. */
 export const CONNECTING_TYPES: ReadonlySet<string> = new Set(['grpc', 'tcp', 'http']);
-const INITIAL_STATUSES: ReadonlySet<string> = new Set(['', 'passing', 'warning', 'critical']);
-const ADDRESS_MODES: ReadonlySet<string> = new Set(['', 'host', 'driver', 'alloc', 'alloc_ipv6']);
-const ON_UPDATES: ReadonlySet<string> = new Set(['', 'require_healthy', 'ignore_warnings', 'ignore']);
+const INITIAL_STATUSES: ReadonlySet<string> = new Set(['', ...CHOICES.checkStatus]);
+const ADDRESS_MODES: ReadonlySet<string> = new Set(['', ...CHOICES.checkAddress]);
+const ON_UPDATES: ReadonlySet<string> = new Set(['', ...CHOICES.onUpdate]);
 const METHODS: ReadonlySet<string> = new Set(['', 'GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'TRACE']);
 
 /** The first problem with a check of a service. */

@@ -2,12 +2,13 @@ import { goQuote } from '@steppe/values';
 import type { Service } from '../service.js';
 import { connectProblems } from './connect.js';
 import { checkProblem } from './service-checks.js';
+import { CHOICES } from '../choices.js';
 
 /** A single label of a host name. */
 const SERVICE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/;
-const ADDRESS_MODES: ReadonlySet<string> = new Set(['', 'auto', 'host', 'driver', 'alloc', 'alloc_ipv6']);
-const ON_UPDATES: ReadonlySet<string> = new Set(['', 'require_healthy', 'ignore_warnings', 'ignore']);
-const PROVIDERS: ReadonlySet<string> = new Set(['', 'consul', 'nomad']);
+const ADDRESS_MODES: ReadonlySet<string> = new Set(['', ...CHOICES.serviceAddress]);
+const ON_UPDATES: ReadonlySet<string> = new Set(['', ...CHOICES.onUpdate]);
+const PROVIDERS: ReadonlySet<string> = new Set(['', ...CHOICES.provider]);
 const KINDS: ReadonlySet<string> = new Set([
   '',
   'typical',

@@ -3,9 +3,10 @@ import { formatDurationMs } from '@steppe/values/internal';
 import type { Artifact, Template } from '../task-files.js';
 import { unsignedProblem } from './numbers.js';
 import { partProblems, repeatedNames } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
-const CHANGE_MODES: ReadonlySet<string> = new Set(['noop', 'signal', 'script', 'restart']);
-const ARTIFACT_MODES: ReadonlySet<string> = new Set(['any', 'file', 'dir']);
+const CHANGE_MODES: ReadonlySet<string> = new Set(CHOICES.templateChange);
+const ARTIFACT_MODES: ReadonlySet<string> = new Set(CHOICES.artifactMode);
 const OUTSIDE = 'destination escapes allocation directory';
 
 /** Length of a checksum in bytes, by type. */

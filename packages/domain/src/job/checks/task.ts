@@ -10,8 +10,9 @@ import { identityProblems, secretProblems, vaultProblems } from './secrets.js';
 import { artifactProblems, escapesAllocation, templateProblems } from './task-files.js';
 import { portLabels, taskServiceProblems } from './task-services.js';
 import { csiPluginProblems, mountProblems } from './volumes.js';
+import { CHOICES } from '../choices.js';
 
-const HOOKS: ReadonlySet<string> = new Set(['prestart', 'poststart', 'poststop']);
+const HOOKS: ReadonlySet<string> = new Set(CHOICES.hook);
 const ACTION_NAME = /^[^\s]{1,128}$/;
 const PROXY_KIND = 'connect-proxy:';
 

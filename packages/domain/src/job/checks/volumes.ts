@@ -2,6 +2,7 @@ import { goQuote } from '@steppe/values';
 import type { CsiPlugin, VolumeMount, VolumeRequest } from '../volumes.js';
 import type { TaskGroup } from '../task-group.js';
 import { partProblems, problemText } from './problem-text.js';
+import { CHOICES } from '../choices.js';
 
 const isSystem = (type: string): boolean => type === 'system' || type === 'sysbatch';
 
@@ -57,7 +58,7 @@ const ALLOWED_USERS: ReadonlyMap<string, string> = new Map([
   ['multi-node-single-writer', 'writer'],
 ]);
 
-const PROPAGATION_MODES: ReadonlySet<string> = new Set(['', 'private', 'host-to-task', 'bidirectional']);
+const PROPAGATION_MODES: ReadonlySet<string> = new Set(['', ...CHOICES.propagation]);
 const SELINUX_LABELS: ReadonlySet<string> = new Set(['', 'z', 'Z']);
 
 /** Problems with how a task mounts the volumes of its group. */
@@ -76,7 +77,7 @@ export const mountProblems = (mounts: readonly VolumeMount[], { volumes }: TaskG
     ];
   });
 
-const CSI_PLUGIN_TYPES: ReadonlySet<string> = new Set(['node', 'controller', 'monolith']);
+const CSI_PLUGIN_TYPES: ReadonlySet<string> = new Set(CHOICES.csiPluginType);
 
 /** Problems with a task's CSI plugin. */
 export function csiPluginProblems({ id, type }: CsiPlugin): readonly string[] {

@@ -7,7 +7,7 @@ import type { DocumentBlock, DocumentValue, JobDocument } from './job-document.j
 import { zeroOf } from './zero-value.js';
 
 /** Maximum nesting depth of lists and objects in a job. */
-const MAX_DEPTH = 100;
+export const MAX_DEPTH = 100;
 
 /**
  * Reads a job from submitted JSON. Field names match in any letter case, and unknown fields are ignored. Values must

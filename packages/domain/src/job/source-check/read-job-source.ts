@@ -2,6 +2,7 @@ import type { Diagnostic, Position } from '@steppe/hcl';
 import { decodeText, errorMessage, goQuote, isSteppeError, similarWord } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { jsonSyntaxProblem } from '../../specification/json-syntax.js';
+import { convertDurations } from '../document/durations.js';
 import { isEmpty, unknownFields, type UnknownField } from '../document/unknown-fields.js';
 import { parseJobFile, type JobFileOptions } from '../file/parse-job-file.js';
 import { findingAt, type JobFinding } from './job-finding.js';
@@ -19,6 +20,8 @@ export interface ReadSource {
 type ReadOptions = JobFileOptions & { readonly name: string };
 
 const MAX_UNKNOWN_FIELDS = 100;
+const DURATION_STRINGS =
+  'the HTTP API takes durations in nanoseconds: convert this job with defineJob before you send it';
 
 export function readJobSource(source: unknown, options: ReadOptions): ReadSource {
   if (typeof source === 'string') return readText(source, options);
@@ -32,7 +35,8 @@ export function readJobSource(source: unknown, options: ReadOptions): ReadSource
   const text = JSON.stringify(source, (_, value: unknown) => (typeof value === 'bigint' ? Number(value) : value));
   const { json, errors, warnings } = readText(text, options);
   const unplaced = ({ message }: JobFinding): JobFinding => ({ message });
-  return { json, errors: errors.map(unplaced), warnings: warnings.map(unplaced) };
+  const notes = convertDurations(json) ? [{ message: DURATION_STRINGS }] : [];
+  return { json, errors: errors.map(unplaced), warnings: [...warnings.map(unplaced), ...notes] };
 }
 
 const failed = (error: JobFinding): ReadSource => ({ json: undefined, errors: [error], warnings: [] });

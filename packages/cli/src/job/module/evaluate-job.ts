@@ -1,0 +1,31 @@
+import { programFile } from '@steppe/runtime';
+import { isObject } from '@steppe/values/internal';
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+import type { CliIo } from '../../shared/cli-io.js';
+
+const STDERR = 2;
+
+/**
+ * Runs a job file in TypeScript or JavaScript. It gets a process of its own, so that its output, timers and
+ * `process.exit` do not affect the command.
+ * @returns the job, as JSON text in the form of the API
+ */
+export async function evaluateJob(path: string, { environment }: Pick<CliIo, 'environment'>): Promise<string> {
+  const program = programFile({ packageName: '@steppe/cli', name: 'job-evaluator', from: import.meta.url });
+  const child = fork(program, [resolve(path)], {
+    env: environment,
+    execArgv: [],
+    stdio: ['ignore', STDERR, STDERR, 'ipc'],
+  });
+  let outcome: Readonly<Record<string, unknown>> = {};
+  child.on('message', (message) => {
+    if (isObject(message)) outcome = { ...message, ...outcome };
+  });
+  await once(child, 'close');
+  const { jobJson, jobProblem } = outcome;
+  if (typeof jobProblem === 'string') throw new Error(jobProblem);
+  if (typeof jobJson === 'string') return jobJson;
+  throw new Error(`${path} ended with ${child.signalCode ?? `exit code ${child.exitCode}`} before it exported a job`);
+}
