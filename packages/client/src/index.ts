@@ -46,6 +46,9 @@ export type {
   TaskPrefetch,
   TaskStart,
   TaskUsage,
+  TaskUsageOptions,
+  TaskProfileRequest,
+  RuntimeReadings,
 } from './drivers/task-driver.js';
 export { TaskCgroups } from './cgroups/task-cgroups.js';
 export type { TaskCgroupsOptions } from './cgroups/task-cgroups.js';

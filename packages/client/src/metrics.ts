@@ -79,4 +79,10 @@ export const CLIENT_METRICS = {
   /** Bytes. */
   taskMemoryAllocated: 'client.allocs.memory.allocated',
   taskMemoryRss: 'client.allocs.memory.rss',
+  /** Tasks of the `node` driver: bytes, and milliseconds. */
+  taskHeapUsed: 'client.allocs.heap.used',
+  taskHeapLimit: 'client.allocs.heap.limit',
+  taskEventLoopDelayP50: 'client.allocs.event_loop_delay.p50',
+  taskEventLoopDelayP99: 'client.allocs.event_loop_delay.p99',
+  taskEventLoopDelayMax: 'client.allocs.event_loop_delay.max',
 } as const;

@@ -9,6 +9,7 @@ import { ClientFilesRoutes } from '../routes/client/client-files-routes.js';
 import { ClientNodeRoutes } from '../routes/client/client-node-routes.js';
 import { ClientUsageRoutes } from '../routes/client/client-usage-routes.js';
 import { CommandRoutes } from '../routes/client/command-routes.js';
+import { TaskProfileRoutes } from '../routes/client/task-profile-routes.js';
 import { ServersRoutes } from '../routes/servers-routes.js';
 import { HttpRouteContribution } from './tokens.js';
 
@@ -28,6 +29,11 @@ export const clientRoutesModule = new ContainerModule(({ bind }) => {
     ({ client }) => new ClientAllocationRoutes(ofRole(client)),
   );
   bind(HttpRouteContribution).toService(ClientAllocationRoutes);
+  provide(
+    bind(HttpRouteContribution),
+    { client: optional(ClientRuntime), clock: Clock },
+    ({ client, clock }) => new TaskProfileRoutes({ client: ofRole(client), clock }),
+  );
   provide(
     bind(CommandRoutes),
     { config: AgentConfig, client: optional(ClientRuntime), logger: namedLogger('http') },

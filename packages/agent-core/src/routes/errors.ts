@@ -8,6 +8,19 @@ export const AGENT_ERRORS = {
   },
   PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
   PROFILE_DURATION_INVALID: { status: 400, text: (reason: string) => `invalid duration: ${reason}` },
+  TASK_PROFILE_INVALID: {
+    status: 400,
+    text: (name: string, expected: string, value: string) =>
+      `${name} must be ${expected}, got ${JSON.stringify(value)}`,
+  },
+  TASK_PROFILE_RUNNING: {
+    status: 409,
+    text: (task: string) => `task ${JSON.stringify(task)} is already being profiled`,
+  },
+  TASK_PROFILE_FAILED: {
+    status: 400,
+    text: (task: string, reason: string) => `cannot profile task ${JSON.stringify(task)}: ${reason}`,
+  },
   ALLOC_ID_MISSING: { status: 400, text: 'must provide a valid alloc id' },
   ALLOC_TASK_MISSING: { status: 400, text: 'must provide task name' },
   ALLOC_TASK_UNKNOWN: { status: 404, text: (task: string) => `unknown task name "${task}"` },

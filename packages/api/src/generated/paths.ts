@@ -2880,6 +2880,16 @@ export interface RootKeyMeta {
   State: 'active' | 'inactive' | 'prepublished' | 'rekeying';
 }
 
+export interface RuntimeStats {
+  /** Milliseconds, over about the last minute. */ EventLoopDelayMax: number;
+  /** Milliseconds, over about the last minute. */
+  EventLoopDelayP50: number;
+  /** Milliseconds, over about the last minute. */
+  EventLoopDelayP99: number;
+  HeapLimit: number;
+  HeapUsed: number;
+}
+
 export interface SampledValue {
   Count: number;
   Labels: Readonly<Record<string, string>>;
@@ -3522,6 +3532,7 @@ export interface TaskLifecycleInput {
 export interface TaskResourceUsage {
   /** Process ids as keys. */ Pids: Readonly<Record<string, null>>;
   ResourceUsage: ResourceUsage;
+  RuntimeStats?: RuntimeStats;
   /** Unix time in nanoseconds. */
   Timestamp: number;
 }
@@ -4819,6 +4830,25 @@ export interface Paths {
         region?: string;
       };
       reply: {};
+    };
+  };
+  '/v1/client/allocation/{id}/profile': {
+    /** Take a CPU or heap profile of a task of the node driver. */
+    get: {
+      parameters: {
+        id: string;
+        task: string;
+        /** Default: `cpu`. */
+        kind?: 'cpu' | 'heap';
+        /** Duration, from 1 to 600. Default: 5. */
+        seconds?: number;
+        /** File format. Default: `pprof`. */
+        format?: 'pprof' | 'collapsed' | 'html' | 'speedscope';
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
     };
   };
   '/v1/client/allocation/{id}/restart': {

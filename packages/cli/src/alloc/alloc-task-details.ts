@@ -42,6 +42,7 @@ export const taskSections = (alloc: Allocation, shown: DisplayOptions): readonly
     const title = `Task ${goQuote(name)}${kind} is ${goQuote(state?.State ?? 'pending')}`;
     return [
       section(`${title}\nTask Resources:`, resourceTable(alloc, name, shown.usage)),
+      ...runtimeSections(shown.usage, name),
       ...(shown.withStats ? statsSections(shown.usage, name) : []),
       ...(state === undefined ? [] : stateSections(state)),
     ];
@@ -96,6 +97,17 @@ function resourceTable(
       '',
     ],
   ]);
+}
+
+function runtimeSections(usage: AllocResourceUsage | undefined, task: string): readonly string[] {
+  const stats = usage?.Tasks?.[task]?.RuntimeStats;
+  if (stats === undefined) return [];
+  const delays = [stats.EventLoopDelayP50, stats.EventLoopDelayP99, stats.EventLoopDelayMax];
+  const table = formatColumns([
+    ['Heap', 'Event Loop Delay p50', 'p99', 'Max'],
+    [`${formatBytes(stats.HeapUsed)}/${formatBytes(stats.HeapLimit)}`, ...delays.map((ms) => `${ms} ms`)],
+  ]);
+  return [section('Node.js Runtime:', table)];
 }
 
 function statsSections(usage: AllocResourceUsage | undefined, task: string): readonly string[] {

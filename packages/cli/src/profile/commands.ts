@@ -1,7 +1,7 @@
 import type { CommandGroup } from '../shared/command-group.js';
 
 export const PROFILE_GROUP: CommandGroup = {
-  synopses: { profile: 'save and compare profiles of agents' },
+  synopses: { profile: 'save and compare profiles of agents and tasks' },
   commands: [
     {
       name: 'profile allocs',
@@ -15,7 +15,7 @@ export const PROFILE_GROUP: CommandGroup = {
     },
     {
       name: 'profile cpu',
-      synopsis: 'save a CPU profile of an agent to a file',
+      synopsis: 'save a CPU profile of an agent or a task to a file',
       load: async () => (await import('./profile-capture.js')).profileCpu,
     },
     {
@@ -30,8 +30,8 @@ export const PROFILE_GROUP: CommandGroup = {
     },
     {
       name: 'profile heap',
-      synopsis: 'save a heap profile of an agent to a file',
-      load: async () => (await import('./profile-capture.js')).lookupProfile('heap'),
+      synopsis: 'save a heap profile of an agent or a task to a file',
+      load: async () => (await import('./profile-capture.js')).profileHeap,
     },
     {
       name: 'profile mutex',

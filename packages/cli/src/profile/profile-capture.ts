@@ -1,12 +1,15 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS, type ProfileFormat } from '@steppe/profiling';
-import { errorMessage, parseGoDuration } from '@steppe/values';
+import { errorMessage, goQuote, parseGoDuration } from '@steppe/values';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { readBody } from '../shared/read-body.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { profileTable } from '../format/profile-table.js';
 import { datedName, requireNewFile } from '../shared/new-file.js';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from './profile-output.js';
+import { findTask, selectsTask, TASK_FLAGS, type TaskFlags } from './task-target.js';
 
 const TARGET_FLAGS = {
   ...CLIENT_FLAGS,
@@ -23,11 +26,18 @@ const STACK_FLAGS = {
   format: {
     kind: 'string',
     oneOf: PROFILE_FORMATS,
-    usage: 'pprof, collapsed, speedscope or html; for new CPU profiles also cpuprofile',
+    usage: 'pprof, collapsed, speedscope or html; for new CPU profiles of agents also cpuprofile',
   },
   top: TOP_FLAG,
 } as const;
 const SECONDS_FLAG = { kind: 'int', usage: 'duration of the capture; default 1' } as const;
+const TASK_SECONDS = 5;
+
+interface OutputFlags {
+  readonly o?: string;
+  readonly format?: string;
+  readonly top?: number;
+}
 
 interface Target {
   readonly 'node-id'?: string | undefined;
@@ -37,12 +47,14 @@ interface Target {
 export const profileCpu = defineCommand({
   flags: {
     ...STACK_FLAGS,
-    seconds: SECONDS_FLAG,
+    ...TASK_FLAGS,
+    seconds: { kind: 'int', usage: `duration of the capture; default 1, or ${TASK_SECONDS} for a task` },
     since: { kind: 'string', usage: 'profile the recent past, such as 5m; requires profiling.history on the agent' },
   },
   takes: '',
-  help: 'Saves a CPU profile of an agent and shows its top functions.',
+  help: 'Saves a CPU profile of an agent, or of a task of the node driver, and shows its top functions.',
   run: async ({ flags, io }) => {
+    if (selectsTask(flags)) return saveTaskStacks('cpu', flags, io.writeOut, createCommandClient({ flags, io }));
     const { since } = flags;
     if (since !== undefined && flags.seconds !== undefined) {
       throw new UsageError('-since cannot be used with -seconds');
@@ -53,6 +65,22 @@ export const profileCpu = defineCommand({
     return saveStacks('cpu', flags, io.writeOut, async (extra) =>
       download(client, 'profile', flags, { ...time, ...extra }),
     );
+  },
+});
+
+export const profileHeap = defineCommand({
+  flags: {
+    ...STACK_FLAGS,
+    ...TASK_FLAGS,
+    seconds: { kind: 'int', usage: `for a task: duration of the capture; default ${TASK_SECONDS}` },
+  },
+  takes: '',
+  help: 'Saves a heap profile of an agent, or of a task of the node driver, and shows its top functions. That of a task has the objects that it allocates during the capture and keeps.',
+  run: async ({ flags, io }) => {
+    const client = createCommandClient({ flags, io });
+    if (selectsTask(flags)) return saveTaskStacks('heap', flags, io.writeOut, client);
+    if (flags.seconds !== undefined) throw new UsageError('-seconds needs -job or -alloc');
+    return saveStacks('heap', flags, io.writeOut, async (extra) => download(client, 'heap', flags, extra));
   },
 });
 
@@ -95,9 +123,30 @@ export const profileTrace = defineCommand({
   },
 });
 
+function saveTaskStacks(
+  kind: 'cpu' | 'heap',
+  flags: TaskFlags & OutputFlags & { readonly seconds?: number },
+  writeOut: (text: string) => void,
+  client: ApiClient,
+): Promise<number> {
+  if (flags.format === 'cpuprofile') throw new UsageError('-format=cpuprofile is not available for tasks');
+  const seconds = secondsOf({ seconds: flags.seconds ?? TASK_SECONDS });
+  return saveStacks(kind, flags, writeOut, async () => {
+    const { alloc, task } = await findTask(client, flags);
+    const subject = kind === 'cpu' ? 'the CPU' : 'new heap objects';
+    writeOut(`Profiling ${subject} of task ${goQuote(task)} in allocation ${alloc.ID.slice(0, 8)} for ${seconds}s\n`);
+    const query = { id: alloc.ID, ...inNamespace(alloc.Namespace), task, kind, seconds };
+    const bytes = await readProfile(client, '/v1/client/allocation/{id}/profile', query);
+    if (decodePprof(bytes).durationMs < Number(seconds) * 1_000) {
+      writeOut('The capture ended early: the task came close to its memory limit, or the capture to its size limit\n');
+    }
+    return bytes;
+  });
+}
+
 async function saveStacks(
   kind: string,
-  flags: { readonly o?: string; readonly format?: string; readonly top?: number },
+  flags: OutputFlags,
   writeOut: (text: string) => void,
   fetchProfile: (query: RequestParameters) => Promise<Buffer>,
 ): Promise<number> {
@@ -122,18 +171,14 @@ async function saveStacks(
 
 async function download(client: ApiClient, name: string, target: Target, query: RequestParameters): Promise<Buffer> {
   const nodeId = await resolveNodeId(client, target['node-id'] ?? '');
-  try {
-    const { body } = await client.download('/v1/agent/pprof/{rest}', {
-      rest: name,
-      node_id: nodeId,
-      server_id: target['server-id'] ?? '',
-      ...query,
-    });
-    return await readBody(body, MAX_PROFILE_BYTES);
-  } catch (error) {
-    throw new Error(`Error taking profile: ${errorMessage(error)}`, { cause: error });
-  }
+  const agent = { node_id: nodeId, server_id: target['server-id'] ?? '' };
+  return readProfile(client, '/v1/agent/pprof/{rest}', { rest: name, ...agent, ...query });
 }
+
+const readProfile = (client: ApiClient, path: string, query: RequestParameters): Promise<Buffer> =>
+  withErrorPrefix('Error taking profile: ', async () =>
+    readBody((await client.download(path, query)).body, MAX_PROFILE_BYTES),
+  );
 
 function secondsOf({ seconds = 1 }: { readonly seconds?: number }): string {
   if (seconds < 1) throw new UsageError(`-seconds must be at least 1, got ${seconds}`);

@@ -7,7 +7,7 @@ import {
 } from '@steppe/domain';
 import type { Timer } from '@steppe/runtime';
 import { isDeepStrictEqual } from 'node:util';
-import type { TaskUsage } from '../drivers/task-driver.js';
+import type { TaskUsage, TaskUsageOptions } from '../drivers/task-driver.js';
 import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import type { Handovers } from '../handover/handovers.js';
 import { directoryFailure } from '../hooks/directories-hook.js';
@@ -260,8 +260,8 @@ export class AllocRunner {
   }
 
   /** Current resource usage of running tasks, by name. */
-  async usage(): Promise<Readonly<Record<string, TaskUsage>>> {
-    const used = await Promise.all(this.#tasks.map(async (task) => [task.name, await task.usage()] as const));
+  async usage(options?: TaskUsageOptions): Promise<Readonly<Record<string, TaskUsage>>> {
+    const used = await Promise.all(this.#tasks.map(async (task) => [task.name, await task.usage(options)] as const));
     return Object.fromEntries(used.filter((entry): entry is [string, TaskUsage] => entry[1] !== undefined));
   }
 
@@ -295,7 +295,9 @@ export class AllocRunner {
     const task = this.#parts.contexts.task(name);
     const definition = task.task();
     const hasOwnFiles = this.#parts.starts.abilities(definition).fileSystem === 'own';
-    return { definition, hasOwnFiles, state: task.state(), execute: (command) => task.execute(command) };
+    const running = task.running();
+    const profile = running?.profile?.bind(running);
+    return { definition, hasOwnFiles, state: task.state(), profile, execute: (command) => task.execute(command) };
   }
 
   /** The driver settings of a task, as far as they are known before its hooks have run. */

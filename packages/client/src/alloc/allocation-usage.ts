@@ -46,7 +46,7 @@ export class UsageMeter {
   }
 
   async read(runner: Pick<AllocRunner, 'usage' | 'report'>): Promise<AllocationUsage> {
-    const used = await runner.usage();
+    const used = await runner.usage({ withRuntime: true });
     const atMs = this.#clock.now();
     const { taskStates } = runner.report;
     const { cpuShares, totalCores } = this.#node().resources;

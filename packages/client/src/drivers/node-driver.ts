@@ -21,6 +21,7 @@ import {
   type NodeDriverOptions,
 } from './node/node-options.js';
 import { isSandboxHandle, NodeSandbox } from './node/node-sandbox.js';
+import { withProfiler } from './node/profiler/profiler-client.js';
 import { startThread } from './node/thread-runner.js';
 import { requireOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
@@ -114,9 +115,9 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     };
     if (mode === 'sandbox') {
       if (this.#sandbox === undefined) throw clientError({ code: 'DRIVER_START_REFUSED' }, WITHOUT_CGROUPS);
-      return this.#sandbox.start(start, settings, this.#programs().task);
+      return this.#withProfiler(await this.#sandbox.start(start, settings, this.#programs().task), start);
     }
-    const task: ModuleTask = { ...settings, module: moduleOf(config.text('module'), start) };
+    const task: ModuleTask = { ...settings, module: moduleOf(config.text('module'), start), root: start.taskFolder };
     const { network, cores = [] } = start.surroundings ?? {};
     if (mode === 'thread') {
       if (network !== undefined) throw config.invalid('isolation', 'must be "process" in a group with its own network');
@@ -131,7 +132,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       network: await prepareProcessNetwork(start),
       cgroup,
     };
-    return this.withCommands(await this.tasks.start(start, command), start);
+    return this.#withProfiler(this.withCommands(await this.tasks.start(start, command), start), start);
   }
 
   shareCores(cores: readonly number[]): void {
@@ -142,13 +143,19 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     handle: Readonly<Record<string, unknown>>,
     start: TaskStart,
   ): Promise<RunningTask | undefined> {
-    if (this.#sandbox !== undefined && isSandboxHandle(handle)) return this.#sandbox.recover(handle, start);
     // A thread does not survive its agent.
-    return Object.keys(handle).length === 0 ? undefined : super.recover(handle, start);
+    if (Object.keys(handle).length === 0) return undefined;
+    const sandbox = isSandboxHandle(handle) ? this.#sandbox : undefined;
+    return this.#withProfiler(await (sandbox?.recover(handle, start) ?? super.recover(handle, start)), start);
   }
 
-  override find(start: TaskStart): Promise<RunningTask | undefined> {
-    return this.#sandboxFor(start.config)?.find(start) ?? super.find(start);
+  override async find(start: TaskStart): Promise<RunningTask | undefined> {
+    return this.#withProfiler(await (this.#sandboxFor(start.config)?.find(start) ?? super.find(start)), start);
+  }
+
+  #withProfiler<T extends RunningTask | undefined>(running: T, start: TaskStart): T {
+    const isLimited = (): boolean => this.#cgroups !== undefined && this.#cgroups.problem === undefined;
+    return withProfiler(running, start, { clock: this.#clock, isLimited });
   }
 
   #sandboxFor(config: TaskStart['config']): NodeSandbox | undefined {

@@ -25,10 +25,14 @@ export function usageOfGroup(
     pids.push(member.pid);
     userMs += member.userMs;
     systemMs += member.systemMs;
-    memoryBytes += readResidentBytes(member.pid, processes);
+    memoryBytes += readResidentBytes(member.pid, processes, /^VmRSS:\s*(\d+) kB$/m);
   }
   return { memoryBytes, userMs, systemMs, pids };
 }
+
+/** The resident memory of processes without mapped files, which the kernel can reclaim. */
+export const readAnonymousBytes = (pids: readonly number[]): number =>
+  pids.reduce((sum, pid) => sum + readResidentBytes(pid, PROCESSES, /^RssAnon:\s*(\d+) kB$/m), 0);
 
 interface Member extends Pick<TaskUsage, 'userMs' | 'systemMs'> {
   readonly pid: number;
@@ -60,10 +64,10 @@ const USER = 11;
 const SYSTEM = 12;
 
 /** Reads `status` instead of `stat`, which counts in pages of a size that depends on the machine. */
-function readResidentBytes(pid: number, processes: string): number {
+function readResidentBytes(pid: number, processes: string, field: RegExp): number {
   try {
     const status = readFileSync(join(processes, `${pid}`, 'status'), 'utf8');
-    return Number(/^VmRSS:\s*(\d+) kB$/m.exec(status)?.[1] ?? 0) * KIB;
+    return Number(field.exec(status)?.[1] ?? 0) * KIB;
   } catch {
     return 0;
   }

@@ -81,6 +81,32 @@ export interface TaskUsage {
   readonly pids: readonly number[];
   /** Only for containers. */
   readonly container?: ContainerReadings | undefined;
+  /** Only for Node.js processes, and only on request. */
+  readonly runtime?: RuntimeReadings | undefined;
+}
+
+export interface TaskUsageOptions {
+  /** Also asks the task itself for its {@link RuntimeReadings}, which takes longer. Default: false. */
+  readonly withRuntime?: boolean;
+}
+
+/** Measurements that a Node.js process reports about its main thread. The delays cover about the last minute. */
+export interface RuntimeReadings {
+  readonly eventLoopDelayP50Ms: number;
+  readonly eventLoopDelayP99Ms: number;
+  readonly eventLoopDelayMaxMs: number;
+  readonly heapUsedBytes: number;
+  readonly heapLimitBytes: number;
+}
+
+/** A capture of a running task. */
+export interface TaskProfileRequest {
+  readonly kind: 'cpu' | 'heap';
+  readonly durationMs: number;
+  /** Microseconds between CPU samples, or bytes between heap samples. */
+  readonly interval: number;
+  /** Ends the capture, and destroys its stream. */
+  readonly signal: AbortSignal;
 }
 
 /** Measurements that only container engines offer; `undefined` for missing values. */
@@ -143,7 +169,9 @@ export interface RunningTask {
    * for the driver's default
    */
   stop(options: { readonly signal: string; readonly timeoutMs: number }): Promise<void>;
-  usage(): Promise<TaskUsage>;
+  usage(options?: TaskUsageOptions): Promise<TaskUsage>;
+  /** Starts a capture. The stream is untrusted, and its format is private to the `node` driver: wrappers pass it on. */
+  profile?(request: TaskProfileRequest): Promise<Readable>;
   /** Runs a command with the task's environment, user, files and network. Missing if the driver cannot. */
   execute?(command: TaskCommand): Promise<RunningCommand>;
   /** Detaches from the task, which keeps running when the agent stops. */

@@ -67,6 +67,13 @@ export class ClientMetrics implements MetricSource {
         taskCpuSystem: load.systemPercent,
         taskMemoryAllocated: (memory?.memoryMb ?? 0) * MIB,
         taskMemoryRss: load.memoryBytes,
+        ...(load.runtime && {
+          taskHeapUsed: load.runtime.heapUsedBytes,
+          taskHeapLimit: load.runtime.heapLimitBytes,
+          taskEventLoopDelayP50: load.runtime.eventLoopDelayP50Ms,
+          taskEventLoopDelayP99: load.runtime.eventLoopDelayP99Ms,
+          taskEventLoopDelayMax: load.runtime.eventLoopDelayMaxMs,
+        }),
       };
       set(metrics, values, taskLabels(state, task, this.#options));
     }

@@ -1,5 +1,5 @@
 import type { Task, TaskState } from '@steppe/domain';
-import type { RunningCommand, TaskCommand } from '../drivers/task-driver.js';
+import type { RunningCommand, RunningTask, TaskCommand } from '../drivers/task-driver.js';
 
 /** A task on this node, in which commands can be executed. */
 export interface HostedTask {
@@ -10,4 +10,6 @@ export interface HostedTask {
   readonly hasOwnFiles: boolean;
   /** Rejects with CLIENT_TASK_NOT_RUNNING, CLIENT_COMMAND_UNSUPPORTED, or with the reason why it cannot be started. */
   execute(command: TaskCommand): Promise<RunningCommand>;
+  /** Missing unless the task runs, and its driver takes profiles. */
+  readonly profile?: RunningTask['profile'];
 }

@@ -3,7 +3,7 @@ import type { Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
-import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
+import type { RunningTask, TaskExit, TaskStart, TaskUsage, TaskUsageOptions } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import { StateMachine } from '../concurrency/state-machine.js';
 import { notStarted, TaskLauncher } from './task-launcher.js';
@@ -136,8 +136,8 @@ export class TaskRunner {
   }
 
   /** Current resource usage; `undefined` while the task has no process. */
-  async usage(): Promise<TaskUsage | undefined> {
-    return this.#process?.usage();
+  async usage(options?: TaskUsageOptions): Promise<TaskUsage | undefined> {
+    return this.#process?.usage(options);
   }
 
   #context(): TaskTransitionContext {

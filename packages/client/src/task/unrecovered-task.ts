@@ -1,6 +1,15 @@
 import { Backoff, Deferred, type Clock } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
-import type { RunningCommand, RunningTask, TaskCommand, TaskExit, TaskUsage } from '../drivers/task-driver.js';
+import type { Readable } from 'node:stream';
+import type {
+  RunningCommand,
+  RunningTask,
+  TaskCommand,
+  TaskExit,
+  TaskProfileRequest,
+  TaskUsage,
+  TaskUsageOptions,
+} from '../drivers/task-driver.js';
 import type { TaskProcesses } from './task-processes.js';
 
 interface UnrecoveredTaskDeps {
@@ -59,6 +68,12 @@ export class UnrecoveredTask implements RunningTask {
     return running;
   }
 
+  async profile(request: TaskProfileRequest): Promise<Readable> {
+    const reply = await this.#requireRecovered().profile?.(request);
+    if (reply === undefined) throw new Error('the driver of the task takes no profiles');
+    return reply;
+  }
+
   async stop(options: StopOptions): Promise<void> {
     this.#stop = options;
     this.#delays = new Backoff(DELAYS);
@@ -66,8 +81,8 @@ export class UnrecoveredTask implements RunningTask {
     await (await this.#outcome.promise)?.stop(options);
   }
 
-  async usage(): Promise<TaskUsage> {
-    return this.#recovered?.usage() ?? NO_USAGE;
+  async usage(options?: TaskUsageOptions): Promise<TaskUsage> {
+    return this.#recovered?.usage(options) ?? NO_USAGE;
   }
 
   async detach(): Promise<void> {

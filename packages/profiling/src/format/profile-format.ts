@@ -38,18 +38,25 @@ export async function formatProfile(
   format: StackFormat,
   name: string,
 ): Promise<FormattedProfile> {
+  return { bytes: await encode(profile, format, name), ...describeFormat(format, name) };
+}
+
+/** The content type and file name of a profile in a format. */
+export function describeFormat(format: StackFormat, name: string): Omit<FormattedProfile, 'bytes'> {
+  if (format === 'collapsed') return { contentKind: 'text' };
+  if (format === 'html') return { contentKind: 'html' };
+  return { contentKind: 'binary', filename: format === 'pprof' ? name : `${name}.speedscope.json` };
+}
+
+async function encode(profile: StackProfile, format: StackFormat, name: string): Promise<Uint8Array> {
   switch (format) {
     case 'pprof':
-      return { bytes: await encodePprof(profile), contentKind: 'binary', filename: name };
+      return encodePprof(profile);
     case 'collapsed':
-      return { bytes: Buffer.from(collapsedStacks(profile)), contentKind: 'text' };
+      return Buffer.from(collapsedStacks(profile));
     case 'speedscope':
-      return {
-        bytes: Buffer.from(JSON.stringify(speedscopeFile(profile, name))),
-        contentKind: 'binary',
-        filename: `${name}.speedscope.json`,
-      };
+      return Buffer.from(JSON.stringify(speedscopeFile(profile, name)));
     case 'html':
-      return { bytes: Buffer.from(flameGraphPage(profile, name)), contentKind: 'html' };
+      return Buffer.from(flameGraphPage(profile, name));
   }
 }

@@ -7,7 +7,7 @@ export interface SampledHeap {
   readonly samples: readonly { readonly nodeId: number }[];
 }
 
-interface SampledHeapNode {
+export interface SampledHeapNode {
   readonly id: number;
   readonly callFrame: CallFrame;
   /** Bytes allocated directly in this function, extrapolated from the samples. */

@@ -3,3 +3,9 @@
  * @packageDocumentation
  */
 export { profileHeaders } from '../http/profile-headers.js';
+export { cpuProfile } from '../cpu/cpu-profile.js';
+export { describeFormat } from '../format/profile-format.js';
+export { heapSamples } from '../heap/heap-samples.js';
+export type { SampledHeapNode } from '../heap/heap-samples.js';
+export { SourceMap } from '../stack/source-map.js';
+export { StackTotals } from '../stack/stack-totals.js';

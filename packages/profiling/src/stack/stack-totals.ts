@@ -10,9 +10,14 @@ const OTHER: StackSample = { stack: [{ functionName: '(other)', file: '', line: 
 export class StackTotals {
   readonly #limit: number;
   readonly #totals = new Map<string, { readonly sample: StackSample; readonly values: number[] }>();
+  #framesLeft: number;
 
-  /** @param limit - maximum number of distinct stacks; further ones are added to `(other)` */
-  constructor(limit: number) {
+  /**
+   * @param limit - maximum number of distinct stacks; further ones are added to `(other)`
+   * @param maxFrames - the same for the frames of all stacks
+   */
+  constructor(limit: number, maxFrames = Number.POSITIVE_INFINITY) {
+    this.#framesLeft = maxFrames;
     this.#limit = limit;
   }
 
@@ -27,10 +32,11 @@ export class StackTotals {
 
   #ensureTotal(sample: StackSample): { readonly values: number[] } {
     const own = keyOf(sample);
-    const key = this.#totals.has(own) || this.#totals.size < this.#limit ? own : '';
+    const key = this.#totals.has(own) || (this.#totals.size < this.#limit && this.#framesLeft > 0) ? own : '';
     const known = this.#totals.get(key);
     if (known !== undefined) return known;
     const total = { sample: key === '' ? OTHER : sample, values: [] };
+    this.#framesLeft -= total.sample.stack.length;
     this.#totals.set(key, total);
     return total;
   }

@@ -156,6 +156,7 @@ function runningTask(): Contract {
       is.object({ memoryBytes: is.number, userMs: is.number, systemMs: is.number, pids: is.list(is.number) }),
     ),
     execute: is.optional(is.asyncMethod(command)),
+    profile: is.optional(is.asyncMethod()),
     detach: is.asyncMethod(),
   });
 }

@@ -1,4 +1,4 @@
-import type { AllocFile, ContainerReadings, TaskLoad } from '@steppe/client';
+import type { AllocFile, ContainerReadings, RuntimeReadings, TaskLoad } from '@steppe/client';
 import { computed, described, encoderOf, field, nested, optionalField } from '@steppe/domain/internal';
 import { ANYTHING, DECIMAL, FLAG, INTEGER, listOf, mapOf, orNull, TEXT, TIME, UNIX_TIME } from '@steppe/http/schema';
 
@@ -45,11 +45,22 @@ const USAGE = computed<Usage>('ResourceUsage')({
   MemoryStats: nested(MEMORY),
 });
 
+const DELAY = described(DECIMAL, 'Milliseconds, over about the last minute.');
+
+const RUNTIME = computed<RuntimeReadings>('RuntimeStats')({
+  EventLoopDelayMax: field(DELAY, ({ eventLoopDelayMaxMs }) => eventLoopDelayMaxMs),
+  EventLoopDelayP50: field(DELAY, ({ eventLoopDelayP50Ms }) => eventLoopDelayP50Ms),
+  EventLoopDelayP99: field(DELAY, ({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms),
+  HeapLimit: field(INTEGER, ({ heapLimitBytes }) => heapLimitBytes),
+  HeapUsed: field(INTEGER, ({ heapUsedBytes }) => heapUsedBytes),
+});
+
 const PIDS = described(mapOf<null>({ type: 'null' }), 'Process ids as keys.');
 
 const TASK_USAGE = computed<{ readonly atMs: number; readonly load: TaskLoad }>('TaskResourceUsage')({
   Pids: field(PIDS, ({ load }) => Object.fromEntries(load.pids.map((pid) => [`${pid}`, null]))),
   ResourceUsage: field(USAGE, ({ load }) => load),
+  RuntimeStats: optionalField(RUNTIME, ({ load }) => load.runtime),
   Timestamp: field(UNIX_TIME, ({ atMs }) => atMs * 1_000_000),
 });
 

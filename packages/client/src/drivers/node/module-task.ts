@@ -8,6 +8,8 @@ export interface ModuleTask {
   readonly heartbeatMs: number;
   /** The title of its process in process lists. */
   readonly title?: string;
+  /** The task's directory, as the task sees it. */
+  readonly root?: string;
 }
 
 /** The settings that the driver passes to the preload in the variable `STEPPE_NODE_TASK`. */

@@ -13,6 +13,10 @@ export const withLeastMemory = (start: TaskStart): TaskStart => ({
   resources: { ...start.resources, memoryMb: Math.max(start.resources.memoryMb, LEAST_MEMORY_MB) },
 });
 
+/** The limit of a task's cgroup. */
+export const memoryLimitMb = ({ memoryMb, memoryMaxMb }: TaskResources): number =>
+  memoryMaxMb < 0 ? Number.MAX_SAFE_INTEGER : Math.max(memoryMb, memoryMaxMb, LEAST_MEMORY_MB);
+
 /** How to run a module in a process. @param options - `isLimited`: whether a cgroup limits its memory */
 export function nodeCommand(
   task: ModuleTask,

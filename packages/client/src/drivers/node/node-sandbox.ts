@@ -32,7 +32,7 @@ export class NodeSandbox extends SandboxDriver {
       const options = { preload: pathInSandbox(preload), isLimited: true };
       return {
         command: posix.join(NODE_BIN_DIR, 'node'),
-        ...nodeCommand({ ...task, module }, withHeapOptions(withNodeInPath(start)), options),
+        ...nodeCommand({ ...task, module, root: '/' }, withHeapOptions(withNodeInPath(start)), options),
       };
     });
   }

@@ -1,7 +1,9 @@
 // Preload of a `node` driver task in a process.
 import { Socket } from 'node:net';
 import { isMainThread } from 'node:worker_threads';
+import { LONG_BEAT } from '../supervisor/watchdog.js';
 import { accompanyProgram, takeSettings } from './preload.js';
+import { serveProfiler } from './profiler/profiler-server.js';
 
 const HEARTBEAT_FD = 3;
 
@@ -13,7 +15,12 @@ if (settings !== undefined && isMainThread) {
   const pipe = new Socket({ fd: HEARTBEAT_FD, readable: false }).unref();
   // The task outlives its supervisor.
   pipe.on('error', () => undefined);
-  accompanyProgram(settings, () => {
-    if (pipe.writableLength === 0) pipe.write('.');
-  });
+  const beat = (mark = '.'): void => {
+    if (pipe.writableLength === 0) pipe.write(mark);
+  };
+  // Without a listener, Node.js opens an inspector port that has no authentication.
+  process.on('SIGUSR1', () => undefined);
+  // This comes first, so that its server does not count as one of the program.
+  serveProfiler(settings.root ?? '.', () => beat(LONG_BEAT));
+  accompanyProgram(settings, beat);
 }

@@ -106,6 +106,10 @@ class ThreadTask implements RunningTask {
     return { memoryBytes: 0, userMs: 0, systemMs: 0, pids: [] };
   }
 
+  async profile(): Promise<never> {
+    throw new Error('it runs in a thread of the agent. Set its isolation to "sandbox" or "process"');
+  }
+
   async detach(): Promise<void> {
     await this.#worker.terminate();
   }

@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { explainRefusedForks, pidsCgroup } from '../../cgroups/refused-forks.js';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
-import { overdueReason, Watchdog } from './watchdog.js';
+import { LONG_BEAT, overdueReason, Watchdog } from './watchdog.js';
 import { killGroup } from './process-group.js';
 import { RotatingFile } from './rotating-file.js';
 import type { RunRecord } from './supervised-command.js';
@@ -35,10 +35,11 @@ export async function watchRun(
     reason = overdueReason(heartbeatMs);
     killGroup(pid, 'SIGKILL');
   });
+  const beat = (marks: Buffer): void => watchdog.beat(marks.includes(LONG_BEAT, -1));
   const streams = [
     keep(output.stdout, record, 'stdout'),
     keep(output.stderr, record, 'stderr'),
-    ...(output.heartbeat === undefined ? [] : [read(output.heartbeat, () => watchdog.beat())]),
+    ...(output.heartbeat === undefined ? [] : [read(output.heartbeat, beat)]),
   ];
   const exit = await ended;
   watchdog.stop();

@@ -3,6 +3,10 @@ import type { Clock, Timer } from '@steppe/runtime';
 /** Time to read heartbeats that arrived while this process was blocked. */
 const GRACE_MS = 50;
 
+/** The heartbeat with which a task announces that its profiler may block the event loop. */
+export const LONG_BEAT = '~';
+const LONG_BEAT_MS = 30_000;
+
 export const overdueReason = (heartbeatMs: number): string =>
   `no heartbeat for ${heartbeatMs} ms: raise config.heartbeat if the program may block its event loop for longer`;
 
@@ -23,8 +27,9 @@ export class Watchdog {
     if (ms > 0) this.#wait(ms);
   }
 
-  beat(): void {
-    this.#lastMs = this.#clock.monotonic();
+  /** @param isLong - whether the next heartbeat gets extra time */
+  beat(isLong = false): void {
+    this.#lastMs = this.#clock.monotonic() + (isLong ? LONG_BEAT_MS : 0);
   }
 
   stop(): void {
@@ -36,7 +41,7 @@ export class Watchdog {
     const since = this.#lastMs;
     this.#timer = this.#clock.setTimer(ms, () => {
       const leftMs = this.#lastMs + this.#ms - this.#clock.monotonic();
-      if (leftMs > 0) this.#wait(leftMs);
+      if (leftMs > 0) this.#wait(Math.min(leftMs, this.#ms));
       else if (isLate && since === this.#lastMs) this.#stopped();
       else this.#wait(GRACE_MS, true);
     });
