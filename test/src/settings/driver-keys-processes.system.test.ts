@@ -84,6 +84,13 @@ test.concurrent.each([
   expect(output).toBe(`last ${isMain}`);
 });
 
+test.concurrent('node runs a process in work_dir, and refuses it for a thread', async () => {
+  const config = { module: 'local/a.mjs', work_dir: '/usr' };
+  const module = template('local/a.mjs', 'console.log(process.cwd());');
+  expect((await runBatchTask(node, 'node', config, module)).output).toBe('/usr');
+  expect((await runBatchTask(node, 'node', { ...config, isolation: 'thread' }, module)).events).toContain('work_dir');
+});
+
 test.concurrent('node ends a module that blocks for longer than its heartbeat', async () => {
   const source = 'export default () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); };';
   const { events } = await runBatchTask(

@@ -66,6 +66,7 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
       name: 'a task that names no mode is sandboxed where only that is allowed',
     },
   },
+  { keys: ['node.task.work_dir'], effect: processes('node runs a process in work_dir, and refuses it for a thread') },
   { keys: ['node.task.heartbeat'], effect: processes('node ends a module that blocks for longer than its heartbeat') },
   {
     keys: [

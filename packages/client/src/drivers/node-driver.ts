@@ -27,7 +27,7 @@ import { requireOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
 import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
-import { processAbilities } from './raw-exec-driver.js';
+import { processAbilities, workDir } from './raw-exec-driver.js';
 import { networkLauncher, prepareProcessNetwork } from './resolver-file.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
@@ -57,8 +57,8 @@ const WITHOUT_CGROUPS = 'Driver cannot limit tasks without cgroups';
 const SHORTEST_HEARTBEAT_MS = 100;
 
 /**
- * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `args`, `isolation` and
- * `heartbeat`, the longest time its event loop may be blocked.
+ * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `args`, `isolation`,
+ * `work_dir` and `heartbeat`, the longest time its event loop may be blocked.
  */
 export class NodeDriver extends ProcessDriver implements TaskDriver {
   readonly name = 'node';
@@ -122,12 +122,14 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     if (mode === 'thread') {
       if (network !== undefined) throw config.invalid('isolation', 'must be "process" in a group with its own network');
       if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with reserved cores');
+      if (workDir(config) !== '') throw config.invalid('isolation', 'must be "process" for a task with work_dir');
       const thread = await startThread(start, task, { clock: this.#clock, program: this.#programs().thread });
       return this.withCommands(thread, start);
     }
     const cgroup = limitsOf(this.#cgroups, withLeastMemory(start));
     const command = {
       command: process.execPath,
+      folder: workDir(config) || start.taskFolder,
       ...nodeCommand(task, start, { preload: this.#programs().task, isLimited: cgroup !== undefined }),
       network: await prepareProcessNetwork(start),
       cgroup,
@@ -189,7 +191,8 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       );
     }
     const network = await prepareProcessNetwork(task);
-    return { launcher: network === undefined ? [] : networkLauncher(network), env: task.env, folder: task.taskFolder };
+    const folder = workDir(new DriverConfig(this.name, task.config, SETTINGS)) || task.taskFolder;
+    return { launcher: network === undefined ? [] : networkLauncher(network), env: task.env, folder };
   }
 }
 

@@ -124,7 +124,8 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
   }
 }
 
-function workDir(config: DriverConfig): string {
+/** The setting `work_dir`; empty if it is not set. */
+export function workDir(config: DriverConfig): string {
   const directory = config.text('work_dir', '');
   if (directory === '' || isAbsolute(directory)) return directory;
   throw config.invalid('work_dir', 'must be an absolute path');

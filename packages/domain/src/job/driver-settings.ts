@@ -52,7 +52,12 @@ export const DRIVER_CONFIGS = {
     cgroup_v2_override: TEXT,
     cgroup_v1_override: MAP,
   }),
-  node: driver('module', { args: LIST, isolation: choice('process', 'thread', 'sandbox'), heartbeat: DURATION }),
+  node: driver('module', {
+    args: LIST,
+    isolation: choice('process', 'thread', 'sandbox'),
+    heartbeat: DURATION,
+    work_dir: TEXT,
+  }),
   docker: driver('image', {
     ...CONTAINER,
     ...all(TEXT, 'cgroupns cpuset_cpus isolation load mac_address pid_mode runtime userns_mode uts_mode'),
