@@ -709,6 +709,9 @@ importers:
       jiti:
         specifier: 2.7.0
         version: 2.7.0
+      ignore:
+        specifier: 7.0.5
+        version: 7.0.5
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7

@@ -28,6 +28,7 @@ export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
 export { jsonSyntaxProblem } from '../specification/json-syntax.js';
 export { decodeJob } from '../job/document/decode-job.js';
+export { blockIn, blocksIn, textIn, withEach } from '../job/document/job-document.js';
 export { readGivenFields } from '../job/document/read-job-document.js';
 export { jobSizeProblem } from '../job/document/job-size.js';
 export { jobContextProblems } from '../job/checks/job-context.js';

@@ -31,7 +31,7 @@ export const blockIn = (block: DocumentBlock, name: string): DocumentBlock | und
 };
 
 /** The blocks in a field that may have several. */
-const blocksIn = (block: DocumentBlock, name: string): readonly DocumentBlock[] => {
+export const blocksIn = (block: DocumentBlock, name: string): readonly DocumentBlock[] => {
   const value = block[name];
   return Array.isArray(value) ? value.filter((item) => isBlock(item)) : [];
 };
