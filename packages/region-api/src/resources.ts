@@ -23,6 +23,7 @@ import { serversModule } from './servers/module.js';
 import { servicesModule } from './services/module.js';
 import { snapshotsModule } from './snapshots/module.js';
 import { unimplementedModule } from './unimplemented/module.js';
+import { uploadsModule } from './uploads/module.js';
 import { usageModule } from './usage/module.js';
 import { variablesModule } from './variables/module.js';
 import { volumesModule } from './volumes/module.js';
@@ -55,6 +56,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   servicesModule,
   snapshotsModule,
   unimplementedModule,
+  uploadsModule,
   usageModule,
   variablesModule,
   volumesModule,

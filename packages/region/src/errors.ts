@@ -9,6 +9,7 @@ import { JOB_ERROR_TEXTS } from './jobs/errors.js';
 import { NODE_ERROR_TEXTS } from './nodes/errors.js';
 import { SEARCH_ERROR_TEXTS } from './search/errors.js';
 import { UNREADABLE_ROW_ERROR_TEXTS } from './unreadable/errors.js';
+import { UPLOAD_ERROR_TEXTS } from './uploads/errors.js';
 import { VARIABLE_ERROR_TEXTS } from './variables/errors.js';
 import { VOLUME_ERROR_TEXTS } from './volumes/errors.js';
 import { WORKLOAD_ERROR_TEXTS } from './workload/errors.js';
@@ -27,6 +28,7 @@ export const REGION_ERRORS = {
   ...NODE_ERROR_TEXTS,
   ...SEARCH_ERROR_TEXTS,
   ...UNREADABLE_ROW_ERROR_TEXTS,
+  ...UPLOAD_ERROR_TEXTS,
   ...VARIABLE_ERROR_TEXTS,
   ...VOLUME_ERROR_TEXTS,
   ...WORKLOAD_ERROR_TEXTS,

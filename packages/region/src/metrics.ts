@@ -43,3 +43,8 @@ export const ADMISSION_METRICS = {
 export const BACKUP_METRICS = {
   age: 'nomad.backup.age_seconds',
 } as const;
+
+export const UPLOAD_METRICS = {
+  bytes: 'nomad.uploads.bytes',
+  missing: 'nomad.uploads.missing',
+} as const;

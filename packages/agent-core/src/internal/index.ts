@@ -52,3 +52,4 @@ export { RpcVolumeLink } from '../client/rpc-volume-link.js';
 export { UsageReporter } from '../client/usage-reporter.js';
 export { encodeUsageHistory, USAGE_HISTORY } from '../routes/schemas/usage-history.js';
 export { NodeReportUsage } from '../rpc/usage-methods.js';
+export { UploadRead } from '../rpc/upload-methods.js';

@@ -51,9 +51,9 @@ export function assertSame({ type, value }: Checksum, actual: string, fileName: 
   throw new Error(`Checksums did not match for ${fileName}.\nExpected: ${value}\nGot: ${actual}\nType: ${type}`);
 }
 
-/** Whether a regular file has this checksum. */
-export async function hasChecksum(content: Readable, { type, value }: Checksum): Promise<boolean> {
+/** @returns the sum in hexadecimal */
+export async function computeChecksum(content: Readable, type: Checksum['type']): Promise<string> {
   const sum = createHash(type);
   await pipeline(content, sum);
-  return sum.digest('hex') === value;
+  return sum.digest('hex');
 }

@@ -9,6 +9,8 @@ export interface DownloadLimits {
   readonly s3TimeoutMs: number;
   /** How many files an archive may contain; 0: any number. */
   readonly unpackedFiles: number;
+  /** The same for uploads; default: `unpackedFiles`. */
+  readonly unpackedUploadFiles?: number | undefined;
   /** Size of all unpacked files; 0: any size. */
   readonly unpackedBytes: number;
 }
@@ -16,6 +18,8 @@ export interface DownloadLimits {
 /** Request that the program `artifact-download` reads from its standard input. */
 export interface DownloadRequest {
   readonly source: string;
+  /** For the source of an upload: its verified content, a file in the temporary directory. */
+  readonly uploadFile?: string | undefined;
   /** Added to the query of the source. */
   readonly options: Readonly<Record<string, string>>;
   readonly headers: Readonly<Record<string, string>>;

@@ -28,6 +28,7 @@ export function downloadSettings({ client }: Pick<AgentConfig, 'client'>): Downl
       gitTimeoutMs: artifact.gitTimeoutMs,
       s3TimeoutMs: artifact.s3TimeoutMs,
       unpackedFiles: artifact.decompressionFileCountLimit,
+      unpackedUploadFiles: artifact.uploadFileCountLimit,
       unpackedBytes: artifact.decompressionSizeLimitBytes,
     },
     allowsOutsideLinks: artifact.disableArtifactInspection,

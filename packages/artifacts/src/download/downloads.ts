@@ -1,6 +1,9 @@
 import { findUser, type TaskHookContext } from '@steppe/client';
 import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
+import type { Allocation } from '@steppe/domain';
+import { uploadDigestOf } from '@steppe/domain/internal';
 import { taskProcessTitle } from '@steppe/runtime/internal';
+import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { DownloadSettings } from './download-settings.js';
 import { findDestination } from './find-destination.js';
@@ -12,7 +15,19 @@ import { DownloadSlots, type DownloadOwner } from './download-slots.js';
 /** Characters in the options and headers of an artifact, with their references replaced. */
 const MAX_OPTIONS = 1_024 * 1_024;
 
+type AllocationVersion = Pick<Allocation, 'id' | 'allocModifyIndex'>;
+
+/** Writes the verified content of an allocation's upload to a file. */
+export type UploadFetcher = (request: {
+  readonly digest: string;
+  readonly allocation: AllocationVersion;
+  readonly path: string;
+  readonly signal: AbortSignal;
+}) => Promise<void>;
+
 interface DownloadsDeps {
+  /** Without it, the sources of uploads fail. */
+  readonly fetchUpload?: UploadFetcher | undefined;
   readonly program: Pick<DownloadProgram, 'run'>;
   readonly settings: Pick<DownloadSettings, 'limits' | 'allowsOutsideLinks'>;
 }
@@ -21,9 +36,12 @@ interface DownloadsDeps {
 export class Downloads {
   readonly #program: Pick<DownloadProgram, 'run'>;
   readonly #settings: DownloadsDeps['settings'];
+  readonly #fetchUpload: UploadFetcher | undefined;
   readonly #slots = new DownloadSlots();
+  #uploads = 0;
 
-  constructor({ program, settings }: DownloadsDeps) {
+  constructor({ program, settings, fetchUpload }: DownloadsDeps) {
+    this.#fetchUpload = fetchUpload;
     this.#program = program;
     this.#settings = settings;
   }
@@ -31,13 +49,25 @@ export class Downloads {
   /**
    * Rejects with the reason if the download fails, or when the signal is aborted.
    * @param job - the job whose share of the node's downloads is used; by default, each allocation counts as a job
+   * @param allocation - the allocation of the task, which uploads need
    */
-  async run(artifact: Artifact, task: TaskHookContext, signal: AbortSignal, job?: DownloadOwner['job']): Promise<void> {
+  async run(
+    artifact: Artifact,
+    task: TaskHookContext,
+    signal: AbortSignal,
+    job?: DownloadOwner['job'],
+    allocation?: AllocationVersion,
+  ): Promise<void> {
     const owner = { job, allocation: task.folders().shared, task: task.name };
-    await this.#slots.run(owner, () => this.#download(artifact, task, signal), signal);
+    await this.#slots.run(owner, () => this.#download(artifact, task, signal, allocation), signal);
   }
 
-  async #download(artifact: Artifact, task: TaskHookContext, signal: AbortSignal): Promise<void> {
+  async #download(
+    artifact: Artifact,
+    task: TaskHookContext,
+    signal: AbortSignal,
+    allocation: AllocationVersion | undefined,
+  ): Promise<void> {
     const { root } = task.folders();
     const temporaryDirectory = join(recordsDirectory(root), 'downloads');
     Directory.open(temporaryDirectory, { createWithMode: 0o700 }).close();
@@ -62,12 +92,18 @@ export class Downloads {
       limits: this.#settings.limits,
     };
     const title = taskProcessTitle('download', { taskName: task.name, allocId: basename(dirname(root)) });
-    await this.#program.run(request, {
-      folder: temporaryDirectory,
-      allocations: dirname(dirname(root)),
-      title,
-      signal,
-    });
+    const context = { folder: temporaryDirectory, allocations: dirname(dirname(root)), title, signal };
+    const digest = uploadDigestOf(request.source);
+    if (digest === undefined || allocation === undefined || this.#fetchUpload === undefined)
+      return this.#program.run(request, context);
+    this.#uploads += 1;
+    const uploadFile = join(temporaryDirectory, `upload-${this.#uploads}`);
+    try {
+      await this.#fetchUpload({ digest, allocation, path: uploadFile, signal });
+      await this.#program.run({ ...request, uploadFile }, context);
+    } finally {
+      await rm(uploadFile, { force: true });
+    }
   }
 }
 

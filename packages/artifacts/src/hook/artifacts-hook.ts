@@ -83,7 +83,8 @@ class AllocationArtifacts implements AttachedHook {
 
   async #download(artifact: Artifact, task: TaskHookContext, { signal }: TaskStartContext): Promise<void> {
     try {
-      await this.#downloads.run(artifact, task, signal, this.#allocation.current().job);
+      const { job, allocation } = this.#allocation.current();
+      await this.#downloads.run(artifact, task, signal, job, allocation);
     } catch (error) {
       const problem = withoutSecrets(errorMessage(error));
       // The error itself may contain secrets.

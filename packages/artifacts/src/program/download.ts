@@ -10,7 +10,7 @@ import { cloneRepository } from '../git/clone-repository.js';
 import { parseSource, type ArtifactSource } from '../source/artifact-source.js';
 import { CREDENTIALS_HINT, CredentialHosts } from '../source/credential-hosts.js';
 import { refuseFileOptions } from '../source/source-options.js';
-import { fetchFile, type WorkDirs } from './fetch-file.js';
+import { fetchFile, unpackUpload, type WorkDirs } from './fetch-file.js';
 import { fetchObjects } from './fetch-objects.js';
 
 /**
@@ -51,6 +51,7 @@ async function stage(
   mkdirSync(files);
   let { directory } = source;
   if (source.kind === 'git') directory = await fetchRepository(source, request, directories);
+  else if (source.kind === 'upload') await unpackUpload(source, request, directories);
   else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, directories))) return undefined;
   if (source.kind !== 'git' || !request.allowsOutsideLinks) refuseOutsideLinks(files);
   const wanted = selectPart(files, directory);

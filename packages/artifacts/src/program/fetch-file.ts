@@ -1,9 +1,9 @@
 import { openRegular, using } from '@steppe/client/files';
-import { renameSync } from 'node:fs';
+import { createReadStream, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { archiveKind, unpackedName, type ArchiveKind } from '../archive/archive-kind.js';
 import { unpackArchive, unpackFile } from '../archive/unpack.js';
-import { assertSame, findChecksum, hasChecksum, parseChecksum, type Checksum } from '../checksum/checksum.js';
+import { assertSame, computeChecksum, findChecksum, parseChecksum, type Checksum } from '../checksum/checksum.js';
 import type { DownloadLimits, DownloadRequest } from '../download/download-request.js';
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
@@ -12,6 +12,7 @@ import { findCredentials, readNetrc } from '../http/netrc.js';
 import { signRequest } from '../s3/sign-request.js';
 import { fileNameOf, type ArtifactSource } from '../source/artifact-source.js';
 import { CredentialHosts } from '../source/credential-hosts.js';
+import { notSupported } from '../source/full-address.js';
 import { decodeDownload } from './decode-download.js';
 
 const MAX_LIST_BYTES = 10 * 1024 * 1024;
@@ -53,6 +54,25 @@ export async function fetchFile(
   return true;
 }
 
+/** Like {@link fetchFile}, for a file that the agent has fetched from its servers. */
+export async function unpackUpload(
+  source: ArtifactSource,
+  request: DownloadRequest,
+  { files }: WorkDirs,
+): Promise<void> {
+  const { uploadFile: packed, limits } = request;
+  if (packed === undefined) throw notSupported('upload');
+  const name = fileNameOf(source);
+  const checksum = await findWantedChecksum(source, name, request);
+  if (checksum !== undefined)
+    assertSame(checksum, await computeChecksum(createReadStream(packed), checksum.type), name);
+  const unpackedFiles = limits.unpackedUploadFiles ?? limits.unpackedFiles;
+  await unpack({ packed, name, kind: archiveKind(name, source.options['archive']) }, files, {
+    ...limits,
+    unpackedFiles,
+  });
+}
+
 /** The job's headers and keys are meant for the server of the artifact, and no other gets them. */
 async function createHttpRequest(url: URL, source: ArtifactSource, request: DownloadRequest): Promise<HttpRequest> {
   const { headers, insecure } = request;
@@ -92,7 +112,8 @@ async function isPresent(
     return await using(file, async () => {
       const { size } = file.stats;
       if (size === 0 || size > limits.httpMaxBytes) return false;
-      return hasChecksum((await openRegular(file)).createReadStream({ end: size - 1 }), checksum);
+      const content = (await openRegular(file)).createReadStream({ end: size - 1 });
+      return (await computeChecksum(content, checksum.type)) === checksum.value;
     });
   } catch {
     // Placing the download replaces the entry, or reports why it cannot.

@@ -1,4 +1,4 @@
-export type SourceKind = 'http' | 'git' | 's3';
+export type SourceKind = 'http' | 'git' | 's3' | 'upload';
 
 interface FullAddress {
   readonly kind: SourceKind;
@@ -11,6 +11,7 @@ const SCHEMES: Readonly<Record<SourceKind, readonly string[]>> = {
   http: ['http', 'https'],
   git: ['http', 'https', 'ssh', 'git'],
   s3: ['http', 'https'],
+  upload: ['sha256'],
 };
 
 /**
@@ -27,7 +28,7 @@ export function fullAddress(source: string): FullAddress {
 }
 
 function kindOf(prefix: string): SourceKind {
-  if (prefix === 'git' || prefix === 's3') return prefix;
+  if (prefix === 'git' || prefix === 's3' || prefix === 'upload') return prefix;
   if (prefix === 'http' || prefix === 'https') return 'http';
   throw notSupported(prefix);
 }

@@ -7,6 +7,7 @@ type Options = Readonly<Record<string, string>>;
 const COMMON_OPTIONS = ['checksum', 'archive', 'filename'];
 const OPTIONS: Readonly<Record<SourceKind, readonly string[]>> = {
   http: [],
+  upload: [],
   git: ['ref', 'depth', 'sshkey'],
   s3: ['version', 'region', 'aws_access_key_id', 'aws_access_key_secret', 'aws_access_token', 'aws_profile'],
 };
@@ -14,6 +15,7 @@ const OPTIONS: Readonly<Record<SourceKind, readonly string[]>> = {
 const PASSED_ON: Readonly<Record<SourceKind, (name: string) => boolean>> = {
   http: () => true,
   git: () => false,
+  upload: () => false,
   s3: (name) => /^(?:versionId|AWSAccessKeyId|Expires|Signature|x-id|response-.*|[Xx]-[Aa]mz-.*)$/.test(name),
 };
 

@@ -1,70 +1,99 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import { verifySnapshot, type VerifiedSnapshot } from '@steppe/region/internal';
-import { decodeRegionKeys, type Backup } from '@steppe/setup/internal';
-import { Secret } from '@steppe/values';
+import { ChunkReader, verifyDigest } from '@steppe/runtime/internal';
+import type { BackedUpUpload } from '@steppe/setup/internal';
 import { Decrypter, Encrypter } from 'age-encryption';
-import { readFile } from 'node:fs/promises';
-import { Readable } from 'node:stream';
+import { createReadStream } from 'node:fs';
 import * as v from 'valibot';
 import { fileProblem } from '../shared/named-file.js';
 
-const FORMAT = 1;
-const HEADER = v.object({ SteppeBackup: v.number(), Keys: v.unknown() });
+const SIZE = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const HEADER = v.object({ SteppeBackup: v.number(), Keys: v.unknown(), SnapshotSize: v.optional(SIZE) });
+const UPLOAD_HEADER = v.object({ Namespace: v.string(), Digest: v.string(), Size: SIZE });
 const AGE_MAGIC = 'age-encryption.org/v1\n';
 
-export interface VerifiedBackup extends Backup, Pick<VerifiedSnapshot, 'counts' | 'unreadableVariables'> {}
+export interface BackupFile {
+  /** The reply of `/v1/operator/backup/keys`. */
+  readonly keys: unknown;
+  readonly snapshot: Buffer;
+  /** The content of each must be read before the next. */
+  readonly uploads?: AsyncIterable<BackedUpUpload> | undefined;
+}
 
 /**
- * A backup is an age file. Its plaintext is a line of JSON, followed by a snapshot: unlike tar, that needs no size in
- * advance, so the snapshot is encrypted as it arrives.
- * @param keys - the reply of `/v1/operator/backup/keys`
+ * A backup is an age file. Its plaintext is a line of JSON, followed by a snapshot. Format 2 appends uploads, each after a
+ * line of its own. Without uploads, format 1 is written, which older versions read.
  */
 export async function* encryptBackup(
-  keys: object,
-  snapshot: AsyncIterable<Uint8Array>,
+  { keys, snapshot, uploads }: BackupFile,
   passphrase: string,
 ): AsyncGenerator<Uint8Array> {
   const encrypter = new Encrypter();
   encrypter.setPassphrase(passphrase);
+  const line = (value: object): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
   async function* plaintext(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from(`${JSON.stringify({ SteppeBackup: FORMAT, Keys: keys })}\n`);
-    yield* snapshot;
+    yield line({ SteppeBackup: 1, Keys: keys, ...(uploads && { SteppeBackup: 2, SnapshotSize: snapshot.length }) });
+    yield snapshot;
+    for await (const { namespace, digest, size, content } of uploads ?? []) {
+      yield line({ Namespace: namespace, Digest: digest, Size: size });
+      yield* content;
+    }
   }
   yield* await encrypter.encrypt(ReadableStream.from(plaintext()));
 }
 
-/** Reads a backup into memory, and checks all that a restore depends on. @throws an `Error` that says what is wrong with it */
-export async function readBackup(file: string, passphrase: string, nowMs: number): Promise<VerifiedBackup> {
-  const plaintext = await decryptFile(file, passphrase);
-  const end = plaintext.indexOf('\n');
-  const header = decodeJson(HEADER, plaintext.toString('utf8', 0, end), { subject: 'its header' });
-  if (header.SteppeBackup !== FORMAT) throw new Error('it needs a newer version of Steppe');
-  const keys = decodeRegionKeys(header.Keys, nowMs);
-  const snapshot = plaintext.subarray(end + 1);
-  const secret = keys.StateSecret === '' ? undefined : new Secret(keys.StateSecret);
-  const { summary, managementToken, ...content } = await verifySnapshot(Readable.from(snapshot), secret);
-  if (managementToken === undefined)
-    throw new Error(
-      'all of its management tokens expire; `steppe acl token create -type=management` creates one that does not',
-    );
-  const { sha256: id, createdMs = 0 } = summary;
-  return { ...content, id, createdMs, keys, snapshot, token: managementToken.reveal() };
+/** Holds the snapshot in memory, and streams the uploads while `use` runs. @throws an `Error` that says what is wrong with the file */
+export async function withBackupFile<T>(
+  file: string,
+  passphrase: string,
+  use: (backup: BackupFile) => Promise<T>,
+): Promise<T> {
+  const plaintext = decryptFile(file, passphrase);
+  try {
+    const reader = new ChunkReader(plaintext, incomplete);
+    const header = decodeJson(HEADER, (await reader.readLine()) ?? '', { subject: 'its header' });
+    if (header.SteppeBackup !== 1 && header.SteppeBackup !== 2) throw new Error('it needs a newer version of Steppe');
+    const snapshot = await reader.readAtMost(header.SnapshotSize ?? Infinity);
+    return await use({ keys: header.Keys, snapshot, uploads: readUploads(reader) });
+  } finally {
+    await plaintext.return(undefined);
+  }
 }
 
-async function decryptFile(file: string, passphrase: string): Promise<Buffer> {
-  const encrypted = await readFile(file).catch((error: unknown) => {
-    throw new Error(fileProblem(file, error), { cause: error });
-  });
-  if (encrypted.toString('latin1', 0, AGE_MAGIC.length) !== AGE_MAGIC)
-    throw new Error('it is not from `steppe backup`');
+async function* readUploads(reader: ChunkReader): AsyncGenerator<BackedUpUpload> {
+  for (let line = await reader.readLine(); line !== undefined; line = await reader.readLine()) {
+    const header = decodeJson(UPLOAD_HEADER, line, { subject: 'the header of an upload' });
+    const upload = { namespace: header.Namespace, digest: header.Digest, size: header.Size };
+    const corrupt = (reason: string): Error => new Error(`its upload ${upload.digest} is corrupt: ${reason}`);
+    yield { ...upload, content: verifyDigest(reader.stream(upload.size), upload, corrupt) };
+  }
+}
+
+async function* decryptFile(file: string, passphrase: string): AsyncGenerator<Buffer> {
+  const input = createReadStream(file);
+  try {
+    const reader = new ChunkReader(input[Symbol.asyncIterator](), incomplete);
+    const magic = await reader.readAtMost(AGE_MAGIC.length).catch((error: unknown) => {
+      throw new Error(fileProblem(file, error), { cause: error });
+    });
+    if (magic.toString('latin1') !== AGE_MAGIC) throw new Error('it is not from `steppe backup`');
+    reader.unread(magic);
+    yield* decrypt(reader.streamRest(), passphrase);
+  } finally {
+    input.destroy();
+  }
+}
+
+async function* decrypt(encrypted: AsyncIterable<Uint8Array>, passphrase: string): AsyncGenerator<Buffer> {
   const decrypter = new Decrypter();
   decrypter.addPassphrase(passphrase);
   try {
-    const { buffer, byteOffset, byteLength } = await decrypter.decrypt(encrypted);
-    return Buffer.from(buffer, byteOffset, byteLength);
+    for await (const { buffer, byteOffset, byteLength } of await decrypter.decrypt(ReadableStream.from(encrypted)))
+      yield Buffer.from(buffer, byteOffset, byteLength);
   } catch (error) {
     // The library's errors have no codes.
-    const isLocked = String(error).includes('no identity matched');
-    throw new Error(isLocked ? 'the passphrase is wrong' : 'it is damaged or incomplete', { cause: error });
+    if (!String(error).includes('no identity matched')) throw incomplete(error);
+    throw new Error('the passphrase is wrong', { cause: error });
   }
 }
+
+const incomplete = (cause?: unknown): Error => new Error('it is damaged or incomplete', { cause });

@@ -1,9 +1,10 @@
-import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { encodeTimestamp } from '@steppe/domain';
-import { SystemClock } from '@steppe/runtime';
+import type { Upload } from '@steppe/region/internal';
 import { renameDurably, replaceFile } from '@steppe/runtime/internal';
-import { INIT_FLAGS } from '@steppe/setup/internal';
+import { INIT_FLAGS, type BackedUpUpload, type Backup } from '@steppe/setup/internal';
 import { rm } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { formatTime } from '../format/time.js';
 import { fileArgument } from '../operator/snapshot-file.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -11,8 +12,9 @@ import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand } from '
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireNewFile } from '../shared/new-file.js';
 import { sendSteppeOnly } from '../shared/steppe-only.js';
-import { encryptBackup, readBackup, type VerifiedBackup } from './backup-file.js';
+import { encryptBackup, withBackupFile } from './backup-file.js';
 import { readPassphrase } from './passphrase.js';
+import { readBackup, verifyState, verifyUploads, type BackupSummary } from './verify-backup.js';
 
 export const backup = defineCommand({
   flags: {
@@ -24,16 +26,18 @@ export const backup = defineCommand({
       value: 'file',
       usage: 'like -verify, and write its snapshot to this file, unencrypted',
     },
+    'restore-uploads': { kind: 'bool', usage: 'like -verify, and send its uploads to the region' },
   },
   takes: '<file>',
-  help: 'Writes the state, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it.',
+  help: 'Writes the state, uploads, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it.',
   run: async ({ flags, args, io }) => {
     const file = fileArgument(args);
     const { 'passphrase-file': passphraseFile, 'extract-snapshot': target } = flags;
-    if (flags.verify === true || target !== undefined) {
+    if (flags.verify === true || flags['restore-uploads'] === true || target !== undefined) {
       if (target !== undefined) await requireNewFile(target);
       const found = await openBackup(file, passphraseFile, io);
       printSummary(`Verified ${file}.`, found, io);
+      if (flags['restore-uploads'] === true) await restoreUploads(found, createCommandClient({ flags, io }), io);
       if (target === undefined) return 0;
       await replaceFile(target, found.snapshot);
       io.writeOut(`Wrote its snapshot to ${target}, which is not encrypted.\n`);
@@ -41,7 +45,10 @@ export const backup = defineCommand({
     }
     await requireNewFile(file);
     const passphrase = await readPassphrase(passphraseFile, io, 'encrypt');
-    const source = { client: createCommandClient({ flags, io }), region: connectionOf({ flags, io }).region };
+    const source = {
+      connect: (): ApiClient => createCommandClient({ flags, io }),
+      region: connectionOf({ flags, io }).region,
+    };
     const made = await withErrorPrefix('No backup was written: ', () => writeBackup(file, passphrase, source));
     printSummary(`Wrote and verified ${file}. Keep it and its passphrase outside the cluster.`, made, io);
     // The server may have closed the first connection while the verification kept this process busy.
@@ -53,25 +60,35 @@ export const backup = defineCommand({
 });
 
 /** Decrypts and verifies an existing backup. */
-export async function openBackup(file: string, passphraseFile: string | undefined, io: CliIo): Promise<VerifiedBackup> {
+export async function openBackup(
+  file: string,
+  passphraseFile: string | undefined,
+  io: CliIo,
+): Promise<BackupSummary & Backup> {
   const passphrase = await readPassphrase(passphraseFile, io, 'decrypt');
-  return withErrorPrefix(`${file} cannot be restored: `, () => readBackup(file, passphrase, new SystemClock().now()));
+  return withErrorPrefix(`${file} cannot be restored: `, () => readBackup(file, passphrase));
 }
 
 /** The file gets its name only when it has been read back. */
 async function writeBackup(
   file: string,
   passphrase: string,
-  { client, region }: { readonly client: ApiClient; readonly region: string },
-): Promise<VerifiedBackup> {
+  { connect, region }: { readonly connect: () => ApiClient; readonly region: string },
+): Promise<BackupSummary> {
+  const client = connect();
   const keys = await sendSteppeOnly('backups', () => client.post('/v1/operator/backup/keys'));
   if (region !== '' && region !== keys.Region)
     throw new Error(`this server has the keys of the region ${keys.Region}; pass a server of ${region} as -address`);
-  const { body } = await client.download('/v1/operator/snapshot');
+  const snapshot = await buffer((await client.download('/v1/operator/snapshot')).body);
+  const state = await verifyState({ keys, snapshot });
+  const uploads = state.uploads.length === 0 ? undefined : downloadUploads(state.uploads, connect());
   const unverified = `${file}.unverified`;
   try {
-    await replaceFile(unverified, encryptBackup(keys, body, passphrase));
-    const made = await readBackup(unverified, passphrase, new SystemClock().now());
+    await replaceFile(unverified, encryptBackup({ keys, snapshot, uploads }, passphrase));
+    const made = await withBackupFile(unverified, passphrase, (written) => {
+      if (!written.snapshot.equals(snapshot)) throw new Error('the file differs from what was written');
+      return verifyUploads(written, state);
+    });
     await renameDurably(unverified, file);
     return made;
   } finally {
@@ -79,9 +96,30 @@ async function writeBackup(
   }
 }
 
+/** Leaves out those that the region has lost, which must not keep the rest from being backed up. */
+async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): AsyncGenerator<BackedUpUpload> {
+  for (const upload of uploads) {
+    try {
+      const { body } = await client.download(`/v1/upload/${upload.digest}`, { namespace: upload.namespace });
+      yield { ...upload, content: body };
+    } catch (error) {
+      const isLost =
+        error instanceof UnexpectedResponse && ['UPLOAD_NOT_FOUND', 'UPLOAD_UNAVAILABLE'].includes(error.code);
+      if (!isLost) throw error;
+    }
+  }
+}
+
+async function restoreUploads(backup: Backup, client: ApiClient, io: CliIo): Promise<void> {
+  await backup.forEachUpload(async ({ namespace, digest, size, content }) => {
+    await client.upload(`/v1/upload/${digest}`, { namespace, size }, content);
+    io.writeOut(`Restored the upload ${digest} of the namespace ${namespace}.\n`);
+  });
+}
+
 function printSummary(
   title: string,
-  { keys, createdMs, counts, unreadableVariables }: VerifiedBackup,
+  { keys, createdMs, counts, unreadableVariables, uploads, missingUploads }: BackupSummary,
   io: CliIo,
 ): void {
   io.writeOut(`${title}
@@ -90,7 +128,10 @@ Created   = ${formatTime(encodeTimestamp(createdMs))}
 Jobs      = ${counts.jobs}
 Nodes     = ${counts.nodes}
 Variables = ${counts.variables - unreadableVariables.length} of ${counts.variables} decrypted
+Uploads   = ${uploads.length - missingUploads.length} of ${uploads.length}
 The data in volumes is not included: back it up with your own tools.
 `);
   for (const key of unreadableVariables) io.writeError(`Warning: the variable ${key} cannot be decrypted\n`);
+  for (const { namespace, digest } of missingUploads)
+    io.writeError(`Warning: no server had the upload ${digest} of the namespace ${namespace}\n`);
 }

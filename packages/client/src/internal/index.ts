@@ -22,3 +22,4 @@ export { TaskNameServer } from '../di/task-name-server.js';
 export { DnsGateway } from '../networks/dns-gateway.js';
 export { DEFAULT_PIDS_LIMIT } from '../cgroups/pids-limits.js';
 export { findContainerPidsCgroup, watchRefusedForks } from '../cgroups/refused-forks.js';
+export { UploadLink } from '../di/upload-link.js';

@@ -19,3 +19,4 @@ export { completeVault } from '../flags/integration-variables.js';
 export { vaultTlsWarnings } from '../validate/unused-tls.js';
 export { otlpSettings } from '../schema/otlp-settings.js';
 export type { OtlpSettings } from '../schema/otlp-settings.js';
+export { DEFAULT_UPLOAD_LIMITS } from '../schema/agent-schema.js';

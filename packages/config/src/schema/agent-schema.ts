@@ -49,6 +49,14 @@ const serverJoin = {
   retry_interval: duration('30s'),
 };
 
+/** Steppe only: limits of the files that jobs carry, for one upload and for the region. */
+const uploads = { max_size: size('2GiB'), max_total_size: size('20GiB') };
+/** For configurations that are built in code, which may lack the block. */
+export const DEFAULT_UPLOAD_LIMITS = {
+  maxSizeBytes: uploads.max_size.default,
+  maxTotalSizeBytes: uploads.max_total_size.default,
+} as const;
+
 /** Steppe only: storage of the region's state. */
 const state = {
   /** Default: `memory` without a data directory, `etcd` for several servers, otherwise `lmdb`. */
@@ -174,6 +182,7 @@ const server = {
   /** Steppe only: allows members that are not servers to join the gossip pool. */
   open_gossip_pool: bool({ wire: false }),
   state: block(state, { wire: false }),
+  uploads: block(uploads, { wire: false }),
   /** Steppe only: timers of the gossip pool. */
   gossip_profile: string('server', { oneOf: ['server', 'lan', 'wan', 'local'], wire: false }),
   /**
@@ -500,10 +509,11 @@ type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>
 /** The complete configuration of an agent with every default filled in. */
 export type AgentConfig = Omit<
   Settings,
-  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'client' | 'telemetry'
+  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'client' | 'server' | 'telemetry'
 > & {
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
   readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
+  readonly server: WithOptional<Settings['server'], 'uploads'>;
   readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
   readonly serviceDiscovery?: Settings['serviceDiscovery'];
   readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit'>;

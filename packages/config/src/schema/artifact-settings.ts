@@ -20,9 +20,12 @@ export const ARTIFACT_SETTINGS = {
   set_environment_variables: string(),
   /** Steppe only: the hosts that get those credentials of the agent that name no host themselves. */
   credential_hosts: strings('replace', { default: ['*'], emptyCounts: true }),
+  /** Steppe only: replaces `decompression_file_count_limit` for uploads, which often hold `node_modules`. */
+  upload_file_count_limit: int(500_000, { zeroCounts: true }),
 };
 
-export type ArtifactSettings = Omit<ConfigOf<typeof ARTIFACT_SETTINGS>, 'credentialHosts'> & {
+export type ArtifactSettings = Omit<ConfigOf<typeof ARTIFACT_SETTINGS>, 'credentialHosts' | 'uploadFileCountLimit'> & {
+  readonly uploadFileCountLimit?: number;
   readonly credentialHosts?: readonly string[];
 };
 

@@ -2,6 +2,7 @@ import { goQuote } from '@steppe/values';
 import type { Job } from './job.js';
 import type { Task } from './task.js';
 import type { TaskGroup } from './task-group.js';
+import { isLocalSource, UPLOAD_PREFIX } from './uploads.js';
 
 /** Built-in drivers whose tasks always have the hostname of the node. */
 const WITHOUT_HOSTNAME: ReadonlySet<string> = new Set(['raw_exec', 'exec', 'node']);
@@ -13,6 +14,7 @@ export const failingUses = ({ taskGroups }: Job): readonly string[] =>
     ...hostnameWarnings(group),
     ...lifecycleWarnings(group),
     ...group.tasks.flatMap(artifactWarnings),
+    ...group.tasks.flatMap(uploadWarnings),
   ]);
 
 function hostnameWarnings({ name, networks: [network], tasks }: TaskGroup): readonly string[] {
@@ -37,4 +39,15 @@ function artifactWarnings({ name, artifacts }: Task): readonly string[] {
   return [...prefixes].map(
     (prefix) => `task ${goQuote(name)} has an artifact from ${goQuote(prefix)}, which is not supported; it will fail`,
   );
+}
+
+function uploadWarnings({ name, artifacts }: Task): readonly string[] {
+  return artifacts.flatMap(({ source, headers, insecure }) => {
+    if (isLocalSource(source))
+      return `task ${goQuote(name)} has the local artifact ${goQuote(source)}; it will fail unless \`steppe job run\` uploads it`;
+    const hasHttpSettings = insecure || Object.keys(headers).length > 0;
+    return source.startsWith(UPLOAD_PREFIX) && hasHttpSettings
+      ? `task ${goQuote(name)} has an upload with headers or insecure, which have no effect on it`
+      : [];
+  });
 }

@@ -24,6 +24,7 @@ import { SERVERS_API } from '../servers/contract.js';
 import { SERVICES_API } from '../services/contract.js';
 import { SNAPSHOTS_API } from '../snapshots/contract.js';
 import { UNIMPLEMENTED_API } from '../unimplemented/contract.js';
+import { UPLOADS_API } from '../uploads/contract.js';
 import { USAGE_API } from '../usage/contract.js';
 import { VARIABLES_API } from '../variables/contract.js';
 import { VOLUMES_API } from '../volumes/contract.js';
@@ -57,4 +58,5 @@ export const RESOURCE_CONTRACTS = [
   BACKUPS_API,
   CA_API,
   RECENT_EVENTS_API,
+  UPLOADS_API,
 ] as const;

@@ -11,3 +11,4 @@ export { LocalClusterView } from '../shared/local-cluster-view.js';
 export { Enrollment } from '../join/enrollment.js';
 export { JoinEndpoints } from '../join/join-endpoints.js';
 export { JoinStatus } from '../join/join-status.js';
+export { UploadPeers } from '../shared/tokens.js';

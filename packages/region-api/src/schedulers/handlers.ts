@@ -1,6 +1,7 @@
 import { encodeTimestamp, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { schedulerConfiguration, type ForcedGc, type SchedulerSettings, type StateReads } from '@steppe/region';
+import type { UploadCollector } from '@steppe/region/internal';
 import type { WorkerInfo, WorkerPool } from '@steppe/scheduler';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
 import { isSteppeError, JsonSnapshot, SteppeError } from '@steppe/values';
@@ -20,6 +21,7 @@ interface SchedulerHandlersDeps {
   readonly reads: StateReads;
   readonly settings: SchedulerSettings;
   readonly gc: ForcedGc;
+  readonly uploads: Pick<UploadCollector, 'collectNow'>;
 }
 
 export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
@@ -75,8 +77,9 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
     return json({ Updated: value, Index: index }, { 'X-Nomad-Index': `${index}` });
   }
 
-  collectGarbage(): Reply {
+  async collectGarbage(): Promise<Reply> {
     this.#deps.gc.request();
+    await this.#deps.uploads.collectNow();
     return empty();
   }
 

@@ -3,6 +3,7 @@ import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import { DEFAULT_SCHEDULER_CONFIGURATION, type SchedulerConfiguration } from '@steppe/domain';
 import { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
+import { UploadCollector } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { EvalBroker, WorkerPool } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -21,7 +22,14 @@ export const schedulersModule = new ContainerModule(({ bind }) => {
   provide(bind(ForcedGc), { broker: EvalBroker, state: StateStore, random: Random }, (deps) => new ForcedGc(deps));
   provide(
     bind(SCHEDULERS_API.handlers),
-    { identity: AgentIdentity, pool: WorkerPool, reads: StateReads, settings: SchedulerSettings, gc: ForcedGc },
+    {
+      identity: AgentIdentity,
+      pool: WorkerPool,
+      reads: StateReads,
+      settings: SchedulerSettings,
+      gc: ForcedGc,
+      uploads: UploadCollector,
+    },
     ({ identity, ...deps }) => new SchedulerHandlers({ serverName: memberName(identity), ...deps }),
   );
 });

@@ -1,3 +1,4 @@
+import type { UploadPeers as Peers } from '@steppe/region/internal';
 import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
 // oxlint-disable-next-line no-restricted-imports -- The rule cannot see which names of a namespace are used.
@@ -22,3 +23,6 @@ export const SearchContext = token<region.SearchContext>('@steppe/agent/SearchCo
 /** Contribution point: tables whose changes appear in `/v1/event/stream`. */
 export type EventSource = region.EventSource;
 export const EventSource = token<region.EventSource>('@steppe/agent/EventSource');
+
+/** Port: the other servers, as holders of uploads; the server role binds it. */
+export const UploadPeers = token<Peers>('@steppe/agent/UploadPeers');

@@ -8,8 +8,9 @@ import {
   type StateReader,
   type VariableRow,
 } from '@steppe/state';
-import { loadSnapshot } from '@steppe/state/internal';
+import { loadSnapshot, UPLOADS } from '@steppe/state/internal';
 import { isSteppeError, type Secret } from '@steppe/values';
+import { isInUse, type Upload } from '../uploads/upload-rows.js';
 import { openItems } from '../variables/items-cipher.js';
 
 export interface VerifiedSnapshot {
@@ -17,6 +18,8 @@ export interface VerifiedSnapshot {
   readonly counts: Readonly<Record<'jobs' | 'nodes' | 'variables', number>>;
   /** The servers could not read these either. They must not keep the rest from being backed up. */
   readonly unreadableVariables: readonly string[];
+  /** The uploads that its job versions name. */
+  readonly uploads: readonly Upload[];
   /** The oldest management token that never expires. */
   readonly managementToken: Secret | undefined;
 }
@@ -39,6 +42,7 @@ export async function verifySnapshot(
       variables: variables.length,
     },
     unreadableVariables: variables.filter((row) => !isReadable(state, row)).map(variableKey),
+    uploads: state.rows(UPLOADS).filter((row) => isInUse(state, row)),
     managementToken: [...state.ordered(ACL_TOKENS, 'created')].find(
       ({ type, expirationTimeNs }) => type === 'management' && expirationTimeNs === undefined,
     )?.secretId,

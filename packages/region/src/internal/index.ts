@@ -60,3 +60,10 @@ export type { RegionImports, RegionImportsOptions } from '../import/region-impor
 export { ensureRegionIdentity, regionIdentity } from '../backups/region-identity.js';
 export { currentCausesIndex, withCurrentCauses } from '../volumes/absent-volumes.js';
 export { emptyVolumeWarning, nodeSuffix } from '../volumes/volume-locations.js';
+export { authorizeUploadRead } from '../uploads/authorize-node.js';
+export { UploadCollector } from '../uploads/upload-collector.js';
+export { UploadFiles, type UploadContent } from '../uploads/upload-files.js';
+export type { UploadPeer, UploadPeers } from '../uploads/upload-peers.js';
+export { UploadRegistry } from '../uploads/upload-registry.js';
+export { UploadReplica } from '../uploads/upload-replica.js';
+export { versionsWith, type Upload } from '../uploads/upload-rows.js';

@@ -1,5 +1,6 @@
 import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
+import { adoptUploads } from '../uploads/upload-rows.js';
 import { isUnchanged } from './admit-job.js';
 import { isStalled } from './is-stalled.js';
 import { checkJobWrite, storeJob, storeStoppedJob, type JobAuthor } from './store-job.js';
@@ -31,12 +32,14 @@ export function putJob(
   if (existing !== undefined && isUnchanged(existing, job) && !(retries && isStalled(tx, existing))) {
     // The job is evaluated again, and may get a new source.
     checkJobWrite(tx, job, author);
+    adoptUploads(tx, job);
     return existing.jobModifyIndex;
   }
   // A launched job keeps its parent.
   const { parentId = '', dispatchIdempotencyToken = '' } = existing ?? {};
   const serverFields = { ...SERVER_OWNED_FIELDS, parentId, dispatchIdempotencyToken, submitTimeMs: nowMs };
   storeJob(tx, { ...job, ...serverFields }, author, { keep: trackedVersions });
+  adoptUploads(tx, job);
   if (source !== undefined) putSubmission(tx, job, source);
   return tx.index;
 }

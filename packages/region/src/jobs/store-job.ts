@@ -17,6 +17,7 @@ import {
 } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
+import { requireUploads } from '../uploads/upload-rows.js';
 import { NAMESPACE_RULE } from './admission/namespace-rule.js';
 import { hasNodePool } from './node-pools.js';
 
@@ -57,6 +58,7 @@ export function checkJobWrite(reader: StateReader, job: Job, author: JobAuthor):
   author.authorize?.(job);
   const refusal = rejectionReason(reader, job);
   if (refusal !== undefined) throw regionError('JOB_INVALID', refusal);
+  requireUploads(reader, job);
 }
 
 /** @throws JOB_REGISTRATION_REJECTED */

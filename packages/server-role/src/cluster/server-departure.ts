@@ -3,11 +3,14 @@ import type { Departure } from '@steppe/agent-core/internal';
 import type { LeaveOutcome, LeaveRequest } from '@steppe/domain/schema/internal';
 import type { Membership } from '@steppe/gossip';
 import type { RegionServer } from '@steppe/region';
+import type { UploadReplica } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import { sleep, type Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { Leadership, ServerState, StateStore } from '@steppe/state';
+import { UPLOADS } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
+import { UploadListMissing } from '../rpc/upload-endpoints.js';
 import type { RegionServers } from './region-servers.js';
 
 /** The IDs of the servers that share the state. Only a server that reaches a quorum answers. */
@@ -23,8 +26,9 @@ interface ServerDepartureDeps {
   readonly servers: Pick<RegionServers, 'list'>;
   readonly membership: Pick<Membership, 'leave'>;
   readonly leadership: Pick<Leadership, 'isLeader' | 'transfer'>;
-  readonly state: Pick<StateStore, 'catchUp'>;
+  readonly state: Pick<StateStore, 'catchUp' | 'snapshot'>;
   readonly storage: Pick<ServerState, 'peers'>;
+  readonly uploads: Pick<UploadReplica, 'listMissing'>;
   readonly rpc: Pick<RpcClient, 'call'>;
   readonly clock: Clock;
 }
@@ -60,6 +64,11 @@ export class ServerDeparture implements Departure, RpcContribution {
           .map(({ name, id, isVoter }) => `${name ?? id} ${isVoter ? 'is down or leaving' : 'is not a voter yet'}`);
         return { status: 'refused', reason: reasons.join(', ') };
       }
+      const behind = await this.#findBehind(working);
+      if (2 * behind.length >= working.length) {
+        const reasons = behind.map(({ name, id }) => `${name ?? id} has not copied all uploads yet`);
+        return { status: 'failed', reason: reasons.join(', ') };
+      }
       if (isDryRun) return { status: 'allowed' };
       if (leadership.isLeader) await leadership.transfer?.(successor.id);
       signal.throwIfAborted();
@@ -68,6 +77,19 @@ export class ServerDeparture implements Departure, RpcContribution {
     }
     // An external etcd has no member to remove.
     return storage.peers === undefined ? { status: 'left' } : this.#awaitRemoval(this.#witnesses, signal);
+  }
+
+  /** The servers that lack an upload of which this one has a copy. */
+  async #findBehind(servers: readonly RegionServer[]): Promise<readonly RegionServer[]> {
+    const { state, uploads, rpc } = this.#deps;
+    if (state.snapshot().count(UPLOADS) === 0) return [];
+    const lost = new Set(await uploads.listMissing());
+    const lists = await Promise.all(
+      servers.map(({ address }) =>
+        rpc.call(address, UploadListMissing, null, { timeoutMs: CALL_TIMEOUT_MS }).catch(() => undefined),
+      ),
+    );
+    return servers.filter((_, index) => lists[index]?.every((digest) => lost.has(digest)) !== true);
   }
 
   async #awaitRemoval(witnesses: readonly RegionServer[], signal: AbortSignal): Promise<LeaveOutcome> {

@@ -5,7 +5,7 @@ import { AgentConfig } from '@steppe/config/di';
 import { EventSubscriber } from '@steppe/extension';
 import { Membership } from '@steppe/gossip/di';
 import { HealthWatch, StateReads } from '@steppe/region';
-import { ServerClocks } from '@steppe/region/internal';
+import { ServerClocks, UploadReplica } from '@steppe/region/internal';
 import { ClusterView } from '@steppe/region-api/di';
 import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
@@ -59,6 +59,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
       leadership: Leadership,
       state: StateStore,
       storage: ServerState,
+      uploads: UploadReplica,
       rpc: RpcClient,
       clock: Clock,
     },

@@ -14,6 +14,7 @@ import { schedulerWorkersModule } from './scheduler-workers-module.js';
 import { schedulingHealthModule } from './scheduling-health-module.js';
 import { serverEventsModule } from './server-events-module.js';
 import { storageModule } from './storage-module.js';
+import { uploadTransferModule } from './upload-transfer-module.js';
 
 /** Services of the server role, and the handlers of all resources. */
 export const serverRoleModule = combineModules([
@@ -31,5 +32,6 @@ export const serverRoleModule = combineModules([
   schedulerWorkersModule,
   schedulingHealthModule,
   serverEventsModule,
+  uploadTransferModule,
   ...RESOURCE_MODULES,
 ]);

@@ -3,6 +3,7 @@ import { clientTls, openHttpRequest, readBody, type HttpRequest } from '@steppe/
 import { withDeadline } from '@steppe/runtime/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { X509Certificate } from 'node:crypto';
+import { Readable } from 'node:stream';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import type { Endpoint } from '../plan/endpoint.js';
 
@@ -39,7 +40,7 @@ export async function callAgent(
     path,
     method: body === undefined ? 'GET' : 'POST',
     headers: token === undefined ? {} : { 'X-Nomad-Token': token },
-    body: body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body),
+    body: body === undefined || body instanceof Uint8Array || body instanceof Readable ? body : JSON.stringify(body),
     agent: false,
     tls:
       trust === undefined

@@ -18,4 +18,4 @@ export { createProcessHost } from '../machine/setup-host.js';
 export type { SetupHost } from '../machine/setup-host.js';
 export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
-export type { Backup } from '../restore/backup.js';
+export type { BackedUpUpload, Backup } from '../restore/backup.js';

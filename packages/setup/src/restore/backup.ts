@@ -16,6 +16,13 @@ const REGION_KEYS = v.object({
 });
 type RegionKeys = Readonly<v.InferOutput<typeof REGION_KEYS>>;
 
+export interface BackedUpUpload {
+  readonly namespace: string;
+  readonly digest: string;
+  readonly size: number;
+  readonly content: AsyncIterable<Uint8Array>;
+}
+
 /** The verified content of a file from `steppe backup`. */
 export interface Backup {
   /** The checksum of its state. */
@@ -25,6 +32,8 @@ export interface Backup {
   /** A management token that the snapshot has. */
   readonly token: string;
   readonly snapshot: Uint8Array;
+  /** Streams the uploads from the file. `use` must read the whole content, or reject. */
+  forEachUpload(use: (upload: BackedUpUpload) => Promise<void>): Promise<void>;
 }
 
 /** @throws an `Error` unless a server can be set up with them */

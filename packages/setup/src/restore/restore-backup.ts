@@ -1,6 +1,7 @@
 import { renameDurablySync } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { readFileSync } from 'node:fs';
+import { Readable } from 'node:stream';
 import { bootstrapAcls } from '../cluster/administration.js';
 import { callAgent, printable, type AgentReply } from '../cluster/agent-api.js';
 import { callPatiently } from '../cluster/enroll.js';
@@ -27,6 +28,10 @@ export async function restoreBackup(server: Installation, backup: Backup, host: 
     const upload = { body: backup.snapshot, token: temporary, timeoutMs: RESTORE_TIMEOUT_MS };
     await requireSuccess(callAgent(api, '/v1/operator/snapshot', upload));
   }
+  await backup.forEachUpload(({ namespace, digest, size, content }) => {
+    const path = `/v1/upload/${digest}?namespace=${namespace}&size=${size}`;
+    return requireSuccess(callAgent(api, path, { body: Readable.from(content), token, timeoutMs: RESTORE_TIMEOUT_MS }));
+  });
   const post = (path: string, body: object): Promise<void> =>
     requireSuccess(callPatiently(api, path, { body, token, clock }));
   for (const Key of keys.GossipKeys.slice(1)) await post('/v1/agent/keyring/install', { Key });

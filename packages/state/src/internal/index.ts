@@ -26,3 +26,4 @@ export { SERVICE_EXISTENCE } from '../tables/services.js';
 export { checkedJsonCodec } from '../table/checked-json-codec.js';
 export { staticVolumesOf } from '../tables/nodes.js';
 export { orphanedTables } from '../store/orphaned-tables.js';
+export { uploadKey, UPLOADS, type UploadRow } from '../tables/uploads.js';

@@ -18,6 +18,7 @@ import { SIGNING_KEYS } from './signing-keys.js';
 import { SERVICE_INSTANCES, SERVICES } from './services.js';
 import { HOST_VOLUMES, VOLUME_CLAIMS } from './volumes.js';
 import { SCALING_POLICIES } from './scaling-policies.js';
+import { UPLOADS } from './uploads.js';
 import { VARIABLES } from './variables.js';
 import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION } from './scheduling.js';
 
@@ -58,4 +59,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   AUTH_METHODS,
   BINDING_RULES,
   IMPORT_RECORDS,
+  UPLOADS,
 ];

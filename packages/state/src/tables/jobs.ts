@@ -1,10 +1,11 @@
 import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, type Job, type JobKey } from '@steppe/domain';
-import { VERSION_TAG_WIRE } from '@steppe/domain/internal';
+import { uploadDigestsOf, VERSION_TAG_WIRE } from '@steppe/domain/internal';
 import { fields, list, plainSchema, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
+import { uploadKey } from './uploads.js';
 
 /** Identifies a job in keys and indexes. A namespace contains no slash, and a job ID no space. */
 export const jobKey = ({ namespace, id }: JobKey): string => `${namespace}/${id}`;
@@ -88,6 +89,10 @@ export const JOB_VERSIONS = defineTable<Job>({
   indexes: {
     job: { values: jobKey },
     dispatch: { values: dispatchKey },
+    upload: {
+      values: ({ namespace, taskGroups }) =>
+        uploadDigestsOf(taskGroups).map((digest) => uploadKey({ namespace, digest })),
+    },
     system: { values: ({ type, stop }) => (type === 'system' && !stop ? 'true' : undefined) },
   },
 });

@@ -58,6 +58,7 @@ const LARGEST: Readonly<Record<string, readonly [key: number, value: number, row
   acl_auth_methods: [NAME, 512 * KIB],
   acl_binding_rules: [UUID, BODY],
   import_records: [JOB, MIB],
+  uploads: [NAME + 72, KIB, 16],
 };
 
 test('every table has its largest write listed', () => {

@@ -1,6 +1,7 @@
 import { goQuote } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { Artifact, Template } from '../task-files.js';
+import { UPLOAD_PREFIX, uploadDigestOf } from '../uploads.js';
 import { unsignedProblem } from './numbers.js';
 import { partProblems, repeatedNames } from './problem-text.js';
 import { CHOICES } from '../choices.js';
@@ -67,6 +68,8 @@ export const artifactProblems = (artifacts: readonly Artifact[]): readonly strin
 function problemsOfArtifact({ source, mode, destination, options }: Artifact): readonly string[] {
   const problems: string[] = [];
   if (source === '') problems.push('source must be specified');
+  if (source.startsWith(UPLOAD_PREFIX) && uploadDigestOf(source) === undefined)
+    problems.push('the source of an upload must be "upload::sha256:<64 hexadecimal digits>/<file name>"');
   if (!ARTIFACT_MODES.has(mode)) {
     problems.push(`invalid artifact mode ${goQuote(mode)}; must be one of: any, file, dir`);
   }

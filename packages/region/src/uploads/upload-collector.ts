@@ -1,0 +1,97 @@
+import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
+import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
+import { errorMessage } from '@steppe/values';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
+import { isInUse } from './upload-rows.js';
+
+interface UploadCollectorOptions {
+  readonly intervalMs: number;
+  /** How long an unused upload is kept, so that the jobs of a recent snapshot still have theirs. */
+  readonly thresholdMs: number;
+}
+
+interface UploadCollectorDeps {
+  readonly state: StateStore;
+  readonly leadership: Pick<Leadership, 'isLeader'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const MIN_INTERVAL_MS = 1_000;
+
+/** On the leader, deletes the uploads that no job version names. */
+export class UploadCollector implements Startable {
+  readonly name = 'upload-collector';
+  readonly phase: Phase = 'work';
+  readonly #options: UploadCollectorOptions;
+  readonly #deps: UploadCollectorDeps;
+  readonly #pause: WakeableSleep;
+  #running: Promise<void> | undefined;
+  #isStopped = false;
+
+  constructor(options: UploadCollectorOptions, deps: UploadCollectorDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#pause = new WakeableSleep(deps);
+  }
+
+  async start(): Promise<void> {
+    this.#running = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#pause.wake();
+    await this.#running;
+  }
+
+  /** Ignores the threshold, but not the leases. */
+  collectNow(): Promise<void> {
+    return this.#collect(0);
+  }
+
+  async #run(): Promise<void> {
+    const { leadership, logger } = this.#deps;
+    for (;;) {
+      await this.#pause.wait(Math.max(MIN_INTERVAL_MS, this.#options.intervalMs));
+      if (this.#isStopped) return;
+      if (!leadership.isLeader) continue;
+      await this.#collect(this.#options.thresholdMs).catch((error: unknown) =>
+        logger.warn('failed to collect uploads', { error: errorMessage(error) }),
+      );
+    }
+  }
+
+  async #collect(thresholdMs: number): Promise<void> {
+    const { state, clock } = this.#deps;
+    const time = { nowMs: Math.floor(clock.now()), thresholdMs };
+    const snapshot = state.snapshot();
+    const due = snapshot.rows(UPLOADS).filter((row) => aged(snapshot, row, time) !== row);
+    if (due.length === 0) return;
+    const write = (tx: StateTransaction, keys: readonly string[]): void => {
+      for (const row of keys.flatMap((key) => tx.get(UPLOADS, key) ?? [])) {
+        const next = aged(tx, row, time);
+        if (next === undefined) tx.delete(UPLOADS, uploadKey(row));
+        else if (next !== row) tx.put(UPLOADS, next);
+      }
+    };
+    await writeInBatches(
+      due.map(uploadKey),
+      async (keys, options) => (await state.transact((tx) => write(tx, keys), options)).index,
+      batchSizeOf(state),
+    );
+  }
+}
+
+/** The row as it should be now: the same object if it is unchanged, and `undefined` if it is garbage. */
+function aged(
+  reader: StateReader,
+  row: UploadRow,
+  { nowMs, thresholdMs }: { readonly nowMs: number; readonly thresholdMs: number },
+): UploadRow | undefined {
+  const unusedSinceMs = isInUse(reader, row) ? 0 : row.unusedSinceMs || nowMs;
+  if (unusedSinceMs !== 0 && nowMs >= Math.max(row.leaseEndMs, unusedSinceMs + thresholdMs)) return undefined;
+  return unusedSinceMs === row.unusedSinceMs ? row : { ...row, unusedSinceMs };
+}

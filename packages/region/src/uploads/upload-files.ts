@@ -1,0 +1,94 @@
+import { UPLOAD_DIGEST } from '@steppe/domain/internal';
+import { replaceFile, syncDirectory, verifyDigest } from '@steppe/runtime/internal';
+import { isSteppeError } from '@steppe/values';
+import { createReadStream, existsSync, mkdtempSync } from 'node:fs';
+import { mkdir, readdir, rm, statfs } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { regionError } from '../errors.js';
+
+/** Identifies the content of an upload. Namespaces with the same content share one file. */
+export interface UploadContent {
+  readonly digest: string;
+  readonly size: number;
+}
+
+const UNFINISHED = '.unfinished';
+/** Uploads share their disk with the state, which must not run out of space. */
+const RESERVED_BYTES = 256 * 1_024 * 1_024;
+
+/** The content of uploads on this server's disk. A file is named after its digest once it is verified and flushed. */
+export class UploadFiles {
+  readonly #isTemporary: boolean;
+  #directory: string | undefined;
+  #writes = 0;
+  #incomingBytes = 0;
+
+  /** @param directory - `undefined` for a temporary one, which `close` removes */
+  constructor(directory: string | undefined) {
+    this.#directory = directory;
+    this.#isTemporary = directory === undefined;
+  }
+
+  /** Removes the writes that a crash has interrupted. */
+  async open(): Promise<void> {
+    const unfinished = (await this.#readNames()).filter((name) => name.endsWith(UNFINISHED));
+    for (const name of unfinished) await rm(join(this.#directory ?? '', name), { force: true });
+  }
+
+  async close(): Promise<void> {
+    if (this.#isTemporary && this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true });
+  }
+
+  async listDigests(): Promise<ReadonlySet<string>> {
+    const digests = (await this.#readNames()).map((name) => name.replace('-', ':'));
+    return new Set(digests.filter((digest) => UPLOAD_DIGEST.test(digest)));
+  }
+
+  has(digest: string): boolean {
+    return this.#directory !== undefined && existsSync(this.#resolve(digest));
+  }
+
+  /** @throws UPLOAD_INVALID, UPLOAD_NO_SPACE, and what `chunks` throws; nothing is left then */
+  async write(content: UploadContent, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const path = this.#resolve(content.digest);
+    const created = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    if (created !== undefined) await syncDirectory(dirname(created));
+    const { bavail, bsize } = await statfs(dirname(path));
+    if (bavail * bsize - this.#incomingBytes - content.size < RESERVED_BYTES)
+      throw regionError('UPLOAD_NO_SPACE', "the server's disk is nearly full");
+    this.#incomingBytes += content.size;
+    this.#writes += 1;
+    try {
+      const verified = verifyDigest(chunks, content, (reason) => regionError('UPLOAD_INVALID', reason));
+      await replaceFile(path, verified, { temporary: `${path}.${this.#writes}${UNFINISHED}` });
+    } finally {
+      this.#incomingBytes -= content.size;
+    }
+  }
+
+  /** @throws UPLOAD_CORRUPT at the end of a corrupt file, which is removed so that a good copy replaces it */
+  async *read(content: UploadContent): AsyncGenerator<Uint8Array> {
+    const { digest } = content;
+    try {
+      const file = createReadStream(this.#resolve(digest));
+      yield* verifyDigest(file, { digest }, (reason) => regionError('UPLOAD_CORRUPT', reason));
+    } catch (error) {
+      if (isSteppeError(error, 'UPLOAD_CORRUPT')) await this.remove(digest);
+      throw error;
+    }
+  }
+
+  remove(digest: string): Promise<void> {
+    return rm(this.#resolve(digest), { force: true });
+  }
+
+  #resolve(digest: string): string {
+    this.#directory ??= mkdtempSync(join(tmpdir(), 'steppe-uploads-'));
+    return join(this.#directory, digest.replace(':', '-'));
+  }
+
+  async #readNames(): Promise<readonly string[]> {
+    return this.#directory !== undefined && existsSync(this.#directory) ? readdir(this.#directory) : [];
+  }
+}

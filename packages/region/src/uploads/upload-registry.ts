@@ -1,0 +1,149 @@
+import type { Clock } from '@steppe/runtime';
+import type { StateStore } from '@steppe/state';
+import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
+import { errorMessage, goQuote } from '@steppe/values';
+import { regionError } from '../errors.js';
+import { readNamespace } from '../jobs/store-job.js';
+import type { UploadCollector } from './upload-collector.js';
+import type { UploadFiles } from './upload-files.js';
+import type { UploadPeers } from './upload-peers.js';
+import type { UploadReplica } from './upload-replica.js';
+import { versionsWith, type Upload } from './upload-rows.js';
+
+interface UploadLimits {
+  readonly maxSizeBytes: number;
+  readonly maxTotalSizeBytes: number;
+}
+
+interface UploadRegistryDeps {
+  readonly state: StateStore;
+  readonly files: Pick<UploadFiles, 'write'>;
+  readonly replica: Pick<UploadReplica, 'pin' | 'fetch'>;
+  readonly collector: Pick<UploadCollector, 'collectNow'>;
+  readonly peers: Pick<UploadPeers, 'listVoters' | 'replicate'>;
+  readonly clock: Clock;
+}
+
+/** Time for the caller to send the job's other uploads, and the job. */
+const LEASE_MS = 3_600_000;
+const MAX_UPLOADS = 50_000;
+
+/** Takes uploads on the leader. One gets its row only when a majority of the servers has its content. */
+export class UploadRegistry {
+  readonly #limits: UploadLimits;
+  readonly #deps: UploadRegistryDeps;
+  /** These count towards the total, so that concurrent uploads cannot exceed it. */
+  readonly #incoming = new Set<Upload>();
+
+  constructor(limits: UploadLimits, deps: UploadRegistryDeps) {
+    this.#limits = limits;
+    this.#deps = deps;
+  }
+
+  /**
+   * Reads the content even if another namespace has it, because knowing a digest must not give access to it.
+   * @throws UPLOAD_INVALID, UPLOAD_TOO_LARGE, UPLOAD_NO_SPACE, UPLOAD_NO_QUORUM, and what a transaction throws
+   */
+  store(upload: Upload, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const { replica, files } = this.#deps;
+    return this.#reserve(upload, async () => {
+      await replica.pin(upload.digest, async () => {
+        await files.write(upload, chunks);
+        await this.#commit(upload);
+      });
+    });
+  }
+
+  /**
+   * Gives an upload that the region has the same guarantees as a new one.
+   * @throws UPLOAD_NOT_FOUND if it must be stored, unless that would be refused; and as {@link store}
+   */
+  renew(upload: Upload): Promise<void> {
+    const { replica } = this.#deps;
+    return this.#reserve(upload, async () => {
+      if (this.#find(upload) === undefined) throw regionError('UPLOAD_NOT_FOUND');
+      await replica.pin(upload.digest, async () => {
+        await replica.fetch(upload).catch(() => Promise.reject(regionError('UPLOAD_NOT_FOUND')));
+        await this.#commit(upload);
+      });
+    });
+  }
+
+  /** @throws UPLOAD_NOT_FOUND, UPLOAD_IN_USE */
+  async delete(upload: Omit<Upload, 'size'>): Promise<void> {
+    await this.#deps.state.transact((tx) => {
+      const row = tx.get(UPLOADS, uploadKey(upload));
+      if (row === undefined) throw regionError('UPLOAD_NOT_FOUND');
+      const [job] = versionsWith(tx, row);
+      if (job !== undefined) throw regionError('UPLOAD_IN_USE', job.id, job.version);
+      tx.delete(UPLOADS, uploadKey(row));
+    });
+  }
+
+  async #reserve(upload: Upload, work: () => Promise<void>): Promise<void> {
+    const { namespace, size } = upload;
+    const known = this.#find(upload);
+    // No limit applies to a recorded upload, so that a restore does not depend on the new server's settings.
+    if (known === undefined) {
+      if (readNamespace(this.#deps.state.snapshot(), namespace) === undefined)
+        throw regionError('UPLOAD_INVALID', `nonexistent namespace ${goQuote(namespace)}`);
+      if (size > this.#limits.maxSizeBytes) throw regionError('UPLOAD_TOO_LARGE', size, this.#limits.maxSizeBytes);
+      if (this.#findShortage(size) !== undefined) await this.#deps.collector.collectNow();
+      const shortage = this.#findShortage(size);
+      if (shortage !== undefined) throw regionError('UPLOAD_NO_SPACE', shortage);
+    } else if (known.size !== size) throw regionError('UPLOAD_INVALID', `this digest has ${known.size} bytes`);
+    const reservation = { ...upload };
+    this.#incoming.add(reservation);
+    try {
+      await work();
+    } finally {
+      this.#incoming.delete(reservation);
+    }
+  }
+
+  #findShortage(size: number): string | undefined {
+    const incoming = [...this.#incoming].filter((upload) => this.#find(upload) === undefined);
+    const all = [...this.#deps.state.snapshot().rows(UPLOADS), ...incoming];
+    if (all.length >= MAX_UPLOADS) return `the region has ${MAX_UPLOADS} uploads`;
+    const used = all.reduce((sum, each) => sum + each.size, 0);
+    const limit = this.#limits.maxTotalSizeBytes;
+    if (used + size <= limit) return undefined;
+    return `it has ${size} bytes, and ${used} of the ${limit} that server.uploads.max_total_size allows are in use`;
+  }
+
+  async #commit(upload: Upload): Promise<void> {
+    const { state, clock } = this.#deps;
+    await this.#replicate(upload);
+    const row = { ...upload, leaseEndMs: Math.floor(clock.now()) + LEASE_MS, unusedSinceMs: 0 };
+    await state.transact((tx) => tx.put(UPLOADS, row));
+  }
+
+  /** Settles as soon as a majority is reached or out of reach. The other copies continue. */
+  async #replicate(upload: Upload): Promise<void> {
+    const { peers } = this.#deps;
+    const voters = await peers.listVoters();
+    // This server is part of the majority.
+    const needed = Math.ceil(voters.length / 2);
+    if (needed === 0) return;
+    const failures: string[] = [];
+    let copies = 0;
+    await new Promise<void>((resolve, reject) => {
+      for (const peer of voters) {
+        peers.replicate(peer, upload).then(
+          () => {
+            copies += 1;
+            if (copies === needed) resolve();
+          },
+          (error: unknown) => {
+            failures.push(`${peer.name}: ${errorMessage(error)}`);
+            if (voters.length - failures.length < needed) reject(regionError('UPLOAD_NO_QUORUM', failures.join('; ')));
+          },
+        );
+      }
+    });
+  }
+
+  #find(upload: Upload): UploadRow | undefined {
+    return this.#deps.state.snapshot().get(UPLOADS, uploadKey(upload));
+  }
+}

@@ -1,0 +1,40 @@
+import type { Job } from '@steppe/domain';
+import { uploadDigestsOf } from '@steppe/domain/internal';
+import { JOB_VERSIONS, type StateReader, type StateTransaction } from '@steppe/state';
+import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
+import { goQuote } from '@steppe/values';
+import { regionError } from '../errors.js';
+
+/** Keeps the transaction of a job within the limits of etcd. Further leases expire by themselves. */
+const MAX_ENDED_LEASES = 16;
+
+export type Upload = Pick<UploadRow, 'namespace' | 'digest' | 'size'>;
+
+/** The job versions that name an upload. */
+export const versionsWith = (reader: StateReader, upload: Upload): Iterable<Job> =>
+  reader.find(JOB_VERSIONS, 'upload', uploadKey(upload));
+
+/** Whether a job version names an upload. An unreadable one may name any of its namespace. */
+export function isInUse(reader: StateReader, upload: Upload): boolean {
+  const [version] = versionsWith(reader, upload);
+  const unreadable = reader.unreadable?.(JOB_VERSIONS).keys() ?? [];
+  return version !== undefined || [...unreadable].some((key) => key.startsWith(`${upload.namespace}/`));
+}
+
+/** @throws JOB_INVALID if the job's namespace lacks one of its uploads */
+export function requireUploads(reader: StateReader, { namespace, taskGroups }: Job): readonly UploadRow[] {
+  return uploadDigestsOf(taskGroups).map((digest) => {
+    const row = reader.get(UPLOADS, uploadKey({ namespace, digest }));
+    if (row !== undefined) return row;
+    throw regionError(
+      'JOB_INVALID',
+      `namespace ${goQuote(namespace)} has no upload ${digest}; \`steppe job run\` uploads sources such as "./dist"`,
+    );
+  });
+}
+
+/** Ends the leases of a stored job's uploads, which its version now keeps alive. */
+export function adoptUploads(tx: StateTransaction, job: Job): void {
+  const waiting = requireUploads(tx, job).filter((row) => row.leaseEndMs !== 0 || row.unusedSinceMs !== 0);
+  for (const row of waiting.slice(0, MAX_ENDED_LEASES)) tx.put(UPLOADS, { ...row, leaseEndMs: 0, unusedSinceMs: 0 });
+}
