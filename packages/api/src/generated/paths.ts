@@ -3669,6 +3669,19 @@ export interface UpdateStrategyInput {
   Stagger?: number | string | null;
 }
 
+export interface Upload {
+  Digest: string;
+  Namespace: string;
+  Size: number;
+}
+
+export interface UploadStub {
+  Digest: string;
+  Jobs: readonly string[];
+  Namespace: string;
+  Size: number;
+}
+
 export interface Usage {
   /** What allocations have reserved. */ Reserved: number;
   /** The capacity of a node, or the hard limit of a job; null without one. */
@@ -6794,6 +6807,77 @@ export interface Paths {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
       };
+    };
+  };
+  '/v1/upload/{digest}': {
+    /** Store an upload on a majority of the servers. */
+    put: {
+      parameters: {
+        digest: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Its size in bytes. */
+        size?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: Upload;
+    };
+    /** Download the content of an upload. */
+    get: {
+      parameters: {
+        digest: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+    };
+    /** Delete an upload that no job version names. */
+    delete: {
+      parameters: {
+        digest: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/upload/{digest}/renew': {
+    /** Keep an upload for a job that follows; 404 if it must be stored first. */
+    put: {
+      parameters: {
+        digest: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Its size in bytes. */
+        size?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: Upload;
+    };
+  };
+  '/v1/uploads': {
+    /** List uploads, with the jobs that name them. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly UploadStub[];
     };
   };
   '/v1/usage/history': {
