@@ -4,6 +4,7 @@ import { dockerDriver } from '@steppe/containers';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { createTempDirectory, eventually, ownLoopbackHost, type ContainerEngine } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
+import { fetchForwardedPage } from '../daily/forwarded-page.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { steppePath } from '../kit/programs.js';
@@ -52,6 +53,8 @@ function suite(engine: ContainerEngine, cluster: Cluster): void {
     return spawnSync(program, args, { encoding: 'utf8', timeout: 60_000 }).stdout;
   }
 
+  const forwarded = ({ ID }: Alloc, label = 'http'): Promise<string> =>
+    fetchForwardedPage(enter, `-address=${agent.url}`, ID, label);
   const ask = <T>(path: string): Promise<T> => getJson<T>(`${agent.url}${path}`);
   const logs = async (id: string, type = 'stdout'): Promise<string> =>
     (await request(`${agent.url}/v1/client/fs/logs/${id}?task=main&type=${type}&plain=true`)).text;
@@ -128,8 +131,22 @@ function suite(engine: ContainerEngine, cluster: Cluster): void {
     const config = { command: 'sh', args: ['-c', script], ports: ['http'] };
     const alloc = await run('web', config, { group, task });
     await eventually(() => expect(page(alloc)).toBe('hello\n'));
+    expect(await forwarded(alloc)).toBe('hello\n');
     await request(`${agent.url}/v1/job/web`, { method: 'DELETE' });
     expect(events(await allocOf('web', 'complete'))).toContain('Task successfully killed');
+  });
+
+  test("port-forward reaches a container in the node's network, but not the agent whose port it lists", async () => {
+    const script = 'mkdir /tmp/www; echo hello > /tmp/www/index.html; httpd -f -p $NOMAD_PORT_http -h /tmp/www';
+    const group = {
+      Networks: [{ DynamicPorts: [{ Label: 'http' }], ReservedPorts: [{ Label: 'api', Value: 4_646 }] }],
+    };
+    const config = { command: 'sh', args: ['-c', script], ports: ['http', 'api'], network_mode: 'host' };
+    const alloc = await run('hosted', config, { group, task: { KillTimeout: 1e9 } });
+    await eventually(async () => expect(await forwarded(alloc)).toBe('hello\n'));
+    expect(await forwarded(alloc, 'api')).toContain('a process outside the allocation listens on 4646');
+    await request(`${agent.url}/v1/job/hosted`, { method: 'DELETE' });
+    await allocOf('hosted', 'complete');
   });
 
   test('tasks of a group with its own network reach each other, whatever their drivers are', async () => {
@@ -145,6 +162,7 @@ function suite(engine: ContainerEngine, cluster: Cluster): void {
     const alloc = await run('group', {}, { group: { Networks, Tasks } });
     await eventually(async () => expect(await logs(alloc.ID)).toBe('hello\n'));
     expect(page(alloc)).toBe('hello\n');
+    expect(await forwarded(alloc)).toBe('hello\n');
     await request(`${agent.url}/v1/job/group`, { method: 'DELETE' });
     await allocOf('group', 'complete');
     await eventually(async () => expect(await engine.run('ps', '-aq')).toBe(''));

@@ -3,6 +3,7 @@ import { eventually, Program } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fetchForwardedPage } from '../daily/forwarded-page.js';
 import { Cluster } from '../kit/cluster.js';
 import { finished, steppePath } from '../kit/programs.js';
 
@@ -103,6 +104,7 @@ job "web" {
     expect(ask()).toBe(answer);
     await agent.start();
     expect(ask()).toBe(answer);
+    expect(await fetchForwardedPage(INSIDE, '-job=web', 'http')).toBe(answer.trim());
 
     await steppe('job', 'stop', 'web');
     await eventually(async () => {

@@ -10,6 +10,7 @@ import { ClientNodeRoutes } from '../routes/client/client-node-routes.js';
 import { ClientUsageRoutes } from '../routes/client/client-usage-routes.js';
 import { CommandRoutes } from '../routes/client/command-routes.js';
 import { TaskProfileRoutes } from '../routes/client/task-profile-routes.js';
+import { PortRoutes } from '../routes/client/port-routes.js';
 import { ServersRoutes } from '../routes/servers-routes.js';
 import { HttpRouteContribution } from './tokens.js';
 
@@ -29,6 +30,11 @@ export const clientRoutesModule = new ContainerModule(({ bind }) => {
     ({ client }) => new ClientAllocationRoutes(ofRole(client)),
   );
   bind(HttpRouteContribution).toService(ClientAllocationRoutes);
+  provide(
+    bind(HttpRouteContribution),
+    { client: optional(ClientRuntime) },
+    ({ client }) => new PortRoutes(ofRole(client)),
+  );
   provide(
     bind(HttpRouteContribution),
     { client: optional(ClientRuntime), clock: Clock },

@@ -27,6 +27,7 @@ export const AGENT_ERRORS = {
   ALLOC_LOG_TASK_UNKNOWN: { status: 400, text: (task: string) => `unknown task name "${task}"` },
   ALLOC_LOG_TYPE_INVALID: { status: 400, text: 'must provide log type (stdout/stderr)' },
   ALLOC_ORIGIN_INVALID: { status: 400, text: 'origin must be start or end' },
+  ALLOC_ORIGIN_CONFLICT: { status: 400, text: 'file cannot be combined with origin=end' },
   ALLOC_PATH_MISSING: { status: 400, text: 'must provide a file name' },
   ALLOC_FILE_MISSING: { status: 400, text: (reason: string) => reason },
   ALLOC_FILE_IS_FOLDER: { status: 400, text: (path: string) => `file ${JSON.stringify(path)} is a directory` },
@@ -39,6 +40,10 @@ export const AGENT_ERRORS = {
     text: (task: string) => `TaskName must be empty with AllTasks, got ${JSON.stringify(task)}`,
   },
   ALLOC_SIGNAL_MISSING: { status: 400, text: 'must provide a signal: Signal is empty' },
+  PORT_FORWARD_LIMIT: {
+    status: 429,
+    text: (holder: string, limit: number) => `the ${holder} has reached its limit of ${limit} forwarded connections`,
+  },
   HOST_TARGETS_CONFLICT: { status: 400, text: 'Can only forward to either client node or server' },
   IDENTITY_NODE_MISSING: { status: 400, text: 'no local Node and node_id not provided' },
   IDENTITY_MISSING: { status: 404, text: 'the node has no identity: it is not registered, or its servers are too old' },

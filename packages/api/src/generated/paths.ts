@@ -2688,6 +2688,20 @@ export interface Port {
   Value?: number;
 }
 
+export interface PortForwardInput {
+  /** The sender has no more data. The other direction stays open. */ close?: boolean;
+  data?: string;
+}
+
+export interface PortForwardOutput {
+  /** The sender has no more data. The other direction stays open. */ close?: boolean;
+  /** The first message: the port has accepted the connection. */
+  connected?: boolean;
+  data?: string;
+  /** The last message of a connection that has failed. */
+  error?: string;
+}
+
 export interface PortInput {
   HostNetwork?: string | null;
   IgnoreCollision?: boolean | null;
@@ -4845,6 +4859,21 @@ export interface Paths {
       reply: {};
     };
   };
+  '/v1/client/allocation/{id}/port/{label}': {
+    /** Connect to a declared TCP port of an allocation. */
+    get: {
+      parameters: {
+        id: string;
+        label: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      input: PortForwardInput;
+      stream: PortForwardOutput;
+    };
+  };
   '/v1/client/allocation/{id}/profile': {
     /** Take a CPU or heap profile of a task of the node driver. */
     get: {
@@ -4947,6 +4976,8 @@ export interface Paths {
         task: string;
         type: 'stdout' | 'stderr';
         follow?: boolean;
+        /** Resumes at `offset` in the log file with this number, or with the next file if it is gone. */
+        file?: number;
         /** Whether to send the content as text, without frames. */
         plain?: boolean;
         /** Where `offset` counts from. Default: `start`. */

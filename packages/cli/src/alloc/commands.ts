@@ -48,6 +48,11 @@ export const ALLOC_GROUP: CommandGroup = {
       synopsis: 'stop an allocation',
       load: async () => (await import('./alloc-stop.js')).allocStop,
     },
+    {
+      name: 'port-forward',
+      synopsis: 'forward local ports to an allocation or a job',
+      load: async () => (await import('../port-forward/port-forward.js')).portForward,
+    },
   ],
   kinds: [
     objectKind({

@@ -29,7 +29,7 @@ export interface StartPosition {
 const DEFAULT_LINES = 10;
 /** Bytes to read before the end for each requested line. */
 const BYTES_PER_LINE = 1_024;
-const MAX_BYTES = 16 * 1_024 * 1_024;
+export const MAX_TAIL_BYTES = 16 * 1_024 * 1_024;
 /** The existing content counts as complete when nothing has arrived for this long. */
 const QUIET_MS = 250;
 /** The same once the task has finished. Long enough for agents to check for new output several times. */
@@ -48,7 +48,7 @@ export function startPosition({ tail, n, c }: FlagValues<typeof TAIL_FLAGS>): St
   if (c !== undefined) return { origin: 'end', offset: c, lines: c === 0 ? 0 : undefined };
   if (tail !== true && n === undefined) return { origin: 'start', offset: 0, lines: undefined };
   const lines = n ?? DEFAULT_LINES;
-  return { origin: 'end', offset: Math.min(lines * BYTES_PER_LINE, MAX_BYTES), lines };
+  return { origin: 'end', offset: Math.min(lines * BYTES_PER_LINE, MAX_TAIL_BYTES), lines };
 }
 
 interface Copy {
@@ -121,7 +121,7 @@ async function throwIfDenied(client: ApiClient, { path, query, signal }: Copy): 
 }
 
 /** Buffers the last lines of a stream until it is opened, then passes everything through. */
-class LineTail {
+export class LineTail {
   readonly #count: number;
   #held = Buffer.alloc(0);
   #isOpen = false;

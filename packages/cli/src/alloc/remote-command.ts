@@ -19,7 +19,7 @@ export const SESSION_FLAGS = {
 type ExecSocket = MessageSocket<ExecStreamingInput, ExecStreamingOutput>;
 
 /** Proxies close idle connections. */
-const HEARTBEAT_MS = 10_000;
+export const HEARTBEAT_MS = 10_000;
 
 /** Connects the standard streams to a remote command until it exits. @returns its exit code */
 export async function runRemotely(

@@ -47,6 +47,11 @@ export const JOB_GROUP: CommandGroup = {
       load: async () => (await import('./job-inspect.js')).jobInspect,
     },
     {
+      name: 'job logs',
+      synopsis: 'show the output of all instances of a job',
+      load: async () => (await import('./logs/job-logs.js')).jobLogs,
+    },
+    {
       name: 'job periodic force',
       synopsis: 'launch a periodic job now',
       load: async () => (await import('./job-periodic-force.js')).jobPeriodicForce,

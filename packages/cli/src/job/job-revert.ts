@@ -1,30 +1,45 @@
 import type { ApiClient } from '@steppe/api';
+import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob, type JobKey } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { printWarnings } from './job-warnings.js';
+import { lastStableVersion } from './revert-target.js';
 
 export const jobRevert = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
-  takes: '<job> <version or tag>',
-  help: 'Reverts a job to an earlier version. An integer selects a version; anything else selects a tag.',
+  takes: '<job> [<version or tag>]',
+  help: 'Reverts a job to an earlier version, by default to the last stable one that differs from the current one. An integer selects a version; anything else selects a tag.',
   run: async ({ flags, args, io }) => {
     const [id, wanted] = args;
-    if (id === undefined || wanted === undefined) {
-      throw new UsageError('This command takes two arguments: <job> <version or tag>');
-    }
+    if (id === undefined) throw new UsageError('This command takes one or two arguments: <job> [<version or tag>]');
     const client = createCommandClient({ flags, io });
     const job = await findJob(client, id);
-    const version = /^\d+$/.test(wanted) ? Number(wanted) : await findVersionWithTag(client, job, wanted);
-    const written = await withErrorPrefix('Error retrieving job versions: ', () =>
-      client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version }),
-    );
+    const written = await (wanted === undefined ? revertToStable(client, job, io) : revertTo(client, job, wanted));
     printWarnings(written, io);
     return reportEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
   },
 });
+
+async function revertToStable(client: ApiClient, job: JobKey, io: CliIo) {
+  const { version, currentVersion, explanation } = lastStableVersion(await jobVersions(client, job));
+  // The choice is only right for this history, which a colleague or an auto-revert may extend at any time.
+  const request = { JobID: job.id, JobVersion: version, EnforcePriorVersion: currentVersion };
+  const written = await withErrorPrefix(`Error reverting from version ${currentVersion} to ${version}: `, () =>
+    client.put('/v1/job/{id}/revert', job, request),
+  );
+  io.writeOut(`${explanation.join('\n')}\n`);
+  return written;
+}
+
+async function revertTo(client: ApiClient, job: JobKey, wanted: string) {
+  const version = /^\d+$/.test(wanted) ? Number(wanted) : await findVersionWithTag(client, job, wanted);
+  return withErrorPrefix('Error retrieving job versions: ', () =>
+    client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version }),
+  );
+}
 
 async function findVersionWithTag(client: ApiClient, job: JobKey, tag: string): Promise<number> {
   const versions = await jobVersions(client, job);

@@ -62,13 +62,41 @@ describe('job revert', () => {
     expect(requests.at(-1)?.body).toEqual({ JobID: 'web', JobVersion: version });
   });
 
+  // Oldest first: a release, its count, `+` if it is stable, and `.` if it is stopped.
+  test.each([
+    ['a failed release', 'a1+ b1+ c1 d1', 1],
+    ['a stable release', 'a1+ b1+ c1+', 1],
+    ['an auto-revert', 'a1+ b1+ c1 b1+', 0],
+    ['scaling', 'a1+ b1+ b2+ b3+', 0],
+    ['scaling that has not succeeded', 'a1+ b1+ b9', 1],
+    ['a stop', 'a1+ b1+ b1.', 1],
+    ['a stop and a start', 'a1+ b1+ c1+. b1+', 0],
+  ])('without a version, after %s', async (_, history, JobVersion) => {
+    const Versions = history.split(' ').map((text, Version) => ({
+      ID: 'web',
+      Version,
+      SubmitTime: 1e18,
+      Meta: { release: text[0] },
+      TaskGroups: [{ Name: 'app', Count: Number(text[1]) }],
+      Stable: text.includes('+'),
+      Stop: text.includes('.'),
+    }));
+    const { run, requests } = await start({
+      [REVERT]: written,
+      'GET /v1/job/web/versions': { Versions: Versions.toReversed() },
+    });
+    expect((await run('job revert', ['-detach', 'web'])).out).toContain(`to stable version ${JobVersion},`);
+    expect(requests.at(-1)?.body).toEqual({ JobID: 'web', JobVersion, EnforcePriorVersion: Versions.length - 1 });
+  });
+
   test.each([
     [['web', 'nosuch'], 'Error retrieving job versions: version tag nosuch not found for job web\n'],
     [
       ['web', '99'],
       'Error retrieving job versions: Unexpected response code: 404 (job "web" at version 99 not found)\n',
     ],
-    [['web'], 'This command takes two arguments: <job> <version or tag>\n'],
+    [['web'], 'Job "web" has no earlier stable version. '],
+    [[], 'This command takes one or two arguments: <job> [<version or tag>]\n'],
   ])('refuses %j', async (args, problem) => {
     const { run } = await start({
       [REVERT]: ({ body }) => ({

@@ -6,12 +6,14 @@ import {
   type TaskGroup,
 } from '@steppe/domain';
 import type { Timer } from '@steppe/runtime';
+import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { TaskUsage, TaskUsageOptions } from '../drivers/task-driver.js';
 import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import type { Handovers } from '../handover/handovers.js';
 import { directoryFailure } from '../hooks/directories-hook.js';
 import { isHookFailure } from '../hooks/hook-failure.js';
+import type { AllocPorts } from '../ports/alloc-ports.js';
 import { isStopDeferred } from '../prefetch/stop-rules.js';
 import { isRebooted, type Boot } from './boot.js';
 import { StateMachine } from '../concurrency/state-machine.js';
@@ -87,6 +89,7 @@ export class AllocRunner {
   /** The latest wait or preparation. */
   #attempt: { readonly abort: AbortController; readonly done: Promise<unknown> } | undefined;
   #timer: Timer | undefined;
+  #ports: AllocPorts | undefined;
   #isTasksChangedQueued = false;
 
   constructor(assigned: AssignedAllocation, { maxKillTimeoutMs, record }: AllocRunnerOptions, deps: AllocRunnerDeps) {
@@ -303,6 +306,19 @@ export class AllocRunner {
   /** The driver settings of a task, as far as they are known before its hooks have run. */
   resolveEarlyConfig(task: string): Promise<Readonly<Record<string, unknown>>> {
     return this.#parts.starts.resolveEarlyConfig(task);
+  }
+
+  /** Connects to a declared port. @throws CLIENT_ALLOC_NOT_RUNNING, CLIENT_PORT_UNAVAILABLE */
+  async connect(label: string, signal: AbortSignal): Promise<Socket> {
+    const loaded = await import('../ports/alloc-ports.js');
+    if (this.#tasks.every(({ running }) => running === undefined)) throw this.#notRunning();
+    this.#ports ??= new loaded.AllocPorts({
+      allocation: this.#parts.contexts.allocation('ports'),
+      isIsolated: ({ name }) => this.task(name).hasOwnFiles,
+      ended: this.ended,
+      clock: this.#deps.clock,
+    });
+    return this.#ports.connect(label, signal);
   }
 
   /** Records an event for the named task; default: for all tasks. */

@@ -162,6 +162,13 @@ export interface RunningTask {
   readonly hasEnded?: boolean;
   /** Resolves when the task has ended; never rejects. */
   readonly exit: Promise<TaskExit>;
+  /**
+   * Pids on the node whose listening sockets, and those of their descendants, belong to the task. Port forwarding reaches
+   * only these and the `publishedPorts`. Default: the `pids` of its usage.
+   */
+  processes?(): Promise<readonly number[]>;
+  /** TCP ports of the node that the driver has bound, and forwards to the task. */
+  publishedPorts?(): Promise<readonly number[]>;
   /** @param signal - such as `SIGHUP` @throws DRIVER_SIGNAL_INVALID */
   signal(signal: string): Promise<void>;
   /**

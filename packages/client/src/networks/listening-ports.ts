@@ -1,8 +1,9 @@
 import type { AllocatedPort } from '@steppe/domain';
 import type { RunProgram } from '../host/run-program.js';
 
+export const TCP_LISTEN = '0A';
 /** States of sockets that accept connections or packets from anywhere. */
-const OPEN_STATES: Readonly<Record<string, string>> = { tcp: '0A', udp: '07' };
+const OPEN_STATES: Readonly<Record<string, string>> = { tcp: TCP_LISTEN, udp: '07' };
 const EVERYWHERE = /^0+$/;
 
 /** A socket of a program on the node. */
@@ -10,6 +11,7 @@ interface Socket {
   readonly port: number;
   /** Hexadecimal, as the kernel shows it; zeros for all addresses. */
   readonly address: string;
+  readonly inode: string;
 }
 
 /**
@@ -36,11 +38,12 @@ export async function findPortInUse(
   });
 }
 
-function openSockets(table: string, state: string): readonly Socket[] {
+/** Parses the rows of a table in `/proc/net` that have this state. */
+export function openSockets(table: string, state: string): readonly Socket[] {
   return table.split('\n').flatMap((line) => {
-    const [, local = '', , current] = line.trim().split(/\s+/);
+    const [, local = '', , current, ...rest] = line.trim().split(/\s+/);
     const [address = '', port = ''] = local.split(':');
-    return current === state ? [{ address, port: Number.parseInt(port, 16) }] : [];
+    return current === state ? [{ address, port: Number.parseInt(port, 16), inode: rest[5] ?? '' }] : [];
   });
 }
 

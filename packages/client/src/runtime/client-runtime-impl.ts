@@ -4,6 +4,7 @@ import type { Phase, Startable } from '@steppe/runtime';
 import type { Secret } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import { setMaxListeners } from 'node:events';
+import type { Socket } from 'node:net';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';
 import type { AllocationState } from '../alloc/allocations.js';
@@ -124,6 +125,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
 
   task(allocId: string, name: string): HostedTask {
     return this.#parts.allocations.get(allocId).task(name);
+  }
+
+  async connect(allocId: string, label: string, { signal }: { readonly signal: AbortSignal }): Promise<Socket> {
+    return this.#parts.allocations.get(allocId).connect(label, signal);
   }
 
   checks(allocId: string): readonly CheckResult[] {

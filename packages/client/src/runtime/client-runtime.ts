@@ -1,6 +1,7 @@
 import type { CheckResult, NodeRegistration, NodeStatus, SchedulingEligibility } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
 import type { Secret } from '@steppe/values';
+import type { Socket } from 'node:net';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationState } from '../alloc/allocations.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';
@@ -54,6 +55,12 @@ export interface ClientRuntime {
    * @throws CLIENT_ALLOC_UNKNOWN, CLIENT_TASK_UNKNOWN
    */
   task(allocId: string, name: string): HostedTask;
+  /**
+   * Opens a half-closable TCP connection to a declared port of an allocation. It is destroyed when the allocation ends.
+   * Rejects with CLIENT_ALLOC_UNKNOWN, CLIENT_ALLOC_NOT_RUNNING, CLIENT_PORT_UNAVAILABLE.
+   * @param options - `signal`: cancels the attempt
+   */
+  connect?(allocId: string, label: string, options: { readonly signal: AbortSignal }): Promise<Socket>;
   /** The latest results of an allocation's health checks. @throws CLIENT_ALLOC_UNKNOWN */
   checks(allocId: string): readonly CheckResult[];
   /**

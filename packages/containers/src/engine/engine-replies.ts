@@ -43,6 +43,11 @@ export const CONTAINER = object({
   NetworkSettings: object({ Networks: map(object({ IPAddress: text, GlobalIPv6Address: text })) }),
 });
 
+export const CONTAINER_PORTS = object({
+  HostConfig: object({ NetworkMode: text }),
+  NetworkSettings: object({ Ports: map(list(object({ HostPort: text }))) }),
+});
+
 export const CONTAINERS = list(
   object({
     Id: text,

@@ -8,6 +8,7 @@ import { containersError, engineStatus, isUnanswered } from '../errors.js';
 import type { EngineCall, EngineClient } from './engine-client.js';
 import {
   CONTAINER,
+  CONTAINER_PORTS,
   CONTAINERS,
   EXEC_INSTANCE,
   IDENTIFIED,
@@ -170,6 +171,17 @@ export class Engine {
       this.#read(CONTAINER, { path: `/containers/${encodeURIComponent(id)}/json` }),
     );
     return answer === undefined ? undefined : containerOf(answer);
+  }
+
+  /** The TCP ports of the node that the engine has bound for a container. */
+  async publishedPorts(id: string): Promise<readonly number[]> {
+    const answer = await this.#client.json({ path: `/containers/${id}/json` });
+    const { HostConfig, NetworkSettings } = decodeValue(CONTAINER_PORTS, answer);
+    // Engines bind nothing in these modes, whatever they list.
+    if (/^(?:host$|none$|container:|ns:)/.test(HostConfig.NetworkMode)) return [];
+    return Object.entries(NetworkSettings.Ports)
+      .filter(([port]) => port.endsWith('/tcp'))
+      .flatMap(([, bindings]) => bindings.map(({ HostPort }) => Number(HostPort)));
   }
 
   /** Lists running containers, or all of them. */

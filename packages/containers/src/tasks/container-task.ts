@@ -1,4 +1,5 @@
 import type { DriverNetwork, RunningCommand, RunningTask, TaskCommand, TaskExit, TaskUsage } from '@steppe/client';
+import { findContainerPidsCgroup } from '@steppe/client/internal';
 import { Backoff, Deferred, sleep, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -110,6 +111,17 @@ export class ContainerTask implements RunningTask {
 
   execute(command: TaskCommand): Promise<RunningCommand> {
     return execInContainer(this.#options.containerId, command, this.#deps);
+  }
+
+  async processes(): Promise<readonly number[]> {
+    const { containerId } = this.#options;
+    const pid = (await this.#deps.engine.inspect(containerId))?.pid ?? 0;
+    // With a remote engine, the pid belongs to another process.
+    return findContainerPidsCgroup(containerId, pid) === undefined ? [] : [pid];
+  }
+
+  publishedPorts(): Promise<readonly number[]> {
+    return this.#deps.engine.publishedPorts(this.#options.containerId);
   }
 
   async detach(): Promise<void> {

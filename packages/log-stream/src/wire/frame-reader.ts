@@ -53,10 +53,15 @@ export class FrameReader {
     } catch {
       throw this.#invalid(text);
     }
-    const { Data = '', FileEvent = '', Offset = 0 } = value as Readonly<Record<string, unknown>>;
+    const { Data = '', File, FileEvent = '', Offset = 0 } = value as Readonly<Record<string, unknown>>;
     if (typeof Data !== 'string' || typeof FileEvent !== 'string' || typeof Offset !== 'number')
       throw this.#invalid(text);
-    return { data: Buffer.from(Data, 'base64'), fileEvent: FileEvent, offset: Offset };
+    return {
+      data: Buffer.from(Data, 'base64'),
+      fileEvent: FileEvent,
+      offset: Offset,
+      ...(typeof File === 'string' && { file: File }),
+    };
   }
 
   #invalid(text: string): Error {

@@ -5,6 +5,8 @@ export interface StreamFrame {
   readonly fileEvent: string;
   /** Number of bytes in the current burst (live) or read so far (export); 0 is omitted. Not a position to resume from. */
   readonly offset: number;
+  /** Only in frames that were read from the files of an allocation: the file in which `data` is at `offset`. */
+  readonly file?: string;
 }
 
 /** An empty object, sent every second. */

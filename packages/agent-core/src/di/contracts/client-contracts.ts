@@ -150,6 +150,8 @@ function runningTask(): Contract {
         mayStillRun: is.optional(is.flag),
       }),
     ),
+    processes: is.optional(is.asyncMethod(is.list(is.number))),
+    publishedPorts: is.optional(is.asyncMethod(is.list(is.number))),
     signal: is.asyncMethod(),
     stop: is.asyncMethod(),
     usage: is.asyncMethod(

@@ -15,7 +15,7 @@ import { agentError } from '../errors.js';
 import { encodeFileInfo, FILE_INFO } from '../schemas/allocation-usage.js';
 import { FRAMES_OR_TEXT } from '../schemas/streams.js';
 import { allocationPermission } from './allocation-target.js';
-import { byteStream, followed } from './file-stream.js';
+import { byteStream, followed, markReset } from './file-stream.js';
 import { requireAllocation } from './require-allocation.js';
 
 export interface ClientFilesRoutesDeps {
@@ -67,6 +67,10 @@ export class ClientFilesRoutes implements HttpRouteContribution {
             task: { ...TEXT, isRequired: true },
             type: { ...oneOf('stdout', 'stderr'), isRequired: true },
             follow: FLAG,
+            file: {
+              ...COUNT,
+              description: 'Resumes at `offset` in the log file with this number, or with the next file if it is gone.',
+            },
             ...PLAIN,
             ...RANGE,
           },
@@ -79,7 +83,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           const files = await this.#require(request, READ_LOGS);
           // Must be checked before the reply begins.
           if (!files.hasTask(wanted.task)) throw agentError('ALLOC_LOG_TASK_UNKNOWN', wanted.task);
-          return followed((signal) => files.logs(wanted, { signal }), { plain, clock });
+          return followed((signal) => markReset(files.logs(wanted, { signal }), wanted.from?.number), { plain, clock });
         },
       }),
       defineRoute({
@@ -210,7 +214,10 @@ function logParameters(query: Query) {
   if (type !== 'stdout' && type !== 'stderr') throw agentError('ALLOC_LOG_TYPE_INVALID');
   const follow = flagParameter(query, 'follow');
   const plain = flagParameter(query, 'plain');
-  return { task, type, follow, plain, ...rangeParameters(query) } as const;
+  const range = rangeParameters(query);
+  const from = query.get('file') === '' ? undefined : { number: countParameter(query, 'file'), size: range.offset };
+  if (from !== undefined && range.origin === 'end') throw agentError('ALLOC_ORIGIN_CONFLICT');
+  return { task, type, follow, plain, ...range, ...(from && { from }) } as const;
 }
 
 function rangeParameters(query: Query) {

@@ -4,6 +4,7 @@ import type { ByteSink } from '@steppe/http';
 import { EventEmitter, once } from 'node:events';
 import type { Readable } from 'node:stream';
 import * as v from 'valibot';
+import { readMessages, writeMessage } from './session-messages.js';
 
 /** A message from the caller. */
 const INPUT = lenient.object({
@@ -45,16 +46,16 @@ export class CommandSession {
     await Promise.all([this.#pipeOutput('stdout', stdout), this.#pipeOutput('stderr', stderr)]);
     const code = await exitCode;
     signal.removeEventListener('abort', onDisconnect);
-    await this.#write({ exited: true, result: code === 0 ? {} : { exit_code: code } });
+    await writeMessage(this.#sink, { exited: true, result: code === 0 ? {} : { exit_code: code } });
   }
 
   async #pipeOutput(name: 'stdout' | 'stderr', output: Readable): Promise<void> {
     for await (const chunk of output as AsyncIterable<Buffer>) {
-      await this.#write({ [name]: { data: chunk.toString('base64') } });
+      await writeMessage(this.#sink, { [name]: { data: chunk.toString('base64') } });
       this.#sent += chunk.length;
       while (this.#sent - this.#shown > WINDOW_BYTES) await once(this.#progress, 'shown');
     }
-    await this.#write({ [name]: { close: true } });
+    await writeMessage(this.#sink, { [name]: { close: true } });
   }
 
   #acknowledge(shown: number): void {
@@ -62,19 +63,9 @@ export class CommandSession {
     this.#progress.emit('shown');
   }
 
-  /** Resolves when the sink has drained. */
-  async #write(message: object): Promise<void> {
-    const isReady = this.#sink.write(Buffer.from(`${JSON.stringify(message)}\n`));
-    if (!isReady) await new Promise<void>((resolve) => this.#sink.onDrain(resolve));
-  }
-
   async #readInput(input: AsyncIterable<Uint8Array>): Promise<void> {
-    let rest = '';
-    for await (const chunk of input) {
-      const lines = (rest + Buffer.from(chunk).toString('utf8')).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines)
-        if (line !== '') await this.#handleInput(decodeJson(INPUT, line, { subject: 'the input' }));
+    for await (const line of readMessages(input)) {
+      await this.#handleInput(decodeJson(INPUT, line, { subject: 'the input' }));
     }
   }
 

@@ -20,6 +20,18 @@ export function followed(
   return plain ? byteStream((signal) => extractData(open(signal))) : frameStream(open, clock);
 }
 
+/** Tells a reader that resumes in the log file `number` if the numbers have begun again, so that it skips nothing. */
+export async function* markReset(frames: AsyncIterable<FileFrame>, number = 0): AsyncGenerator<FileFrame> {
+  let isFirst = true;
+  for await (const frame of frames) {
+    if (isFirst && Number(frame.file.split('.').at(-1)) < number) {
+      yield { ...frame, data: Buffer.alloc(0), fileEvent: 'file truncated' };
+    }
+    isFirst = false;
+    yield frame;
+  }
+}
+
 function frameStream(open: (signal: AbortSignal) => AsyncIterable<FileFrame>, clock: Clock): Reply {
   return stream('application/json', async (sink, { signal }) => {
     const beat = clock.setTicker(HEARTBEAT_MS, () => void sink.write(HEARTBEAT));

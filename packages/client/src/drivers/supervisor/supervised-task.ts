@@ -282,6 +282,11 @@ class SupervisedTask implements RunningTask {
     return usageOfGroup(this.#process.pid, this.#shim === undefined ? {} : { but: this.#shim });
   }
 
+  async processes(): Promise<readonly number[]> {
+    // The shim is the ancestor of those that have left its process group.
+    return this.hasEnded ? [] : [this.#process.pid, ...usageOfGroup(this.#process.pid).pids];
+  }
+
   async detach(): Promise<void> {
     // The supervisor keeps running on its own.
     this.#forkWatch?.cancel();

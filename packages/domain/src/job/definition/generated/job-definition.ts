@@ -30,6 +30,7 @@ export interface DriverConfigs {
     args?: readonly (string | number | boolean)[] | undefined;
     isolation?: 'process' | 'thread' | 'sandbox' | Interpolated | undefined;
     heartbeat?: Duration | Interpolated | undefined;
+    work_dir?: string | undefined;
   };
   docker: {
     image: string;

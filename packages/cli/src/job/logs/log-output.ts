@@ -1,0 +1,37 @@
+import { oneLine, printable } from '../../format/control-characters.js';
+import { OriginTags } from '../../monitor/origin-tags.js';
+import type { CliIo } from '../../shared/cli-io.js';
+import type { LogSource } from './log-sources.js';
+
+export interface LogOutput {
+  /** Prints the lines that these bytes complete. Resolves when there is room for more. */
+  write(bytes: Uint8Array): Promise<void>;
+  /** Prints an unfinished line. */
+  flush(): void;
+  /** Prints a message about the log. */
+  notify(text: string): void;
+}
+
+const ESCAPE = '\u001b';
+const TASK_COLOURS = new RegExp(`${ESCAPE}\\[[\\d;]{0,64}m`, 'g');
+
+export function createLogOutput({ query }: LogSource, io: CliIo, isColoured: boolean): LogOutput {
+  const name = oneLine(`${query.id.slice(0, 8)} ${query.task}${query.type === 'stderr' ? ' stderr' : ''}`);
+  const tags = new OriginTags(name, { isJson: false });
+  // Green to cyan: red would look like an error.
+  const coloured = `${ESCAPE}[${32 + (Number.parseInt(query.id.slice(0, 8), 16) % 5)}m[${name}]${ESCAPE}[0m`;
+  const print = (lines: string): void => {
+    if (lines === '') return;
+    // In a terminal, a task could overwrite its tag and the lines of others.
+    const text = io.isTerminal ? printable(lines.replace(TASK_COLOURS, '')) : lines;
+    io.writeOut(Buffer.from(isColoured ? text.replaceAll(`[${name}]`, () => coloured) : text));
+  };
+  return {
+    write: (bytes) => {
+      print(tags.tag(bytes));
+      return io.written();
+    },
+    flush: () => print(tags.flush()),
+    notify: (text) => io.writeError(`==> [${name}] ${text}\n`),
+  };
+}

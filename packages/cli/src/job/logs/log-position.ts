@@ -1,0 +1,43 @@
+import type { StreamFrame } from '@steppe/log-stream';
+
+/** The end of the part of a task's log that has been read. It stays valid when the log is rotated. */
+export class LogPosition {
+  #file = 0;
+  #offset = 0;
+  #isKnown: boolean;
+  /** Whether the current response has had a frame of `#file`. */
+  #hasSeenFile = false;
+
+  /** @param options - `isNew`: the log has just begun, so even a missing first file is a gap */
+  constructor({ isNew = false } = {}) {
+    this.#isKnown = isNew;
+  }
+
+  /**
+   * Parameters of the next request. It repeats the last byte, to tell a file that was read to its end from one that was
+   * deleted. Older nodes ignore `file`, and so repeat more.
+   */
+  resume(): { readonly file: number; readonly offset: number } {
+    this.#hasSeenFile = false;
+    return { file: this.#file, offset: Math.max(0, this.#offset - 1) };
+  }
+
+  /** Moves behind a frame. @returns its new bytes, and whether output before them may have been deleted unread */
+  advance({ file: path = '', offset, data, fileEvent }: StreamFrame): {
+    readonly bytes: Uint8Array;
+    readonly hasGap: boolean;
+  } {
+    const file = Number(/\.(\d{1,9})$/.exec(path)?.[1] ?? -1);
+    if (fileEvent === 'file truncated') [this.#file, this.#offset] = [file, 0];
+    if (file < this.#file || data.length === 0) return { bytes: new Uint8Array(), hasGap: false };
+    const isSame = file === this.#file;
+    const isNext = file === this.#file + 1 && this.#hasSeenFile;
+    const hasGap = this.#isKnown && !isSame && !isNext;
+    const start = isSame ? Math.max(this.#offset, offset) : offset;
+    this.#file = file;
+    this.#offset = Math.max(start, offset + data.length);
+    this.#isKnown = true;
+    this.#hasSeenFile = true;
+    return { bytes: data.subarray(start - offset), hasGap };
+  }
+}

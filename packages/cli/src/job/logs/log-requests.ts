@@ -1,0 +1,81 @@
+import type { ApiClient, RequestParameters } from '@steppe/api';
+import { FrameReader, type StreamFrame } from '@steppe/log-stream';
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
+import { statusOf } from '../../shared/keep-watching.js';
+
+/** Together with the watch, two commands fit into an agent's default of 100 connections for one address. */
+const MAX_STREAMS = 40;
+const MAX_READS = 8;
+/** A silent node must leave connections for the others. */
+const MAX_READS_PER_NODE = 2;
+/** Nodes send a heartbeat every 10 seconds. */
+const SILENCE_MS = 15_000;
+
+/** Shares a bounded number of connections among any number of logs: some are streamed, and the others polled. */
+export class LogRequests {
+  readonly #client: ApiClient;
+  readonly #clock = new SystemClock();
+  readonly #reads = new FairSemaphore([MAX_READS, MAX_READS_PER_NODE]);
+  readonly #streams = new Set<AbortScope>();
+  #maxStreams = MAX_STREAMS;
+
+  constructor(client: ApiClient) {
+    this.#client = client;
+  }
+
+  get canStream(): boolean {
+    return this.#streams.size < this.#maxStreams;
+  }
+
+  /** Follows a log until its stream ends or the scope aborts, which it also does when other logs need the connection. */
+  async *stream(query: RequestParameters, scope: AbortScope): AsyncGenerator<StreamFrame> {
+    this.#streams.add(scope);
+    try {
+      yield* this.#request({ ...query, follow: true }, scope.signal);
+    } catch (error) {
+      if (!scope.signal.aborted) throw error;
+    } finally {
+      this.#streams.delete(scope);
+    }
+  }
+
+  /** Reads a log up to its current end, when a connection is free. */
+  read<T>(
+    query: RequestParameters,
+    { nodeId, signal }: { readonly nodeId: string; readonly signal: AbortSignal },
+    consume: (frames: AsyncIterable<StreamFrame>) => Promise<T>,
+  ): Promise<T> {
+    return this.#reads.run([nodeId], () => consume(this.#request(query, signal)));
+  }
+
+  async *#request(query: RequestParameters, signal: AbortSignal): AsyncGenerator<StreamFrame> {
+    signal.throwIfAborted();
+    const deadline = { clock: this.#clock, timeoutMs: SILENCE_MS };
+    const scope = new AbortScope({ ...deadline, signals: [signal] });
+    try {
+      // Frames are small, and a compressor would cost the agent memory for each stream.
+      const options = { signal: scope.signal, headers: { 'Accept-Encoding': 'identity' } };
+      const { body } = await this.#client.download('/v1/client/fs/logs/{id}', query, options);
+      const reader = new FrameReader();
+      for await (const chunk of body) {
+        // A pager may block the output for any time.
+        scope.clearDeadline();
+        yield* reader.push(chunk);
+        scope.setDeadline(deadline);
+      }
+      reader.end();
+    } catch (error) {
+      if (statusOf(error) === 429) this.#shedStreams();
+      throw scope.isExpired ? new Error('the node does not respond') : error;
+    } finally {
+      scope.release();
+    }
+  }
+
+  /** The agent's limit is lower than the default, or other programs use it up. */
+  #shedStreams(): void {
+    this.#maxStreams = Math.floor(Math.min(this.#maxStreams, this.#streams.size) / 2);
+    for (const scope of [...this.#streams].slice(this.#maxStreams)) scope.abort();
+  }
+}

@@ -1,0 +1,194 @@
+import { UnexpectedResponse } from '@steppe/api';
+import type { StreamFrame } from '@steppe/log-stream';
+import { SystemClock } from '@steppe/runtime';
+import { AbortScope, backoffMs, onAbort, retry, WakeableSleep } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { LineTail, MAX_TAIL_BYTES, type StartPosition } from '../../alloc/frame-copy.js';
+import { statusOf } from '../../shared/keep-watching.js';
+import type { LogOutput } from './log-output.js';
+import { LogPosition } from './log-position.js';
+import type { LogRequests } from './log-requests.js';
+import type { LogSource } from './log-sources.js';
+
+interface TaskLogDeps {
+  readonly requests: LogRequests;
+  readonly output: LogOutput;
+  readonly signal: AbortSignal;
+}
+
+const POLL = { baseMs: 500, maxMs: 4_000 };
+const RETRY = { baseMs: 250, maxMs: 5_000 };
+/** Output may reach its file just after the end of the task. */
+const SETTLE_MS = 1_000;
+/** A task that writes without a pause gives up its connection after this many bytes. */
+const TURN_BYTES = 4 * 1_024 * 1_024;
+
+const clock = new SystemClock();
+const isCollected = (error: unknown): boolean => error instanceof UnexpectedResponse && error.code === 'ALLOC_UNKNOWN';
+
+/** Prints the standard output or standard error of one task, each byte once. */
+export class TaskLog {
+  readonly #deps: TaskLogDeps;
+  readonly #pause = new WakeableSleep({ clock });
+  #source: LogSource;
+  #position: LogPosition;
+  /** Set until the first read, if that starts near the end. */
+  #tail: StartPosition | undefined;
+  #stream: AbortScope | undefined;
+  #isRemoved = false;
+  #failures = 0;
+  #idleReads = 0;
+
+  /** @param start - `undefined` for a task that has started after the command */
+  constructor(source: LogSource, start: StartPosition | undefined, deps: TaskLogDeps) {
+    this.#source = source;
+    this.#position = new LogPosition({ isNew: start === undefined });
+    this.#tail = start?.origin === 'end' ? start : undefined;
+    this.#deps = deps;
+  }
+
+  /** @param source - `undefined` if the servers have deleted the allocation */
+  update(source: LogSource | undefined): void {
+    if (source?.end === this.#source.end) return;
+    this.#isRemoved = source === undefined;
+    this.#source = source ?? { ...this.#source, end: this.#source.end || 'removed' };
+    this.#stream?.setDeadline({ clock, timeoutMs: SETTLE_MS });
+    this.#pause.wake();
+  }
+
+  /** Prints the existing output. @returns whether it could be read @throws if the token may not read it */
+  async print(): Promise<boolean> {
+    const { output, signal } = this.#deps;
+    try {
+      const isRetryable = (error: unknown): boolean => statusOf(error) === 429;
+      await retry({ clock, backoff: RETRY, maxAttempts: 6, isRetryable }, () => this.#readToEnd());
+      return true;
+    } catch (error) {
+      if (signal.aborted || statusOf(error) === 403) throw error;
+      output.notify(this.#describe(error));
+      return false;
+    } finally {
+      output.flush();
+    }
+  }
+
+  /** Resolves when the allocation is gone or the signal aborts. @throws if the token may not read the log */
+  async follow(): Promise<void> {
+    const { output, signal } = this.#deps;
+    const release = onAbort(signal, () => this.#pause.wake());
+    try {
+      while (!signal.aborted && !this.#isRemoved) {
+        await this.#pause.wait(await this.#advance().catch((error: unknown) => this.#fail(error)));
+      }
+    } finally {
+      release();
+      output.flush();
+    }
+  }
+
+  /** @returns the time until the next call, unless the task changes */
+  async #advance(): Promise<number> {
+    const { requests, output, signal } = this.#deps;
+    const { end } = this.#source;
+    // Reading first proves that the node is there, before the log takes one of the few streams.
+    await this.#readToEnd();
+    if (this.#failures > 1) output.notify('the log is available again');
+    this.#failures = 0;
+    if (end !== '') {
+      await this.#pause.wait(SETTLE_MS);
+      await this.#readToEnd();
+      output.flush();
+      // A restart of the allocation can run a finished task again.
+      return this.#source.end === end && !this.#isRemoved && !signal.aborted ? Infinity : 0;
+    }
+    this.#idleReads += 1;
+    if (!requests.canStream || this.#source.end !== '') return backoffMs(POLL, this.#idleReads);
+    const scope = new AbortScope({ signals: [signal] });
+    this.#stream = scope;
+    try {
+      await this.#copy(requests.stream({ ...this.#source.query, ...this.#position.resume() }, scope), Infinity);
+    } finally {
+      scope.abort();
+    }
+    return RETRY.baseMs;
+  }
+
+  /** @returns the time until the next attempt */
+  #fail(error: unknown): number {
+    const { output, signal } = this.#deps;
+    if (statusOf(error) === 403) throw error;
+    if (signal.aborted || this.#isRemoved) return 0;
+    if (isCollected(error) && this.#source.end !== '') {
+      output.flush();
+      output.notify(this.#describe(error));
+      return Infinity;
+    }
+    this.#failures += 1;
+    // A single broken connection is not worth a message.
+    if (this.#failures === 2) output.notify(`${this.#describe(error)}; retrying`);
+    return backoffMs(RETRY, this.#failures);
+  }
+
+  #describe(error: unknown): string {
+    const { end, nodeName } = this.#source;
+    return isCollected(error) && end !== ''
+      ? 'the log has been garbage-collected'
+      : `cannot read the log on node ${nodeName}: ${errorMessage(error)}`;
+  }
+
+  async #readToEnd(): Promise<void> {
+    if (this.#tail !== undefined) return this.#readTail(this.#tail);
+    for (let isAtEnd = false; !isAtEnd; ) {
+      isAtEnd = await this.#read(this.#position.resume(), (frames) => this.#copy(frames, TURN_BYTES));
+    }
+  }
+
+  /** Prints nothing before it has the whole tail, so that it can be repeated. */
+  async #readTail(start: StartPosition): Promise<void> {
+    // The offset 0 stands for the whole newest file.
+    const offset = Math.max(1, start.offset);
+    const position = new LogPosition();
+    const parts: Uint8Array[] = [];
+    let size = 0;
+    await this.#read({ origin: 'end', offset }, async (frames) => {
+      for await (const frame of frames) {
+        parts.push(position.advance(frame).bytes);
+        size += frame.data.length;
+        if (size > offset) break;
+      }
+    });
+    const tail = new LineTail(start.lines ?? Infinity);
+    tail.push(Buffer.concat(parts));
+    const bytes = tail.open();
+    const isCut = start.lines !== undefined && bytes.length === size && size >= offset;
+    if (isCut && offset < MAX_TAIL_BYTES)
+      return this.#readTail({ ...start, offset: Math.min(8 * offset, MAX_TAIL_BYTES) });
+    this.#position = position;
+    this.#tail = undefined;
+    await this.#deps.output.write(bytes);
+  }
+
+  #read<T>(range: object, consume: (frames: AsyncIterable<StreamFrame>) => Promise<T>): Promise<T> {
+    const { query, nodeId } = this.#source;
+    return this.#deps.requests.read({ ...query, ...range }, { nodeId, signal: this.#deps.signal }, consume);
+  }
+
+  /** @returns whether the frames ended within the limit */
+  async #copy(frames: AsyncIterable<StreamFrame>, maxBytes: number): Promise<boolean> {
+    const { output } = this.#deps;
+    let size = 0;
+    for await (const frame of frames) {
+      const { bytes, hasGap } = this.#position.advance(frame);
+      if (hasGap) {
+        output.flush();
+        output.notify('output is missing here: it was rotated away before it could be read');
+      }
+      if (bytes.length === 0) continue;
+      this.#idleReads = 0;
+      await output.write(bytes);
+      size += bytes.length;
+      if (size >= maxBytes) return false;
+    }
+    return true;
+  }
+}
