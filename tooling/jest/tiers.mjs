@@ -11,6 +11,7 @@ export const SMOKE_TESTS = [
   'e2e/lifecycle',
   'e2e/job-files',
   'e2e/template-renderer',
+  'e2e/typescript-jobs',
   'extensions/loading',
   'extensions/provided-modules',
 ];

@@ -5,9 +5,11 @@ import { DRIVER_CONFIGS } from '../../../packages/domain/src/job/driver-settings
 const HEADER = `// Generated from the job schema and the driver settings. See "Generated pages" in CONTRIBUTING.md.
 import type { Duration, Interpolated } from '../string-types.js';
 
-/** A task, whose \`Driver\` selects the type of its \`Config\`. */
-export type TaskDefinition<Configs = DriverConfigs> = TaskFields &
-  { [Name in keyof Configs]: { Driver: Name; Config: Configs[Name] } }[keyof Configs];`;
+/** The union of each driver's name with its settings. */
+export type DriverFields<Configs> = { [Name in keyof Configs]: { Driver: Name; Config: Configs[Name] } }[keyof Configs];
+
+/** A task, whose \`Driver\` selects the type of its \`Config\`. \`Other\` has these two fields for other drivers. */
+export type TaskDefinition<Other = never> = TaskFields & (DriverFields<DriverConfigs> | Other);`;
 const PLAIN = { text: 'string', scalar: 'string | number | boolean', any: 'unknown' };
 const CONVERTED = { integer: 'number', decimal: 'number', flag: 'boolean', duration: 'Duration' };
 const WITH_TASKS = new Set(['Job', 'TaskGroup']);
@@ -56,12 +58,12 @@ export function jobTypes(): string {
     if (type.name === undefined) return members;
     const name = `${type.name}Definition`;
     const hasTasks = WITH_TASKS.has(type.name);
-    const head = hasTasks ? `export interface ${name}<Configs = DriverConfigs>` : `interface ${name}`;
+    const head = hasTasks ? `export interface ${name}<Other = never>` : `interface ${name}`;
     const text = `${type.name === 'Task' ? 'interface TaskFields' : head} ${members}`;
     // A block can have other required fields in another place.
     if ((declared.get(name) ?? text) !== text) return members;
     declared.set(name, text);
-    return hasTasks || type.name === 'Task' ? `${name}<Configs>` : name;
+    return hasTasks || type.name === 'Task' ? `${name}<Other>` : name;
   }
 
   reference(jobType(), false);

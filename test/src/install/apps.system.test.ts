@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
-import { readdirSync, renameSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
@@ -58,6 +58,11 @@ describe('the tarballs of the apps, installed with npm', () => {
       '@steppe/server',
       '@steppe/worker',
     ]);
+  });
+
+  test('read a job in TypeScript', async () => {
+    project.write('job.ts', readFileSync(join(root, 'examples/web.ts'), 'utf8'));
+    expect(await project.run('node_modules/.bin/steppe', 'job', 'run', '-output', 'job.ts')).toContain('"ID": "web"');
   });
 
   test('run a server with a data directory, and a worker that registers with it', async () => {

@@ -51,7 +51,7 @@ export const JOB_FILE_FLAGS = {
 } as const satisfies FlagTable;
 
 /** Only the name of a local file can make it run, never its content. */
-const MODULE_FILE = /\.[cm]?[jt]s$/;
+const MODULE_FILE = /\.[cm]?[jt]s$/i;
 const MODULE_ADVICE = '\nTypeScript and JavaScript run only from files that end in .ts, .mts, .cts, .js, .mjs or .cjs.';
 
 interface ReadOptions {

@@ -1,5 +1,4 @@
 // The program behind `evaluateJob`. It imports the file in its argument, and sends the job or the problem to its parent.
-import type { JobDefinition } from '@steppe/domain';
 import { describeLoadError, provideModules } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
@@ -21,12 +20,15 @@ async function evaluate(): Promise<string> {
   const domain = await import('@steppe/domain');
   const exports = await importSource(file, { '@steppe/domain': domain });
   const isEsm = isObject(exports) && ('default' in exports || '__esModule' in exports);
-  const exported: unknown = await (isEsm ? exports['default'] : exports);
+  // Without a default export, the loader gives the module itself as `default`.
+  const exported: unknown = await (isEsm ? 'default' in exports && exports['default'] : exports);
   if (!isObject(exported) || Object.keys(exported).length === 0) {
     throw sourceError(`${file} must export one job: export default defineJob({ ... })`);
   }
   try {
-    return JSON.stringify({ Job: domain.defineJob(exported as unknown as JobDefinition) }, undefined, 2);
+    // `defineJob` checks any value at run time.
+    const job: unknown = Reflect.apply(domain.defineJob, undefined, [exported]);
+    return JSON.stringify({ Job: job }, undefined, 2);
   } catch (error) {
     throw sourceError(`${file}: ${errorMessage(error)}`);
   }

@@ -1,7 +1,7 @@
 import { decodeText, errorMessage } from '@steppe/values';
 import { createJiti } from 'jiti/static';
 import { readFileSync, realpathSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, extname } from 'node:path';
 import * as v from 'valibot';
 
 /** A problem whose message has its place already, so the stack would add nothing. */
@@ -29,11 +29,18 @@ export async function importSource(path: string, virtualModules: Record<string, 
       if (result !== undefined && result.error === undefined) return result;
       const { message, loc } = v.parse(COMPILE_ERROR, result?.error);
       const place = loc === undefined ? filename : `${filename}:${loc.line}`;
-      throw sourceError(`${place}: ${message.replace(`${filename}: `, '')}`);
+      // Babel puts its working directory before the cause, and the position after it.
+      const cause = message.slice(message.indexOf(': ') + 1).trim();
+      throw sourceError(`${place}: ${cause.replace(/ \(\d+:\d+\)$/, '')}`);
     },
   });
   // Otherwise Node.js would run JavaScript first, and the loader a second time if that fails.
-  return await loader.evalModule(readSource(file), { filename: file, async: true, forceTranspile: true });
+  return await loader.evalModule(readSource(file), {
+    filename: file,
+    ext: extname(path).toLowerCase(),
+    async: true,
+    forceTranspile: true,
+  });
 }
 
 /** The loader itself reads only UTF-8, and replaces invalid bytes silently. */

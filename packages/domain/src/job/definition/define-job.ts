@@ -2,7 +2,7 @@ import { SteppeError } from '@steppe/values';
 import { checkOptions, type ConfigSchema } from '@steppe/values/internal';
 import type { JobDocument } from '../document/job-document.js';
 import { DefinitionReader } from './definition-reader.js';
-import type { DriverConfigs, JobDefinition } from './generated/job-definition.js';
+import type { DriverFields, JobDefinition } from './generated/job-definition.js';
 import { jobType } from './job-type.js';
 
 const MAX_SHOWN = 20;
@@ -18,7 +18,9 @@ type SettingsOf<Schema> = Schema extends {
   ? Input
   : Readonly<Record<string, unknown>>;
 
-type AllConfigs<Drivers> = Omit<DriverConfigs, keyof Drivers> & { [Name in keyof Drivers]: SettingsOf<Drivers[Name]> };
+type OtherDrivers<Drivers> = [Drivers] extends [never]
+  ? never
+  : DriverFields<{ [Name in keyof Drivers]: SettingsOf<Drivers[Name]> }>;
 
 /** A job in the JSON of the API, with durations in nanoseconds. */
 export type DefinedJob = JobDocument & { readonly ID: string };
@@ -28,8 +30,8 @@ export type DefinedJob = JobDocument & { readonly ID: string };
  * apply the remaining rules. A result of this function is returned unchanged.
  * @throws FIELD_INVALID with the path of each mistake
  */
-export function defineJob<Drivers extends ExtensionDrivers = Record<never, never>>(
-  definition: JobDefinition<AllConfigs<NoInfer<Drivers>>>,
+export function defineJob<Drivers extends ExtensionDrivers = never>(
+  definition: NoInfer<JobDefinition<OtherDrivers<Drivers>>>,
   options: { readonly drivers?: Drivers } = {},
 ): DefinedJob {
   checkOptions('defineJob', options, { drivers: 'object' });

@@ -1,5 +1,5 @@
-import { formatGoDuration, msToNanoseconds, parseGoDuration, shorten } from '@steppe/values';
-import { isObject } from '@steppe/values/internal';
+import { parseGoDuration, shorten } from '@steppe/values';
+import { formatDurationMs, isObject } from '@steppe/values/internal';
 import type { AnyWireSchema, WireType } from '../../wire/wire-schema.js';
 import { JOB_WIRE, type Job } from '../job.js';
 import { namesOf } from './read-job-document.js';
@@ -40,7 +40,7 @@ export function shortDurationWarnings(job: Job): readonly string[] {
       if (!value || field === undefined || found.length > MAX_NAMED) continue;
       const { name, type } = field;
       if (type.kind === 'duration' && typeof value === 'number' && value > 0 && value < 1) {
-        found.push(`${path}.${name} is ${formatGoDuration(msToNanoseconds(value))}`);
+        found.push(`${path}.${name} is ${formatDurationMs(value)}`);
       } else if (type.kind === 'object') collect(type.schema, value, `${path}.${name}`);
       else if ('of' in type && type.of.kind === 'object') {
         for (const [at, item] of Object.entries(value))

@@ -125,6 +125,8 @@ function readMap(of: WireType, json: unknown, path: string, isSparse: boolean): 
 const readAnything = (json: unknown): DocumentValue => {
   if (Array.isArray(json)) return json.map(readAnything);
   if (isObject(json)) return Object.fromEntries(Object.entries(json).map(([key, item]) => [key, readAnything(item)]));
+  // HCL has integers beyond 2^53. A server gets them as JSON, which rounds them.
+  if (typeof json === 'bigint') return Number(json);
   return isPlain(json) ? json : null;
 };
 

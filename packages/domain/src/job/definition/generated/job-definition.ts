@@ -1,9 +1,11 @@
 // Generated from the job schema and the driver settings. See "Generated pages" in CONTRIBUTING.md.
 import type { Duration, Interpolated } from '../string-types.js';
 
-/** A task, whose `Driver` selects the type of its `Config`. */
-export type TaskDefinition<Configs = DriverConfigs> = TaskFields &
-  { [Name in keyof Configs]: { Driver: Name; Config: Configs[Name] } }[keyof Configs];
+/** The union of each driver's name with its settings. */
+export type DriverFields<Configs> = { [Name in keyof Configs]: { Driver: Name; Config: Configs[Name] } }[keyof Configs];
+
+/** A task, whose `Driver` selects the type of its `Config`. `Other` has these two fields for other drivers. */
+export type TaskDefinition<Other = never> = TaskFields & (DriverFields<DriverConfigs> | Other);
 
 /** The settings of the built-in drivers. */
 export interface DriverConfigs {
@@ -207,7 +209,7 @@ interface DockerMountDefinition {
     | undefined;
 }
 
-export interface JobDefinition<Configs = DriverConfigs> {
+export interface JobDefinition<Other = never> {
   Region?: string | undefined;
   Namespace?: string | undefined;
   ID: string;
@@ -224,7 +226,7 @@ export interface JobDefinition<Configs = DriverConfigs> {
   /** `spread` in HCL. */
   Spreads?: readonly SpreadDefinition[] | undefined;
   /** `group` in HCL. */
-  TaskGroups: readonly TaskGroupDefinition<Configs>[];
+  TaskGroups: readonly TaskGroupDefinition<Other>[];
   Update?: UpdateStrategyDefinition | undefined;
   Migrate?: MigrateStrategyDefinition | undefined;
   Reschedule?: ReschedulePolicyDefinition | undefined;
@@ -282,7 +284,7 @@ interface MultiregionRegionDefinition {
   Meta?: Readonly<Record<string, string>> | undefined;
 }
 
-export interface TaskGroupDefinition<Configs = DriverConfigs> {
+export interface TaskGroupDefinition<Other = never> {
   Name: string;
   Count?: number | undefined;
   /** `constraint` in HCL. */
@@ -290,7 +292,7 @@ export interface TaskGroupDefinition<Configs = DriverConfigs> {
   /** `affinity` in HCL. */
   Affinities?: readonly AffinityDefinition[] | undefined;
   /** `task` in HCL. */
-  Tasks: readonly TaskDefinition<Configs>[];
+  Tasks: readonly TaskDefinition<Other>[];
   /** `spread` in HCL. */
   Spreads?: readonly SpreadDefinition[] | undefined;
   /** `volume` in HCL. */
