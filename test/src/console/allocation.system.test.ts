@@ -34,6 +34,19 @@ const TICKING = scriptJob(
   'echo "warning $NOMAD_ALLOC_INDEX" >&2; n=0; while sleep 0.5; do n=$((n + 1)); echo "tick $NOMAD_ALLOC_INDEX.$n"; done',
   'count = 2',
 );
+const BUSY = `
+job "busy" {
+  group "app" {
+    task "program" {
+      driver = "node"
+      config { module = "local/main.cjs" }
+      template {
+        destination = "local/main.cjs"
+        data        = "setInterval(function hotSpot() { for (const end = Date.now() + 10; Date.now() < end; ); }, 50)"
+      }
+    }
+  }
+}`;
 
 describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in the console', () => {
   const { agent, visit } = setUpConsole();
@@ -60,6 +73,17 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
       },
       PHONE,
     );
+  });
+
+  test('see the heap of a Node.js task, and profile it', async () => {
+    await submitJob(agent, BUSY);
+    await visit(`allocations/${await waitForAllocation(agent, 'busy')}`, async (page) => {
+      await page.getByText(/^p99 [\d.]+ ms, max/).waitFor();
+      await press(page, 'Profile CPU');
+      await page.getByRole('button', { name: 'hotSpot /local/main.cjs:1' }).first().waitFor();
+      await page.screenshot({ path: '/tmp/prof.png' });
+    });
+    await agent.json('/v1/job/busy', { method: 'DELETE' });
   });
 
   test('see first why an allocation restarts, when it will, and its stderr', async () => {

@@ -27,6 +27,7 @@ import { History } from './allocation/history.js';
 import { Logs } from './allocation/logs.js';
 import { Network } from './allocation/network.js';
 import { Problem } from './allocation/problem.js';
+import { RuntimeParts } from './allocation/runtime-part.js';
 import { TaskPart } from './allocation/task-part.js';
 
 interface Props {
@@ -108,6 +109,7 @@ function Overview({ of: allocation }: Props) {
   return (
     <div class="stack">
       {usage}
+      {isTerminal(allocation) ? null : <RuntimeParts of={allocation} />}
       <div class="split">
         <div class="stack">
           {tasks.map(([name, state]) => (

@@ -10,10 +10,12 @@ interface FlameGraphProps {
   readonly profile: Frame;
   /** An earlier profile. Functions whose share has grown since then are highlighted. */
   readonly before?: Frame;
+  /** The quantity that the widths divide. */
+  readonly measure?: string;
 }
 
 /** Where the time went: each row shows the functions that the row above called. A click zooms in on a function. */
-export function FlameGraph({ profile, before }: FlameGraphProps) {
+export function FlameGraph({ profile, before, measure = 'the time' }: FlameGraphProps) {
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const at = (root: Frame | undefined, path: readonly string[]): Frame | undefined =>
     path.reduce<Frame | undefined>((frame, name) => frame?.called.get(name), root);
@@ -44,7 +46,7 @@ export function FlameGraph({ profile, before }: FlameGraphProps) {
     <div class="flames">
       <p class="actions">
         <span class="quiet">
-          The width of a function is its share of the time; below it are those that it calls. Click one to zoom in.
+          The width of a function is its share of {measure}; below it are those that it calls. Click one to zoom in.
           {before === undefined ? '' : ' Red ones have grown since the previous profile, and blue ones have shrunk.'}
         </span>
         {chosen.length === 0 ? null : <button onClick={() => setChosen([])}>Reset zoom</button>}

@@ -31,3 +31,17 @@ test('reads heartbeats that arrived while the process was blocked before it deci
   watchdog.stop();
   expect(clock.pending).toBe(0);
 });
+
+test.each([
+  ['allows 30 seconds more', false, 31_050],
+  ['counts only until the next heartbeat', true, 6_050],
+])('a long heartbeat %s', async (_, beatsAgain, stopMs) => {
+  const clock = new SimClock();
+  const stops: number[] = [];
+  const watchdog = new Watchdog(1_000, clock, () => stops.push(clock.monotonic()));
+  watchdog.beat(true);
+  await clock.advance(5_000);
+  if (beatsAgain) watchdog.beat();
+  await clock.advance(60_000);
+  expect(stops).toEqual([stopMs]);
+});
