@@ -81,7 +81,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
       await page.getByText(/^p99 [\d.]+ ms, max/).waitFor();
       await press(page, 'Profile CPU');
       await page.getByRole('button', { name: 'hotSpot /local/main.cjs:1' }).first().waitFor();
-      await page.screenshot({ path: '/tmp/prof.png' });
     });
     await agent.json('/v1/job/busy', { method: 'DELETE' });
   });

@@ -324,12 +324,14 @@ const rows: readonly Row[] = [
   ...['/v1/client/stats/history', '/v1/usage/history'].map((path) => ({ path, type: JSON_TYPE, shows: HISTORY })),
   { path: '/v1/nodes/usage', type: JSON_TYPE, shows: [{ CPU: { Total: expect.any(Number) } }] },
   { path: '/v1/jobs/usage', type: JSON_TYPE, shows: /^\[/ },
-  ...['stats', 'stats/history', 'checks', 'exec?task=main&command=[%22ls%22]'].map((operation) => ({
-    path: `/v1/client/allocation/none/${operation}`,
-    status: 404,
-    type: TEXT,
-    shows: 'Unknown allocation "none"',
-  })),
+  ...['stats', 'stats/history', 'profile?task=main', 'checks', 'exec?task=main&command=[%22ls%22]'].map(
+    (operation) => ({
+      path: `/v1/client/allocation/none/${operation}`,
+      status: 404,
+      type: TEXT,
+      shows: 'Unknown allocation "none"',
+    }),
+  ),
   { method: 'PUT', path: '/v1/client/gc', shows: '' },
   { method: 'PUT', path: '/v1/client/accept-region', type: JSON_TYPE, shows: { Changed: false } },
   ...['restart', 'signal', 'gc'].map((operation) => ({

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { AllocationListStub, AllocResourceUsage } from '@steppe/api';
 import { decodePprof } from '@steppe/profiling';
 import { eventually, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -19,7 +18,7 @@ const SHOP = `interface Cart {
 }
 const carts: Cart[] = [];
 function priceCart(): void { for (const end = Date.now() + 15; Date.now() < end; ); }
-function keepCart(): void { carts.unshift({ items: new Array(20_000).fill(1) }); carts.splice(20); }
+function keepCart(): void { carts.unshift({ items: new Array(20_000).fill(1) }); carts.splice(40); }
 setInterval(priceCart, 60);
 setInterval(keepCart, 60);`;
 const IDLE = 'setInterval(() => {}, 1000);';
@@ -34,7 +33,8 @@ const server = cluster.addServer({ name: 'server', config: `audit_log {\n enable
 const worker = cluster.addWorker({
   servers: [server.host],
   runner: [process.env['STEPPE_TEST_NODE'] ?? process.execPath],
-  config: 'telemetry { publish_allocation_metrics = true }\nplugin "raw_exec" { config { enabled = true } }',
+  config:
+    'profiling { max_duration = "5m" }\ntelemetry { publish_allocation_metrics = true }\nplugin "raw_exec" { config { enabled = true } }',
 });
 let shop = '';
 beforeAll(async () => {
@@ -81,7 +81,7 @@ async function run(ID: string, code: string, { config, files, others = [], memor
 
 const waitForStatus = (job: string, status: RegExp): Promise<string> =>
   eventually(async () => {
-    const [alloc] = await server.json<AllocationListStub[]>(`/v1/job/${job}/allocations`);
+    const [alloc] = await server.json<{ ID: string; ClientStatus: string }[]>(`/v1/job/${job}/allocations`);
     expect(alloc?.ClientStatus).toMatch(status);
     return alloc?.ID ?? '';
   });
@@ -106,8 +106,12 @@ async function profile(kind: string, ...flags: readonly string[]) {
   return { file, ...(await server.command(`profile ${kind}`, `-o=${file}`, '-seconds=2', ...flags)) };
 }
 
+interface Usage {
+  readonly Tasks: Record<string, { readonly RuntimeStats?: { EventLoopDelayMax: number; HeapUsed: number } }>;
+}
+
 const readRuntime = async (id: string) =>
-  (await server.json<AllocResourceUsage>(`/v1/client/allocation/${id}/stats`)).Tasks['web']?.RuntimeStats;
+  (await server.json<Usage>(`/v1/client/allocation/${id}/stats`)).Tasks['web']?.RuntimeStats;
 const sendSignal = (id: string, Signal: string) => server.put(`/v1/client/allocation/${id}/signal`, { Signal });
 const refusal = (text: string, status = 400) => ({ status, text: expect.stringContaining(text) });
 
@@ -134,22 +138,24 @@ test('heap and event loop delay are in the stats, alloc status and the metrics',
 });
 
 test('a capture needs alloc-profile, and is audited', async () => {
-  const createToken = async (Name: string, rule: string): Promise<string> => {
+  const createToken = async (Name: string, rule: string) => {
     await server.put(`/v1/acl/policy/${Name}`, { Name, Rules: `namespace "default" { ${rule} }` });
     const token = { Name, Type: 'client', Policies: [Name] };
-    return (await server.put<{ SecretID: string }>('/v1/acl/token', token)).SecretID;
+    return server.put<{ AccessorID: string; SecretID: string }>('/v1/acl/token', token);
   };
-  expect((await capture(shop, {}, await createToken('writer', 'policy = "write"'))).status).toBe(403);
-  const token = await createToken('tuner', 'capabilities = ["alloc-profile"]');
-  expect((await capture(shop, { format: 'html' }, token)).text).toMatch(/^<!doctype html>/);
+  const writer = await createToken('writer', 'policy = "write"');
+  expect((await capture(shop, {}, writer.SecretID)).status).toBe(403);
+  const tuner = await createToken('tuner', 'capabilities = ["alloc-profile"]');
+  expect((await capture(shop, { format: 'html' }, tuner.SecretID)).text).toMatch(/^<!doctype html>/);
   await eventually(async () => {
     const lines = readFileSync(auditLog, 'utf8').split('\n');
-    expect(lines.filter((line) => line.includes(`${shop}/profile`)).join()).toContain('tuner');
+    expect(lines.filter((line) => line.includes(`${shop}/profile`)).join()).toContain(tuner.AccessorID);
   });
 });
 
 test.each([
   [{ seconds: '601' }, 'seconds must be an integer from 1 to 600'],
+  [{ seconds: '301' }, 'at most 300 on this node (profiling.max_duration)'],
   [{ kind: 'block' }, 'kind must be one of cpu, heap'],
   [{ format: 'cpuprofile' }, 'format must be one of pprof'],
   [{ task: 'proxy' }, 'profiles need the driver "node", but it has "raw_exec"'],
@@ -180,12 +186,14 @@ testAsRoot('sandboxes and processes are profiled after the agent has crashed', a
   await stop('boxed');
 });
 
-testAsRoot('a capture of deep and distinct stacks stays within a small memory limit', async () => {
+testAsRoot('a capture of deep and distinct stacks stays within the memory limit', async () => {
   const code = `
-    const steps = [0, 1, 2].map((i) => eval('(function step' + i + '(n) { return n && 1 + steps[Math.random() * 3 | 0](n - 1); })'));
-    setInterval(() => { for (const end = Date.now() + 20; Date.now() < end; ) steps[0](400); }, 1);`;
-  const id = await run('deep', code, { config: { isolation: 'sandbox' }, memoryMb: 64 });
-  expect((await capture(id, { seconds: '5' })).text.slice(0, 100_000)).toContain('step1');
+    const kept = [], keep = () => (kept[Math.random() * 1500 | 0] = new Array(1000).fill(1)).length;
+    const steps = [0, 1, 2].map((i) => eval('(function step' + i + '(n) { return n ? 1 + steps[Math.random() * 3 | 0](n - 1) : keep(); })'));
+    setInterval(() => { for (let i = 0; i < 10; i++) steps[0](2000); }, 1);`;
+  const id = await run('deep', code, { config: { isolation: 'sandbox' }, memoryMb: 128 });
+  for (const kind of ['cpu', 'heap'])
+    expect((await capture(id, { kind, seconds: '3' })).text.slice(0, 100_000)).toContain('step1');
   await waitForStatus('deep', /running/);
   await stop('deep');
 });
@@ -215,7 +223,7 @@ test('a pause of the profiler may exceed the heartbeat', async () => {
 test('a capture excludes a second one, and does not keep a finished program alive', async () => {
   const code = `const timer = ${IDLE} process.on('SIGHUP', () => clearInterval(timer));`;
   const id = await run('ending', code);
-  const replies = [capture(id, { seconds: '600' }), capture(id, { seconds: '600' })];
+  const replies = [capture(id, { seconds: '300' }), capture(id, { seconds: '300' })];
   expect(await Promise.race(replies)).toMatchObject(refusal('already being profiled', 409));
   await sendSignal(id, 'SIGHUP');
   await waitForStatus('ending', /complete/);
@@ -248,7 +256,7 @@ test('a silent task does not hold up its usage, and a caller who leaves ends the
   const id = await run('silent', impostor(`console.log('asked'); s.on('close', () => console.log('left'));`));
   const caller = new AbortController();
   const init = { headers: { 'X-Nomad-Token': server.token }, signal: caller.signal };
-  const reply = fetch(`${server.url}/v1/client/allocation/${id}/profile?task=web&seconds=600`, init);
+  const reply = fetch(`${server.url}/v1/client/allocation/${id}/profile?task=web&seconds=300`, init);
   await waitForLog(id, 'asked');
   caller.abort();
   await expect(reply).rejects.toThrow('aborted');

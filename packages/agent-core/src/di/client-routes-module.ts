@@ -37,8 +37,9 @@ export const clientRoutesModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(HttpRouteContribution),
-    { client: optional(ClientRuntime), clock: Clock },
-    ({ client, clock }) => new TaskProfileRoutes({ client: ofRole(client), clock }),
+    { config: AgentConfig, client: optional(ClientRuntime), clock: Clock },
+    ({ config, client, clock }) =>
+      new TaskProfileRoutes({ client: ofRole(client), clock, maxSeconds: config.profiling.maxDurationMs / 1_000 }),
   );
   provide(
     bind(CommandRoutes),

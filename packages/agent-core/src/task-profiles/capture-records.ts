@@ -64,6 +64,7 @@ const RECORD = v.variant('type', [
   v.object({
     type: v.literal('heap'),
     profile: v.object({ head: heapNode(), samples: v.array(v.object({ nodeId: ID })) }),
+    interval: integer(1, 2 ** 40),
   }),
   v.object({ type: v.literal('map'), script: v.string(), url: v.string(), base64: v.string() }),
   v.object({

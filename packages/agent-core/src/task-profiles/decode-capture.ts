@@ -30,8 +30,12 @@ export async function decodeCapture(
     return cpuProfile([{ thread: 'main', profile }], positions, facts).samples;
   };
   const totals = new StackTotals(MAX_STACKS, MAX_FRAMES);
-  for (const record of decodeRecords(capture)) for (const sample of samplesOf(record)) totals.add(sample);
-  const head = kind === 'cpu' ? cpuProfile([], positions, facts) : { ...HEAP_PROFILE, timeMs, durationMs };
+  let period = 0;
+  for (const record of decodeRecords(capture)) {
+    if (record.type === 'heap') period = record.interval;
+    for (const sample of samplesOf(record)) totals.add(sample);
+  }
+  const head = kind === 'cpu' ? cpuProfile([], positions, facts) : { ...HEAP_PROFILE, period, timeMs, durationMs };
   return { ...head, samples: totals.samples() };
 }
 
@@ -41,7 +45,6 @@ const HEAP_PROFILE = {
     { type: 'inuse_space', unit: 'bytes' },
   ],
   periodType: { type: 'space', unit: 'bytes' },
-  period: SAMPLING_INTERVALS.heap,
   comments: ['objects that were allocated during the capture and were still in use at its end; objects count samples'],
 };
 

@@ -138,7 +138,7 @@ function saveTaskStacks(
     const query = { id: alloc.ID, ...inNamespace(alloc.Namespace), task, kind, seconds };
     const bytes = await readProfile(client, '/v1/client/allocation/{id}/profile', query);
     if (decodePprof(bytes).durationMs < Number(seconds) * 1_000) {
-      writeOut('The capture ended early: the task came close to its memory limit, or the capture to its size limit\n');
+      writeOut('The capture ended early, to stay within the limits on its size and on the memory of the task\n');
     }
     return bytes;
   });

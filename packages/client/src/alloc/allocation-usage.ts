@@ -46,8 +46,9 @@ export class UsageMeter {
   }
 
   async read(runner: Pick<AllocRunner, 'usage' | 'report'>): Promise<AllocationUsage> {
-    const used = await runner.usage({ withRuntime: true });
+    // CPU times are read at once, but a busy task delays the result.
     const atMs = this.#clock.now();
+    const used = await runner.usage({ withRuntime: true });
     const { taskStates } = runner.report;
     const { cpuShares, totalCores } = this.#node().resources;
     const coreMhz = totalCores === 0 ? 0 : cpuShares / totalCores;

@@ -103,7 +103,7 @@ export interface RuntimeReadings {
 export interface TaskProfileRequest {
   readonly kind: 'cpu' | 'heap';
   readonly durationMs: number;
-  /** Microseconds between CPU samples, or bytes between heap samples. */
+  /** Microseconds between CPU samples, or the fewest bytes between heap samples. */
   readonly interval: number;
   /** Ends the capture, and destroys its stream. */
   readonly signal: AbortSignal;

@@ -10,6 +10,13 @@ import { profileReply } from '../profile-reply.js';
 import { ALLOCATION_NODE, allocationPermission, allocationTarget } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
 
+interface TaskProfileRoutesDeps {
+  readonly client: () => ClientRuntime;
+  readonly clock: Clock;
+  /** `profiling.max_duration`. */
+  readonly maxSeconds: number;
+}
+
 const PROFILE = allocationPermission('alloc-profile');
 const DEFAULT_SECONDS = 5;
 const MAX_SECONDS = 600;
@@ -19,7 +26,7 @@ export class TaskProfileRoutes implements HttpRouteContribution {
   readonly routes;
   #profiler: TaskProfiler | undefined;
 
-  constructor({ client, clock }: { readonly client: () => ClientRuntime; readonly clock: Clock }) {
+  constructor({ client, clock, maxSeconds }: TaskProfileRoutesDeps) {
     this.routes = [
       defineRoute({
         path: '/v1/client/allocation/:id/profile',
@@ -50,6 +57,10 @@ export class TaskProfileRoutes implements HttpRouteContribution {
           const { parameters, signal } = request;
           const allocation = await requireAllocation(client(), request, PROFILE);
           if (parameters.task === '') throw agentError('ALLOC_TASK_MISSING');
+          if (parameters.seconds > maxSeconds) {
+            const expected = `at most ${maxSeconds} on this node (profiling.max_duration)`;
+            throw agentError('TASK_PROFILE_INVALID', 'seconds', expected, `${parameters.seconds}`);
+          }
           const loaded = await import('../../task-profiles/task-profiler.js');
           this.#profiler ??= new loaded.TaskProfiler(clock);
           const task = client().task(allocation.id, parameters.task);

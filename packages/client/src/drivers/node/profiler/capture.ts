@@ -19,6 +19,8 @@ const MIB = 1_048_576;
 const RESERVE_BYTES = 8 * MIB;
 /** Peak memory for exporting CPU samples if all their stacks are deep and distinct. */
 const CPU_BYTES_PER_MS = 100_000;
+/** The same for one heap sample. */
+const BYTES_PER_HEAP_SAMPLE = 400_000;
 const LONGEST_SLICE_MS = 5_000;
 const CHECK_MS = 100;
 /** With the source maps, this stays below the size that the agent accepts. */
@@ -101,16 +103,18 @@ class Capture {
 
   async #sampleHeap(session: Session): Promise<number> {
     const { socket } = this.#deps;
-    await session.post('HeapProfiler.startSampling', { samplingInterval: this.#request.interval });
-    // The export takes memory in proportion to the new objects.
-    const durationMs = await this.#wait(() => this.#spareBytes() > (readHeap().used_heap_size - this.#heapBefore) / 2);
+    // The samples must fit into the spare memory even if the heap grows, and all its objects are replaced.
+    const leastInterval = (heapBytes: number): number => (heapBytes * BYTES_PER_HEAP_SAMPLE) / this.#spareBytes();
+    const interval = Math.ceil(Math.max(this.#request.interval, leastInterval(2 * this.#heapBefore + 32 * MIB)));
+    await session.post('HeapProfiler.startSampling', { samplingInterval: interval });
+    const durationMs = await this.#wait(() => leastInterval(readHeap().used_heap_size) < interval);
     const { profile } = await session.post('HeapProfiler.stopSampling');
     const addScripts = ({ callFrame, children }: HeapProfiler.SamplingHeapProfileNode): void => {
       this.#scripts.add(callFrame.url);
       for (const child of children) addScripts(child);
     };
     addScripts(profile.head);
-    void send(socket, { type: 'heap', profile });
+    void send(socket, { type: 'heap', profile, interval });
     return durationMs;
   }
 

@@ -21,6 +21,8 @@ interface ProfilerClientOptions {
 }
 
 const MIB = 1_048_576;
+/** The limit of macOS. On Linux, the path of a handle is always short. */
+const MAX_PATH_BYTES = 103;
 /** A task counts as running a moment before its preload listens. */
 const WHILE_STARTING = { backoff: { baseMs: 50, maxMs: 500 }, maxAttempts: 10 };
 const NO_PROFILER = `nothing listens on ${SECRETS_DIR}/${PROFILER_SOCKET}: an earlier release has started the task, or the task has removed the socket. Restart the task`;
@@ -110,6 +112,9 @@ async function sendRequest(taskDir: string, request: ProfilerRequest, signal: Ab
   const entry = using(secrets, () => secrets.entry(PROFILER_SOCKET));
   return using(entry, async () => {
     if (entry.isLink || !entry.stats.isSocket()) throw new Error(`it has replaced ${SECRETS_DIR}/${PROFILER_SOCKET}`);
+    if (Buffer.byteLength(entry.pinnedPath) > MAX_PATH_BYTES) {
+      throw new Error(`the path ${entry.shownPath} is too long for a socket on this system: use a shorter data_dir`);
+    }
     // The reader gets errors from the state of the stream.
     const socket = addAbortSignal(signal, connect(entry.pinnedPath)).on('error', () => undefined);
     await once(socket, 'connect');

@@ -16,7 +16,7 @@ export type ProfilerRequest = CaptureRequest | { readonly kind: 'usage' };
 export type CaptureRecord =
   /** V8's call tree for a slice of the time. */
   | { readonly type: 'cpu'; readonly nodes: readonly object[] }
-  | { readonly type: 'heap'; readonly profile: object }
+  | { readonly type: 'heap'; readonly profile: object; readonly interval: number }
   /** The next part of a script's source map, whose sources are relative to `url`. */
   | { readonly type: 'map'; readonly script: string; readonly url: string; readonly base64: string }
   /** `root` is the task's directory as the task sees it. */
