@@ -11,6 +11,17 @@ const PASSPHRASE = '-passphrase-file=/run/shared/passphrase';
 const RESTORE = `steppe init ${PASSPHRASE} -restore=${FILE}`;
 const KEYS = '/etc/steppe/server-keys';
 const SECOND_KEY = Buffer.alloc(32, 7).toString('base64');
+const UPLOADS = '/var/lib/steppe/server/uploads';
+const JOB = JSON.stringify({
+  ID: 'files',
+  TaskGroups: [
+    {
+      Name: 'g',
+      Count: 0,
+      Tasks: [{ Name: 't', Driver: 'exec', Config: { command: 'true' }, Artifacts: [{ GetterSource: './data' }] }],
+    },
+  ],
+});
 const DAY_SECONDS = 86_400;
 
 /** The reader would repeat a command that fails. */
@@ -36,6 +47,8 @@ skipUnless(
     await steppe('cedar', 'join 10.0.0.11 CLIENT_TOKEN');
     await steppe('alder', 'var put app/db password=sesame');
     await steppe('alder', `operator gossip keyring install ${SECOND_KEY}`);
+    await reader.on('alder', `head -c 3000000 /dev/urandom > /run/shared/data; echo '${JOB}' > /run/shared/job.json`);
+    await steppe('alder', 'job run -detach -json /run/shared/job.json');
     await steppe('alder', 'tls ca rotate');
   });
   afterAll(() => hosts.remove());
@@ -44,10 +57,19 @@ skipUnless(
     expect(await readBackupAge('alder')).toBeGreaterThan(DAY_SECONDS);
     const anonymous = await reader.on('alder', 'curl -sk -X PUT https://10.0.0.11:4646/v1/operator/backup/keys');
     expect(anonymous).toContain('Permission denied');
-    expect(await steppe('alder', `backup ${PASSPHRASE} ${FILE}`)).toContain('1 of 1 decrypted');
+    expect(await steppe('alder', `backup ${PASSPHRASE} ${FILE}`)).toContain('1 of 1 decrypted\nUploads   = 1 of 1');
     await reader.on('alder', `stat -c '%a %n' ${FILE}*`, `600 ${FILE}`);
     await steppe('birch', `backup ${PASSPHRASE} -extract-snapshot=state.snap ${FILE}`);
     await steppe('birch', 'operator snapshot inspect state.snap');
+  });
+
+  test('names the uploads that the region has lost, and an earlier one brings them back', async () => {
+    await reader.on('alder', `rm ${UPLOADS}/*`);
+    expect(await steppe('alder', `backup ${PASSPHRASE} /run/shared/partial 2>&1`)).toContain(
+      'no server had the upload',
+    );
+    await steppe('alder', `backup ${PASSPHRASE} -restore-uploads ${FILE}`);
+    await reader.on('alder', `cmp /run/shared/data ${UPLOADS}/*`);
   });
 
   test('is not restored over a working region, or from a damaged file', async () => {
@@ -64,6 +86,7 @@ skipUnless(
     await reader.on('birch', `${RESTORE} -no-start && cp ${KEYS}/management.token.pending temporary`);
     expect(await reader.refused('birch', 'steppe init')).toContain('unfinished');
     expect(await reader.on('birch', RESTORE)).toContain('Restored the region north');
+    await reader.on('birch', `cmp /run/shared/data ${UPLOADS}/*`);
     expect(await steppe('birch', 'var get app/db')).toContain('sesame');
     expect(await steppe('birch', 'operator gossip keyring list')).toContain(SECOND_KEY);
     expect(await steppe('birch', 'server members')).toContain('shed');

@@ -409,6 +409,11 @@ const rows: readonly Row[] = [
   },
   { method: 'PUT', path: '/v1/operator/backup/keys', status: 400, shows: 'hands out its keys only with' },
   { method: 'PUT', path: '/v1/operator/backup/verified?created=x', status: 400, shows: 'Unix milliseconds' },
+  { path: '/v1/uploads', type: JSON_TYPE, shows: '[]' },
+  { method: 'PUT', path: '/v1/upload/x', status: 400, shows: 'size must be' },
+  { method: 'PUT', path: '/v1/upload/x/renew?size=1', status: 400, shows: '64 lower-case hexadecimal digits' },
+  { path: `/v1/upload/sha256:${'0'.repeat(64)}`, status: 404, shows: 'upload not found' },
+  { method: 'DELETE', path: `/v1/upload/sha256:${'0'.repeat(64)}`, status: 404, shows: 'upload not found' },
   { path: '/v1/event/recent', type: JSON_TYPE, shows: 'Server joined' },
   { path: '/v1/operator/state/unreadable', type: JSON_TYPE, shows: '[]' },
   {

@@ -322,6 +322,8 @@ const OF_SERVERS: readonly SettingRow[] = [
     'a new region starts with default_scheduler_config and autopilot',
   ),
   server('server.state', 'secret_file', 'variables can only be read with the secret_file that they were written with'),
+  e2e('uploads.system')('server.uploads', 'max_size max_total_size', 'have limits for one and for all'),
+  e2e('uploads.system')('client.artifact', 'upload_file_count_limit', 'are unpacked up to their own limit of files'),
   server('server.state.backups', 'interval keep', 'backups are saved at their interval, and only so many are kept'),
   etcd(
     'server.state',
