@@ -45,6 +45,6 @@ export const BACKUP_METRICS = {
 } as const;
 
 export const UPLOAD_METRICS = {
-  bytes: 'nomad.uploads.bytes',
-  missing: 'nomad.uploads.missing',
+  bytes: 'uploads.bytes',
+  missing: 'uploads.missing',
 } as const;

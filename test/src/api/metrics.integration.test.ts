@@ -28,6 +28,7 @@ const EXPECTED: readonly (readonly [names: string, type: string, labels: readonl
   ['client_allocs_memory_{allocated,rss}', 'gauge', TASK],
   ['nomad_heartbeat_active', 'gauge', [HOST]],
   ['nomad_backup_age_seconds', 'gauge', [HOST]],
+  ['uploads_{bytes,missing}', 'gauge', [HOST]],
   ['nomad_autopilot_{failure_tolerance,healthy}', 'gauge', [HOST]],
   ['nomad_job_status_{dead,pending,running}', 'gauge', [HOST]],
   ['nomad_job_health', 'gauge', [...JOB, 'status']],

@@ -13,7 +13,7 @@ import { Cluster } from '../kit/cluster.js';
 
 const cluster = new Cluster({ hasAcl: true });
 const seeds = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
-const server = 'bootstrap_expect = 3 raft_multiplier = 3 uploads { max_size = "2MB" max_total_size = "3MB" }';
+const server = 'bootstrap_expect = 3 raft_multiplier = 3 uploads { max_size = "2000000" max_total_size = "3000000" }';
 const servers = seeds.map((host, index) => cluster.addServer({ name: `s${index}`, host, seeds, server }));
 const worker = cluster.addWorker({
   name: 'worker',

@@ -1,6 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import type { Clock } from '@steppe/runtime';
 import { readBody } from '@steppe/runtime/http/internal';
+import { reclaimBuffers } from '@steppe/runtime/internal';
 import type { Secret } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';
 import type { ApiCall, CallerConnection, ForwardedHeader, ReceivedCall } from './api-call.js';
@@ -121,6 +122,7 @@ export class BoundedCall implements ApiCall {
         size += next.value.length;
         if (size > maxBytes) throw apiError('BODY_TOO_LARGE', maxBytes);
         this.#reserve(Math.min(size, maxHeldBytes));
+        if (size > maxHeldBytes) reclaimBuffers(size, next.value.length);
         yield next.value;
       }
     } finally {

@@ -14,6 +14,7 @@ export interface UploadContent {
 }
 
 const UNFINISHED = '.unfinished';
+const READ_BYTES = 256 * 1_024;
 /** Uploads share their disk with the state, which must not run out of space. */
 const RESERVED_BYTES = 256 * 1_024 * 1_024;
 
@@ -68,10 +69,9 @@ export class UploadFiles {
   }
 
   /** @throws UPLOAD_CORRUPT at the end of a corrupt file, which is removed so that a good copy replaces it */
-  async *read(content: UploadContent): AsyncGenerator<Uint8Array> {
-    const { digest } = content;
+  async *read({ digest }: UploadContent): AsyncGenerator<Uint8Array> {
     try {
-      const file = createReadStream(this.#resolve(digest));
+      const file = createReadStream(this.#resolve(digest), { highWaterMark: READ_BYTES });
       yield* verifyDigest(file, { digest }, (reason) => regionError('UPLOAD_CORRUPT', reason));
     } catch (error) {
       if (isSteppeError(error, 'UPLOAD_CORRUPT')) await this.remove(digest);

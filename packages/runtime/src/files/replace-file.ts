@@ -17,6 +17,8 @@ import { syncDirectory, syncDirectorySync } from './sync-directory.js';
 
 /** Below this size, the thread pool costs more than a write to the page cache. */
 const MAX_BLOCKING_BYTES = 256 * 1_024;
+/** One flush of a huge file would stall other writers to the device, such as etcd, for seconds. */
+const MAX_UNFLUSHED_BYTES = 16 * 1_024 * 1_024;
 
 type Bytes = string | Uint8Array;
 
@@ -50,7 +52,7 @@ export async function replaceFile(
     try {
       if (typeof content === 'function') await writeFromStream(descriptor, content);
       else if (typeof content !== 'string' && !ArrayBuffer.isView(content)) {
-        for await (const chunk of content) await append(descriptor, chunk);
+        await appendAll(descriptor, content, flush !== 'none');
       } else if (content.length > MAX_BLOCKING_BYTES) await append(descriptor, content);
       else writeFileSync(descriptor, content);
       setAttributes(descriptor, options);
@@ -64,6 +66,24 @@ export async function replaceFile(
     throw error;
   }
   if (flush === 'directory') await syncDirectory(dirname(temporary));
+}
+
+/** Writes in blocks, because the chunks of a socket are too small for a trip to the thread pool each. */
+async function appendAll(descriptor: number, chunks: AsyncIterable<Uint8Array>, isDurable: boolean): Promise<void> {
+  const block = Buffer.allocUnsafe(MAX_BLOCKING_BYTES);
+  let total = 0;
+  for await (const chunk of chunks) {
+    for (let offset = 0; offset < chunk.length; ) {
+      const filled = total % block.length;
+      const part = chunk.subarray(offset, offset + block.length - filled);
+      block.set(part, filled);
+      offset += part.length;
+      total += part.length;
+      if (total % block.length === 0) await append(descriptor, block);
+      if (isDurable && total % MAX_UNFLUSHED_BYTES === 0) await promisify(fsync)(descriptor);
+    }
+  }
+  await append(descriptor, block.subarray(0, total % block.length));
 }
 
 /** The blocking form of {@link replaceFile}. */

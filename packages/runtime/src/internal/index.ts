@@ -46,3 +46,4 @@ export { spawnHelper } from '../program/spawn-helper.js';
 export { CONTRIBUTION_GUARD, type ContributionGuard } from '../contribution/guard.js';
 export { verifyDigest } from '../streams/verify-digest.js';
 export { ChunkReader } from '../streams/chunk-reader.js';
+export { reclaimBuffers } from '../heap/reclaim-buffers.js';

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { reclaimBuffers } from '../heap/reclaim-buffers.js';
 
 /**
  * Passes a stream on. It throws at the end if the content has another digest, and at once if it exceeds its size.
@@ -16,6 +17,7 @@ export async function* verifyDigest(
     bytes += chunk.length;
     if (size !== undefined && bytes > size) throw mismatch(`it has more than ${size} bytes`);
     hash.update(chunk);
+    reclaimBuffers(bytes, chunk.length);
     yield chunk;
   }
   if (size !== undefined && bytes < size) throw mismatch(`it has ${bytes} bytes instead of ${size}`);

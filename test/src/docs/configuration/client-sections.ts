@@ -148,6 +148,8 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       disable_filesystem_isolation: "Runs downloads with the agent's access to the file system.",
       filesystem_isolation_extra_paths:
         'Further paths that downloads may write to, such as `"d:rw:/var/cache/git"`, or hidden ones that they may read, such as `"f:r:/etc/steppe/deploy-key"`.',
+      upload_file_count_limit:
+        'Replaces `decompression_file_count_limit` for [uploads](../jobs/uploads.md); 0 for no limit.',
       credential_hosts:
         "Hosts at which downloads may use [the node's credentials](../jobs/artifacts.md#credentials-of-the-node).",
       disable_artifact_inspection: 'Accepts repositories with symbolic links that point outside them.',

@@ -93,6 +93,14 @@ export const SERVER_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'server.uploads',
+    opening: 'Limits on the [local files](../jobs/uploads.md) of jobs. Those of the leader apply.',
+    keys: {
+      max_size: 'Size of one upload.',
+      max_total_size: 'Size of all uploads of the region. Every server stores all of them.',
+    },
+  },
+  {
     block: 'server.state',
     opening:
       "Where the region's state is stored. See [Servers](../operating/servers.md) and [Backups](../operating/backups.md).",

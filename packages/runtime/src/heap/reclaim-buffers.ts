@@ -1,0 +1,27 @@
+type Collect = (options: { readonly type: 'minor' }) => void;
+
+const INTERVAL_BYTES = 4 * 1_024 * 1_024;
+
+let collect: Collect | undefined;
+
+/**
+ * Call this for each chunk of a long stream. Node.js allocates a buffer for every read, outside the heap, and V8 lets tens of
+ * megabytes of dead ones pile up. A collection of the young generation frees them.
+ * @param totalBytes - including the chunk
+ */
+export function reclaimBuffers(totalBytes: number, chunkBytes: number): void {
+  if (totalBytes % INTERVAL_BYTES >= chunkBytes) return;
+  collect ??= globalThis.gc ?? exposeCollector();
+  collect({ type: 'minor' });
+}
+
+/** The flag affects only contexts that are created while it is set. */
+function exposeCollector(): Collect {
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
+  setFlagsFromString('--expose-gc');
+  try {
+    return process.getBuiltinModule('node:vm').runInNewContext('gc') as Collect;
+  } finally {
+    setFlagsFromString('--no-expose-gc');
+  }
+}
