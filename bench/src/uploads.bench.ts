@@ -61,8 +61,10 @@ async function runTask(agent: BuiltAgent, digest: string): Promise<void> {
 async function measure(megabytes: number): Promise<readonly string[]> {
   const cluster = new SecureCluster({}, { renews: true });
   const seeds = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
-  const server = 'bootstrap_expect = 3 uploads { max_size = "5GB" }';
-  const servers = seeds.map((host, index) => cluster.addServer({ name: `s${index}`, host, seeds, server }));
+  const servers = seeds.map((host, index) => {
+    const server = `bootstrap_expect = 3 num_schedulers = ${index === 0 ? 1 : 0} uploads { max_size = "5GB" }`;
+    return cluster.addServer({ name: `s${index}`, host, seeds, server });
+  });
   const worker = cluster.addWorker({ servers: seeds, config: 'plugin "raw_exec" { config { enabled = true } }' });
   try {
     const [small, file] = [join(cluster.directory, 'small'), join(cluster.directory, 'file')];
@@ -102,6 +104,7 @@ export async function run(sizes: readonly number[] = SIZES_MB): Promise<string> 
   ];
   const method =
     'One file goes through a worker to three servers, with TLS and ACLs, and then to a task on that worker. All share one disk. ' +
+    'Only one server schedules, so that no other starts its scheduler thread during the measurement. ' +
     "Added memory is the peak RSS over both steps, less the RSS after a first job with 1 MB; the servers' figure is the largest. One run for each size, on a new cluster.";
   return `${table(head, rows)}\n\n${method}`;
 }
