@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { Job } from '@steppe/api';
 import { eventually, type Program } from '@steppe/testing';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +17,25 @@ const tagged = (id: string, line: string, type = ''): string => `[${id.slice(0, 
 const linesOf = (text: string): readonly string[] => text.split('\n').slice(0, -1).toSorted();
 const waitForLines = (program: Program, lines: readonly string[]): Promise<void> =>
   eventually(() => expect(linesOf(program.stdout)).toEqual(lines.toSorted()));
+
+test('job logs follows a drain to another node, and a canary', async () => {
+  const group = { Update: { Canary: 1, MinHealthyTime: 1e6 } };
+  const release = (name: string): Promise<void> =>
+    region.register('moving', { job: { Constraints: [] }, group, task: shell(`echo ${name}; exec sleep 3600`) });
+  await release('one');
+  const logs = region.spawn('job logs', '-f', 'moving');
+  const [first = ''] = await region.waitForAllocs('moving');
+  await logs.waitFor(tagged(first, 'one'));
+  const { NodeID } = await server.json<{ NodeID: string }>(`/v1/allocation/${first}`);
+  await server.put(`/v1/node/${NodeID}/drain`, { DrainSpec: { Deadline: -1 } });
+  await region.waitForAllocs('moving', { status: 'complete' });
+  const [moved = ''] = await region.waitForAllocs('moving');
+  await server.put(`/v1/node/${NodeID}/drain`, { DrainSpec: null, MarkEligible: true });
+  await release('two');
+  const [canary = ''] = await region.waitForAllocs('moving', { version: 1 });
+  await waitForLines(logs, [tagged(first, 'one'), tagged(moved, 'one'), tagged(canary, 'two')]);
+  await interrupt(logs);
+});
 
 test('job logs follows updates, restarts and short-lived allocations from their first line', async () => {
   const release = (name: string): Promise<void> =>
@@ -125,7 +143,7 @@ test('job revert goes back to the previous release, past a scaled copy of the cu
     eventually(async () => expect(await server.json('/v1/job/shop')).toMatchObject({ Version, Stable: true }));
   await region.register('shop', { task: { Env: { RELEASE: 'one' } } });
   await waitUntilStable(0);
-  expect(await entry.command('job revert', 'shop')).toEqual({
+  expect(await server.command('job revert', 'shop')).toEqual({
     code: 1,
     text: expect.stringContaining('no earlier stable version'),
   });
@@ -133,12 +151,14 @@ test('job revert goes back to the previous release, past a scaled copy of the cu
   await waitUntilStable(1);
   await server.put('/v1/job/shop/scale', { Count: 2, Target: { Group: 'front' } });
   await waitUntilStable(2);
-  const { code, text } = await entry.command('job revert', 'shop');
+  const { code, text } = await server.command('job revert', '-detach', 'shop');
   expect([code, ...text.split('\n').slice(0, 3)]).toEqual([
     0,
     expect.stringContaining('Reverting job "shop" from version 2 to stable version 0, submitted 2'),
     'Skipped version 1: it is the same release as version 2',
     'The count of group "front" changes from 2 to 1',
   ]);
-  expect((await server.json<Job>('/v1/job/shop')).TaskGroups).toMatchObject([{ Tasks: [{ Env: { RELEASE: 'one' } }] }]);
+  expect((await server.json<{ TaskGroups: unknown }>('/v1/job/shop')).TaskGroups).toMatchObject([
+    { Tasks: [{ Env: { RELEASE: 'one' } }] },
+  ]);
 });

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { createClient } from '@steppe/api/node';
 import { eventually, freePort, skipUnless } from '@steppe/testing';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { WebSocket } from 'ws';
 import { DailyRegion, interrupt, waitForLocalPort } from './region.js';
 
 const region = new DailyRegion();
@@ -24,15 +24,19 @@ async function runEcho(job: string, { version = 0, task = {}, network = {} } = {
     task: { Config: { command: 'timeout', args: [`${3_600 + version}`, process.execPath, '-e', ECHO] }, ...task },
   });
   const [id = ''] = await region.waitForAllocs(job, { version });
-  const log = `/v1/client/fs/logs/${id}?task=main&type=stdout&plain=true`;
-  await eventually(async () => expect((await server.request(log)).text).toContain('listening'));
+  await waitForOutput(id, 'listening');
   return id;
+}
+
+function waitForOutput(id: string, text: string): Promise<void> {
+  const log = `/v1/client/fs/logs/${id}?task=main&type=stdout&plain=true`;
+  return eventually(async () => expect((await server.request(log)).text).toContain(text));
 }
 
 const dial = (port: number): Socket => connect({ host: '127.0.0.1', port, allowHalfOpen: true });
 const ask = async (port: number, text = ''): Promise<string> => String(await buffer(dial(port).end(text)));
 
-/** Opens a connection. @returns the error that will end it */
+/** Opens a connection. `failure` is the error that ends it. */
 async function hold(port: number): Promise<{ readonly socket: Socket; readonly failure: Promise<unknown> }> {
   const socket = dial(port);
   socket.write('x');
@@ -90,7 +94,7 @@ test("connections beyond the agent's limit wait for their turn, and each is audi
   const id = await runEcho('crowd');
   const forward = region.spawn('port-forward', id, 'echo');
   const port = await waitForLocalPort(forward);
-  const sockets = Array.from({ length: 300 }, () => dial(port));
+  const sockets = Array.from({ length: 60 }, () => dial(port));
   await forward.waitFor('http_max_conns_per_client');
   const replies = await Promise.all(sockets.map((socket, i) => buffer(socket.end(`${i} `))));
   expect(replies.map(String)).toEqual(sockets.map((_, i) => `${i} ${id}`));
@@ -99,7 +103,31 @@ test("connections beyond the agent's limit wait for their turn, and each is audi
     `"Path":"/v1/client/allocation/${id}/port/echo","Namespace":"default","Caller":"token:.*"Status":200`,
     'g',
   );
-  await eventually(() => expect(readFileSync(region.auditFile, 'utf8').match(record)).toHaveLength(300));
+  await eventually(() => expect(readFileSync(region.auditFile, 'utf8').match(record)).toHaveLength(60));
+});
+
+test('an allocation has up to 256 connections at once', async () => {
+  const id = await runEcho('full');
+  const forward = region.spawn('port-forward', `-address=${node.url}`, id, 'echo');
+  const port = await waitForLocalPort(forward);
+  const held = await Promise.all(Array.from({ length: 256 }, () => hold(port)));
+  await expect(buffer(dial(port))).rejects.toThrow('ECONNRESET');
+  await forward.waitFor('the allocation has reached its limit of 256 forwarded connections');
+  held[0]?.socket.resetAndDestroy();
+  await eventually(async () => expect(await ask(port)).toBe(id));
+  await interrupt(forward);
+});
+
+test('a task that has closed its side still receives', async () => {
+  const script = `require('node:net').createServer({ allowHalfOpen: true }, (socket) => socket.end().pipe(process.stdout))
+    .listen(process.env.NOMAD_PORT_echo, () => console.log('listening'))`;
+  const id = await runEcho('sink', { task: { Config: { command: process.execPath, args: ['-e', script] } } });
+  const forward = region.spawn('port-forward', id, 'echo');
+  const socket = dial(await waitForLocalPort(forward));
+  await once(socket.resume(), 'end');
+  socket.end('afterwards');
+  await waitForOutput(id, 'afterwards');
+  await interrupt(forward);
 });
 
 test('needs its own capability, and ends when the token loses it', async () => {
@@ -136,9 +164,9 @@ test('declaring the port of another program does not lead to it', async () => {
     await interrupt(forward);
   }
   expect(accepted).toBe(0);
-  const client = createClient({ address: entry.url, token: entry.token }, {});
-  const undeclared = await client.socket('/v1/client/allocation/{id}/port/{label}', { id: alloc, label: `${port}` });
-  await expect(undeclared.messages()[Symbol.asyncIterator]().next()).rejects.toThrow('does not declare it');
+  const headers = { 'X-Nomad-Token': entry.token };
+  const undeclared = new WebSocket(`${entry.url}/v1/client/allocation/${alloc}/port/${port}`, { headers });
+  expect(String(await once(undeclared, 'close'))).toBe(`1008,port "${port}": the allocation does not declare it`);
 });
 
 for (const isolation of ['thread', 'sandbox']) {

@@ -1,4 +1,3 @@
-import type { AllocationListStub } from '@steppe/api';
 import { eventually, jobSpec, type Program } from '@steppe/testing';
 import { equal } from 'node:assert/strict';
 import { join } from 'node:path';
@@ -6,6 +5,8 @@ import { Cluster } from '../kit/cluster.js';
 import { steppe } from '../kit/programs.js';
 
 type JobChanges = Parameters<typeof jobSpec>[1];
+
+const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';
 
 /** A server and two workers, with ACLs. Jobs run on `node`, and commands go through `entry`, so they take two hops. */
 export class DailyRegion {
@@ -19,12 +20,12 @@ export class DailyRegion {
   readonly node = this.cluster.addWorker({
     name: 'node',
     servers: [this.server.host],
-    config: 'plugin "raw_exec" { config { enabled = true } }',
+    config: `${RAW_EXEC} limits { http_max_conns_per_client = 0 }`,
   });
   readonly entry = this.cluster.addWorker({
     name: 'entry',
     servers: [this.server.host],
-    config: 'limits { http_max_conns_per_client = 20 }',
+    config: `${RAW_EXEC} limits { http_max_conns_per_client = 20 }`,
   });
 
   /** Registers a job with small tasks and quick updates. */
@@ -40,7 +41,9 @@ export class DailyRegion {
   /** @returns the IDs of the allocations of a version, once this many have the status */
   waitForAllocs(job: string, { count = 1, version = 0, status = 'running' } = {}): Promise<readonly string[]> {
     return eventually(async () => {
-      const all = await this.server.json<AllocationListStub[]>(`/v1/job/${job}/allocations`);
+      const all = await this.server.json<{ ID: string; ClientStatus: string; JobVersion: number }[]>(
+        `/v1/job/${job}/allocations`,
+      );
       const found = all.filter(({ ClientStatus, JobVersion }) => ClientStatus === status && JobVersion === version);
       equal(found.length, count, JSON.stringify(all));
       return found.map(({ ID }) => ID);

@@ -26,13 +26,20 @@ export function openTunnel(
 
 /** Copies in both directions until both have ended, or the local socket is gone. Rejects if the remote side fails. */
 export async function splice(local: Socket, tunnel: Tunnel): Promise<void> {
-  const heartbeat = setInterval(() => void tunnel.send({}), HEARTBEAT_MS);
+  let isWriting = false;
+  // The agent may have closed long before a slow reader is done. A message would then reset the rest of the reply.
+  const heartbeat = setInterval(() => {
+    if (!isWriting) void tunnel.send({});
+  }, HEARTBEAT_MS);
   local.once('error', () => tunnel.close());
   copyInput(local, tunnel).catch(() => tunnel.close());
   try {
     for await (const { data, close, error } of tunnel.messages()) {
       if (error !== undefined) throw new Error(error);
+      isWriting = true;
       if (data !== undefined) await new Promise((resolve) => local.write(data, 'base64', resolve));
+      isWriting = false;
+      heartbeat.refresh();
       if (close === true) local.end();
     }
     if (!local.writableEnded || !local.readableEnded) throw new Error('the agent closed the connection');

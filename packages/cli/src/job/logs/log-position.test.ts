@@ -60,3 +60,7 @@ test.each<[string, readonly Frame[], string]>([
 test('a new log that lacks its first file has a gap', () => {
   expect(read(new LogPosition({ isNew: true }), [[1, 0, 'a']])).toBe('?a');
 });
+
+test('refuses the offsets of Nomad', () => {
+  expect(() => read(new LogPosition(), [[0, 3, 'abc']])).toThrow('not those of a Steppe agent');
+});

@@ -7,6 +7,7 @@ export class LogPosition {
   #isKnown: boolean;
   /** Whether the current response has had a frame of `#file`. */
   #hasSeenFile = false;
+  #isResumed = false;
 
   /** @param options - `isNew`: the log has just begun, so even a missing first file is a gap */
   constructor({ isNew = false } = {}) {
@@ -19,6 +20,7 @@ export class LogPosition {
    */
   resume(): { readonly file: number; readonly offset: number } {
     this.#hasSeenFile = false;
+    this.#isResumed = true;
     return { file: this.#file, offset: Math.max(0, this.#offset - 1) };
   }
 
@@ -31,6 +33,10 @@ export class LogPosition {
     if (fileEvent === 'file truncated') [this.#file, this.#offset] = [file, 0];
     if (file < this.#file || data.length === 0) return { bytes: new Uint8Array(), hasGap: false };
     const isSame = file === this.#file;
+    // Nomad's offsets are those of the end of the data, so resuming from them would drop lines.
+    if (this.#isResumed && offset > this.#offset) {
+      throw new Error('its offsets are not those of a Steppe agent; "steppe alloc logs" also reads from Nomad');
+    }
     const isNext = file === this.#file + 1 && this.#hasSeenFile;
     const hasGap = this.#isKnown && !isSame && !isNext;
     const start = isSame ? Math.max(this.#offset, offset) : offset;
