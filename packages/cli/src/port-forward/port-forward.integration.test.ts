@@ -26,11 +26,11 @@ test.each([
   [['-job=web', '-group=cron'], 'No ports are declared'],
   [['-job=web', '-group=app', 'TAKEN:http'], 'Error opening a local port for "http": listen EADDRINUSE'],
 ])('refuses %j', async (args, problem) => {
-  const { run, stop, address } = await start();
+  const { run, address } = await start();
   const result = await run(
     'port-forward',
     args.map((arg) => arg.replace('TAKEN', new URL(address).port)),
-  ).finally(stop);
+  );
   expect(result).toEqual({ code: 1, out: '', error: expect.stringContaining(problem) });
 });
 
@@ -39,8 +39,8 @@ test.each([
   ['one that is not healthy yet', {}],
   ['one that is stopping', { ...HEALTHY, DesiredStatus: 'stop' }],
 ])('prefers a healthy allocation to %s, and says if its node is too old', async (_, newer) => {
-  const { run, stop, requests } = await start([HEALTHY, newer]);
-  const { error } = await run('port-forward', ['-job=web', '-group=app', ':8080']).finally(stop);
+  const { run, requests } = await start([HEALTHY, newer]);
+  const { error } = await run('port-forward', ['-job=web', '-group=app', ':8080']);
   expect(error).toContain('does not support port forwarding');
   expect(requests.map(({ path }) => path)).toContain('/v1/client/allocation/a0/port/http');
 });

@@ -2,7 +2,7 @@ import { abortable, AbortScope, onAbort } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { once } from 'node:events';
-import { createServer, isIP, type AddressInfo } from 'node:net';
+import { createServer, isIP } from 'node:net';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
@@ -70,8 +70,8 @@ async function listen(
   await withErrorPrefix(`Error opening a local port for ${goQuote(mapping.label)}: `, () =>
     once(server.listen({ host, port: mapping.local }), 'listening'),
   );
-  const { port } = server.address() as AddressInfo;
+  const address = server.address();
   server.on('error', (error) => scope.abort(error));
   onAbort(scope.signal, () => server.close());
-  return joinHostPort(host, port);
+  return typeof address === 'string' ? address : joinHostPort(host, address?.port ?? mapping.local);
 }

@@ -52,7 +52,8 @@ export async function splice(local: Socket, tunnel: Tunnel): Promise<void> {
 }
 
 async function copyInput(local: Socket, tunnel: Tunnel): Promise<void> {
-  for await (const chunk of local.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+  const chunks: AsyncIterable<Buffer> = local.iterator({ destroyOnReturn: false });
+  for await (const chunk of chunks) {
     await tunnel.send({ data: chunk.toString('base64') });
   }
   await tunnel.send({ close: true });

@@ -18,7 +18,7 @@ async function run(args: readonly string[], { allocs = [{}], job = {}, text = 'h
     'GET /v1/client/fs/logs/a1': frame,
     'GET /v1/client/fs/logs/a2': () => ({ status: 404, body: 'No path to node' }),
   });
-  return agent.run('job logs', ['-stdout', ...args], '', { isTerminal }).finally(agent.stop);
+  return agent.run('job logs', ['-stdout', ...args], '', { isTerminal });
 }
 
 test.each([
