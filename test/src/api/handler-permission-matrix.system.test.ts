@@ -11,7 +11,7 @@ import { sampleJob, uuidOf } from './scheduling-agent.js';
 const everythingIn = (name: string): string => `
   namespace "${name}" {
     policy = "write"
-    capabilities = ["alloc-node-exec", "alloc-profile", "host-volume-write"]
+    capabilities = ["alloc-node-exec", "alloc-port-forward", "alloc-profile", "host-volume-write"]
     variables { path "*" { capabilities = ["read", "write", "destroy", "list"] } }
   }
   node_pool "${name}*" { policy = "write" }`;
@@ -103,6 +103,7 @@ function cases(): Readonly<Record<string, Case>> {
       url: `/v1/client/allocation/${alloc}/exec?task=main&command=["true"]`,
       status: 400,
     },
+    'GET /v1/client/allocation/:id/port/:label': { url: `/v1/client/allocation/${alloc}/port/http`, status: 400 },
     'GET /v1/job/:id+/action': { url: `/v1/job/shop/action?allocID=${alloc}&task=main&action=a`, status: 400 },
     'GET /v1/client/allocation/:id/profile': { url: `/v1/client/allocation/${alloc}/profile?task=main`, status: 400 },
     'GET /v1/client/allocation/:id/gc': { url: `/v1/client/allocation/${alloc}/gc`, status: 400 },

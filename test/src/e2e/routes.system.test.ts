@@ -324,7 +324,7 @@ const rows: readonly Row[] = [
   ...['/v1/client/stats/history', '/v1/usage/history'].map((path) => ({ path, type: JSON_TYPE, shows: HISTORY })),
   { path: '/v1/nodes/usage', type: JSON_TYPE, shows: [{ CPU: { Total: expect.any(Number) } }] },
   { path: '/v1/jobs/usage', type: JSON_TYPE, shows: /^\[/ },
-  ...['stats', 'stats/history', 'profile?task=main', 'checks', 'exec?task=main&command=[%22ls%22]'].map(
+  ...['stats', 'stats/history', 'port/http', 'profile?task=main', 'checks', 'exec?task=main&command=[%22ls%22]'].map(
     (operation) => ({
       path: `/v1/client/allocation/none/${operation}`,
       status: 404,

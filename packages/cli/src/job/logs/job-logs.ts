@@ -64,7 +64,11 @@ export const jobLogs = defineCommand({
         (latest) => logs.update(select(latest), (source) => open(source, undefined)),
         { io, signal },
       );
-      try { await abortable(watching, signal); } finally { await logs.stop(); }
+      try {
+        await abortable(watching, signal);
+      } finally {
+        await logs.stop();
+      }
       return 0;
     };
     const code = await untilInterrupted(io, (interrupted) => {
