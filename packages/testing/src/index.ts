@@ -15,6 +15,7 @@ export type { ProgramOptions } from './program.js';
 export { programOnPath } from './program-on-path.js';
 export { skipUnless } from './skip-unless.js';
 export { createTempDirectory, removeDirectory } from './temp-directory.js';
+export { writeFiles } from './write-files.js';
 export { MockServer } from './mock-server.js';
 export type { MockServerOptions } from './mock-server.js';
 export { groupSpec, jobSpec, taskSpec } from './job-spec.js';

@@ -89,7 +89,13 @@ export async function fetchJobFile(key: JobKey): Promise<JobFile> {
   const { namespace } = key;
   const job = await client.get('/v1/job/{id}', key);
   const submission = await fetchSubmission(key, job.Version);
-  if (submission !== undefined && submission.Source !== '')
+  const uploads = (job.TaskGroups ?? [])
+    .flatMap(({ Tasks }) => Tasks ?? [])
+    .flatMap(({ Artifacts }) => Artifacts ?? [])
+    .filter(({ GetterSource }) => GetterSource.startsWith('upload::'));
+  // A file that names local sources works only on its author's machine.
+  const isSelfContained = uploads.every(({ GetterSource }) => submission?.Source.includes(GetterSource));
+  if (submission !== undefined && submission.Source !== '' && isSelfContained)
     return { source: submission.Source, variables: variablesOf(submission), namespace };
   return {
     source: JSON.stringify({ Job: job }, undefined, 2),

@@ -9,6 +9,7 @@ import { withErrorPrefix } from '../shared/error-prefix.js';
 import { clientForJob } from './job-client.js';
 import { formatJobDiff } from './job-diff.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
+import { packLocalArtifacts } from './local-artifacts.js';
 import { formatted } from '../shared/output-formats.js';
 import { placementFailures } from '../eval/placement-failure.js';
 import { printWarnings } from './job-warnings.js';
@@ -51,7 +52,7 @@ export const jobPlan = defineCommand({
     if (flags['json-output'] === true && flags.t !== undefined) {
       throw new Error('Both -json-output and -t formatting are not allowed');
     }
-    const { path, job } = await readJob({ flags, args, io });
+    const { path, job } = await packLocalArtifacts(await readJob({ flags, args, io }), io);
     const request = { Job: job, Diff: flags.diff !== false, PolicyOverride: flags['policy-override'] === true };
     const client = clientForJob(job, { flags, io });
     const plan = await withErrorPrefix('Error during plan: ', () =>

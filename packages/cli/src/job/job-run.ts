@@ -4,6 +4,7 @@ import { encodeJson, errorMessage, type FlagTable, type FlagValues } from '@step
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { clientForJob, scopeOfJob } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob, type JobSource } from './job-input.js';
+import { packLocalArtifacts } from './local-artifacts.js';
 import { withNextLaunch } from './child-jobs.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -17,7 +18,7 @@ const FLAGS = {
     kind: 'int',
     usage: 'register only if the job has this modify index, with 0 only if it does not exist',
   },
-  output: { kind: 'bool', usage: 'print the job as JSON without registering it' },
+  output: { kind: 'bool', usage: 'print the job as JSON, without registering it or uploading its files' },
   'eval-priority': { kind: 'int', usage: 'priority of the evaluation; default the job’s' },
   'preserve-counts': { kind: 'bool', usage: 'keep the current counts of the groups' },
   'preserve-resources': { kind: 'bool', usage: 'keep the current resources of the tasks' },
@@ -29,16 +30,19 @@ const FLAGS = {
 export const jobRun = defineCommand({
   flags: FLAGS,
   takes: '<file, or ->',
-  help: 'Registers or updates a job from an HCL or JSON file, and monitors its evaluation and deployment. The region and namespace of the job take precedence over flags and environment. Exit code 1 if the deployment has failed, 2 if some allocations could not be placed.',
+  help: 'Registers or updates a job from an HCL, JSON or TypeScript file, uploads its local artifacts, and monitors its evaluation and deployment. The region and namespace of the job take precedence over flags and environment. Exit code 1 if the deployment has failed, 2 if some allocations could not be placed.',
   run: async ({ flags, args, io }) => {
-    const { job: read, submission } = await readJob({ flags, args, io });
+    const { job: read, submission, uploads } = await packLocalArtifacts(await readJob({ flags, args, io }), io);
     const consulNamespace = flags['consul-namespace'];
     const job = consulNamespace === undefined ? read : { ...read, ConsulNamespace: consulNamespace };
     if (flags.output === true) {
+      if (uploads.length > 0)
+        io.writeError('Nothing was uploaded: the printed job runs only where its files already are.\n');
       io.writeOut(encodeJson({ Job: job }, { pretty: true }));
       return 0;
     }
     const client = clientForJob(job, { flags, io });
+    if (uploads.length > 0) await (await import('../upload/send-uploads.js')).sendUploads(client, uploads, io);
     const written = await register(client, { job, submission }, flags);
     printWarnings(written, io);
     const place = scopeOfJob(job, { flags, io });

@@ -14,6 +14,7 @@ import { errorMessage, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { clientForRegion } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
+import { packLocalArtifacts } from './local-artifacts.js';
 
 const FLAGS = { ...CLIENT_FLAGS, ...JOB_FILE_FLAGS } as const satisfies FlagTable;
 
@@ -30,7 +31,7 @@ export const jobValidate = defineCommand({
   takes: '<file, or ->',
   help: 'Checks a job file and prints errors and warnings, including those of the servers. Checks only the file if no agent or no server of the job’s region can be reached.',
   run: async ({ flags, args, io }) => {
-    const { job, warnings } = await readJob({ flags, args, io });
+    const { job, warnings } = await packLocalArtifacts(await readJob({ flags, args, io }), io);
     let found: Validation;
     try {
       found = await clientForRegion(job, { flags, io }).put('/v1/validate/job', {}, { Job: job });

@@ -1,0 +1,69 @@
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { unpackTar } from 'modern-tar';
+import { chmodSync, rmSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+import { packSource } from './pack-source.js';
+import type { Upload } from './upload.js';
+
+const create = (files: Record<string, string>): string => writeFiles(createTempDirectory(), files);
+
+async function pack(directory: string, source = '.', isFileMode = false) {
+  let notes = '';
+  const io = { writeError: (text: unknown) => void (notes += String(text)) };
+  const upload = await packSource({ source, isFileMode }, directory, io);
+  return { upload, notes };
+}
+
+async function readHeaders(upload: Upload) {
+  const entries = await unpackTar(gunzipSync(await buffer(Readable.from(upload.read()))));
+  return entries.map(({ header }) => header);
+}
+
+test('the digest depends on the executable bit, but not on the place, order, times or umask', async () => {
+  const large = 'x'.repeat(1_500_000);
+  const { upload } = await pack(create({ a: '1', 'b/c': large }));
+  const other = create({ 'b/c': large, a: '1' });
+  utimesSync(join(other, 'a'), 5, 5);
+  chmodSync(join(other, 'a'), 0o600);
+  chmodSync(join(other, 'b'), 0o700);
+  expect((await pack(other)).upload).toMatchObject({ name: upload.name, digest: upload.digest });
+  chmodSync(join(other, 'a'), 0o700);
+  expect((await pack(other)).upload.digest).not.toBe(upload.digest);
+});
+
+test('files of one size and different content get different times, and so different ETags', async () => {
+  const [a, b] = await readHeaders((await pack(create({ a: '1', b: '2' }))).upload);
+  expect(a?.mtime).not.toEqual(b?.mtime);
+});
+
+test('private files are left out and named; long names and inner symlinks stay', async () => {
+  const long = 'ü'.repeat(120);
+  const files = { '.git/HEAD': '', '.npmrc': '', 'a/.env.local': '', 'prod.env': '', [long]: '', 'a/up': '-> x/../..' };
+  const { upload, notes } = await pack(create(files));
+  expect(await readHeaders(upload)).toMatchObject([{ name: 'a/' }, { name: 'a/up', linkname: '..' }, { name: long }]);
+  expect(notes).toContain('1 file, 0 B; leaving out .git, .npmrc, a/.env.local, prod.env\n');
+});
+
+test('a file that vanishes fails the stream', async () => {
+  const directory = create({ a: '1' });
+  const { upload } = await pack(directory);
+  rmSync(join(directory, 'a'));
+  await expect(readHeaders(upload)).rejects.toThrow('ENOENT');
+});
+
+test.each([
+  ['./missing', 'no such file or directory'],
+  ['./${attr.cpu.arch}', 'cannot use the variables of a node'],
+  ['./empty/.env', 'never uploaded'],
+  ['./disguised', 'never uploaded'],
+  ['./empty', 'has no files'],
+  ['./linked', 'outside of the upload'],
+  ['.', 'has mode = "file"'],
+])('the source %s is refused', async (source, problem) => {
+  const files = { 'empty/.env': '', '.git/config': '', disguised: '-> .git/config', 'linked/up': '-> ..' };
+  await expect(pack(create(files), source, source === '.')).rejects.toThrow(problem);
+});

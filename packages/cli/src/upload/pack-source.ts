@@ -1,0 +1,49 @@
+import { goQuote } from '@steppe/values';
+import { realpathSync, statSync } from 'node:fs';
+import { basename, resolve, sep } from 'node:path';
+import { oneLine } from '../format/control-characters.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { fileProblem } from '../shared/named-file.js';
+import { isPrivateName, listTree, refuseOutsideLinks } from './file-tree.js';
+import { listingText } from './listing-text.js';
+import { hashFile, hashTree, type Upload } from './upload.js';
+
+/** The settings of an artifact that affect how its source is packed. */
+export interface LocalSource {
+  readonly source: string;
+  /** Whether the node will unpack it to a single file. */
+  readonly isFileMode: boolean;
+}
+
+/** Computes the upload for a local source. It prints the real path, because the job may come from a stranger. */
+export async function packSource(
+  { source, isFileMode }: LocalSource,
+  directory: string,
+  io: Pick<CliIo, 'writeError'>,
+): Promise<Upload> {
+  const given = resolve(directory, source);
+  try {
+    const path = realpathSync(given);
+    if ([given, path].some((each) => isPrivateName(basename(each))) || path.split(sep).includes('.git'))
+      throw new Error('.git, .env files and registry credentials are never uploaded; keep secrets in variables');
+    const stats = statSync(path);
+    if (stats.isFile()) {
+      io.writeError(`Reading ${oneLine(path)}\n`);
+      return await hashFile(basename(given), path);
+    }
+    if (!stats.isDirectory()) throw new Error('it is neither a file nor a directory');
+    if (isFileMode) throw new Error('it is a directory, but the artifact has mode = "file"');
+    const listing = listTree(path);
+    io.writeError(listingText(path, listing));
+    if (listing.entries.every(({ type }) => type === 'directory')) throw new Error('the directory has no files');
+    refuseOutsideLinks(listing.entries, [path]);
+    // The name of a checkout must not change the job.
+    const name = /^\.\.?$/.test(basename(source)) ? 'files' : basename(source);
+    return await hashTree(name, listing);
+  } catch (error) {
+    const path = error instanceof Error && 'path' in error ? String(error.path) : given;
+    const hint = source.includes('${') ? '; a local source cannot use the variables of a node' : '';
+    const problem = oneLine(`${path}: ${fileProblem(path, error)}${hint}`);
+    throw new Error(`Error packing artifact ${goQuote(source)}: ${problem}`, { cause: error });
+  }
+}
