@@ -2,6 +2,7 @@ import { ACL_GROUP } from './acl/commands.js';
 import { AGENT_GROUP } from './agent/commands.js';
 import { ALLOC_GROUP } from './alloc/commands.js';
 import { AUDIT_GROUP } from './audit/commands.js';
+import { DEPLOY_GROUP } from './deploy/commands.js';
 import { DEPLOYMENT_GROUP } from './deployment/commands.js';
 import { DOCTOR_GROUP } from './doctor/commands.js';
 import { EVAL_GROUP } from './eval/commands.js';
@@ -43,6 +44,7 @@ const GROUPS: readonly CommandGroup[] = [
   ACL_GROUP,
   AGENT_GROUP,
   AUDIT_GROUP,
+  DEPLOY_GROUP,
   DOCTOR_GROUP,
   EXTENSION_GROUP,
   FMT_GROUP,

@@ -29,6 +29,14 @@ const linesOf = (text: string): readonly string[] =>
 const quoted = (source: string, lines: readonly string[]): readonly string[] =>
   lines.map((line) => `${source} | ${shortened(line.replaceAll('\t', '  '))}`);
 
+const isFrame = (line = ''): boolean => /^ {4}at /.test(line);
+
+/** A stack trace of Node.js has ten frames, which would displace its message. Keeps the program's first three. */
+const withShortStacks = (lines: readonly string[]): readonly string[] =>
+  lines
+    .filter((line) => !isFrame(line) || !/[ (]node:/.test(line))
+    .filter((_, n, own) => ![0, 1, 2, 3].every((back) => isFrame(own[n - back])));
+
 const unavailable = (what: string, error: unknown, { aborted }: AbortSignal): readonly string[] => [
   `Cannot read ${what}: ${aborted ? 'the node did not answer in time' : shortened(errorMessage(error))}`,
 ];
@@ -38,7 +46,7 @@ export async function logLines(inquiry: Inquiry, task: string): Promise<readonly
   try {
     for (const type of ['stderr', 'stdout']) {
       const lines = await fetchTail(inquiry, { task, type });
-      if (lines.length > 0) return quoted(type, lines.slice(-MAX_LINES));
+      if (lines.length > 0) return quoted(type, withShortStacks(lines).slice(-MAX_LINES));
     }
     return [];
   } catch (error) {

@@ -1,0 +1,60 @@
+import { expect, test } from '@jest/globals';
+import { parseJobFile } from '@steppe/domain';
+import { closedPort, createTempDirectory, deferCleanup, writeFiles } from '@steppe/testing';
+import { runInMemory, startScriptedAgent, type Script } from '../testing/scripted-agent.js';
+
+const project = writeFiles(createTempDirectory(), {
+  'package.json': JSON.stringify({ name: 'shop', cpu: ['arm64'], scripts: { start: "node a.js '${a} %{b}'" } }),
+  'a.js': '',
+});
+const DENIED = () => ({ status: 403, body: 'Permission denied' });
+
+async function output(script: Script, ...flags: readonly string[]) {
+  const agent = await startScriptedAgent({ 'GET /v1/nodes': DENIED, ...script });
+  deferCleanup(agent.stop);
+  return agent.run('deploy', ['-output', ...flags, project], 'A=sesame');
+}
+
+test.each([
+  '-count=0',
+  '-memory=10',
+  '-port=70000',
+  '-check-path=up',
+  '-isolation=thread',
+  '-healthy-deadline=5s',
+  '-name=a_b',
+  '-detach',
+])('%s is refused', async (flag) => {
+  expect(await output({}, flag)).toMatchObject({ code: 1, error: expect.stringContaining(flag.split('=')[0] ?? '') });
+});
+
+test('-output needs no agent, and has the values of the flags', async () => {
+  const flags = ['-output', '-namespace=team', '-count=3', '-cpu=50', '-port=8080', '-check-path=/up'];
+  const { out } = await runInMemory(['deploy', `-address=http://${await closedPort()}`, ...flags, project]);
+  const group = {
+    Count: 3,
+    Networks: [{ ReservedPorts: [{ Value: 8_080 }] }],
+    Services: [{ Checks: [{ Type: 'http', Path: '/up' }] }],
+    Tasks: [{ Config: { isolation: 'sandbox', args: ['${a} %{b}'] }, Resources: { CPU: 50 } }],
+  };
+  expect(parseJobFile(out, { name: 'job' }).job).toMatchObject({ Namespace: 'team', TaskGroups: [group] });
+  expect(out).not.toContain('canary');
+});
+
+test('a job is constrained to the nodes that can load its native modules', async () => {
+  const Drivers = { node: { Attributes: { 'driver.node.isolation': 'sandbox' } } };
+  const { out, error } = await output({
+    'GET /v1/nodes': ['a', 'b'].map((ID) => ({ ID, Status: 'ready', SchedulingEligibility: 'eligible', Drivers })),
+    'GET /v1/node/a': { Attributes: { 'kernel.name': 'linux', 'cpu.arch': 'amd64' } },
+    'GET /v1/node/b': { Attributes: { 'kernel.name': 'linux', 'cpu.arch': 'arm64' } },
+  });
+  expect(error).toContain('shop is built for */arm64, and will not load on nodes with linux/amd64');
+  expect(out).toMatch(/cpu\.arch.*\n.*\n.*"arm64"/);
+});
+
+test('a conflict on the variable shows no values', async () => {
+  const script: Script = { 'PUT /v1/var/nomad/jobs/shop/web/app': ({ body }) => ({ status: 409, body }) };
+  const { error } = await output(script, '-env-file=-');
+  expect(error).toContain('has just been changed');
+  expect(error).not.toContain('sesame');
+});

@@ -1,0 +1,66 @@
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { join, relative } from 'node:path';
+import { findNativeModules, runsOn } from './native-modules.js';
+import { readInstallation, readPackage } from './packages.js';
+import { listRelease } from './release.js';
+
+const MANIFEST = { dependencies: { a: '1' }, optionalDependencies: { absent: '1' }, devDependencies: { tool: '1' } };
+
+function list(files: Record<string, string | Uint8Array>) {
+  const own = { 'package.json': JSON.stringify(MANIFEST), 'main.js': '', 'node_modules/tool/package.json': '{}' };
+  const project = readPackage(writeFiles(createTempDirectory(), { ...own, ...files }));
+  const installation = readInstallation(project);
+  const release = listRelease(installation, { module: join(project.directory, 'main.js'), secretFiles: [] });
+  const names = (part: string) =>
+    release.parts
+      .get(part)
+      ?.entries.flatMap(({ type, path }) => (type === 'directory' ? [] : relative(release.root, path)))
+      .toSorted();
+  return { names, modules: findNativeModules(installation, release) };
+}
+
+test('a release has source maps and nested dependencies, but no development tools or ignored files', () => {
+  const dependencies = {
+    'node_modules/a/node_modules/b/package.json': '{ "peerDependencies": { "a": "1" } }',
+    'node_modules/a/package.json': '{ "dependencies": { "b": "1" } }',
+  };
+  const ignored = { '.steppeignore': 'data/\r\n.*\r\n', 'data/a': '', 'ui/node_modules/c/index.js': '' };
+  const { names } = list({ ...dependencies, ...ignored, 'main.js.map': '', 'ui/package.json': '{}' });
+  expect(names('app')).toEqual(['main.js', 'main.js.map', 'package.json', 'ui/package.json']);
+  expect(names('dependencies')).toEqual(Object.keys(dependencies));
+});
+
+test('the links of pnpm go along, including hoisted ones', () => {
+  const files = {
+    'node_modules/.pnpm/a@1/node_modules/a/package.json': '{ "name": "a" }',
+    'node_modules/.pnpm/node_modules/a': '-> ../a@1/node_modules/a',
+    'node_modules/a': '-> .pnpm/a@1/node_modules/a',
+  };
+  expect(list(files).names('dependencies')).toEqual(Object.keys(files));
+});
+
+test.each([
+  [{ 'pnpm-lock.yaml': '' }, 'is not installed. Run `pnpm install`'],
+  [{ 'package.json': '{}', '.steppeignore': '*.js' }, 'main.js is ignored'],
+  [{ 'package.json': '{}', data: '-> ../data' }, 'outside of the upload'],
+  [{ 'package.json': '{,' }, 'package.json: it is not JSON'],
+])('a project with %j is refused', (files, problem) => {
+  expect(() => list(files)).toThrow(problem);
+});
+
+test('native modules are known by their headers, or else by their manifests', () => {
+  const { modules } = list({
+    'node_modules/a/package.json': '{ "name": "a", "dependencies": { "b": "1" } }',
+    'node_modules/a/linux.node': Buffer.from(`7f454c460201${'00'.repeat(12)}b700`, 'hex'),
+    'node_modules/a/mac.node': Buffer.from('cffaedfe0c000001', 'hex'),
+    'node_modules/b/package.json': '{ "name": "b", "cpu": ["x64"] }',
+  });
+  const fitting = (target: string) => modules.filter((each) => runsOn(each, target)).map(({ name }) => name);
+  expect(['linux/arm64', 'darwin/arm64', 'linux/amd64', 'linux/*'].map(fitting)).toEqual([
+    ['a'],
+    ['a'],
+    ['b'],
+    ['b', 'a'],
+  ]);
+});

@@ -1,0 +1,61 @@
+import { UnexpectedResponse, type ApiClient, type Job } from '@steppe/api';
+import { taskOf, unlessMissing } from './deployed-job.js';
+import { variablePath } from './job-text.js';
+
+/** A job that refers to a new item may be about to be registered, by another deployment or from `-output`. */
+const GRACE_MS = 3_600_000;
+/** An item's key is the name of the environment variable, and the time at which it got this value. */
+const ITEM_KEY = /^([\w.-]+)-(\d{13})$/;
+
+type Items = Readonly<Record<string, string>>;
+
+/** The key of the item for each environment variable that a job takes from its variable. */
+export const storedKeys = (job: Job | undefined): Items =>
+  Object.fromEntries(
+    Object.entries(taskOf(job)?.Env ?? {}).flatMap(([name, value]) => {
+      const key = /^\$\{secret\.env\.([\w.-]+)\}$/.exec(value)?.[1];
+      return key === undefined ? [] : [[name, key]];
+    }),
+  );
+
+/**
+ * Gives each changed value a new item, so that every version of the job keeps its values, and drops the unused ones.
+ * @param used - the keys that versions of the job refer to
+ */
+export function mergeItems(
+  stored: Items,
+  values: ReadonlyMap<string, string>,
+  { used, nowMs }: { readonly used: ReadonlySet<string>; readonly nowMs: number },
+): { readonly items: Items; readonly keys: Items } {
+  const old = Object.entries(stored);
+  const items = new Map(
+    old.filter(([key]) => used.has(key) || nowMs - Number(ITEM_KEY.exec(key)?.[2] ?? nowMs) < GRACE_MS),
+  );
+  const keys = new Map<string, string>();
+  for (const [name, value] of values) {
+    const same = old.find(([key, each]) => each === value && ITEM_KEY.exec(key)?.[1] === name);
+    const key = same?.[0] ?? `${name}-${nowMs}`;
+    items.set(key, value);
+    keys.set(name, key);
+  }
+  return { items: Object.fromEntries(items), keys: Object.fromEntries(keys) };
+}
+
+/** Stores values in the variable of a job's task. @returns the key of each */
+export async function storeEnv(client: ApiClient, id: string, values: ReadonlyMap<string, string>): Promise<Items> {
+  if (values.size === 0) return {};
+  const path = variablePath(id);
+  const variable = await unlessMissing(client.get('/v1/var/{path}', { path }));
+  const history = await unlessMissing(client.get('/v1/job/{id}/versions', { id }));
+  const used = new Set((history?.Versions ?? []).flatMap((job) => Object.values(storedKeys(job))));
+  const { items, keys } = mergeItems(variable?.Items ?? {}, values, { used, nowMs: Date.now() });
+  await client
+    .put('/v1/var/{path}', { path, cas: variable?.ModifyIndex ?? 0 }, { Items: items })
+    .catch((error: unknown) => {
+      // The body of a conflict has the values.
+      throw error instanceof UnexpectedResponse && error.status === 409
+        ? new Error('it is locked, or has just been changed; try again')
+        : error;
+    });
+  return keys;
+}

@@ -1,0 +1,79 @@
+import { UnexpectedResponse, type ApiClient, type NodeListStub } from '@steppe/api';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
+import * as v from 'valibot';
+import { runsOn, type NativeModule } from './native-modules.js';
+
+/** The platform of a node costs a request. */
+const MAX_SAMPLED = 32;
+const DEV_AGENT = v.object({ config: v.object({ DevMode: v.literal(true) }) });
+
+type Warn = (text: string) => void;
+
+export interface Targets {
+  readonly isolation: string;
+  /** The ready nodes that have this isolation; none if the token may not list nodes. */
+  readonly nodes: readonly NodeListStub[];
+}
+
+/** Without a choice of the user, only a development agent runs a service outside of the sandbox. */
+export async function findTargets(client: ApiClient, chosen: string | undefined, warn: Warn): Promise<Targets> {
+  const isolation = chosen ?? 'sandbox';
+  const all = await client.get('/v1/nodes', {}).catch((error: unknown) => {
+    if (error instanceof UnexpectedResponse && error.status === 403) return undefined;
+    throw error;
+  });
+  if (all === undefined) return { isolation, nodes: [] };
+  const ready = all.filter((node) => node.Status === 'ready' && node.SchedulingEligibility === 'eligible');
+  if (ready.length === 0)
+    throw new Error('The region has no node that is ready and eligible; see `steppe node status`.');
+  const having = (mode: string): readonly NodeListStub[] =>
+    ready.filter(({ Drivers }) => Drivers['node']?.Attributes?.['driver.node.isolation']?.split(',').includes(mode));
+  if (having(isolation).length > 0) return { isolation, nodes: having(isolation) };
+  if (isolation !== 'sandbox') throw new Error(`No node allows the isolation "${isolation}"; use -isolation=sandbox.`);
+  const nodes = having('process');
+  const self = await client.get('/v1/agent/self', {}).catch(() => undefined);
+  if (chosen === undefined && nodes.length > 0 && tryDecodeValue(DEV_AGENT, self) !== undefined) {
+    warn('this development agent has no sandbox, so the service runs as its user, without isolation');
+    return { isolation: 'process', nodes };
+  }
+  const advice =
+    nodes.length > 0
+      ? "With -isolation=process, the service runs as the agent's user, without isolation."
+      : '`steppe node status -verbose NODE` shows the state of the driver.';
+  throw new Error(
+    `No node has the sandbox of the node driver. It needs Linux, cgroups, and a Steppe agent that runs as root. ${advice}`,
+  );
+}
+
+/**
+ * Names the native modules that some nodes cannot load. That is no error, because many packages have a fallback.
+ * @returns the platform to constrain the job to, if only some of the nodes can load all modules
+ */
+export async function checkPlatforms(
+  client: ApiClient,
+  { isolation, nodes }: Targets,
+  { modules, warn }: { readonly modules: readonly NativeModule[]; readonly warn: Warn },
+): Promise<string | undefined> {
+  if (modules.length === 0) return undefined;
+  const sampled = await Promise.all(
+    nodes.slice(0, MAX_SAMPLED).map(({ ID }) => client.get('/v1/node/{id}', { id: ID })),
+  );
+  const platforms = new Set(
+    sampled.map(({ Attributes }) => `${Attributes?.['kernel.name']}/${Attributes?.['cpu.arch']}`),
+  );
+  if (platforms.size === 0) platforms.add(isolation === 'sandbox' ? 'linux/*' : '*/*');
+  for (const module of modules) {
+    const others = [...platforms].filter((platform) => !runsOn(module, platform));
+    const subject = `the native module ${module.name} is built for ${module.platforms.join(', ')}`;
+    if (others.length > 0) warn(`${subject}, and will not load on nodes with ${others.join(', ')}`);
+    else if (nodes.length === 0) warn(`${subject}; the platforms of the nodes could not be read`);
+  }
+  const fitting = [...platforms].filter((platform) => modules.every((module) => runsOn(module, platform))).toSorted();
+  if (fitting.length === platforms.size) return undefined;
+  warn(
+    fitting.length === 0
+      ? 'if the service needs these modules, install and deploy on the platform of the nodes, for example in CI'
+      : `the service will run only on nodes with ${fitting[0]}`,
+  );
+  return fitting[0];
+}
