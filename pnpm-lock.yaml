@@ -365,6 +365,9 @@ importers:
       '@steppe/agent':
         specifier: workspace:*
         version: link:../../packages/agent
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../../packages/agent-core
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../../packages/artifacts

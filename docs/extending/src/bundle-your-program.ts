@@ -12,6 +12,7 @@ export async function bundleProgram(main: string, directory: string): Promise<vo
       'task-supervisor': '@steppe/client/programs/task-supervisor',
       'node-task': '@steppe/client/programs/node-task',
       'thread-task': '@steppe/client/programs/thread-task',
+      'profile-converter': '@steppe/agent-core/programs/profile-converter',
       'artifact-download': '@steppe/artifacts/programs/artifact-download',
       'template-renderer': '@steppe/task-files/programs/template-renderer',
     },
