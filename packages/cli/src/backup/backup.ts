@@ -98,9 +98,11 @@ async function writeBackup(
 
 /** Leaves out those that the region has lost, which must not keep the rest from being backed up. */
 async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): AsyncGenerator<BackedUpUpload> {
+  // Most uploads are compressed already.
+  const options = { headers: { 'Accept-Encoding': 'identity' } };
   for (const upload of uploads) {
     try {
-      const { body } = await client.download(`/v1/upload/${upload.digest}`, { namespace: upload.namespace });
+      const { body } = await client.download(`/v1/upload/${upload.digest}`, { namespace: upload.namespace }, options);
       yield { ...upload, content: body };
     } catch (error) {
       const isLost =

@@ -68,6 +68,14 @@ export class UnrecoveredTask implements RunningTask {
     return running;
   }
 
+  async processes(): Promise<readonly number[]> {
+    return this.#recovered?.processes?.() ?? (await this.usage()).pids;
+  }
+
+  async publishedPorts(): Promise<readonly number[]> {
+    return this.#recovered?.publishedPorts?.() ?? [];
+  }
+
   async profile(request: TaskProfileRequest): Promise<Readable> {
     const reply = await this.#requireRecovered().profile?.(request);
     if (reply === undefined) throw new Error('the driver of the task takes no profiles');
