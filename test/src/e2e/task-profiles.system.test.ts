@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { decodePprof } from '@steppe/profiling';
+import { decodePprof, topFunctions } from '@steppe/profiling';
 import { eventually, skipUnless } from '@steppe/testing';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -125,6 +125,12 @@ test.each([
   const frames = decodePprof(readFileSync(file)).samples.flatMap(({ stack }) => stack);
   expect(frames).toContainEqual({ functionName, file: '/local/shop.ts', line });
   expect(await readLog(shop, 'stderr')).toBe('');
+});
+
+test('a loop that V8 has optimized before the capture does not count as its caller', async () => {
+  const { functions } = topFunctions(decodePprof(readFileSync((await profile('cpu', '-job=shop')).file)));
+  const names = functions.map(({ functionName }) => functionName);
+  expect(names.find((name) => ['priceCart', 'listOnTimeout'].includes(name))).toBe('priceCart');
 });
 
 test('heap and event loop delay are in the stats, alloc status and the metrics', async () => {

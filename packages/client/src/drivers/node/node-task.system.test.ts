@@ -113,8 +113,9 @@ const PROGRAMS = Object.entries({
   'detected.js': 'import "node:os"; console.log("ran");',
   'no-extension': '#!/usr/bin/env node\nconsole.log(require.main === module);',
   'arguments.cjs': 'console.log(process.argv, process.execArgv, process.env, typeof process.send);',
+  // The driver listens for SIGUSR1, which would otherwise open an inspector.
   'listeners.cjs':
-    'setTimeout(() => console.log(process.eventNames().filter((name) => /^SIG/.test(String(name)))), 20);',
+    'setTimeout(() => console.log(process.eventNames().filter((name) => /^SIG(?!USR1)/.test(String(name)))), 20);',
   'stopped.cjs': WAIT,
   'stopped-awaiting.mjs': `${WAIT} await new Promise(() => {});`,
   'handler.mjs': `${WAIT} process.on("SIGTERM", (name) => { console.log(name); process.exitCode = 7; clearInterval(timer); });`,

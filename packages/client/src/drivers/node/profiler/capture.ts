@@ -4,8 +4,8 @@ import type { Session } from 'node:inspector/promises';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CaptureRecord, CaptureRequest } from './protocol.js';
-import { readHeap } from './runtime-meter.js';
 import { readSourceMaps } from './source-map-parts.js';
+import { collectGarbage, readHeap } from './task-heap.js';
 
 interface CaptureDeps {
   readonly socket: Socket;
@@ -52,7 +52,7 @@ class Capture {
 
   async run(): Promise<void> {
     const { socket, root } = this.#deps;
-    // The profiler indexes all compiled code, and the heap sampler ends with a full garbage collection.
+    // The profiler indexes all compiled code, and each capture runs a full garbage collection.
     const missing = RESERVE_BYTES + readHeap().total_heap_size_executable + this.#heapBefore / 20 - this.#spareBytes();
     if (missing > 0) {
       throw new Error(`it is too close to its memory limit: a capture needs ${Math.ceil(missing / MIB)} MiB more`);
@@ -87,6 +87,9 @@ class Capture {
     });
     await session.post('Profiler.enable');
     await session.post('Profiler.setSamplingInterval', { interval: this.#request.interval });
+    // V8 does not index loops that it has optimized by on-stack replacement, and gives their time to the caller.
+    // A collection discards that code, and the profiler sees it being compiled again.
+    collectGarbage();
     profiles.profile(titleOf(slice));
     let sliceStartMs = 0;
     const durationMs = await this.#wait((elapsedMs) => {

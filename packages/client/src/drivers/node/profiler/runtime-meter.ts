@@ -1,15 +1,10 @@
 // Runs inside of tasks.
-import { createRequire } from 'node:module';
-import type * as V8 from 'node:v8';
 import type { RuntimeReadings } from '../../task-driver.js';
+import { readHeap } from './task-heap.js';
 
 const PROBE_MS = 100;
 /** A minute, unless the event loop is late. */
 const PROBES = 600;
-
-/** Loads `node:v8` on first use, so that tasks start without it. */
-export const readHeap = (): V8.HeapInfo =>
-  (createRequire(process.execPath)('node:v8') as typeof V8).getHeapStatistics();
 
 /** Measures how late a timer fires. Unlike the histogram of `monitorEventLoopDelay`, a ring gives a sliding window. */
 export function watchRuntime(): () => RuntimeReadings {
