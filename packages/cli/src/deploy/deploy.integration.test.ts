@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseJobFile } from '@steppe/domain';
-import { closedPort, createTempDirectory, deferCleanup, writeFiles } from '@steppe/testing';
+import { closedPort, createTempDirectory, writeFiles } from '@steppe/testing';
 import { runInMemory, startScriptedAgent, type Script } from '../testing/scripted-agent.js';
 
 const project = writeFiles(createTempDirectory(), {
@@ -11,8 +11,7 @@ const DENIED = () => ({ status: 403, body: 'Permission denied' });
 
 async function output(script: Script, ...flags: readonly string[]) {
   const agent = await startScriptedAgent({ 'GET /v1/nodes': DENIED, ...script });
-  deferCleanup(agent.stop);
-  return agent.run('deploy', ['-output', ...flags, project], 'A=sesame');
+  return agent.run('deploy', ['-output', ...flags, project], 'A=sesame').finally(agent.stop);
 }
 
 test.each([
@@ -29,12 +28,21 @@ test.each([
 });
 
 test('-output needs no agent, and has the values of the flags', async () => {
-  const flags = ['-output', '-namespace=team', '-count=3', '-cpu=50', '-port=8080', '-check-path=/up'];
+  const flags = [
+    '-output',
+    '-namespace=team',
+    '-count=3',
+    '-cpu=50',
+    '-tag=a',
+    '-tag=b,c',
+    '-port=8080',
+    '-check-path=/up',
+  ];
   const { out } = await runInMemory(['deploy', `-address=http://${await closedPort()}`, ...flags, project]);
   const group = {
     Count: 3,
     Networks: [{ ReservedPorts: [{ Value: 8_080 }] }],
-    Services: [{ Checks: [{ Type: 'http', Path: '/up' }] }],
+    Services: [{ Tags: ['a', 'b,c'], Checks: [{ Type: 'http', Path: '/up' }] }],
     Tasks: [{ Config: { isolation: 'sandbox', args: ['${a} %{b}'] }, Resources: { CPU: 50 } }],
   };
   expect(parseJobFile(out, { name: 'job' }).job).toMatchObject({ Namespace: 'team', TaskGroups: [group] });

@@ -30,6 +30,8 @@ export const variablePath = (name: string): string => `nomad/jobs/${name}/web/ap
 export function jobText(job: ServiceJob): string {
   const [kernel, arch] = job.platform?.split('/') ?? [];
   const check = job.checkPath === '' ? { type: 'tcp' } : { type: 'http', path: job.checkPath };
+  // Proxies that route by tags may not know the results of checks.
+  const tags = { tags: job.tags, ...(job.hasCanary && { canary_tags: ['canary'] }) };
   const group = block(
     'group "web"',
     attributes({ count: job.count }),
@@ -50,7 +52,7 @@ export function jobText(job: ServiceJob): string {
     block('network', block('port "http"', job.port === 0 ? '' : attributes({ static: job.port }))),
     block(
       'service',
-      attributes({ name: job.name, provider: 'nomad', port: 'http' }),
+      attributes({ name: job.name, provider: 'nomad', port: 'http', ...(job.tags.length > 0 && tags) }),
       block('check', attributes({ ...check, task: 'app', interval: '2s', timeout: '2s' })),
     ),
     taskText(job),

@@ -15,6 +15,7 @@ export const SETTING_FLAGS = {
   cpu: { kind: 'int', usage: 'CPU of an instance in MHz; initially 100' },
   memory: { kind: 'int', usage: 'memory of an instance in MiB; initially 256' },
   port: { kind: 'int', usage: 'static port; initially 0, which gives each instance a free one' },
+  tag: { kind: 'strings', usage: 'tag of the service, as for Traefik; an empty one removes all' },
   'check-path': { kind: 'string', usage: 'path for an HTTP health check; initially empty, for a TCP check' },
   'healthy-deadline': { kind: 'string', usage: 'time for a new instance to become healthy; initially 1m' },
   canary: { kind: 'bool', usage: 'start a new instance before an old one stops; initially true without -port' },
@@ -26,6 +27,7 @@ export interface Settings {
   readonly cpu: number;
   readonly memory: number;
   readonly port: number;
+  readonly tags: readonly string[];
   readonly checkPath: string;
   readonly healthyDeadlineMs: number;
   readonly hasCanary: boolean;
@@ -68,6 +70,7 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
     cpu: flags.cpu ?? task?.Resources?.CPU ?? 100,
     memory: flags.memory ?? task?.Resources?.MemoryMB ?? 256,
     port,
+    tags: flags.tag?.filter((tag) => tag !== '') ?? group?.Services?.[0]?.Tags ?? [],
     checkPath: flags['check-path'] ?? group?.Services?.[0]?.Checks?.[0]?.Path ?? '',
     healthyDeadlineMs: deadlineNs === undefined ? 60_000 : deadlineNs / NS_PER_MS,
     hasCanary: flags.canary ?? hadCanary,

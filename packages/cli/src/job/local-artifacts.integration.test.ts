@@ -1,8 +1,8 @@
-import { expect, test } from '@jest/globals';
-import { createTempDirectory, deferCleanup, writeFiles } from '@steppe/testing';
+import { afterAll, expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
-import { startScriptedAgent, type Script } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const DIGEST = `sha256:${hash('sha256', '[1]')}`;
 const SOURCE = `upload::${DIGEST}/my%20data.json`;
@@ -15,9 +15,12 @@ const directory = writeFiles(createTempDirectory(), {
 const file = join(directory, 'jobs/a.json');
 const MISSING = { [`${UPLOAD}/renew`]: () => ({ status: 404, body: 'upload not found' }), [UPLOAD]: {} };
 
+const agents: ScriptedAgent[] = [];
+afterAll(() => Promise.all(agents.map((agent) => agent.stop())));
+
 async function start(script: Script) {
   const agent = await startScriptedAgent({ 'PUT /v1/jobs': { EvalID: '', Warnings: '' }, ...script });
-  deferCleanup(agent.stop);
+  agents.push(agent);
   return agent;
 }
 

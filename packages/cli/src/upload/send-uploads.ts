@@ -26,7 +26,7 @@ export async function sendUploads(client: ApiClient, uploads: readonly Upload[],
 /** @returns whether the region has the upload */
 async function renew(client: ApiClient, { digest, size }: Upload): Promise<boolean> {
   try {
-    await client.upload(`/v1/upload/${digest}/renew`, { size }, '');
+    await client.put('/v1/upload/{digest}/renew', { digest, size });
     return true;
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 404 && error.body.includes('upload not found'))
@@ -54,7 +54,7 @@ async function send(
   }
   if (live === undefined) io.writeOut(`Uploading ${label}\n`);
   try {
-    await client.upload(`/v1/upload/${digest}`, { size }, readWithProgress());
+    await client.upload('/v1/upload/{digest}', { digest, size }, readWithProgress());
     live?.end('✓', `Uploaded ${label}`, progressBar(1));
   } catch (error) {
     if (!(error instanceof UnexpectedResponse) || error.status !== 400) throw error;
