@@ -6,3 +6,4 @@ export type { ClusterOptions } from './cluster.js';
 export { Cluster } from './cluster.js';
 export { steppePath } from './programs.js';
 export { instancesJob, loopbackAddresses } from './service-instances.js';
+export { writeExpressProject, writeExpressSource } from './express-project.js';
