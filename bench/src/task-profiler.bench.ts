@@ -8,11 +8,14 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { budgetCell, table } from './statistics.js';
 
-const TURN_MS = 500;
+/** Just over two periods of the profiler's timer. */
+const TURN_MS = 210;
+/** As often as an open console does. */
+const READ_USAGE_MS = 5_000;
 const WARM_UP_MS = 3_000;
-const ROUNDS = 45;
+const ROUNDS = 110;
 /** Student's t for 95 % and that many rounds. */
-const T = 2.02;
+const T = 1.98;
 const BUDGET_PERCENT = 2;
 
 /** Runs before the driver's preload, and lets the program stop and restart the preload's timers. */
@@ -67,9 +70,11 @@ async function startInstance(agent: ApiClient, ID: string): Promise<Instance> {
     const { pid, port } = await agent.json<{ pid: number; port: number }>(log);
     execFileSync('taskset', ['-a', '-p', '1', `${pid}`]);
     const task = new ApiClient(`http://127.0.0.1:${port}`);
+    let turns = 0;
     const serveTurn = async (mode: Mode): Promise<number> => {
+      const readsUsage = mode === 'on' && turns++ % Math.floor(READ_USAGE_MS / TURN_MS) === 0;
       await task.json(`/${mode}`);
-      await Promise.all([delay(TURN_MS), mode === 'on' && agent.json(`/v1/client/allocation/${alloc?.ID}/stats`)]);
+      await Promise.all([delay(TURN_MS), readsUsage && agent.json(`/v1/client/allocation/${alloc?.ID}/stats`)]);
       return task.json<number>('/off');
     };
     return { port, serveTurn };
@@ -115,10 +120,10 @@ export async function run(): Promise<string> {
   try {
     await cluster.start();
     const pair = [await startInstance(agent, 'a'), await startInstance(agent, 'b')] as const;
-    const rows = [await measure(pair, 'on', 10), await measure(pair, 'on', 100), await measure(pair, 'control', 100)];
+    const rows = [await measure(pair, 'control', 100), await measure(pair, 'on', 100), await measure(pair, 'on', 10)];
     return [
       table(['workload', 'requests lost', '95 % confidence', 'budget'], rows),
-      `Requests per CPU time of a \`node:http\` server. With the profiler, its timer runs, and the task's usage is read in each turn of ${TURN_MS} ms. The baseline has neither, and keeps only the unused socket. The whole confidence interval must meet the budget.`,
+      `Requests per CPU time of a \`node:http\` server. With the profiler, its timer runs, and the task's usage is read every ${READ_USAGE_MS / 1_000} seconds. The baseline has neither, and keeps only the unused socket. The whole confidence interval must meet the budget.`,
     ].join('\n\n');
   } finally {
     await cluster.stop();

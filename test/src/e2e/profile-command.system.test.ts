@@ -91,7 +91,7 @@ describe('steppe profile', () => {
         ['-server-id=nope'],
         'Error taking profile: Unexpected response code: 500 (unknown Nomad server nope)\n',
       ],
-      ['heap', 'x', ['-seconds=1'], 'flag provided but not defined: -seconds\n'],
+      ['heap', 'x', ['-seconds=1'], '-seconds needs -job or -alloc\n'],
       [
         'heap',
         'x',
