@@ -54,7 +54,7 @@ test.concurrent('values reach the process exactly, outlast later deployments, an
 
   writeFiles(project, { 'secrets.txt': 'ODD=changed\nBROKEN=1' });
   expect(await deploy(project, '-env-file=secrets.txt')).toEqual(
-    ending(1, /Cannot find module 'a-missing-package'[^]*was reverted to version 0/),
+    ending(1, /loses .*EMPTY[^]*Cannot find module 'a-missing-package'[^]*was reverted to version 0/),
   );
   expect((await agent.command('job scale', 'values', '2')).code).toBe(0);
   const { text } = await deploy(project);

@@ -11,7 +11,9 @@ const DENIED = () => ({ status: 403, body: 'Permission denied' });
 
 async function output(script: Script, ...flags: readonly string[]) {
   const agent = await startScriptedAgent({ 'GET /v1/nodes': DENIED, ...script });
-  return agent.run('deploy', ['-output', ...flags, project], 'A=sesame').finally(agent.stop);
+  const result = await agent.run('deploy', ['-output', ...flags, project], 'A=sesame');
+  await agent.stop();
+  return result;
 }
 
 test.each([

@@ -133,11 +133,14 @@ async function updateEnv(
 ): Promise<ServiceJob['storedKeys']> {
   const path = variablePath(name);
   const isStored = taskOf(current)?.Secrets?.some(({ Path }) => Path === path) === true;
+  const before = storedKeys(isStored ? current : undefined);
   const keys =
     values === undefined
-      ? storedKeys(isStored ? current : undefined)
+      ? before
       : await withErrorPrefix(`Error storing the variable ${path}: `, () => storeEnv(client, name, values));
   const names = Object.keys(keys).join(', ');
   if (names !== '') io.writeError(`${values === undefined ? 'Keeping' : 'Stored'} ${names} in the variable ${path}\n`);
+  const removed = Object.keys(before).filter((each) => !Object.hasOwn(keys, each));
+  if (removed.length > 0) warnTo(io)(`the service loses ${removed.join(', ')}, which the file does not set`);
   return keys;
 }
