@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { textIn } from './code-editor.js';
@@ -118,6 +118,16 @@ describeWith(CHROMIUM, 'chromium is not installed')('the job editor', () => {
       // The job came through the API, which keeps no source, and its change is refused once.
       { expected: /status of (404|500)/ },
     );
+  });
+
+  test('edit a job with local files as JSON, which names their uploads', async () => {
+    const source = serviceJob('carried').replace('config {', 'artifact { source = "./a.txt" }\nconfig {');
+    const directory = writeFiles(createTempDirectory(), { 'job.hcl': source, 'a.txt': 'a' });
+    expect(await agent.command('job run', '-detach', `${directory}/job.hcl`)).toMatchObject({ code: 0 });
+    await visit('jobs/carried@default', async (page) => {
+      await page.getByRole('link', { name: 'Edit', exact: true }).click();
+      await eventually(async () => expect(await textIn(page.getByLabel('Job file'))).toContain('"Job": {'));
+    });
   });
 
   test('edit the current version of a job in its namespace, which its file does not name', async () => {
