@@ -65,7 +65,7 @@ skipUnless(
 
   test('names the uploads that the region has lost, and an earlier one brings them back', async () => {
     await reader.on('alder', `rm ${UPLOADS}/*`);
-    expect(await steppe('alder', `backup ${PASSPHRASE} /run/shared/partial 2>&1`)).toContain(
+    expect(await reader.refused('alder', `steppe backup ${PASSPHRASE} /run/shared/partial`)).toContain(
       'no server had the upload',
     );
     await steppe('alder', `backup ${PASSPHRASE} -restore-uploads ${FILE}`);

@@ -148,6 +148,13 @@ skipUnless(
     const [first] = await worker.json<string[]>('/v1/agent/servers');
     writeFileSync(pathOf(servers.find(({ host }) => first === `${host}:4647`)!, note), 'jello');
     expect(await run('corrupt', note, 'f')).toBe('f:hello\n');
+    await eventually(() => expect(holdersOf(note)).toHaveLength(3));
+    for (const agent of servers.slice(1)) writeFileSync(pathOf(agent, note), 'hello again');
+    expect((await worker.request(`/v1/upload/${digestOf(note)}`)).text).toBe('hello');
+    await eventually(() => expect(holdersOf(note)).toHaveLength(3));
+    for (const agent of servers) writeFileSync(pathOf(agent, note), 'jello');
+    expect(await renew(note)).toMatchObject({ status: 404 });
+    expect(await store(note)).toMatchObject({ status: 200 });
   });
 
   test('survive the loss of the leader, and reach a new server', async () => {

@@ -1,10 +1,12 @@
 import { openRegular, using } from '@steppe/client/files';
-import { createReadStream, renameSync } from 'node:fs';
+import { SystemClock } from '@steppe/runtime';
+import { createReadStream, lstatSync, lutimesSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { archiveKind, unpackedName, type ArchiveKind } from '../archive/archive-kind.js';
 import { unpackArchive, unpackFile } from '../archive/unpack.js';
 import { assertSame, computeChecksum, findChecksum, parseChecksum, type Checksum } from '../checksum/checksum.js';
 import type { DownloadLimits, DownloadRequest } from '../download/download-request.js';
+import { bytePath, bytesOf, walk } from '../files/byte-path.js';
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
@@ -70,6 +72,11 @@ export async function unpackUpload(
   await unpack({ packed, name, kind: archiveKind(name, source.options['archive']) }, files, {
     ...limits,
     unpackedFiles,
+  });
+  // A reproducible archive has no times, but web servers derive ETag and Last-Modified from them.
+  const now = new SystemClock().now() / 1_000;
+  walk(bytePath(files), (path) => {
+    if (lstatSync(bytesOf(path)).mtimeMs === 0) lutimesSync(bytesOf(path), now, now);
   });
 }
 

@@ -29,7 +29,7 @@ export const backup = defineCommand({
     'restore-uploads': { kind: 'bool', usage: 'like -verify, and send its uploads to the region' },
   },
   takes: '<file>',
-  help: 'Writes the state, uploads, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it.',
+  help: 'Writes the state, uploads, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it. Exit code 2 if it was written without some uploads.',
   run: async ({ flags, args, io }) => {
     const file = fileArgument(args);
     const { 'passphrase-file': passphraseFile, 'extract-snapshot': target } = flags;
@@ -55,7 +55,8 @@ export const backup = defineCommand({
     await withErrorPrefix('The backup is complete, but the region has not recorded it: ', () =>
       createCommandClient({ flags, io }).put('/v1/operator/backup/verified', { created: made.createdMs }),
     );
-    return 0;
+    // Keeps a script from deleting older backups, which may have the only copy.
+    return made.missingUploads.length === 0 ? 0 : 2;
   },
 });
 
@@ -115,7 +116,7 @@ async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): 
 async function restoreUploads(backup: Backup, client: ApiClient, io: CliIo): Promise<void> {
   await backup.forEachUpload(async ({ namespace, digest, size, content }) => {
     await client.upload(`/v1/upload/${digest}`, { namespace, size }, content);
-    io.writeOut(`Restored the upload ${digest} of the namespace ${namespace}.\n`);
+    io.writeOut(`Sent the upload ${digest} of the namespace ${namespace}.\n`);
   });
 }
 

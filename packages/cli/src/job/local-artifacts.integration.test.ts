@@ -51,3 +51,10 @@ test.each(['job plan', 'job validate', 'job run -output'])('%s uses the digest, 
   expect(out + JSON.stringify(agent.requests)).toContain(SOURCE);
   expect(agent.seen().join()).not.toContain('/v1/upload');
 });
+
+test('job run repeats an upload whose leader was lost', async () => {
+  const statuses = [500, 200];
+  const agent = await start({ ...MISSING, [UPLOAD]: () => ({ status: statuses.shift()!, body: {} }) });
+  expect(await agent.run('job run', [file])).toMatchObject({ code: 0, error: expect.stringContaining('Retrying') });
+  expect(agent.requests[3]).toMatchObject({ body: [1] });
+});

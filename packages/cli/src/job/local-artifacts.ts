@@ -1,5 +1,5 @@
 import type { DocumentBlock, JobDocument } from '@steppe/domain';
-import { blockIn, blocksIn, textIn, withEach } from '@steppe/domain/internal';
+import { blockIn, blocksIn, isLocalSource, textIn, withEach } from '@steppe/domain/internal';
 import { dirname } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import type { LocalSource } from '../upload/pack-source.js';
@@ -11,7 +11,7 @@ export async function packLocalArtifacts(
   read: JobSource,
   io: Pick<CliIo, 'writeError'>,
 ): Promise<JobSource & { readonly uploads: readonly Upload[] }> {
-  const local = artifactsOf(read.job).filter((artifact) => /^\.\.?(?:\/|$)/.test(textIn(artifact, 'GetterSource')));
+  const local = artifactsOf(read.job).filter((artifact) => isLocalSource(textIn(artifact, 'GetterSource')));
   if (local.length === 0) return { ...read, uploads: [] };
   const { packSource } = await import('../upload/pack-source.js');
   const { uploadSource } = await import('../upload/upload.js');

@@ -35,11 +35,6 @@ test('the digest depends on the executable bit, but not on the place, order, tim
   expect((await pack(other)).upload.digest).not.toBe(upload.digest);
 });
 
-test('files of one size and different content get different times, and so different ETags', async () => {
-  const [a, b] = await readHeaders((await pack(create({ a: '1', b: '2' }))).upload);
-  expect(a?.mtime).not.toEqual(b?.mtime);
-});
-
 test('private files are left out and named; long names and inner symlinks stay', async () => {
   const long = 'ü'.repeat(120);
   const files = { '.git/HEAD': '', '.npmrc': '', 'a/.env.local': '', 'prod.env': '', [long]: '', 'a/up': '-> x/../..' };
@@ -66,4 +61,13 @@ test.each([
 ])('the source %s is refused', async (source, problem) => {
   const files = { 'empty/.env': '', '.git/config': '', disguised: '-> .git/config', 'linked/up': '-> ..' };
   await expect(pack(create(files), source, source === '.')).rejects.toThrow(problem);
+});
+
+test('keys and exported tokens are packed with a warning', async () => {
+  const files = {
+    id_rsa: '-----BEGIN OPENSSH PRIVATE KEY-----',
+    'ann.json': `{"token": "${'0'.repeat(36)}"}`,
+    'ca.pem': '-----BEGIN CERTIFICATE-----',
+  };
+  expect((await pack(create(files))).notes).toContain('a key or token is in ann.json, id_rsa\n');
 });

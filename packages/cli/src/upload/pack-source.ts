@@ -5,6 +5,7 @@ import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { fileProblem } from '../shared/named-file.js';
 import { isPrivateName, listTree, refuseOutsideLinks } from './file-tree.js';
+import { findCredentials } from './find-credentials.js';
 import { listingText } from './listing-text.js';
 import { hashFile, hashTree, type Upload } from './upload.js';
 
@@ -34,7 +35,7 @@ export async function packSource(
     if (!stats.isDirectory()) throw new Error('it is neither a file nor a directory');
     if (isFileMode) throw new Error('it is a directory, but the artifact has mode = "file"');
     const listing = listTree(path);
-    io.writeError(listingText(path, listing));
+    io.writeError(listingText(path, listing) + findCredentials(listing));
     if (listing.entries.every(({ type }) => type === 'directory')) throw new Error('the directory has no files');
     refuseOutsideLinks(listing.entries, [path]);
     // The name of a checkout must not change the job.
@@ -42,8 +43,13 @@ export async function packSource(
     return await hashTree(name, listing);
   } catch (error) {
     const path = error instanceof Error && 'path' in error ? String(error.path) : given;
-    const hint = source.includes('${') ? '; a local source cannot use the variables of a node' : '';
-    const problem = oneLine(`${path}: ${fileProblem(path, error)}${hint}`);
+    const problem = oneLine(`${path}: ${fileProblem(path, error)}${hintFor(source, path)}`);
     throw new Error(`Error packing artifact ${goQuote(source)}: ${problem}`, { cause: error });
   }
+}
+
+function hintFor(source: string, path: string): string {
+  if (path.includes('\ufffd')) return '; file names must be UTF-8';
+  if (source.includes('${')) return '; a local source cannot use the variables of a node';
+  return /\/\/|\?/.test(source) ? '; a local source is only a path, without //subdirectory or ?options' : '';
 }

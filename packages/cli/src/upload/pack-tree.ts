@@ -1,11 +1,12 @@
 import { createTarPacker, type TarPackController } from 'modern-tar';
 import { createReadStream, readFileSync } from 'node:fs';
 import { pipeline } from 'node:stream';
-import { crc32, createGzip } from 'node:zlib';
+import { createGzip } from 'node:zlib';
 import { MIB } from '../format/bytes.js';
 import { linkText, relativeName, type FileTree } from './file-tree.js';
 
-const EPOCH_MS = Date.UTC(2000, 0);
+/** Nodes replace it with the time of unpacking. */
+const NO_TIME = new Date(0);
 const GZIP_OS_OFFSET = 9;
 const GZIP_OS_UNKNOWN = 255;
 
@@ -26,34 +27,28 @@ export async function* packTree(tree: FileTree): AsyncGenerator<Uint8Array> {
 async function writeEntries({ root, entries }: FileTree, archive: TarPackController): Promise<void> {
   for (const entry of entries.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
     const name = relativeName(root, entry.path);
-    const header = { name, type: entry.type, size: 0, mode: 0o755, uid: 0, gid: 0, mtime: new Date(EPOCH_MS) };
+    const header = { name, type: entry.type, size: 0, mode: 0o755, uid: 0, gid: 0, mtime: NO_TIME };
     if (entry.type !== 'file') {
       const own = entry.type === 'symlink' ? { linkname: linkText(entry) } : { name: `${name}/` };
       await archive.add({ ...header, ...own }).close();
       continue;
     }
-    const small = entry.size <= MIB ? [readFileSync(entry.path)] : undefined;
-    const read = (): Chunks => small ?? createReadStream(entry.path, { highWaterMark: MIB });
     const mode = entry.isExecutable ? 0o755 : 0o644;
-    const body = archive.add({ ...header, mode, ...(await measure(read())) }).getWriter();
-    for await (const chunk of read()) await body.write(chunk);
+    const body = archive.add({ ...header, mode, size: entry.size }).getWriter();
+    const content: Chunks =
+      entry.size <= MIB ? [readFileSync(entry.path)] : createReadStream(entry.path, { highWaterMark: MIB });
+    let size = 0;
+    for await (const chunk of content) {
+      size += chunk.length;
+      if (size <= entry.size) await body.write(chunk);
+    }
+    if (size !== entry.size) throw new Error(`${entry.path} has changed while it was packed`);
     await body.close();
   }
   archive.finalize();
 }
 
 type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
-
-/** The time is derived from the content. Web servers build ETags from size and time, so a fixed one would hide changes. */
-async function measure(content: Chunks): Promise<{ readonly size: number; readonly mtime: Date }> {
-  let size = 0;
-  let checksum = 0;
-  for await (const chunk of content) {
-    size += chunk.length;
-    checksum = crc32(chunk, checksum);
-  }
-  return { size, mtime: new Date(EPOCH_MS + (checksum >>> 3) * 1_000) };
-}
 
 /** Each write to zlib is a round trip to the thread pool, which costs more than compressing a small file. */
 async function* batch(chunks: Chunks): AsyncGenerator<Uint8Array> {

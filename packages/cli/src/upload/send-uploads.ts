@@ -1,4 +1,6 @@
-import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LiveText } from '../deployment/live-text.js';
 import { formatBytes } from '../format/bytes.js';
@@ -8,15 +10,27 @@ import { sendSteppeOnly } from '../shared/steppe-only.js';
 import type { Upload } from './upload.js';
 
 const BAR_WIDTH = 30;
+/** Long enough for the election of a leader. */
+const RETRY = { backoff: { baseMs: 500, maxMs: 8_000 }, maxAttempts: 6 };
+const TRANSIENT: ReadonlySet<number> = new Set([500, 502, 503, 504]);
 
 /** Uploads into the client's namespace whatever it does not have yet. */
 export async function sendUploads(client: ApiClient, uploads: readonly Upload[], io: CliIo): Promise<void> {
   for (const upload of uploads) {
     const label = `${oneLine(upload.name)} (${formatBytes(upload.size)})`;
+    let hasAnswered = false;
+    // An upload can be repeated safely. An agent that was never reached is not worth waiting for.
+    const isRetryable = (error: unknown): boolean =>
+      hasAnswered &&
+      (error instanceof UnexpectedResponse ? TRANSIENT.has(error.status) : error instanceof ConnectionFailed);
+    const onRetry = (error: unknown): void => io.writeError(`Retrying ${label}: ${oneLine(errorMessage(error))}\n`);
     try {
-      if (await sendSteppeOnly('uploads of local files', () => renew(client, upload)))
-        io.writeOut(`Skipping ${label}: the region has it\n`);
-      else await send(client, upload, { label, io });
+      await retry({ ...RETRY, clock: new SystemClock(), isRetryable, onRetry }, async () => {
+        const isPresent = await sendSteppeOnly('uploads of local files', () => renew(client, upload));
+        hasAnswered = true;
+        if (isPresent) io.writeOut(`Skipping ${label}: the region has it\n`);
+        else await send(client, upload, { label, io });
+      });
     } catch (error) {
       throw new Error(`Error uploading ${label}: ${errorMessage(error)}`, { cause: error });
     }

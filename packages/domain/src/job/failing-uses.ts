@@ -7,6 +7,8 @@ import { isLocalSource, UPLOAD_PREFIX } from './uploads.js';
 /** Built-in drivers whose tasks always have the hostname of the node. */
 const WITHOUT_HOSTNAME: ReadonlySet<string> = new Set(['raw_exec', 'exec', 'node']);
 const UNSUPPORTED_SOURCE = /^(?:hg|gcs)::/;
+/** Without a scheme or a variable, and without a host name before its first slash. */
+const PLAIN_PATH = /^(?:[\w-]*\/[^:$@?]*|[\w.-]+)$/;
 
 /** Warnings for valid settings that keep an allocation from running on any node. */
 export const failingUses = ({ taskGroups }: Job): readonly string[] =>
@@ -45,6 +47,8 @@ function uploadWarnings({ name, artifacts }: Task): readonly string[] {
   return artifacts.flatMap(({ source, headers, insecure }) => {
     if (isLocalSource(source))
       return `task ${goQuote(name)} has the local artifact ${goQuote(source)}; it will fail unless \`steppe job run\` uploads it`;
+    if (PLAIN_PATH.test(source))
+      return `task ${goQuote(name)} has the artifact ${goQuote(source)}, which is no URL; it will fail. To upload local files, start the source with ./ or ../`;
     const hasHttpSettings = insecure || Object.keys(headers).length > 0;
     return source.startsWith(UPLOAD_PREFIX) && hasHttpSettings
       ? `task ${goQuote(name)} has an upload with headers or insecure, which have no effect on it`

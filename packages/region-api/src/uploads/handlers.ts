@@ -57,8 +57,8 @@ export class UploadHandlers implements HandlersOf<typeof UPLOADS_API> {
     const key = uploadKey(identify(request));
     const row = (await readRows(reads, request, [{ table: UPLOADS, key }])).value.get(UPLOADS, key);
     if (row === undefined) throw regionError('UPLOAD_NOT_FOUND');
-    // Before the headers, so that lost content gets an error status.
-    await replica.fetch(row);
+    // Before the headers, so that a corrupt copy is replaced, and lost content gets an error status.
+    await replica.verify(row);
     return chunks(replica.readOwn(row), { 'Content-Type': 'application/octet-stream' });
   }
 

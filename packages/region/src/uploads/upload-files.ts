@@ -69,10 +69,10 @@ export class UploadFiles {
   }
 
   /** @throws UPLOAD_CORRUPT at the end of a corrupt file, which is removed so that a good copy replaces it */
-  async *read({ digest }: UploadContent): AsyncGenerator<Uint8Array> {
+  async *read({ digest, size }: UploadContent): AsyncGenerator<Uint8Array> {
     try {
       const file = createReadStream(this.#resolve(digest), { highWaterMark: READ_BYTES });
-      yield* verifyDigest(file, { digest }, (reason) => regionError('UPLOAD_CORRUPT', reason));
+      yield* verifyDigest(file, { digest, size }, (reason) => regionError('UPLOAD_CORRUPT', reason));
     } catch (error) {
       if (isSteppeError(error, 'UPLOAD_CORRUPT')) await this.remove(digest);
       throw error;

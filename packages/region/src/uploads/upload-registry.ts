@@ -18,7 +18,7 @@ interface UploadLimits {
 interface UploadRegistryDeps {
   readonly state: StateStore;
   readonly files: Pick<UploadFiles, 'write'>;
-  readonly replica: Pick<UploadReplica, 'pin' | 'fetch'>;
+  readonly replica: Pick<UploadReplica, 'pin' | 'verify'>;
   readonly collector: Pick<UploadCollector, 'collectNow'>;
   readonly peers: Pick<UploadPeers, 'listVoters' | 'replicate'>;
   readonly clock: Clock;
@@ -63,7 +63,7 @@ export class UploadRegistry {
     return this.#reserve(upload, async () => {
       if (this.#find(upload) === undefined) throw regionError('UPLOAD_NOT_FOUND');
       await replica.pin(upload.digest, async () => {
-        await replica.fetch(upload).catch(() => Promise.reject(regionError('UPLOAD_NOT_FOUND')));
+        await replica.verify(upload).catch(() => Promise.reject(regionError('UPLOAD_NOT_FOUND')));
         await this.#commit(upload);
       });
     });
@@ -108,7 +108,7 @@ export class UploadRegistry {
     const used = all.reduce((sum, each) => sum + each.size, 0);
     const limit = this.#limits.maxTotalSizeBytes;
     if (used + size <= limit) return undefined;
-    return `it has ${size} bytes, and ${used} of the ${limit} that server.uploads.max_total_size allows are in use`;
+    return `it has ${size} bytes, and ${used} of the ${limit} that server.uploads.max_total_size allows are in use. Raise that limit, or purge jobs whose versions hold uploads; /v1/uploads lists them`;
   }
 
   async #commit(upload: Upload): Promise<void> {

@@ -1,5 +1,12 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { abortable, FairSemaphore, rateLimitedLogger, WakeableSleep, withDeadline } from '@steppe/runtime/internal';
+import {
+  abortable,
+  FairSemaphore,
+  rateLimitedLogger,
+  retry,
+  WakeableSleep,
+  withDeadline,
+} from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
@@ -23,6 +30,9 @@ const RETRY_MS = 5_000;
 const COPY_TIMEOUT_MS = 3_600_000;
 /** A file whose row was not seen to be deleted may belong to a state that is about to be restored. */
 const ORPHAN_TTL_MS = 24 * 3_600_000;
+const MAX_CORRUPT_COPIES = 7;
+
+const isCorrupt = (error: unknown): boolean => isSteppeError(error, 'UPLOAD_CORRUPT');
 
 /** Keeps this server's files equal to the uploads in the state: copies missing ones from peers, and removes deleted ones. */
 export class UploadReplica implements Startable, MetricSource {
@@ -90,7 +100,7 @@ export class UploadReplica implements Startable, MetricSource {
     // An earlier deletion of the same digest must not arrive after the copy.
     await state.catchUp();
     this.#expiries.set(content.digest, clock.monotonic() + COPY_TIMEOUT_MS);
-    await this.fetch(content);
+    await this.verify(content);
     this.#pause.wake();
   }
 
@@ -100,8 +110,27 @@ export class UploadReplica implements Startable, MetricSource {
     return this.#locks.run([content.digest], async () => {
       if (files.has(content.digest)) return;
       const deadline = { clock, timeoutMs: COPY_TIMEOUT_MS, signals: [this.#stopping.signal] };
-      await withDeadline(deadline, (signal) => files.write(content, this.#readFromPeers(content, signal)));
+      // A peer removes the copy that it finds corrupt, so the next attempt gets another.
+      const attempts = {
+        clock,
+        backoff: { baseMs: 10, maxMs: 10 },
+        maxAttempts: MAX_CORRUPT_COPIES,
+        isRetryable: isCorrupt,
+      };
+      await withDeadline(deadline, (signal) =>
+        retry({ ...attempts, signal }, () => files.write(content, this.#readFromPeers(content, signal))),
+      );
     });
+  }
+
+  /** Like {@link fetch}, but also reads this server's copy, and replaces a corrupt one. */
+  async verify(content: UploadContent): Promise<void> {
+    try {
+      for await (const _ of this.readOwn(content));
+    } catch (error) {
+      if (!isCorrupt(error) && !isSteppeError(error, 'UPLOAD_NOT_FOUND')) throw error;
+      await this.fetch(content);
+    }
   }
 
   /** Streams this server's copy, or else that of a peer. @throws UPLOAD_UNAVAILABLE, UPLOAD_CORRUPT */
@@ -197,7 +226,10 @@ export class UploadReplica implements Startable, MetricSource {
         this.#logger.warn('failed to copy an upload', { namespace, digest, error: errorMessage(error) });
       }
     }
-    logger.faults?.set(this, isNeeded ? 'uploads are missing on this server' : undefined);
+    logger.faults?.set(
+      this,
+      isNeeded ? 'uploads are missing on this server; if no other has them, submit their jobs again' : undefined,
+    );
     if (isNeeded) return RETRY_MS;
     return rows.length + present.size > 0 ? RECONCILE_INTERVAL_MS : Infinity;
   }

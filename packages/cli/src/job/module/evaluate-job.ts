@@ -12,7 +12,10 @@ const STDERR = 2;
  * `process.exit` do not affect the command.
  * @returns the job, as JSON text in the form of the API
  */
-export async function evaluateJob(path: string, { environment }: Pick<CliIo, 'environment'>): Promise<string> {
+export async function evaluateJob(
+  path: string,
+  { environment, onInterrupt }: Pick<CliIo, 'environment' | 'onInterrupt'>,
+): Promise<string> {
   const program = programFile({ packageName: '@steppe/cli', name: 'job-evaluator', from: import.meta.url });
   const child = fork(program, [resolve(path)], {
     env: environment,
@@ -23,7 +26,8 @@ export async function evaluateJob(path: string, { environment }: Pick<CliIo, 'en
   child.on('message', (message) => {
     if (isObject(message)) outcome = { ...message, ...outcome };
   });
-  await once(child, 'close');
+  // A busy child would not notice that its parent is gone.
+  await once(child, 'close').finally(onInterrupt(() => child.kill('SIGKILL')));
   const { jobJson, jobProblem } = outcome;
   if (typeof jobProblem === 'string') throw new Error(jobProblem);
   if (typeof jobJson === 'string') return jobJson;

@@ -101,7 +101,7 @@ export class DefinitionReader {
         return given === null || isScalar(given) ? given : this.#mismatch(place, EXPECTED.any, given);
       default:
         if (!isScalar(given) || !(isInterpolated || fits(type.kind, given))) {
-          return this.#mismatch(place, EXPECTED[type.kind], given);
+          return this.#mismatch(place, EXPECTED[type.kind], given, isConverted(type, given) ? CONVERTED : '');
         }
         return type.kind === 'duration' && place.isSetting !== true ? parseDuration(given) : given;
     }
@@ -141,6 +141,9 @@ export class DefinitionReader {
     this.problems.push({ path, message: `${path} ${problem}` });
   }
 }
+
+const CONVERTED = '. If this is part of a result of defineJob, combine the definitions first, and call it last';
+const isConverted = ({ kind }: ValueType, given: unknown): boolean => kind === 'duration' && Number(given) >= 1e8;
 
 const below = (place: Place, step: string, parent: unknown): Place => ({
   ...place,
