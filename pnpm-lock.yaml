@@ -709,15 +709,18 @@ importers:
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1
-      jiti:
-        specifier: 2.7.0
-        version: 2.7.0
       ignore:
         specifier: 7.0.5
         version: 7.0.5
+      jiti:
+        specifier: 2.7.0
+        version: 2.7.0
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7
+      semver:
+        specifier: 7.8.6
+        version: 7.8.6
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -725,6 +728,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@types/semver':
+        specifier: 7.8.0
+        version: 7.8.0
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -3508,6 +3514,9 @@ packages:
 
   '@types/range-parser@1.2.7':
     resolution: {integrity: sha512-hKormJbkJqzQGhziax5PItDUTMAM9uE2XXQmM37dyd4hVM+5aVl7oVxMVUiVQn2oCQFN/LKCZdvSM0pFRqbSmQ==}
+
+  '@types/semver@7.8.0':
+    resolution: {integrity: sha512-1mAINjtQCXXeLkJ9ehXkwOcBpqtLxiVtKhpUf83DdRNdQKV0iXZpaHYqRr7nj+wvxuJzoAmAwXI+sCNMv1CzLQ==}
 
   '@types/send@1.2.1':
     resolution: {integrity: sha512-arsCikDvlU99zl1g69TcAB3mzZPpxgw0UQnaHeC1Nwb015xp8bknZv5rIfri9xTOcMuaVgvabfIRA7PSZVuZIQ==}
@@ -7228,6 +7237,8 @@ snapshots:
   '@types/qs@6.15.1': {}
 
   '@types/range-parser@1.2.7': {}
+
+  '@types/semver@7.8.0': {}
 
   '@types/send@1.2.1':
     dependencies:

@@ -44,7 +44,7 @@ async function ask({ text }: CommandResult): Promise<unknown> {
 test.concurrent('values reach the process exactly, outlast later deployments, and are reverted like code', async () => {
   const env = { ODD: 'a "b" #c $d ${NOMAD_JOB_ID} {{ e }}\n\\n ü ', EMPTY: '', 'a.b': 'open#sesame' };
   const project = createProject('values', { 'secrets.txt': `ODD='${env.ODD}'\nEMPTY=\na.b=open#sesame\nPORT=3000` });
-  const expected = { env, files: ['package.json', 'server.js'] };
+  const expected = { env, files: ['.steppeignore', 'package.json', 'server.js'] };
   expect(await ask(await deploy(project, '-env-file=secrets.txt', '-memory=128', '-tag=public'))).toMatchObject(
     expected,
   );
@@ -54,7 +54,10 @@ test.concurrent('values reach the process exactly, outlast later deployments, an
 
   writeFiles(project, { 'secrets.txt': 'ODD=changed\nBROKEN=1' });
   expect(await deploy(project, '-env-file=secrets.txt')).toEqual(
-    ending(1, /loses .*EMPTY[^]*Cannot find module 'a-missing-package'[^]*was reverted to version 0/),
+    ending(
+      1,
+      /loses .*EMPTY[^]*Cannot find module 'a-missing-package'[^]*a-missing-package[^]*whole output.\n\n.*was reverted to version 0/,
+    ),
   );
   expect((await agent.command('job scale', 'values', '2')).code).toBe(0);
   const { text } = await deploy(project);
@@ -117,7 +120,9 @@ test.concurrent('job run runs the output, with more files than a node unpacks fr
 
 test.concurrent('a first release that never listens fails, and claims no revert', async () => {
   const project = createProject('deaf', { 'server.js': 'setInterval(() => {}, 1000)' });
-  expect(await deploy(project, '-healthy-deadline=6s')).toEqual(ending(1, /was not reverted.*\ndeaf has no healthy/));
+  expect(await deploy(project, '-healthy-deadline=20s')).toEqual(
+    ending(1, /must listen on process.env.PORT[^]*was not reverted.*\ndeaf has no healthy/),
+  );
 });
 
 test.concurrent('nothing is registered after a failed build, without room, or without a sandbox', async () => {
@@ -143,4 +148,19 @@ test.concurrent('a development agent needs no sandbox', async () => {
   const result = await dev.command('deploy', createProject('local'));
   expect(result).toEqual(ending(0, /without isolation/));
   expect(await ask(result)).toMatchObject({ env: { NODE_ENV: 'production' } });
+});
+
+test.concurrent('no instance starts without a stored value; -entry lasts, and files have the time of unpacking', async () => {
+  const main = server(`[process.env.KEY, require('node:fs').statSync(__filename).mtimeMs > ${Date.now()}]`);
+  const project = createProject('lost', { 'other.js': main, '.env': 'KEY=old' });
+  expect(await ask(await deploy(project, '-env-file=.env', '-entry=other.js'))).toEqual(['old', true]);
+  await agent.put('/v1/var/nomad/jobs/lost/web/app', { Items: { KEY: 'by hand' } });
+  expect(await deploy(project)).toEqual(ending(1, /has lost the stored KEY/));
+  const [first] = await agent.json<{ ID: string }[]>('/v1/job/lost/allocations');
+  await agent.put(`/v1/allocation/${first?.ID}/stop`);
+  await eventually(async () =>
+    expect((await agent.request('/v1/job/lost/allocations')).text).toContain('it has no key'),
+  );
+  writeFiles(project, { '.env': 'KEY=new' });
+  expect(await ask(await deploy(project, '-env-file=.env'))).toEqual(['new', true]);
 });

@@ -1,10 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { parseJobFile } from '@steppe/domain';
 import { closedPort, createTempDirectory, writeFiles } from '@steppe/testing';
+import { readdirSync } from 'node:fs';
 import { runInMemory, startScriptedAgent, type Script } from '../testing/scripted-agent.js';
 
 const project = writeFiles(createTempDirectory(), {
-  'package.json': JSON.stringify({ name: 'shop', cpu: ['arm64'], scripts: { start: "node a.js '${a} %{b}'" } }),
+  'package.json': JSON.stringify({
+    name: 'shop',
+    cpu: ['arm64'],
+    engines: { node: '>=24' },
+    scripts: { start: "node a.js '${a} %{b}'" },
+  }),
   'a.js': '',
 });
 const DENIED = () => ({ status: 403, body: 'Permission denied' });
@@ -24,6 +30,7 @@ test.each([
   '-isolation=thread',
   '-healthy-deadline=5s',
   '-name=a_b',
+  '-heartbeat=1ms',
   '-detach',
 ])('%s is refused', async (flag) => {
   expect(await output({}, flag)).toMatchObject({ code: 1, error: expect.stringContaining(flag.split('=')[0] ?? '') });
@@ -35,6 +42,7 @@ test('-output needs no agent, and has the values of the flags', async () => {
     '-namespace=team',
     '-count=3',
     '-cpu=50',
+    '-heartbeat=1m',
     '-tag=a',
     '-tag=b,c',
     '-port=8080',
@@ -45,20 +53,21 @@ test('-output needs no agent, and has the values of the flags', async () => {
     Count: 3,
     Networks: [{ ReservedPorts: [{ Value: 8_080 }] }],
     Services: [{ Tags: ['a', 'b,c'], Checks: [{ Type: 'http', Path: '/up' }] }],
-    Tasks: [{ Config: { isolation: 'sandbox', args: ['${a} %{b}'] }, Resources: { CPU: 50 } }],
+    Tasks: [{ Config: { isolation: 'sandbox', heartbeat: '1m', args: ['${a} %{b}'] }, Resources: { CPU: 50 } }],
   };
   expect(parseJobFile(out, { name: 'job' }).job).toMatchObject({ Namespace: 'team', TaskGroups: [group] });
   expect(out).not.toContain('canary');
 });
 
 test('a job is constrained to the nodes that can load its native modules', async () => {
-  const Drivers = { node: { Attributes: { 'driver.node.isolation': 'sandbox' } } };
+  const Drivers = { node: { Attributes: { 'driver.node.isolation': 'sandbox', 'driver.node.version': '20.20.2' } } };
   const { out, error } = await output({
     'GET /v1/nodes': ['a', 'b'].map((ID) => ({ ID, Status: 'ready', SchedulingEligibility: 'eligible', Drivers })),
     'GET /v1/node/a': { Attributes: { 'kernel.name': 'linux', 'cpu.arch': 'amd64' } },
     'GET /v1/node/b': { Attributes: { 'kernel.name': 'linux', 'cpu.arch': 'arm64' } },
   });
   expect(error).toContain('shop is built for */arm64, and will not load on nodes with linux/amd64');
+  expect(error).toContain('asks for Node.js >=24, but nodes run 20.20.2');
   expect(out).toMatch(/cpu\.arch.*\n.*\n.*"arm64"/);
 });
 
@@ -67,4 +76,11 @@ test('a conflict on the variable shows no values', async () => {
   const { error } = await output(script, '-env-file=-');
   expect(error).toContain('has just been changed');
   expect(error).not.toContain('sesame');
+});
+
+test('a file that -env-file has named stays out of later releases', async () => {
+  writeFiles(project, { 'my [keys].txt': 'A=sesame', '.steppeignore': 'data', data: '' });
+  await output({ 'PUT /v1/var/nomad/jobs/shop/web/app': {} }, `-env-file=${project}/my [keys].txt`);
+  expect(await output({})).toMatchObject({ code: 0 });
+  expect(readdirSync(`${project}/.steppe-release/app`)).toEqual(['.steppeignore', 'a.js', 'package.json']);
 });

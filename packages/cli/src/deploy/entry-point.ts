@@ -22,7 +22,8 @@ const FOR_DEVELOPMENT = /^--(?:env-file|watch|inspect)/;
 export function findEntryPoint(project: Package, given?: string): EntryPoint {
   const { directory, manifest } = project;
   const plain = { args: [], env: {}, warnings: [] };
-  if (given !== undefined) return { ...plain, module: requireFile(directory, given, '-entry') };
+  if (given !== undefined)
+    return { ...plain, module: requireFile(directory, given, '-entry, which lasts until -entry= resets it,') };
   const name = ['start:prod', 'start'].find((each) => Boolean(manifest.scripts[each]));
   if (name !== undefined) {
     const entry = readScript(project, name);
@@ -33,6 +34,8 @@ export function findEntryPoint(project: Package, given?: string): EntryPoint {
   const files = [manifest.main, ...DEFAULT_FILES].filter((file) => file !== '');
   const module = files.map((file) => findFile(directory, file)).find((path) => path !== undefined);
   if (module !== undefined) return { ...plain, module };
+  if (manifest.workspaces.length > 0 || findFile(directory, 'pnpm-workspace.yaml') !== undefined)
+    throw new Error('This is the root of a workspace. Name the directory of a package: steppe deploy DIRECTORY');
   throw new Error(`package.json has no start script, and none of ${files.join(', ')} exists. ${ADVICE}`);
 }
 

@@ -71,6 +71,7 @@ export function jobText(job: ServiceJob): string {
 function taskText({
   name,
   isolation,
+  heartbeat,
   module,
   workDir,
   args,
@@ -84,6 +85,7 @@ function taskText({
   const variables = { NODE_ENV: 'production', ...env, ...Object.fromEntries(stored), PORT: '${NOMAD_PORT_http}' };
   const config = {
     isolation,
+    heartbeat,
     module: posix.join('local/app', module),
     work_dir: posix.join('${NOMAD_TASK_DIR}/app', workDir),
     ...(args.length > 0 && { args }),
@@ -93,7 +95,13 @@ function taskText({
     attributes({ driver: 'node', kill_signal: 'SIGTERM', kill_timeout: '30s' }),
     block('config', attributes(config)),
     ...sources.map((source) => block('artifact', attributes({ source, destination: 'local/app' }))),
-    stored.length === 0 ? '' : block('secret "env"', attributes({ provider: 'nomad', path: variablePath(name) })),
+    stored.length === 0
+      ? ''
+      : block(
+          'secret "env"',
+          attributes({ provider: 'nomad', path: variablePath(name) }),
+          block('config', attributes({ error_on_missing_key: true })),
+        ),
     block('env =', attributes(variables)),
     block('resources', attributes({ cpu, memory })),
   );

@@ -9,6 +9,9 @@ import { fileProblem } from '../shared/named-file.js';
 const STRINGS = lenient.map(lenient.text);
 const MANIFEST = v.object({
   name: lenient.text,
+  version: lenient.text,
+  engines: STRINGS,
+  workspaces: lenient.list(v.string()),
   main: lenient.text,
   bin: lenient.optional(v.union([v.string(), STRINGS])),
   scripts: STRINGS,

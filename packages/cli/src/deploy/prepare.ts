@@ -1,29 +1,34 @@
 import { ConnectionFailed, type ApiClient, type Job } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { realpathSync, statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readText } from '../shared/read-input.js';
-import { isPrivateName, isWithin, relativeName } from '../upload/file-tree.js';
+import { relativeName } from '../upload/file-tree.js';
+import { findCredentials } from '../upload/find-credentials.js';
 import { listingText } from '../upload/listing-text.js';
 import { runBuilds } from './build.js';
-import { ENV_FILES_KEY, envFilesOf, isFromDeploy, taskOf, unlessMissing } from './deployed-job.js';
+import { ENTRY_KEY, isFromDeploy, taskOf, unlessMissing } from './deployed-job.js';
 import { parseDotenv } from './dotenv.js';
 import { findEntryPoint } from './entry-point.js';
+import { ensureIgnored } from './ignore-file.js';
 import { variablePath, type ServiceJob } from './job-text.js';
 import { findNativeModules } from './native-modules.js';
 import { readInstallation, type Package } from './packages.js';
 import { listRelease, type Release } from './release.js';
 import { checkSettings, serviceName, SETTING_FLAGS, settingsOf } from './settings.js';
-import { storedKeys, storeEnv } from './stored-env.js';
-import { checkPlatforms, findTargets, type Targets } from './target-nodes.js';
+import { requireItems, storedKeys, storeEnv } from './stored-env.js';
+import { checkEngine, checkPlatforms, findTargets, type Targets } from './target-nodes.js';
 
 export const PROJECT_FLAGS = {
   ...SETTING_FLAGS,
   name: { kind: 'string', usage: 'name of the job and its service; default the name of the package' },
-  entry: { kind: 'string', value: 'file', usage: 'module to run; default that of the start script, or main' },
+  entry: {
+    kind: 'string',
+    value: 'file',
+    usage: 'module to run; initially empty, for that of the start script, or main',
+  },
   'env-file': { kind: 'string', value: 'file', usage: 'file of NAME=value lines to store for the environment, or -' },
   'skip-build': { kind: 'bool', usage: 'do not run build scripts' },
   force: { kind: 'bool', usage: 'replace a job that this command did not create' },
@@ -52,15 +57,23 @@ export async function prepareService(project: Package, context: Context): Promis
   const envFile = flags['env-file'];
   const values = envFile === undefined ? undefined : await readEnvFile(envFile, io);
   const installation = readInstallation(project);
+  if (envFile !== undefined && envFile !== '-' && statSync(envFile).isFile()) {
+    const changed = installation.local.flatMap(
+      ({ directory }) => ensureIgnored(directory, realpathSync(envFile)) ?? [],
+    );
+    for (const file of changed) io.writeError(`Added ${envFile} to ${file}, so that no release includes it\n`);
+  }
   const { current, targets } = await readRegion(name, context);
+  checkEngine(project, targets, warn);
   if (flags['skip-build'] !== true) await runBuilds(installation, io);
 
-  const { module, args, env, warnings } = findEntryPoint(project, flags.entry);
+  const entry = (flags.entry ?? ownJob(current)?.Meta?.[ENTRY_KEY]) || undefined;
+  const { module, args, env, warnings } = findEntryPoint(project, entry);
+  io.writeError(`Entry point: ${oneLine(relativeName(project.directory, module))}\n`);
   for (const warning of warnings) warn(warning);
-  const secretFiles = envFilesOf(current).map((file) => resolve(project.directory, file));
-  if (envFile !== undefined && envFile !== '-' && statSync(envFile).isFile()) secretFiles.push(realpathSync(envFile));
-  const release = listRelease(installation, { module, secretFiles });
-  for (const [part, listing] of release.parts) io.writeError(listingText(part, listing));
+  const release = listRelease(installation, { module });
+  for (const [part, listing] of release.parts)
+    io.writeError(listingText(part, listing) + (part === 'app' ? findCredentials(listing) : ''));
   const platform = await checkPlatforms(client, targets, { modules: findNativeModules(installation, release), warn });
   if (values?.delete('PORT') === true || /^\d/.test(env['PORT'] ?? ''))
     warn('the value for PORT is ignored, because the job sets it; -port chooses a static port');
@@ -68,21 +81,16 @@ export async function prepareService(project: Package, context: Context): Promis
   if ('NODE_OPTIONS' in keys && 'NODE_OPTIONS' in env)
     warn('the stored NODE_OPTIONS replaces the options of the start script');
 
-  const remembered = [...new Set(secretFiles)]
-    .filter((path) => isWithin(release.root, path) && !isPrivateName(basename(path)))
-    .map((path) => relativeName(project.directory, path));
-  for (const file of remembered.filter((each) => !envFilesOf(current).includes(each)))
-    warn(`only this job leaves ${file} out of its uploads; give it a name that ends in .env to keep it out of all`);
   const job = {
     ...settingsOf(flags, ownJob(current)),
     name,
-    meta: remembered.length === 0 ? {} : { [ENV_FILES_KEY]: JSON.stringify(remembered) },
+    meta: entry === undefined ? {} : { [ENTRY_KEY]: entry },
     isolation: targets.isolation,
     platform,
     module: relativeName(release.root, module),
     workDir: relativeName(release.root, project.directory),
     args,
-    env,
+    env: { npm_package_name: project.manifest.name, npm_package_version: project.manifest.version, ...env },
     storedKeys: keys,
   };
   if (!job.hasCanary && job.count === 1)
@@ -134,6 +142,7 @@ async function updateEnv(
   const path = variablePath(name);
   const isStored = taskOf(current)?.Secrets?.some(({ Path }) => Path === path) === true;
   const before = storedKeys(isStored ? current : undefined);
+  if (values === undefined) await requireItems(client, name, before);
   const keys =
     values === undefined
       ? before

@@ -11,7 +11,7 @@ function list(files: Record<string, string | Uint8Array>) {
   const own = { 'package.json': JSON.stringify(MANIFEST), 'main.js': '', 'node_modules/tool/package.json': '{}' };
   const project = readPackage(writeFiles(createTempDirectory(), { ...own, ...files }));
   const installation = readInstallation(project);
-  const release = listRelease(installation, { module: join(project.directory, 'main.js'), secretFiles: [] });
+  const release = listRelease(installation, { module: join(project.directory, 'main.js') });
   const names = (part: string) =>
     release.parts
       .get(part)

@@ -1,6 +1,4 @@
-import { decodeText } from '@steppe/values';
-import ignore from 'ignore';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import {
   isWithin,
@@ -11,9 +9,12 @@ import {
   type Listing,
   type TreeEntry,
 } from '../upload/file-tree.js';
+import { readIgnoreFile } from './ignore-file.js';
 import { ancestorsOf, type Installation } from './packages.js';
 
 const STAGING = '.steppe-release';
+/** `steppe profile` saves these in the current directory. */
+const PROFILE = /^steppe-(?:cpu|heap)-\d{8}-\d+\./;
 
 /** The files of a service. They keep their places relative to each other, so modules resolve as on this machine. */
 export interface Release {
@@ -26,8 +27,6 @@ export interface Release {
 interface ReleaseOptions {
   /** The entry point. */
   readonly module: string;
-  /** Real paths to leave out. */
-  readonly secretFiles: readonly string[];
 }
 
 export function listRelease({ project, local, installed, links }: Installation, options: ReleaseOptions): Release {
@@ -37,13 +36,13 @@ export function listRelease({ project, local, installed, links }: Installation, 
   if (root === undefined) throw new Error('The project and its dependencies are on different drives.');
   const merge = (listings: readonly Listing[]): Listing => {
     const entries = new Map(listings.flatMap((each) => each.entries).map((entry) => [entry.path, entry]));
-    const secret = options.secretFiles.filter((path) => entries.delete(path));
-    const omitted = [...new Set(listings.flatMap((each) => each.omitted)), ...secret];
+    const omitted = [...new Set(listings.flatMap((each) => each.omitted))];
     return { root, entries: [...entries.values()], omitted };
   };
   const rules = local.map(({ directory }) => readIgnoreFile(directory));
   const isIgnored = (path: string, isDirectory: boolean): boolean =>
     basename(path) === STAGING ||
+    PROFILE.test(basename(path)) ||
     (isInstallDirectory(path) && (directories.includes(dirname(path)) || !isWithin(dirname(path), options.module))) ||
     rules.some((ignores) => ignores(path, isDirectory));
   const app = merge(local.map(({ directory }) => listTree(directory, isIgnored)));
@@ -73,14 +72,6 @@ function withoutOutsideLinks({ root, entries, omitted }: Listing): Listing {
   const outside = entries.filter((entry) => entry.type === 'symlink' && !isWithin(root, entry.target));
   const inside = entries.filter((entry) => !outside.includes(entry));
   return { root, entries: inside, omitted: [...omitted, ...outside.map(({ path }) => path)] };
-}
-
-function readIgnoreFile(directory: string): (path: string, isDirectory: boolean) => boolean {
-  const file = join(directory, '.steppeignore');
-  if (!existsSync(file)) return () => false;
-  const rules = ignore({ ignorecase: false, allowRelativePaths: true }).add(decodeText(readFileSync(file)));
-  return (path, isDirectory) =>
-    isWithin(directory, dirname(path)) && rules.ignores(`${relativeName(directory, path)}${isDirectory ? '/' : ''}`);
 }
 
 /** Copies a release into the project, for `job run`. @returns the directory of each part */

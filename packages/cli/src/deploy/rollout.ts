@@ -6,6 +6,7 @@ import { placementFailures } from '../eval/placement-failure.js';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
+import { buildFailureReport } from './failure-report.js';
 import { jobText, type ServiceJob } from './job-text.js';
 
 /** A deployment without a progress deadline would wait for room indefinitely. @throws an `Error` with the causes */
@@ -66,6 +67,7 @@ export async function reportOutcome(
   const own = newestFirst.find(({ JobVersion }) => JobVersion === version);
   if (own !== undefined && own.Status !== 'successful') {
     const next = newestFirst.find(({ JobVersion }) => JobVersion === version + 1);
+    if (own.Status === 'failed') io.writeError(await buildFailureReport(client, own));
     io.writeError(`\n${oneLine(failureText(own, next))}\n${addresses}`);
     return 1;
   }

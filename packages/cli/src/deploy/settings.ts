@@ -18,6 +18,7 @@ export const SETTING_FLAGS = {
   tag: { kind: 'strings', usage: 'tag of the service, as for Traefik; an empty one removes all' },
   'check-path': { kind: 'string', usage: 'path for an HTTP health check; initially empty, for a TCP check' },
   'healthy-deadline': { kind: 'string', usage: 'time for a new instance to become healthy; initially 1m' },
+  heartbeat: { kind: 'string', usage: 'time for which the app may block its event loop; initially 10s' },
   canary: { kind: 'bool', usage: 'start a new instance before an old one stops; initially true without -port' },
   isolation: { kind: 'string', usage: 'sandbox, or process to run without isolation; initially sandbox' },
 } as const satisfies FlagTable;
@@ -30,6 +31,7 @@ export interface Settings {
   readonly tags: readonly string[];
   readonly checkPath: string;
   readonly healthyDeadlineMs: number;
+  readonly heartbeat: string;
   readonly hasCanary: boolean;
   /** `undefined` leaves the choice to the nodes' abilities. */
   readonly isolation: string | undefined;
@@ -51,6 +53,8 @@ export function checkSettings(flags: Flags): void {
   if (path !== '' && !path.startsWith('/')) throw new UsageError(`-check-path must start with /, got ${path}`);
   if (!['sandbox', 'process'].includes(isolation))
     throw new UsageError(`-isolation must be sandbox or process, got ${isolation}`);
+  if (positiveDuration('-heartbeat', flags.heartbeat ?? '1s') < 1_000 * NS_PER_MS)
+    throw new UsageError('-heartbeat must be at least 1s');
   if (settingsOf(flags, undefined).healthyDeadlineMs <= MIN_HEALTHY_MS)
     throw new UsageError(`-healthy-deadline must be longer than ${MIN_HEALTHY_MS / 1_000}s`);
 }
@@ -59,6 +63,7 @@ export function checkSettings(flags: Flags): void {
 export function settingsOf(flags: Flags, current: Job | undefined): Settings {
   const group = current?.TaskGroups?.[0];
   const task = taskOf(current);
+  const oldHeartbeat = task?.Config?.['heartbeat'];
   const oldPort = group?.Networks?.[0]?.ReservedPorts?.[0]?.Value ?? 0;
   const { port = oldPort, 'healthy-deadline': deadline } = flags;
   const deadlineNs =
@@ -73,6 +78,7 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
     tags: flags.tag?.filter((tag) => tag !== '') ?? group?.Services?.[0]?.Tags ?? [],
     checkPath: flags['check-path'] ?? group?.Services?.[0]?.Checks?.[0]?.Path ?? '',
     healthyDeadlineMs: deadlineNs === undefined ? 60_000 : deadlineNs / NS_PER_MS,
+    heartbeat: flags.heartbeat ?? (typeof oldHeartbeat === 'string' ? oldHeartbeat : '10s'),
     hasCanary: flags.canary ?? hadCanary,
     isolation: flags.isolation ?? (task?.Config?.['isolation'] === 'process' ? 'process' : undefined),
   };

@@ -59,3 +59,17 @@ export async function storeEnv(client: ApiClient, id: string, values: ReadonlyMa
     });
   return keys;
 }
+
+/** @throws an `Error` if the variable has lost some of these items, unless the token may not read it */
+export async function requireItems(client: ApiClient, id: string, keys: Items): Promise<void> {
+  if (Object.keys(keys).length === 0) return;
+  const path = variablePath(id);
+  try {
+    const items = (await unlessMissing(client.get('/v1/var/{path}', { path })))?.Items ?? {};
+    const lost = Object.entries(keys).flatMap(([name, key]) => (Object.hasOwn(items, key) ? [] : name));
+    if (lost.length > 0)
+      throw new Error(`The variable ${path} has lost the stored ${lost.join(', ')}. Pass all values with -env-file.`);
+  } catch (error) {
+    if (!(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
+  }
+}

@@ -1,7 +1,9 @@
 import { UnexpectedResponse, type ApiClient, type NodeListStub } from '@steppe/api';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
+import satisfies from 'semver/functions/satisfies.js';
 import * as v from 'valibot';
 import { runsOn, type NativeModule } from './native-modules.js';
+import type { Package } from './packages.js';
 
 /** The platform of a node costs a request. */
 const MAX_SAMPLED = 32;
@@ -76,4 +78,12 @@ export async function checkPlatforms(
       : `the service will run only on nodes with ${fitting[0]}`,
   );
   return fitting[0];
+}
+
+/** Warns about nodes whose Node.js is outside the project's `engines`. */
+export function checkEngine({ manifest }: Package, { nodes }: Targets, warn: Warn): void {
+  const range = manifest.engines['node'] ?? '';
+  const versions = new Set(nodes.flatMap(({ Drivers }) => Drivers['node']?.Attributes?.['driver.node.version'] ?? []));
+  const others = [...versions].filter((version) => !satisfies(version, range, { includePrerelease: true }));
+  if (others.length > 0) warn(`package.json asks for Node.js ${range}, but nodes run ${others.join(', ')}`);
 }

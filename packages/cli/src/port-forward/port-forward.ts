@@ -27,6 +27,8 @@ export const portForward = defineCommand({
     const { job, group, bind: host = '127.0.0.1' } = flags;
     const name = job ?? args[0] ?? '';
     if (name === '') throw new UsageError('This command takes an allocation, or -job with a job');
+    if (job === undefined && !/^[\da-f-]+$/i.test(name))
+      throw new UsageError(`${goQuote(name)} is not the ID of an allocation. For a job, use -job`);
     if (group !== undefined && job === undefined) throw new UsageError('-group can only be used with -job');
     if (isIP(host) === 0) throw new UsageError(`-bind must be an IP address, got ${goQuote(host)}`);
     const ports = args.slice(job === undefined ? 1 : 0).map(parsePortRequest);

@@ -129,9 +129,10 @@ function saveTaskStacks(
   writeOut: (text: string) => void,
   client: ApiClient,
 ): Promise<number> {
-  if (flags.format === 'cpuprofile') throw new UsageError('-format=cpuprofile is not available for tasks');
+  const format = flags.format ?? PROFILE_FORMATS.find((each) => flags.o?.endsWith(FILE_EXTENSIONS[each])) ?? 'pprof';
+  if (format === 'cpuprofile') throw new UsageError('-format=cpuprofile is not available for tasks');
   const seconds = secondsOf({ seconds: flags.seconds ?? TASK_SECONDS });
-  return saveStacks(kind, flags, writeOut, async () => {
+  return saveStacks(kind, { ...flags, format }, writeOut, async () => {
     const { alloc, task } = await findTask(client, flags);
     const subject = kind === 'cpu' ? 'the CPU' : 'new heap objects';
     writeOut(`Profiling ${subject} of task ${goQuote(task)} in allocation ${alloc.ID.slice(0, 8)} for ${seconds}s\n`);

@@ -38,6 +38,9 @@ const EVENT_EVERY_MS = 60_000;
 const MAX_TOTAL_LENGTH = 4 * 1_024 * 1_024;
 const MAX_REQUEST_LENGTH = 4_096;
 
+const referencesIn = (settings: unknown): readonly string[] =>
+  JSON.stringify(settings).match(/(?<=\$\{)secret\.[^${}]*(?=\})/g) ?? [];
+
 /** Supplies the values of `${secret.NAME.KEY}` for one task. A secret is read once, or again at a start after its TTL. */
 export class TaskSecrets implements TaskHook {
   readonly #deps: TaskSecretsDeps;
@@ -58,6 +61,7 @@ export class TaskSecrets implements TaskHook {
       let secret = this.#secrets.get(block.name);
       if (this.#isOfVault(block)) {
         secret = { values: await vault.read(block.name, this.#requestOf(block), signal), untilMs: 0 };
+        this.#requireKeys(block, secret.values);
       } else if (secret === undefined || clock.monotonic() >= secret.untilMs) {
         if (allocation.isRestored) await tokenOf(task, { clock, signal });
         const { values, ttlMs = Number.POSITIVE_INFINITY } = await this.#read(block, signal);
@@ -84,7 +88,7 @@ export class TaskSecrets implements TaskHook {
   /** Saves what the task uses, so that a restarted agent knows it without waiting for providers. */
   async prepare({ env }: TaskStartContext): Promise<undefined> {
     const { task } = this.#deps;
-    const inConfig = new Set(JSON.stringify(task.task().config).match(/(?<=\$\{)secret\.[^${}]*(?=\})/g));
+    const inConfig = new Set(referencesIn(task.task().config));
     const references = Object.fromEntries(Object.entries(this.references()).filter(([name]) => inConfig.has(name)));
     await saveSecrets(task.folders().root, { variables: secretVariables(task.task(), env), references });
   }
@@ -123,8 +127,24 @@ export class TaskSecrets implements TaskHook {
     };
     return retry(
       { clock, random, signal, backoff: RETRY, isRetryable: (error) => !(error instanceof InvalidCall), onRetry },
-      () => inTurn(() => providers.read(provider, request, caller, signal), signal),
+      async () => {
+        const secret = await inTurn(() => providers.read(provider, request, caller, signal), signal);
+        this.#requireKeys(block, secret.values);
+        return secret;
+      },
     );
+  }
+
+  /** Without `error_on_missing_key`, the task gets the reference itself in place of a value, as in Nomad. */
+  #requireKeys({ name, config }: SecretBlock, values: Variables): void {
+    if (config['error_on_missing_key'] !== true && config['error_on_missing_key'] !== 'true') return;
+    const task = this.#deps.task.task();
+    const prefix = `secret.${name}.`;
+    const keys = referencesIn([task.env, task.config]).flatMap((each) =>
+      each.startsWith(prefix) ? each.slice(prefix.length) : [],
+    );
+    const missing = keys.find((key) => !Object.hasOwn(values, key));
+    if (missing !== undefined) throw new Error(`it has no key "${missing}"`);
   }
 
   /** @throws InvalidCall if the request is too large */
