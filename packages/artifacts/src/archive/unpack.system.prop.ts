@@ -95,7 +95,8 @@ function createFile(path: BytePath, { type, size, pages }: Item, seed: string): 
 function described(directory: string, hasDirectoryTimes: boolean): Readonly<Record<BytePath, string>> {
   const root = bytePath(directory);
   const found: Record<BytePath, string> = {};
-  walk(root, (path, stats) => {
+  walk(root, (path) => {
+    const stats = readStats(path)!;
     const time = Math.floor(stats.mtimeMs);
     let details = hasDirectoryTimes ? `${time}` : '';
     if (stats.isSymbolicLink()) details = `${time} ${readlinkSync(bytesOf(path), 'latin1')}`;

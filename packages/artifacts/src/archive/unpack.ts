@@ -9,6 +9,11 @@ import { UnpackLimits } from './unpack-limits.js';
 import { UnpackedTree } from './unpacked-tree.js';
 import { readZipEntries } from './zip-entries.js';
 
+export interface UnpackOptions extends DownloadLimits {
+  /** For entries with the time 0, in Unix seconds. */
+  readonly defaultMtime?: number;
+}
+
 /**
  * Unpacks a tar or zip archive into an empty directory. Modes and times are kept, except for setuid and setgid bits. Entries
  * and links that lead out of the directory are refused, and so are devices.
@@ -17,7 +22,7 @@ export async function unpackArchive(
   path: string,
   kind: ArchiveKind,
   directory: string,
-  limits: DownloadLimits,
+  { defaultMtime = 0, ...limits }: UnpackOptions,
 ): Promise<void> {
   // The limit holds both for the tar stream, with its headers, and for the files, with their holes.
   const counted = new UnpackLimits(limits);
@@ -26,7 +31,7 @@ export async function unpackArchive(
   for await (const entry of entries) {
     if (entry.type !== 'directory') counted.addFile(`${kind.container} archive`);
     if (entry.type === 'file') counted.addBytes(entry.size);
-    await tree.add(entry);
+    await tree.add(entry.mtime === 0 ? { ...entry, mtime: defaultMtime } : entry);
   }
   if (counted.files === 0) throw new Error(`empty archive: ${basename(path)}`);
   tree.finish();

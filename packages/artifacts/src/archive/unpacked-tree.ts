@@ -70,8 +70,8 @@ export class UnpackedTree {
   finish(): void {
     // Only root can check and move the contents of a directory that it may not list.
     const required = process.getuid?.() === 0 ? 0 : OWNER_LISTS;
-    walk(this.#root, (path, stats) => {
-      const attributes = stats.isDirectory() ? this.#directories.get(readInode(path)) : undefined;
+    walk(this.#root, (path, entry) => {
+      const attributes = entry.isDirectory() ? this.#directories.get(readInode(path)) : undefined;
       if (attributes === undefined) return;
       chmodSync(bytesOf(path), (attributes.mode & MODE_BITS) | required);
       setTime(path, attributes.mtime);

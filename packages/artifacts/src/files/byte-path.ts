@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync, type Stats } from 'node:fs';
+import { lstatSync, readdirSync, type Dirent, type Stats } from 'node:fs';
 
 /** A path with one character for each of its bytes, because names in archives and repositories need not be UTF-8. */
 export type BytePath = string;
@@ -19,11 +19,10 @@ export const readStats = (path: BytePath): Stats | undefined => lstatSync(bytesO
 export const listNames = (directory: BytePath): BytePath[] => readdirSync(bytesOf(directory), 'latin1');
 
 /** Visits everything below a directory, children before their parent, and follows no symlink. */
-export function walk(directory: BytePath, visit: (path: BytePath, stats: Stats) => void): void {
-  for (const name of listNames(directory)) {
-    const path = `${directory}/${name}`;
-    const stats = lstatSync(bytesOf(path));
-    if (stats.isDirectory()) walk(path, visit);
-    visit(path, stats);
+export function walk(directory: BytePath, visit: (path: BytePath, entry: Dirent<Buffer>) => void): void {
+  for (const entry of readdirSync(bytesOf(directory), { encoding: 'buffer', withFileTypes: true })) {
+    const path = `${directory}/${bytePath(entry.name)}`;
+    if (entry.isDirectory()) walk(path, visit);
+    visit(path, entry);
   }
 }

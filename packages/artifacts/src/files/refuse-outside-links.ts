@@ -8,8 +8,8 @@ import { bytePath, bytesOf, displayPath, namesOf, readStats, walk, type BytePath
  */
 export function refuseOutsideLinks(directory: string): void {
   const root = bytePath(directory);
-  walk(root, (path, stats) => {
-    if (!stats.isSymbolicLink()) return;
+  walk(root, (path, entry) => {
+    if (!entry.isSymbolicLink()) return;
     const name = path.slice(root.length + 1);
     if (!staysInside(root, namesOf(name).slice(0, -1), readlinkSync(bytesOf(path), 'latin1'))) throw outsideLink(name);
   });

@@ -36,6 +36,6 @@ function onlyMatch(directory: BytePath, pattern: BytePath, part: string): BytePa
   return name;
 }
 
-function refuseLink(_path: BytePath, stats: Stats): void {
+function refuseLink(_path: BytePath, stats: Pick<Stats, 'isSymbolicLink'>): void {
   if (stats.isSymbolicLink()) throw new Error('copying of symlinks is disabled');
 }

@@ -1,12 +1,11 @@
 import { openRegular, using } from '@steppe/client/files';
 import { SystemClock } from '@steppe/runtime';
-import { createReadStream, lstatSync, lutimesSync, renameSync } from 'node:fs';
+import { createReadStream, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { archiveKind, unpackedName, type ArchiveKind } from '../archive/archive-kind.js';
-import { unpackArchive, unpackFile } from '../archive/unpack.js';
+import { unpackArchive, unpackFile, type UnpackOptions } from '../archive/unpack.js';
 import { assertSame, computeChecksum, findChecksum, parseChecksum, type Checksum } from '../checksum/checksum.js';
-import type { DownloadLimits, DownloadRequest } from '../download/download-request.js';
-import { bytePath, bytesOf, walk } from '../files/byte-path.js';
+import type { DownloadRequest } from '../download/download-request.js';
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
@@ -69,15 +68,10 @@ export async function unpackUpload(
   if (checksum !== undefined)
     assertSame(checksum, await computeChecksum(createReadStream(packed), checksum.type), name);
   const unpackedFiles = limits.unpackedUploadFiles ?? limits.unpackedFiles;
-  await unpack({ packed, name, kind: archiveKind(name, source.options['archive']) }, files, {
-    ...limits,
-    unpackedFiles,
-  });
+  const kind = archiveKind(name, source.options['archive']);
   // A reproducible archive has no times, but web servers derive ETag and Last-Modified from them.
-  const now = new SystemClock().now() / 1_000;
-  walk(bytePath(files), (path) => {
-    if (lstatSync(bytesOf(path)).mtimeMs === 0) lutimesSync(bytesOf(path), now, now);
-  });
+  const defaultMtime = new SystemClock().now() / 1_000;
+  await unpack({ packed, name, kind }, files, { ...limits, unpackedFiles, defaultMtime });
 }
 
 /** The job's headers and keys are meant for the server of the artifact, and no other gets them. */
@@ -137,9 +131,9 @@ interface DownloadedFile {
 async function unpack(
   { packed, name, kind }: DownloadedFile,
   directory: string,
-  limits: DownloadLimits,
+  options: UnpackOptions,
 ): Promise<void> {
   if (kind === undefined) renameSync(packed, join(directory, name));
-  else if (kind.container === 'file') await unpackFile(packed, kind, join(directory, unpackedName(name)), limits);
-  else await unpackArchive(packed, kind, directory, limits);
+  else if (kind.container === 'file') await unpackFile(packed, kind, join(directory, unpackedName(name)), options);
+  else await unpackArchive(packed, kind, directory, options);
 }

@@ -5,10 +5,10 @@ import { bytePath, bytesOf, walk, type BytePath } from '../files/byte-path.js';
 export function treeListing(directory: string): Readonly<Record<BytePath, string>> {
   const root = bytePath(directory);
   const listing = new Map<BytePath, string>();
-  walk(root, (path, stats) => {
+  walk(root, (path, entry) => {
     const name = path.slice(root.length + 1);
-    if (stats.isSymbolicLink()) listing.set(name, `-> ${readlinkSync(bytesOf(path), 'latin1')}`);
-    else listing.set(name, stats.isDirectory() ? '/' : readFileSync(bytesOf(path), 'latin1'));
+    if (entry.isSymbolicLink()) listing.set(name, `-> ${readlinkSync(bytesOf(path), 'latin1')}`);
+    else listing.set(name, entry.isDirectory() ? '/' : readFileSync(bytesOf(path), 'latin1'));
   });
   return Object.fromEntries(listing);
 }

@@ -7,6 +7,8 @@ import { linkText, relativeName, type FileTree } from './file-tree.js';
 
 /** Nodes replace it with the time of unpacking. */
 const NO_TIME = new Date(0);
+/** Each deployment compresses its dependencies to learn their digest, and rarely sends them. */
+const GZIP_LEVEL = 2;
 const GZIP_OS_OFFSET = 9;
 const GZIP_OS_UNKNOWN = 255;
 
@@ -15,7 +17,11 @@ export async function* packTree(tree: FileTree): AsyncGenerator<Uint8Array> {
   const { readable, controller } = createTarPacker();
   writeEntries(tree, controller).catch((error: unknown) => controller.error(error));
   // An error destroys the last stream, and so reaches the loop.
-  const gzip: AsyncIterable<Buffer> = pipeline(batch(readable), createGzip({ chunkSize: MIB / 4 }), () => undefined);
+  const gzip: AsyncIterable<Buffer> = pipeline(
+    batch(readable),
+    createGzip({ level: GZIP_LEVEL, chunkSize: MIB / 4 }),
+    () => undefined,
+  );
   let isFirst = true;
   for await (const chunk of gzip) {
     if (isFirst) chunk[GZIP_OS_OFFSET] = GZIP_OS_UNKNOWN;
