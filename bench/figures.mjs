@@ -8,6 +8,7 @@ const rate = (workload, benchmark, row, more = {}) => ({ workload, benchmark, ro
 const MICROSECONDS = { columns: ['Steppe, µs', 'Nomad, µs'], unit: 'µs' };
 const PER_SECOND = { unit: 'per second' };
 const LARGEST_REGION = { columns: ['5,000 nodes, 100,000 allocations'] };
+const CHANGE = { columns: ['Change of one line'] };
 const SLOPE = { columns: ['slope of the second half, per minute'], unit: 'MB' };
 
 const TASK_START = cost(
@@ -174,6 +175,24 @@ export const TABLES = {
       ),
       cost('Moving an ephemeral disk with one file of 1,000 MiB', 'disk-migration', 'one file of 1,000 MiB'),
       cost('Moving an ephemeral disk with 50,000 files of 4 KiB', 'disk-migration', '50,000 files of 4 KiB'),
+    ],
+  },
+  deploy: {
+    figures: [
+      cost('From `steppe deploy` until a changed line answers, Express with 610 files', 'deploy', 'Express', CHANGE),
+      cost('The same with 6,100 files', 'deploy', '10 times the dependencies', CHANGE),
+      cost('An upload of 500 MB through a worker to three servers: memory added to a server', 'uploads', '500 MB', {
+        columns: ['added to a server'],
+      }),
+      cost('The same: memory added to the worker, which also fetches it for a task', 'uploads', '500 MB', {
+        columns: ['added to the worker'],
+      }),
+      cost(
+        'Requests that the idle profiler costs a task, 100 connections',
+        'task-profiler',
+        'idle profiler, 100 connections',
+        { columns: ['requests lost'] },
+      ),
     ],
   },
   scale: {

@@ -4,7 +4,7 @@ import { createTempDirectory, eventually, freePort, Program, writeFiles } from '
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { median } from './statistics.js';
+import { budgetCell, median } from './statistics.js';
 
 const ROUNDS = 3;
 const BUDGET_MS = 5_000;
@@ -75,16 +75,17 @@ async function measure(server: BuiltAgent, copies: number): Promise<string> {
     copies === 1 ? 'Express' : `${copies} times the dependencies`,
     /Packing dependencies: ([^;\n]+)/.exec(output)?.[1],
     inSeconds(first?.ms ?? 0),
-    changeMs > BUDGET_MS ? `**${inSeconds(changeMs)}**` : inSeconds(changeMs),
+    inSeconds(changeMs),
     [...output.matchAll(/^Uploading \S+ \((.+)\)$/gm)].map(([, size]) => size).join(' + '),
     inSeconds(median(changes.map(({ tarMs }) => tarMs))),
+    budgetCell(`≤ ${inSeconds(BUDGET_MS)}`, changeMs <= BUDGET_MS),
   ];
   return `| ${cells.join(' | ')} |`;
 }
 
 const NOTE =
   'Time from the start of `steppe deploy -skip-build` until the new code answers a request, with a server and a client agent on one ' +
-  `machine, ACLs and the sandbox. A change is the median of ${ROUNDS}, and its budget is ${inSeconds(BUDGET_MS)}. The baseline pipes the same ` +
+  `machine, ACLs and the sandbox. A change is the median of ${ROUNDS}. The baseline pipes the same ` +
   'files through `tar` and gzip into a new directory, and starts Node.js there.';
 
 export async function run(): Promise<string> {
@@ -96,10 +97,16 @@ export async function run(): Promise<string> {
   chmodSync(dirname(worker.dataDir), 0o755);
   try {
     await cluster.start();
-    const head = '| App | Dependencies | First deployment | Change of one line | Uploaded for it | `tar` and `node` |';
-    return [head, '|---|---|---:|---:|---:|---:|', await measure(server, 1), await measure(server, 10), '', NOTE].join(
-      '\n',
-    );
+    const head =
+      '| App | Dependencies | First deployment | Change of one line | Uploaded for it | `tar` and `node` | budget |';
+    return [
+      head,
+      '|---|---|---:|---:|---:|---:|---|',
+      await measure(server, 1),
+      await measure(server, 10),
+      '',
+      NOTE,
+    ].join('\n');
   } finally {
     await cluster.stop();
   }
