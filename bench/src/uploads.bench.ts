@@ -90,9 +90,9 @@ async function measure(megabytes: number): Promise<readonly string[]> {
   }
 }
 
-export async function run(sizes: readonly number[] = SIZES_MB): Promise<string> {
+export async function run(): Promise<string> {
   const rows = [];
-  for (const megabytes of sizes) rows.push(await measure(megabytes));
+  for (const megabytes of SIZES_MB) rows.push(await measure(megabytes));
   const head = [
     'upload',
     'until the reply',

@@ -122,7 +122,7 @@ export class BoundedCall implements ApiCall {
         size += next.value.length;
         if (size > maxBytes) throw apiError('BODY_TOO_LARGE', maxBytes);
         this.#reserve(Math.min(size, maxHeldBytes));
-        if (size > maxHeldBytes) reclaimBuffers(size, next.value.length);
+        if (size > maxHeldBytes) reclaimBuffers(next.value.length);
         yield next.value;
       }
     } finally {

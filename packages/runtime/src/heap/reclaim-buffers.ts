@@ -1,16 +1,19 @@
 type Collect = (options: { readonly type: 'minor' }) => void;
 
-const INTERVAL_BYTES = 4 * 1_024 * 1_024;
+const INTERVAL_BYTES = 8 * 1_024 * 1_024;
 
 let collect: Collect | undefined;
+/** Shared by all streams, because two collections in a row would promote the buffers in flight to the old generation. */
+let pendingBytes = 0;
 
 /**
  * Call this for each chunk of a long stream. Node.js allocates a buffer for every read, outside the heap, and V8 lets tens of
  * megabytes of dead ones pile up. A collection of the young generation frees them.
- * @param totalBytes - including the chunk
  */
-export function reclaimBuffers(totalBytes: number, chunkBytes: number): void {
-  if (totalBytes % INTERVAL_BYTES >= chunkBytes) return;
+export function reclaimBuffers(chunkBytes: number): void {
+  pendingBytes += chunkBytes;
+  if (pendingBytes < INTERVAL_BYTES) return;
+  pendingBytes = 0;
   collect ??= globalThis.gc ?? exposeCollector();
   collect({ type: 'minor' });
 }

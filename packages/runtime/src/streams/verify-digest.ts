@@ -17,7 +17,7 @@ export async function* verifyDigest(
     bytes += chunk.length;
     if (size !== undefined && bytes > size) throw mismatch(`it has more than ${size} bytes`);
     hash.update(chunk);
-    reclaimBuffers(bytes, chunk.length);
+    reclaimBuffers(chunk.length);
     yield chunk;
   }
   if (size !== undefined && bytes < size) throw mismatch(`it has ${bytes} bytes instead of ${size}`);
