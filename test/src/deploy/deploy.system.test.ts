@@ -161,6 +161,16 @@ test.concurrent('no instance starts without a stored value; -entry lasts, and fi
   await eventually(async () =>
     expect((await agent.request('/v1/job/lost/allocations')).text).toContain('it has no key'),
   );
+  await eventually(async () => expect((await agent.command('job status', 'lost')).text).toContain('deploy -env-file'));
   writeFiles(project, { '.env': 'KEY=new' });
   expect(await ask(await deploy(project, '-env-file=.env'))).toEqual(['new', true]);
+});
+
+test.concurrent('an exhausted heap is named, with the flag that raises it', async () => {
+  const start = 'NODE_OPTIONS=--max-old-space-size=32 node server.js';
+  const project = createProject('greedy', {
+    'package.json': JSON.stringify({ name: 'greedy', scripts: { start } }),
+    'server.js': 'const all = []; for (;;) all.push(new Array(1e5).fill(1.1));',
+  });
+  expect(await deploy(project, '-heartbeat=2m')).toEqual(ending(1, /heap out of memory[^]*-memory raises/));
 });

@@ -29,7 +29,7 @@ export const backup = defineCommand({
     'restore-uploads': { kind: 'bool', usage: 'like -verify, and send its uploads to the region' },
   },
   takes: '<file>',
-  help: 'Writes the state, uploads, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it. Exit code 2 if it was written without some uploads.',
+  help: 'Writes the state, uploads, keys and settings of the region to a new, encrypted file, and verifies it. Needs a management token. The data in volumes is not included. `steppe init -restore` restores it. Exit code 2 if the file lacks some uploads.',
   run: async ({ flags, args, io }) => {
     const file = fileArgument(args);
     const { 'passphrase-file': passphraseFile, 'extract-snapshot': target } = flags;
@@ -38,10 +38,10 @@ export const backup = defineCommand({
       const found = await openBackup(file, passphraseFile, io);
       printSummary(`Verified ${file}.`, found, io);
       if (flags['restore-uploads'] === true) await restoreUploads(found, createCommandClient({ flags, io }), io);
-      if (target === undefined) return 0;
+      if (target === undefined) return exitCodeOf(found);
       await replaceFile(target, found.snapshot);
       io.writeOut(`Wrote its snapshot to ${target}, which is not encrypted.\n`);
-      return 0;
+      return exitCodeOf(found);
     }
     await requireNewFile(file);
     const passphrase = await readPassphrase(passphraseFile, io, 'encrypt');
@@ -55,10 +55,12 @@ export const backup = defineCommand({
     await withErrorPrefix('The backup is complete, but the region has not recorded it: ', () =>
       createCommandClient({ flags, io }).put('/v1/operator/backup/verified', { created: made.createdMs }),
     );
-    // Keeps a script from deleting older backups, which may have the only copy.
-    return made.missingUploads.length === 0 ? 0 : 2;
+    return exitCodeOf(made);
   },
 });
+
+/** Keeps a script from deleting older backups, which may have the only copy of an upload. */
+const exitCodeOf = ({ missingUploads }: BackupSummary): number => (missingUploads.length === 0 ? 0 : 2);
 
 /** Decrypts and verifies an existing backup. */
 export async function openBackup(

@@ -14,3 +14,12 @@ export const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> =>
     if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
     throw error;
   });
+
+/** The key of the item for each environment variable that a task takes from its variable. */
+export const storedKeysOf = (task: Task | undefined): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(task?.Env ?? {}).flatMap(([name, value]) => {
+      const key = /^\$\{secret\.env\.([\w.-]+-\d{13})\}$/.exec(value)?.[1];
+      return key === undefined ? [] : [[name, key]];
+    }),
+  );

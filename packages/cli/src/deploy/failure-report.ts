@@ -10,7 +10,6 @@ const ADVICE: readonly (readonly [symptom: RegExp, advice: string])[] = [
   ],
   [/Raise memory or memory_max|heap out of memory/, '-memory raises the memory of each instance.'],
   [/raise config\.heartbeat/, '-heartbeat lets the app block its event loop for longer.'],
-  [/Waiting for secret/, '-env-file stores the values again; `steppe var put` cannot replace that.'],
 ];
 
 /** Repeats why a deployment has failed, because the output of its revert has scrolled that away. Never rejects. */

@@ -9,7 +9,7 @@ import { relativeName } from '../upload/file-tree.js';
 import { findCredentials } from '../upload/find-credentials.js';
 import { listingText } from '../upload/listing-text.js';
 import { runBuilds } from './build.js';
-import { ENTRY_KEY, isFromDeploy, taskOf, unlessMissing } from './deployed-job.js';
+import { ENTRY_KEY, isFromDeploy, storedKeysOf, taskOf, unlessMissing } from './deployed-job.js';
 import { parseDotenv } from './dotenv.js';
 import { findEntryPoint } from './entry-point.js';
 import { ensureIgnored } from './ignore-file.js';
@@ -18,7 +18,7 @@ import { findNativeModules } from './native-modules.js';
 import { readInstallation, type Package } from './packages.js';
 import { listRelease, type Release } from './release.js';
 import { checkSettings, serviceName, SETTING_FLAGS, settingsOf } from './settings.js';
-import { requireItems, storedKeys, storeEnv } from './stored-env.js';
+import { requireItems, storeEnv } from './stored-env.js';
 import { checkEngine, checkPlatforms, findTargets, type Targets } from './target-nodes.js';
 
 export const PROJECT_FLAGS = {
@@ -141,7 +141,7 @@ async function updateEnv(
 ): Promise<ServiceJob['storedKeys']> {
   const path = variablePath(name);
   const isStored = taskOf(current)?.Secrets?.some(({ Path }) => Path === path) === true;
-  const before = storedKeys(isStored ? current : undefined);
+  const before = isStored ? storedKeysOf(taskOf(current)) : {};
   if (values === undefined) await requireItems(client, name, before);
   const keys =
     values === undefined

@@ -1,5 +1,5 @@
-import { UnexpectedResponse, type ApiClient, type Job } from '@steppe/api';
-import { taskOf, unlessMissing } from './deployed-job.js';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { storedKeysOf, taskOf, unlessMissing } from './deployed-job.js';
 import { variablePath } from './job-text.js';
 
 /** A job that refers to a new item may be about to be registered, by another deployment or from `-output`. */
@@ -8,15 +8,6 @@ const GRACE_MS = 3_600_000;
 const ITEM_KEY = /^([\w.-]+)-(\d{13})$/;
 
 type Items = Readonly<Record<string, string>>;
-
-/** The key of the item for each environment variable that a job takes from its variable. */
-export const storedKeys = (job: Job | undefined): Items =>
-  Object.fromEntries(
-    Object.entries(taskOf(job)?.Env ?? {}).flatMap(([name, value]) => {
-      const key = /^\$\{secret\.env\.([\w.-]+)\}$/.exec(value)?.[1];
-      return key === undefined ? [] : [[name, key]];
-    }),
-  );
 
 /**
  * Gives each changed value a new item, so that every version of the job keeps its values, and drops the unused ones.
@@ -47,7 +38,7 @@ export async function storeEnv(client: ApiClient, id: string, values: ReadonlyMa
   const path = variablePath(id);
   const variable = await unlessMissing(client.get('/v1/var/{path}', { path }));
   const history = await unlessMissing(client.get('/v1/job/{id}/versions', { id }));
-  const used = new Set((history?.Versions ?? []).flatMap((job) => Object.values(storedKeys(job))));
+  const used = new Set((history?.Versions ?? []).flatMap((job) => Object.values(storedKeysOf(taskOf(job)))));
   const { items, keys } = mergeItems(variable?.Items ?? {}, values, { used, nowMs: Date.now() });
   await client
     .put('/v1/var/{path}', { path, cas: variable?.ModifyIndex ?? 0 }, { Items: items })

@@ -23,7 +23,11 @@ export async function sendUploads(client: ApiClient, uploads: readonly Upload[],
     const isRetryable = (error: unknown): boolean =>
       hasAnswered &&
       (error instanceof UnexpectedResponse ? TRANSIENT.has(error.status) : error instanceof ConnectionFailed);
-    const onRetry = (error: unknown): void => io.writeError(`Retrying ${label}: ${oneLine(errorMessage(error))}\n`);
+    const onRetry = (error: unknown): void => {
+      // Quoting a failed connection would make the command end with its advice.
+      const reason = error instanceof ConnectionFailed ? 'the connection has failed' : oneLine(errorMessage(error));
+      io.writeError(`Retrying ${label}: ${reason}\n`);
+    };
     try {
       await retry({ ...RETRY, clock: new SystemClock(), isRetryable, onRetry }, async () => {
         const isPresent = await sendSteppeOnly('uploads of local files', () => renew(client, upload));

@@ -30,10 +30,12 @@ const quoted = (source: string, lines: readonly string[]): readonly string[] =>
   lines.map((line) => `${source} | ${shortened(line.replaceAll('\t', '  '))}`);
 
 const isFrame = (line = ''): boolean => /^ {4}at /.test(line);
+const NATIVE_FRAME = /^ ?\d{1,3}: 0x[\da-f]+(?: |$)/;
 
 /** A stack trace of Node.js has ten frames, which would displace its message. Keeps the program's first three. */
 const withShortStacks = (lines: readonly string[]): readonly string[] =>
   lines
+    .filter((line) => !NATIVE_FRAME.test(line))
     .filter((line) => !isFrame(line) || !/[ (]node:/.test(line))
     .filter((_, n, own) => ![0, 1, 2, 3].every((back) => isFrame(own[n - back])));
 

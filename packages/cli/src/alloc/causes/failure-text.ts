@@ -4,6 +4,7 @@ import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
 import { constants } from 'node:os';
+import { storedKeysOf } from '../../deploy/deployed-job.js';
 import { displayId } from '../../format/cells.js';
 import { oneLine } from '../../format/control-characters.js';
 import { section } from '../../format/section.js';
@@ -70,7 +71,7 @@ async function buildFailureText(failure: Failure, inquiry: Inquiry, isVerbose: b
   return [`${subject}: ${reasonOf(cause, task)}`, ...details.map((line) => `  ${line}`)].map(oneLine).join('\n');
 }
 
-const SECRET = /^Waiting for secret "([^"]*)": .*not found$/;
+const SECRET = /^Waiting for secret "([^"]*)": .*(?:not found$|it has no key)/;
 
 /** Whether the specification of the task says more. A task that keeps others from starting may be a prestart task. */
 function needsTask({ cause, example }: Failure): boolean {
@@ -119,6 +120,8 @@ function secretRemedy({ reason }: AllocationCause, task: Task | undefined, names
   const name = SECRET.exec(reason)?.[1];
   const secret = task?.Secrets?.find(({ Name }) => Name === name);
   if (secret?.Provider !== 'nomad') return [];
+  if (Object.keys(storedKeysOf(task)).length > 0) return ['Store the values again with: steppe deploy -env-file=FILE'];
+  if (!reason.endsWith('not found')) return [];
   const own = secret.Config?.['namespace'];
   return variableRemedy(secret.Path, typeof own === 'string' ? own : namespace);
 }
