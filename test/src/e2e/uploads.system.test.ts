@@ -30,7 +30,11 @@ const holdersOf = (content: Buffer) => servers.filter((agent) => agent.isStarted
 
 async function store(
   content: Buffer,
-  { token = worker.token, body = content as Buffer | PassThrough, namespace = '' } = {},
+  {
+    token = worker.token,
+    body = content,
+    namespace = '',
+  }: { token?: string; body?: Buffer | PassThrough; namespace?: string } = {},
 ) {
   const url = new URL(`${worker.url}/v1/upload/${digestOf(content)}?size=${content.length}&namespace=${namespace}`);
   const response = await openHttpRequest({ url, method: 'PUT', headers: { 'X-Nomad-Token': token }, body });
@@ -149,7 +153,7 @@ skipUnless(
     writeFileSync(pathOf(servers.find(({ host }) => first === `${host}:4647`)!, note), 'jello');
     expect(await run('corrupt', note, 'f')).toBe('f:hello\n');
     await eventually(() => expect(holdersOf(note)).toHaveLength(3));
-    for (const agent of servers.slice(1)) writeFileSync(pathOf(agent, note), 'hello again');
+    for (const agent of servers) writeFileSync(pathOf(agent, note), agent === servers[0] ? note : 'hello again');
     expect((await worker.request(`/v1/upload/${digestOf(note)}`)).text).toBe('hello');
     await eventually(() => expect(holdersOf(note)).toHaveLength(3));
     for (const agent of servers) writeFileSync(pathOf(agent, note), 'jello');

@@ -103,10 +103,10 @@ async function writeBackup(
 async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): AsyncGenerator<BackedUpUpload> {
   // Most uploads are compressed already.
   const options = { headers: { 'Accept-Encoding': 'identity' } };
-  for (const upload of uploads) {
+  for (const { namespace, digest, size } of uploads) {
     try {
-      const { body } = await client.download(`/v1/upload/${upload.digest}`, { namespace: upload.namespace }, options);
-      yield { ...upload, content: body };
+      const { body } = await client.download('/v1/upload/{digest}', { digest, namespace }, options);
+      yield { namespace, digest, size, content: body };
     } catch (error) {
       const isLost =
         error instanceof UnexpectedResponse && ['UPLOAD_NOT_FOUND', 'UPLOAD_UNAVAILABLE'].includes(error.code);
@@ -117,7 +117,7 @@ async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): 
 
 async function restoreUploads(backup: Backup, client: ApiClient, io: CliIo): Promise<void> {
   await backup.forEachUpload(async ({ namespace, digest, size, content }) => {
-    await client.upload(`/v1/upload/${digest}`, { namespace, size }, content);
+    await client.upload('/v1/upload/{digest}', { digest, namespace, size }, content);
     io.writeOut(`Sent the upload ${digest} of the namespace ${namespace}.\n`);
   });
 }

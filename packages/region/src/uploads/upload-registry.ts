@@ -6,7 +6,7 @@ import { regionError } from '../errors.js';
 import { readNamespace } from '../jobs/store-job.js';
 import type { UploadCollector } from './upload-collector.js';
 import type { UploadFiles } from './upload-files.js';
-import type { UploadPeers } from './upload-peers.js';
+import type { UploadPeer, UploadPeers } from './upload-peers.js';
 import type { UploadReplica } from './upload-replica.js';
 import { versionsWith, type Upload } from './upload-rows.js';
 
@@ -128,18 +128,17 @@ export class UploadRegistry {
     const failures: string[] = [];
     let copies = 0;
     await new Promise<void>((resolve, reject) => {
-      for (const peer of voters) {
-        peers.replicate(peer, upload).then(
-          () => {
-            copies += 1;
-            if (copies === needed) resolve();
-          },
-          (error: unknown) => {
-            failures.push(`${peer.name}: ${errorMessage(error)}`);
-            if (voters.length - failures.length < needed) reject(regionError('UPLOAD_NO_QUORUM', failures.join('; ')));
-          },
-        );
-      }
+      const ask = async (peer: UploadPeer): Promise<void> => {
+        try {
+          await peers.replicate(peer, upload);
+          copies += 1;
+          if (copies === needed) resolve();
+        } catch (error) {
+          failures.push(`${peer.name}: ${errorMessage(error)}`);
+          if (voters.length - failures.length < needed) reject(regionError('UPLOAD_NO_QUORUM', failures.join('; ')));
+        }
+      };
+      for (const peer of voters) void ask(peer);
     });
   }
 

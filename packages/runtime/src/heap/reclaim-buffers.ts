@@ -1,4 +1,4 @@
-type Collect = (options: { readonly type: 'minor' }) => void;
+type Collect = (options: { readonly type: 'minor' }) => unknown;
 
 const INTERVAL_BYTES = 8 * 1_024 * 1_024;
 
