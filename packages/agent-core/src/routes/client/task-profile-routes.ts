@@ -44,6 +44,7 @@ export class TaskProfileRoutes implements HttpRouteContribution {
           reply: [{ media: 'application/octet-stream' }, { media: 'text/plain' }, { media: 'text/html' }],
         },
         commonParameters: true,
+        cors: true,
         acl: checkedLater(PROFILE),
         parameters: (query, path) => ({
           ...allocationTarget(path),
