@@ -116,6 +116,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Alloc.ReleaseRestartSlot': { ...proof, allocId },
     'Disk.GetDemands': { ...proof, ids: [allocId] },
     'Disk.Read': { ...proof, allocId, predecessorId: victimAllocId, minIndex: 0 },
+    'Upload.Read': { ...proof, allocId, digest: `sha256:${'0'.repeat(64)}`, minIndex: 0 },
     'Node.UpdateAlloc': { ...proof, reports: [report] },
     'Node.GetServices': { ...proof, read: 'changes', namespace: 'default', service: '', minIndex: 0, epoch: '' },
     'Node.GetVolumes': { ...proof, minIndex: 0, maxWaitMs: 0 },
@@ -143,6 +144,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
 /** Valid requests that this server cannot grant. */
 const REFUSED_SAMPLES: Readonly<Record<string, string>> = {
   'Disk.Read': 'HANDOVER_REFUSED',
+  'Upload.Read': 'UPLOAD_NOT_FOUND',
   'Node.RenewCertificate': 'ISSUER_MISSING',
 };
 
