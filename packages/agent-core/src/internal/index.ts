@@ -53,3 +53,4 @@ export { UsageReporter } from '../client/usage-reporter.js';
 export { encodeUsageHistory, USAGE_HISTORY } from '../routes/schemas/usage-history.js';
 export { NodeReportUsage } from '../rpc/usage-methods.js';
 export { UploadRead } from '../rpc/upload-methods.js';
+export { CsiCallNode, CsiClaimVolume } from '../rpc/csi-methods.js';

@@ -1,3 +1,4 @@
+import { CSI_CLAIM_WIRE } from '../csi/claim.js';
 import {
   duration,
   flag,
@@ -132,6 +133,8 @@ export const STORED_ALLOCATION_WIRE = wireSchema({
   jobModifyIndex: integer('JobModifyIndex'),
   /** The namespace of each preempted or preempting allocation that is in another namespace, by ID. */
   preemptionNamespaces: optional(textMap('PreemptionNamespaces')),
+  /** Set by the placement; missing without CSI volumes. */
+  csiClaims: optional(list('CSIClaims', CSI_CLAIM_WIRE)),
 });
 export type Allocation = WireOf<typeof STORED_ALLOCATION_WIRE>;
 

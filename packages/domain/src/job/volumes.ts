@@ -3,7 +3,7 @@ import { duration, flag, object, text, textList, wireSchema, type WireOf } from 
 import { always, among, filledLate, named } from '../wire/written-form.js';
 import { CHOICES } from './choices.js';
 
-const MOUNT_OPTIONS_WIRE = wireSchema('CSIMountOptions', {
+export const MOUNT_OPTIONS_WIRE = wireSchema('CSIMountOptions', {
   fsType: always(named('fs_type', text('FSType'))),
   mountFlags: textList('MountFlags'),
 });

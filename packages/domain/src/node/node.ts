@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { CSI_CONTROLLER_PLUGIN, CSI_NODE_PLUGIN } from '../csi/plugin-instance.js';
 import {
   amount,
   count,
@@ -175,6 +176,9 @@ const DESCRIPTION = fields({
   prefersIpv6: v.exactOptional(v.boolean()),
   /** By name; missing without any. */
   hostNetworks: v.exactOptional(record<HostNetwork>(HOST_NETWORK)),
+  /** By plugin ID; missing without any. */
+  csiControllerPlugins: v.exactOptional(record(CSI_CONTROLLER_PLUGIN)),
+  csiNodePlugins: v.exactOptional(record(CSI_NODE_PLUGIN)),
 });
 /** A client node, as it describes itself when it registers. */
 export interface NodeRegistration extends Infer<typeof DESCRIPTION> {}

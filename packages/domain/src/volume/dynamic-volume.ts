@@ -1,7 +1,7 @@
 import { CONSTRAINT_WIRE } from '../job/constraint.js';
 import { integer, list, text, textMap, unixTime, wireSchema, type WireOf } from '../wire/wire-schema.js';
 
-const CAPABILITY_WIRE = wireSchema('Capability', {
+export const CAPABILITY_WIRE = wireSchema('Capability', {
   accessMode: text('AccessMode'),
   attachmentMode: text('AttachmentMode'),
 });

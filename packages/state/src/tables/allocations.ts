@@ -1,7 +1,8 @@
-import { isServerTerminal, STORED_ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, STORED_ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
 import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
+import { csiVolumeKey } from './csi.js';
 import { jobKey } from './jobs.js';
 
 const RECURRING = ['nodeId', 'nodeName', 'jobId', 'evalId', 'deploymentId'];
@@ -20,6 +21,11 @@ export const ALLOCATIONS = defineTable<Allocation>({
     node: { values: ({ nodeId }) => nodeId },
     evaluation: { values: ({ evalId }) => evalId },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
+    // Only until their tasks have ended.
+    csiVolume: {
+      values: (row) =>
+        isClientTerminal(row) ? undefined : row.csiClaims?.map(({ volumeId }) => csiVolumeKey(row.namespace, volumeId)),
+    },
     // By deployment, and only until they are stopped.
     unhealthy: {
       values: (row) =>

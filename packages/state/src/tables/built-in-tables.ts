@@ -3,6 +3,7 @@ import { ACL_BOOTSTRAP, ACL_POLICIES, ACL_ROLES, ACL_TOKENS, ONE_TIME_TOKENS } f
 import { ALLOCATIONS } from './allocations.js';
 import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
+import { CSI_ATTACHMENTS, CSI_VOLUMES } from './csi.js';
 import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
 import { FORMER_NODES } from './former-nodes.js';
@@ -60,4 +61,6 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   BINDING_RULES,
   IMPORT_RECORDS,
   UPLOADS,
+  CSI_VOLUMES,
+  CSI_ATTACHMENTS,
 ];

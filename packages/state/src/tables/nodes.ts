@@ -41,6 +41,8 @@ export const NODES = defineTable<Node>({
     draining: { values: ({ drain }) => (drain === undefined ? undefined : 'true') },
     unheard: { values: (node) => (isUnheard(node) ? 'true' : undefined) },
     staticVolume: { values: staticVolumesOf },
+    csiController: { values: ({ csiControllerPlugins = {} }) => Object.keys(csiControllerPlugins) },
+    csiNode: { values: ({ csiNodePlugins = {} }) => Object.keys(csiNodePlugins) },
     consul: { values: ({ attributes }) => (attributes['consul.configured'] === 'true' ? 'true' : undefined) },
   },
 });
