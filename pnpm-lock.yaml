@@ -117,6 +117,9 @@ importers:
       '@steppe/containers':
         specifier: workspace:*
         version: link:../../packages/containers
+      '@steppe/csi':
+        specifier: workspace:*
+        version: link:../../packages/csi
       '@steppe/dns':
         specifier: workspace:*
         version: link:../../packages/dns
@@ -208,6 +211,9 @@ importers:
       '@steppe/containers':
         specifier: workspace:*
         version: link:../../packages/containers
+      '@steppe/csi':
+        specifier: workspace:*
+        version: link:../../packages/csi
       '@steppe/dns':
         specifier: workspace:*
         version: link:../../packages/dns
@@ -843,6 +849,40 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
+  packages/csi:
+    dependencies:
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -1649,6 +1689,9 @@ importers:
       '@steppe/containers':
         specifier: workspace:*
         version: link:../packages/containers
+      '@steppe/csi':
+        specifier: workspace:*
+        version: link:../packages/csi
       '@steppe/domain':
         specifier: workspace:*
         version: link:../packages/domain

@@ -1,3 +1,4 @@
+import type { MessageCodec } from '@steppe/runtime/grpc/internal';
 import {
   AlarmRequest,
   AlarmResponse,
@@ -17,7 +18,6 @@ import {
   WatchResponse,
 } from './wire/etcd-messages.js';
 import { MemberAddRequest, MemberIdRequest, MembersResponse, MoveLeaderRequest } from './wire/cluster-messages.js';
-import type { MessageCodec } from './wire/protobuf.js';
 
 /** A method of etcd's API. */
 export interface EtcdCall<Request extends object, Reply extends object> {

@@ -1,12 +1,11 @@
 import { Backoff, sleep, type Clock, type Logger, type Metrics } from '@steppe/runtime';
+import { GrpcConnection, GrpcError, GrpcStatus, unavailable } from '@steppe/runtime/grpc/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import { AUTHENTICATE, GRANT, KEEP_ALIVE, RANGE, REVOKE, TXN, type EtcdCall } from './etcd-calls.js';
 import { EtcdWatch, type WatchHandlers } from './etcd-watch.js';
-import { GrpcConnection } from './grpc/grpc-connection.js';
-import { GrpcError, GrpcStatus, unavailable } from './grpc/grpc-error.js';
-import type { ClientTls } from './grpc/open-socket.js';
+import { openSocket, type ClientTls } from './grpc/open-socket.js';
 import type { ProxyEnvironment } from './grpc/proxy-settings.js';
 import type {
   LeaseReply,
@@ -348,7 +347,11 @@ export class EtcdClient {
   async #open(address: string, stepMs: number): Promise<GrpcConnection> {
     const { tls, environment = process.env, lastStreamId = 2 ** 30 } = this.#options;
     const files = typeof tls === 'function' ? tls() : tls;
-    return GrpcConnection.open({ address, tls: files, environment, lastStreamId, stepMs }, this.#deps.clock);
+    const { clock } = this.#deps;
+    const origin = `${files === undefined ? 'http' : 'https'}://${address.startsWith('unix:') ? 'localhost' : address}`;
+    return openSocket({ address, tls: files, environment, stepMs }, clock).then(
+      (socket) => new GrpcConnection(socket, { origin, lastStreamId }, clock),
+    );
   }
 
   #unavailable(cause: unknown) {

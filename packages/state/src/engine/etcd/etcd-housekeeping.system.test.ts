@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { GrpcStatus } from '@steppe/runtime/grpc/internal';
 import { RecordingLogger, skipUnless } from '@steppe/testing';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
 import { EtcdEngines, put } from '../../testing/etcd-engines.js';
 import { until } from '../../testing/note-server.js';
 import { grpcCodeOf } from './etcd-client.js';
 import { etcdKeys } from './etcd-keys.js';
-import { GrpcStatus } from './grpc/grpc-error.js';
 
 const QUOTA_BYTES = 16 * 1_024 * 1_024;
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');

@@ -1,11 +1,11 @@
 import type { Clock, LogFields, Logger, Metrics } from '@steppe/runtime';
+import { GrpcStatus } from '@steppe/runtime/grpc/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { STATE_METRICS } from '../../metrics.js';
 import type { EngineFault } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
 import { grpcCodeOf, isPermissionDenied, type EtcdClient } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
-import { GrpcStatus } from './grpc/grpc-error.js';
 import { fetchHeldRevision } from './compaction-guard.js';
 import {
   ALARM_DEACTIVATE,

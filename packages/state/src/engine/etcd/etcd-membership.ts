@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { GrpcStatus } from '@steppe/runtime/grpc/internal';
 import {
   DEFRAGMENT,
   MEMBER_ADD,
@@ -9,7 +10,6 @@ import {
   STATUS,
 } from './etcd-calls.js';
 import { EtcdClient, grpcCodeOf, type EtcdClientOptions } from './etcd-client.js';
-import { GrpcStatus } from './grpc/grpc-error.js';
 import type { MemberInfo } from './wire/cluster-messages.js';
 
 export type EtcdMember = Readonly<MemberInfo>;

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { GrpcStatus } from '@steppe/runtime/grpc/internal';
 import { eventually, RecordingLogger, skipUnless } from '@steppe/testing';
 import { Secret, SteppeError } from '@steppe/values';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
@@ -6,7 +7,6 @@ import { EtcdEngines, put, runtime } from '../../testing/etcd-engines.js';
 import { ALARM, COMPACT, STATUS } from './etcd-calls.js';
 import { EtcdClient, grpcCodeOf } from './etcd-client.js';
 import { etcdKeys } from './etcd-keys.js';
-import { GrpcStatus } from './grpc/grpc-error.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new EtcdCluster({ network: '127.91.22', flags: ['--bcrypt-cost=4'] });

@@ -1,8 +1,8 @@
+import { GrpcStatus } from '@steppe/runtime/grpc/internal';
 import { FIRST_INDEX, type StateImage, type StoredRow } from '../../change/commit.js';
 import { EtcdBlobs } from './etcd-blobs.js';
 import { grpcCodeOf, type CallOptions, type EtcdClient } from './etcd-client.js';
 import { rangeEnd, type EtcdKeys } from './etcd-keys.js';
-import { GrpcStatus } from './grpc/grpc-error.js';
 import type { CompactionGuard } from './compaction-guard.js';
 import { readPut, settledTables, toPosition, type Position } from './etcd-rows.js';
 import type { RangeRequest, RangeResponse, ResponseHeader } from './wire/etcd-messages.js';

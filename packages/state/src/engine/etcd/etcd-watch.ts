@@ -1,7 +1,6 @@
 import type { Clock } from '@steppe/runtime';
+import type { GrpcCall, GrpcConnection } from '@steppe/runtime/grpc/internal';
 import { WATCH } from './etcd-calls.js';
-import type { GrpcCall } from './grpc/grpc-call.js';
-import type { GrpcConnection } from './grpc/grpc-connection.js';
 import type { WatchCreateRequest, WatchResponse } from './wire/etcd-messages.js';
 
 export interface WatchHandlers {

@@ -1,10 +1,10 @@
 import type { Clock } from '@steppe/runtime';
+import { GrpcError, GrpcStatus, unavailable } from '@steppe/runtime/grpc/internal';
 import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
 import { raceDeadline, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { GrpcError, GrpcStatus, unavailable } from './grpc-error.js';
 import { proxyFor, type ProxyEnvironment } from './proxy-settings.js';
 
 /** PEM strings. */

@@ -1,5 +1,5 @@
+import { MessageCodec } from '@steppe/runtime/grpc/internal';
 import { bool, int64, many, one, ResponseHeader, text } from './etcd-messages.js';
-import { MessageCodec } from './protobuf.js';
 
 // Messages of etcd's cluster API.
 

@@ -1,4 +1,4 @@
-import { MessageCodec, type Field } from './protobuf.js';
+import { MessageCodec, type Field } from '@steppe/runtime/grpc/internal';
 
 // The messages and fields of etcd's version 3 API that Steppe uses, with etcd's field numbers.
 // https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/

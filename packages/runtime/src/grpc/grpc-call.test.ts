@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { SimClock } from '@steppe/testing';
 import { EventEmitter } from 'node:events';
 import { constants, type ClientHttp2Stream } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { SimClock } from '../simulation/sim-clock.js';
 import type { GrpcError } from './grpc-error.js';
 import { GrpcCall } from './grpc-call.js';
 

@@ -1,11 +1,13 @@
-import type { Clock, Timer } from '@steppe/runtime';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
+import type { Clock, Timer } from '../clock/clock.js';
 import { GrpcError, GrpcStatus, unavailable } from './grpc-error.js';
 import { frame, FrameReader } from './message-frames.js';
 
 export interface GrpcCallOptions {
   /** How long the call may go without progress in either direction before it fails, in milliseconds. */
   readonly idleTimeoutMs: number;
+  /** Default: 64 MiB. */
+  readonly maxMessageBytes?: number;
 }
 
 export interface GrpcCallHandlers {
@@ -29,7 +31,7 @@ export class GrpcCall {
   readonly #options: GrpcCallOptions;
   readonly #clock: Clock;
   readonly #handlers: GrpcCallHandlers;
-  readonly #reader = new FrameReader();
+  readonly #reader: FrameReader;
   #idleTimer: Timer | undefined;
   #isOver = false;
 
@@ -40,6 +42,7 @@ export class GrpcCall {
   ) {
     this.#stream = stream;
     this.#options = options;
+    this.#reader = new FrameReader(options.maxMessageBytes);
     this.#clock = clock;
     this.#handlers = handlers;
     stream.once('response', (headers) => this.#onStatus(headers));

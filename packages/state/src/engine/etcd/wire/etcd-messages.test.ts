@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { MessageCodec } from '@steppe/runtime/grpc/internal';
 import { LeaseReply, RangeResponse, TxnRequest, WatchResponse } from './etcd-messages.js';
-import { MessageCodec } from './protobuf.js';
 
 describe('MessageCodec', () => {
   test('encodes messages as specified, byte for byte, and omits default values', () => {

@@ -13,10 +13,15 @@ export function frame(message: Buffer): Buffer {
 
 /** Assembles messages from the chunks that arrive. */
 export class FrameReader {
+  readonly #maxBytes: number;
   #chunks: Buffer[] = [];
   #bytes = 0;
   /** Number of bytes needed before a message can be read. */
   #needed = HEADER_BYTES;
+
+  constructor(maxBytes = MAX_MESSAGE_BYTES) {
+    this.#maxBytes = maxBytes;
+  }
 
   /** @returns the messages that are now complete @throws GrpcError for one that is too large or compressed */
   push(chunk: Buffer): readonly Buffer[] {
@@ -26,7 +31,7 @@ export class FrameReader {
     const messages: Buffer[] = [];
     let rest = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
     for (this.#needed = HEADER_BYTES; rest.length >= HEADER_BYTES; this.#needed = HEADER_BYTES) {
-      this.#needed = HEADER_BYTES + lengthOf(rest);
+      this.#needed = HEADER_BYTES + lengthOf(rest, this.#maxBytes);
       if (rest.length < this.#needed) break;
       messages.push(rest.subarray(HEADER_BYTES, this.#needed));
       rest = rest.subarray(this.#needed);
@@ -37,10 +42,10 @@ export class FrameReader {
   }
 }
 
-function lengthOf(header: Buffer): number {
+function lengthOf(header: Buffer, maxBytes: number): number {
   if (header[0] !== 0) throw new GrpcError(GrpcStatus.internal, 'received a compressed message');
   const length = header.readUInt32BE(1);
-  if (length <= MAX_MESSAGE_BYTES) return length;
-  const message = `received a message of ${length} bytes, more than ${MAX_MESSAGE_BYTES}`;
+  if (length <= maxBytes) return length;
+  const message = `received a message of ${length} bytes, more than ${maxBytes}`;
   throw new GrpcError(GrpcStatus.resourceExhausted, message);
 }

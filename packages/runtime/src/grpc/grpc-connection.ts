@@ -1,11 +1,12 @@
-import type { Clock } from '@steppe/runtime';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
+import type { Clock } from '../clock/clock.js';
 import { GrpcCall, type GrpcCallHandlers, type GrpcCallOptions } from './grpc-call.js';
 import { GrpcStatus, unavailable, type GrpcError } from './grpc-error.js';
-import { openSocket, type SocketOptions } from './open-socket.js';
 
-export interface GrpcConnectionOptions extends SocketOptions {
+export interface GrpcConnectionOptions {
+  /** The scheme and the authority of requests, such as `http://localhost`. */
+  readonly origin: string;
   /** HTTP/2 stream ids run out at 2^31: the connection accepts no calls beyond this id. */
   readonly lastStreamId: number;
 }
@@ -26,12 +27,11 @@ export class GrpcConnection {
   readonly #clock: Clock;
   readonly #options: GrpcConnectionOptions;
 
-  private constructor(socket: Socket, options: GrpcConnectionOptions, clock: Clock) {
+  constructor(socket: Socket, options: GrpcConnectionOptions, clock: Clock) {
     this.#socket = socket;
     this.#options = options;
     this.#clock = clock;
-    const host = options.address.startsWith('unix:') ? 'localhost' : options.address;
-    const session = connect(`${options.tls === undefined ? 'http' : 'https'}://${host}`, {
+    const session = connect(options.origin, {
       createConnection: () => socket,
       settings: { enablePush: false, initialWindowSize: WINDOW_BYTES.stream },
     });
@@ -41,11 +41,6 @@ export class GrpcConnection {
     // Each call gets its own error event.
     session.on('error', () => undefined);
     this.#session = session;
-  }
-
-  /** @throws GrpcError */
-  static async open(options: GrpcConnectionOptions, clock: Clock): Promise<GrpcConnection> {
-    return new GrpcConnection(await openSocket(options, clock), options, clock);
   }
 
   /** Whether the connection accepts more calls. */

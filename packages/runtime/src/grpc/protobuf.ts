@@ -1,5 +1,8 @@
-/** Type of a field. `int` is an integer up to 2^53, `int64` any signed 64-bit integer. */
-type Kind = 'int' | 'int64' | 'bool' | 'bytes' | 'text' | (() => MessageCodec<never>);
+/**
+ * Type of a field. `int` is an integer up to 2^53, `int64` any signed 64-bit integer, `size` one that is clamped to the
+ * safe integers from 0, and `map` a `map<string, string>`.
+ */
+type Kind = 'int' | 'int64' | 'size' | 'map' | 'bool' | 'bytes' | 'text' | (() => MessageCodec<never>);
 
 export interface Field {
   readonly number: number;
@@ -7,28 +10,34 @@ export interface Field {
   readonly repeated?: boolean;
 }
 
-const DEFAULTS = { int: 0, int64: 0n, bool: false, bytes: Buffer.alloc(0), text: '' } as const;
+const DEFAULTS = { int: 0, int64: 0n, size: 0, map: undefined, bool: false, bytes: Buffer.alloc(0), text: '' } as const;
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
 
-/** The part of protocol buffers (version 3) that etcd's messages need. */
+/** The part of protocol buffers (version 3) that the messages of etcd and CSI need. */
 export class MessageCodec<T extends object> {
   readonly #fields: Readonly<Record<string, Field>>;
   readonly #byNumber: ReadonlyMap<number, Field & { readonly name: string }>;
   readonly #defaults: Readonly<Record<string, unknown>>;
   readonly #repeated: readonly string[];
+  readonly #maps: readonly string[];
 
   constructor(fields: { readonly [Name in keyof T]-?: Field }) {
     this.#fields = fields;
-    const named = Object.entries(this.#fields).map(([name, field]) => ({ ...field, name }));
+    const named = Object.entries(this.#fields).map(([name, field]) => ({
+      ...field,
+      ...(field.kind === 'map' && MAP_ENTRIES),
+      name,
+    }));
     this.#byNumber = new Map(named.map((field) => [field.number, field]));
     this.#defaults = Object.fromEntries(
       named.map(({ name, kind }) => [name, typeof kind === 'function' ? undefined : DEFAULTS[kind]]),
     );
     this.#repeated = named.filter(({ repeated }) => repeated === true).map(({ name }) => name);
+    this.#maps = Object.keys(fields).filter((name) => this.#fields[name]?.kind === 'map');
   }
 
-  /** Omits fields that are absent or have their default value. */
+  /** Omits fields that are unknown, absent or have their default value. */
   encode(message: Partial<T>): Buffer {
     const writer = new Writer();
     this.#write(writer, message);
@@ -42,7 +51,8 @@ export class MessageCodec<T extends object> {
 
   #write(writer: Writer, message: Readonly<Record<string, unknown>>): void {
     for (const name of Object.keys(message)) {
-      const field = this.#fields[name] as Field;
+      const field = this.#fields[name];
+      if (field === undefined) continue;
       const value = message[name];
       if (field.repeated !== true) this.#writeField(writer, field, value);
       else for (const each of value as readonly unknown[]) this.#writeField(writer, field, each);
@@ -56,6 +66,10 @@ export class MessageCodec<T extends object> {
       const opened = writer.open();
       kind().#write(writer, value as Readonly<Record<string, unknown>>);
       writer.close(opened);
+    } else if (kind === 'map') {
+      for (const [key, text] of Object.entries(value as Readonly<Record<string, string>>)) {
+        this.#writeField(writer, { number, ...MAP_ENTRIES }, { key, value: text });
+      }
     } else if (kind === 'bytes' || kind === 'text') {
       const content = value as string | Uint8Array;
       if (content.length === 0 && repeated !== true) return;
@@ -80,6 +94,9 @@ export class MessageCodec<T extends object> {
         (message[field.name] as unknown[]).push(this.#readField(reader, field, tag % 8));
       else message[field.name] = this.#readField(reader, field, tag % 8);
     }
+    for (const name of this.#maps) {
+      message[name] = Object.fromEntries((message[name] as MapEntry[]).map(({ key, value }) => [key, value]));
+    }
     return message as T;
   }
 
@@ -90,9 +107,20 @@ export class MessageCodec<T extends object> {
     if (kind === 'bytes') return reader.bytes();
     if (kind === 'text') return reader.bytes().toString('utf8');
     if (kind === 'int64') return BigInt.asIntN(64, reader.varint());
+    if (kind === 'size')
+      return Math.min(Math.max(Number(BigInt.asIntN(64, reader.varint())), 0), Number.MAX_SAFE_INTEGER);
     return kind === 'bool' ? reader.varint() !== 0n : reader.int();
   }
 }
+
+interface MapEntry {
+  readonly key: string;
+  readonly value: string;
+}
+
+const MAP_ENTRY = new MessageCodec<MapEntry>({ key: { number: 1, kind: 'text' }, value: { number: 2, kind: 'text' } });
+/** On the wire, a map is a list of its entries. */
+const MAP_ENTRIES: Omit<Field, 'number'> = { kind: () => MAP_ENTRY as MessageCodec<never>, repeated: true };
 
 /** A nested message whose length is not known yet. */
 interface Opened {

@@ -1,0 +1,1 @@
+export { CsiCallError } from './plugin-client/call-error.js';
