@@ -111,6 +111,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Alloc.SignIdentities': signing,
     'Alloc.Read': { ...proof, allocId, minIndex: 0 },
     'Alloc.GetPredecessors': { ...proof, allocId, minIndex: 0, maxWaitMs: 0 },
+    'CSI.Claim': { ...proof, allocId, volume: 'data' },
     'Alloc.AcquireRestartSlot': { ...proof, allocId },
     'Alloc.RenewRestartSlot': { ...proof, allocId },
     'Alloc.ReleaseRestartSlot': { ...proof, allocId },

@@ -6,7 +6,7 @@ import { nodeRequest } from './node-request.js';
 /** `volume` is the label of the group's `volume` block. */
 const CLAIM_REQUEST = nodeRequest({ allocId: name, volume: name });
 
-/** From a node to the leader, which answers `waiting` after at most 5 seconds. Idempotent. */
+/** From a node to the leader, which answers `waiting` after a few seconds. Idempotent. */
 export const CsiClaimVolume = defineRpcMethod<Infer<typeof CLAIM_REQUEST>, CsiClaimReply>('CSI.Claim', {
   callers: ['server', 'client'],
   schema: CLAIM_REQUEST,

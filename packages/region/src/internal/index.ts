@@ -35,6 +35,8 @@ export { NodeJwts } from '../nodes/admission/node-jwts.js';
 export { JoinTokens } from '../join/join-tokens.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
+export { CsiAttachments } from '../csi/attachments.js';
+export { CsiPluginCalls } from '../csi/plugin-calls.js';
 export { RestartSlots } from '../restarts/restart-slots.js';
 export { requireKey } from '../workload/active-key.js';
 export { LAST_BACKUP, LastBackup } from '../backups/last-backup.js';

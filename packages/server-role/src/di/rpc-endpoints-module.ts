@@ -2,7 +2,14 @@ import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { AgentClock, ClientCertificateCheck, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { DiskHandovers, NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
+import {
+  CsiAttachments,
+  DiskHandovers,
+  NodeAdmission,
+  RegionUsage,
+  RestartSlots,
+  SelfDrains,
+} from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
 import { Clock, Metrics, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -52,6 +59,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       volumes: NodeVolumes,
       usage: RegionUsage,
       restartSlots: RestartSlots,
+      attachments: CsiAttachments,
       state: StateStore,
       leadership: Leadership,
       rpc: RpcClient,

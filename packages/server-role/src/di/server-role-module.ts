@@ -3,6 +3,7 @@ import { RESOURCE_MODULES } from '@steppe/region-api/di';
 import { authenticationModule } from './authentication-module.js';
 import { caRotationModule } from './ca-rotation-module.js';
 import { clusterModule } from './cluster-module.js';
+import { csiAttachmentsModule } from './csi-attachments-module.js';
 import { enrollmentModule } from './enrollment-module.js';
 import { forwardingModule } from './forwarding-module.js';
 import { leaderSchedulingModule } from './leader-scheduling-module.js';
@@ -33,5 +34,6 @@ export const serverRoleModule = combineModules([
   schedulingHealthModule,
   serverEventsModule,
   uploadTransferModule,
+  csiAttachmentsModule,
   ...RESOURCE_MODULES,
 ]);

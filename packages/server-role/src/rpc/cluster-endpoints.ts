@@ -14,7 +14,7 @@ import {
   type AgentClock,
 } from '@steppe/agent-core/internal';
 import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
-import type { NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
+import type { CsiAttachments, NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import {
   awaitLeader,
   RPC_HOLD_MS,
@@ -36,6 +36,7 @@ import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { LeaderRetry } from '../cluster/leader-retry.js';
+import { csiClaimEndpoint } from './csi-claim-endpoint.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { EvictionGuard } from './eviction-guard.js';
 import type { NodeConnections } from './node-connections.js';
@@ -52,6 +53,7 @@ export interface ClusterEndpointsDeps {
   readonly volumes: NodeVolumes;
   readonly drains?: SelfDrains;
   readonly restartSlots?: RestartSlots;
+  readonly attachments?: CsiAttachments;
   readonly usage?: RegionUsage;
   readonly guard?: Pick<EvictionGuard, 'keyOf'>;
   readonly connections: NodeConnections;
@@ -179,6 +181,7 @@ export class ClusterEndpoints implements RpcContribution {
       ),
       ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, onLeader)),
       ...(deps.restartSlots === undefined ? [] : restartEndpoints(deps.restartSlots, onLeader)),
+      ...(deps.attachments === undefined ? [] : [csiClaimEndpoint(deps.attachments, onLeader)]),
       ...(deps.usage === undefined ? [] : usageEndpoints(deps.usage, onLeader)),
     ];
   }

@@ -1,0 +1,174 @@
+import { isClientTerminal, isServerTerminal, volumeName, type Allocation, type VolumeRequest } from '@steppe/domain';
+import {
+  claimsConflict,
+  isSingleNodeMode,
+  isWriteClaim,
+  type CsiClaim,
+  type CsiClaimReply,
+  type CsiGrant,
+} from '@steppe/domain/csi/internal';
+import { NODES, type StateReader, type Unindexed } from '@steppe/state';
+import {
+  CSI_ATTACHMENTS,
+  CSI_VOLUMES,
+  csiAttachmentKey,
+  csiVolumeKey,
+  type CsiAttachmentRow,
+  type CsiVolumeRow,
+} from '@steppe/state/internal';
+import { jobOfAllocation } from '../scheduling/job-rows.js';
+import { unreadableIn } from '../unreadable/unreadable-rows.js';
+import { csiClaimsOf, isNodeLost, type HeldClaim } from './claims.js';
+import { controllerCapabilities } from './plugin-calls.js';
+import { openVolumeSecrets } from './volume-secrets.js';
+
+export type ClaimDecision =
+  | CsiClaimReply
+  | { readonly status: 'attach'; readonly attachment: Unindexed<CsiAttachmentRow> };
+
+export const UNREADABLE_SECRETS = 'the secrets of the volume cannot be decrypted';
+
+const waiting = (reason: string): CsiClaimReply => ({ status: 'waiting', reason });
+const refused = (reason: string): CsiClaimReply => ({ status: 'refused', reason });
+
+/** The CSI `volume` blocks of an allocation's group, by label. */
+export function csiRequestsOf(reader: StateReader, allocation: Allocation): ReadonlyMap<string, VolumeRequest> {
+  const group = jobOfAllocation(reader, allocation)?.taskGroups.find(({ name }) => name === allocation.taskGroup);
+  return new Map(Object.entries(group?.volumes ?? {}).filter(([, { type }]) => type === 'csi'));
+}
+
+/** Decides whether an allocation may mount a volume now, and what has to happen first. */
+export function decideClaim(reader: StateReader, allocation: Allocation, request: VolumeRequest): ClaimDecision {
+  const { namespace, nodeId } = allocation;
+  const { readOnly, accessMode, attachmentMode } = request;
+  const volumeId = volumeName(request, allocation);
+  const held = { allocation, claim: { volumeId, readOnly, accessMode, attachmentMode } };
+  const volume = reader.get(CSI_VOLUMES, csiVolumeKey(namespace, volumeId));
+  const attachment = reader.get(CSI_ATTACHMENTS, csiAttachmentKey({ nodeId, namespace, volumeId }));
+  if (isClientTerminal(allocation)) return refused(`the allocation is ${allocation.clientStatus}`);
+  // Poststop tasks may still use a volume that has not left the node.
+  if (isServerTerminal(allocation) && attachment?.status !== 'attached') return refused('the allocation is stopped');
+  if (!allocation.csiClaims?.some((claim) => claim.volumeId === volumeId))
+    return refused('the allocation has no claim');
+  if (volume === undefined) return refused('the volume does not exist');
+  if (volume.isDeleting) return refused('the volume is being deleted');
+  if (isNodeLost(reader, nodeId)) return waiting('the node is marked as down');
+  const conflict = findConflict(reader, held);
+  if (conflict !== undefined) return waiting(conflict);
+  if (attachment === undefined) return newAttachment(reader, volume, held);
+  if (attachment.status !== 'attached' || !serves(attachment, held.claim)) return waiting(describe(attachment));
+  const grant = grantOf(reader, { volume, attachment, request });
+  return grant === undefined ? refused(UNREADABLE_SECRETS) : { status: 'granted', grant };
+}
+
+/** The claims that keep an attachment. */
+export const usersOf = (reader: StateReader, attachment: CsiAttachmentRow): readonly HeldClaim[] =>
+  csiClaimsOf(reader, attachment.namespace, attachment.volumeId).filter((held) => keeps(held, attachment));
+
+const keeps = ({ allocation, claim }: HeldClaim, attachment: CsiAttachmentRow): boolean =>
+  allocation.nodeId === attachment.nodeId && serves(attachment, claim);
+
+/** A volume is attached to a node in one mode, which readers can share with writers. */
+function serves(
+  { accessMode, attachmentMode }: Pick<CsiClaim, 'accessMode' | 'attachmentMode'>,
+  claim: CsiClaim,
+): boolean {
+  if (attachmentMode !== claim.attachmentMode) return false;
+  return isWriteClaim(claim)
+    ? accessMode === claim.accessMode
+    : isSingleNodeMode(accessMode) === isSingleNodeMode(claim.accessMode);
+}
+
+function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): string | undefined {
+  const { namespace, nodeId } = allocation;
+  const key = csiVolumeKey(namespace, claim.volumeId);
+  const claims = csiClaimsOf(reader, namespace, claim.volumeId);
+  // Only the younger allocation waits, so that two cannot wait for each other.
+  const rival = claims.find(
+    (other) =>
+      isOlder(other.allocation, allocation) && claimsConflict(claim, other.claim, other.allocation.nodeId === nodeId),
+  )?.allocation;
+  if (rival !== undefined) return `in use by allocation ${rival.id.slice(0, 8)} on node ${rival.nodeName}`;
+  if (unreadableIn(reader, CSI_ATTACHMENTS).some((row) => row.key.endsWith(`/${key}`)))
+    return 'a stored attachment of the volume cannot be read';
+  for (const other of reader.find(CSI_ATTACHMENTS, 'volume', key)) {
+    if (other.nodeId === nodeId) continue;
+    if (isSingleNodeMode(claim.accessMode) || isSingleNodeMode(other.accessMode)) return describe(other);
+    if (!claimsConflict(claim, { accessMode: other.accessMode, readOnly: false }, false)) continue;
+    // Its last user may have been the single writer, whose data is safe only once it is unmounted.
+    if (other.status === 'detaching' || !claims.some((held) => keeps(held, other))) return describe(other);
+  }
+  return undefined;
+}
+
+const isOlder = (a: Allocation, b: Allocation): boolean =>
+  a.createIndex === b.createIndex ? a.id < b.id : a.createIndex < b.createIndex;
+
+function describe({ status, nodeName, accessMode, attachmentMode, problem }: CsiAttachmentRow): string {
+  if (status === 'attached') return `attached to node ${nodeName} as ${accessMode}, ${attachmentMode}`;
+  return `${status === 'attaching' ? 'attaching to' : 'detaching from'} node ${nodeName}${problem && `: ${problem}`}`;
+}
+
+function newAttachment(reader: StateReader, volume: CsiVolumeRow, { allocation, claim }: HeldClaim): ClaimDecision {
+  const { namespace, nodeId, nodeName } = allocation;
+  const { pluginId } = volume;
+  const plugin = reader.get(NODES, nodeId)?.csiNodePlugins?.[pluginId];
+  if (plugin === undefined) return waiting(`CSI plugin ${pluginId} is not running on this node`);
+  if (!plugin.healthy) return waiting(`CSI plugin ${pluginId} is unhealthy on this node: ${plugin.healthDescription}`);
+  const capabilities = plugin.requiresController ? controllerCapabilities(reader, pluginId) : [];
+  if (capabilities === undefined) return waiting(`CSI plugin ${pluginId} has no healthy controller`);
+  const usesController = capabilities.includes('PUBLISH_UNPUBLISH_VOLUME');
+  // A reader that comes first must not keep writers off its node.
+  const writable = claim.accessMode.endsWith('reader-only')
+    ? volume.requestedCapabilities.find((each) => each.accessMode.endsWith('writer') && serves(each, claim))
+    : undefined;
+  const { accessMode, attachmentMode } = writable ?? claim;
+  return {
+    status: 'attach',
+    attachment: {
+      namespace,
+      volumeId: volume.id,
+      nodeId,
+      nodeName,
+      externalNodeId: plugin.externalNodeId,
+      pluginId,
+      usesController,
+      accessMode,
+      attachmentMode,
+      status: usesController ? 'attaching' : 'attached',
+      publishContext: {},
+      problem: '',
+    },
+  };
+}
+
+interface VolumeUse {
+  readonly volume: CsiVolumeRow;
+  readonly attachment: CsiAttachmentRow;
+  readonly request: VolumeRequest | undefined;
+}
+
+/** The arguments of the plugin's calls; `undefined` if the secrets cannot be decrypted. */
+export function grantOf(reader: StateReader, { volume, attachment, request }: VolumeUse): CsiGrant | undefined {
+  const opened = openVolumeSecrets(reader, volume);
+  if (opened === undefined) return undefined;
+  const { namespace, volumeId, pluginId, accessMode, attachmentMode, publishContext } = attachment;
+  const { fsType = '', mountFlags = [] } = request?.mountOptions ?? {};
+  return {
+    namespace,
+    volumeId,
+    pluginId,
+    externalId: volume.externalId,
+    capability: {
+      accessMode,
+      attachmentMode,
+      fsType: fsType || volume.fsType,
+      mountFlags: mountFlags.length > 0 ? mountFlags : opened.mountFlags,
+    },
+    readOnly: request !== undefined && !isWriteClaim(request),
+    secrets: opened.secrets,
+    context: volume.context,
+    publishContext,
+    expandTo: volume.needsNodeExpansion ? volume.capacity : 0,
+  };
+}

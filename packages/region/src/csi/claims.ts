@@ -1,0 +1,25 @@
+import { isServerTerminal, type Allocation } from '@steppe/domain';
+import type { CsiClaim } from '@steppe/domain/csi/internal';
+import { ALLOCATIONS, NODES, type StateReader } from '@steppe/state';
+import { csiVolumeKey } from '@steppe/state/internal';
+import { isUnreadable } from '../unreadable/unreadable-rows.js';
+
+export interface HeldClaim {
+  readonly allocation: Allocation;
+  readonly claim: CsiClaim;
+}
+
+/** The claims of the allocations whose tasks may use a volume, now or later. */
+export const csiClaimsOf = (reader: StateReader, namespace: string, volumeId: string): readonly HeldClaim[] =>
+  [...reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, volumeId))]
+    // A node that is down never reports the end of a stopped allocation.
+    .filter((allocation) => !isServerTerminal(allocation) || !isNodeLost(reader, allocation.nodeId))
+    .flatMap((allocation) =>
+      (allocation.csiClaims ?? [])
+        .filter((claim) => claim.volumeId === volumeId)
+        .map((claim) => ({ allocation, claim })),
+    );
+
+/** Whether a node is down, or has been collected. */
+export const isNodeLost = (reader: StateReader, nodeId: string): boolean =>
+  (reader.get(NODES, nodeId)?.status ?? 'down') === 'down' && !isUnreadable(reader, NODES, nodeId);
