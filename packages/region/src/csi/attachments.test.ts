@@ -1,0 +1,243 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { STORED_ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
+import type { CsiCall } from '@steppe/domain/csi/internal';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
+import { Secret } from '@steppe/values';
+import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
+import { waitForFirstKey } from '../workload/active-key.js';
+import { CsiAttachments } from './attachments.js';
+import { CsiPluginCalls } from './plugin-calls.js';
+import { sealVolumeSecrets } from './volume-secrets.js';
+
+const PLUGIN = {
+  allocId: 'plugin',
+  healthy: true,
+  healthDescription: '',
+  updateTimeMs: 0,
+  provider: 'disks',
+  providerVersion: '1',
+  requiresController: true,
+  requiresTopologies: false,
+  capabilities: ['PUBLISH_UNPUBLISH_VOLUME'],
+};
+
+let region: RegionFixture;
+let attachments: CsiAttachments;
+let sent: (CsiCall & { nodeId: string })[];
+let answers: Record<string, () => unknown>;
+let alive: Set<string>;
+
+beforeEach(async () => {
+  region = new RegionFixture({ isScheduling: false });
+  await region.start();
+  await region.keys.start();
+  [sent, answers, alive] = [[], {}, new Set(['n1', 'n2', 'n3'])];
+  // All of them claim to run the controller, but only n3 has its allocation.
+  for (const id of alive) {
+    const node = { ...PLUGIN, externalNodeId: `vm-${id}`, maxVolumes: 0, topology: {} };
+    await region.addNode(id, { csiControllerPlugins: { disks: PLUGIN }, csiNodePlugins: { disks: node } });
+  }
+  region.clock.setTicker(5_000, () => void Promise.allSettled([...alive].map((id) => region.beat(id))));
+  await region.run(
+    { ID: 'plugin' },
+    { Tasks: [{ Name: 'main', Driver: 'raw_exec', CSIPluginConfig: { ID: 'disks', Type: 'controller' } }] },
+  );
+  await put('plugin', { nodeId: 'n3' });
+  await waitForFirstKey(region.state);
+  await region.state.transact((tx) =>
+    tx.put(CSI_VOLUMES, {
+      ...CSI_VOLUMES.codec.decode('{"namespace":"default","id":"data","pluginId":"disks","externalId":"disk-1"}'),
+      fsType: 'ext4',
+      requestedCapabilities: [{ accessMode: 'multi-node-single-writer', attachmentMode: 'file-system' }],
+      ...sealVolumeSecrets(tx, { secrets: { password: 'sesame' }, mountFlags: ['noatime', 'key=sesame'] }),
+    }),
+  );
+  const send = async (nodeId: string, call: CsiCall) => {
+    if (!alive.has(nodeId)) throw new Error('no connection');
+    sent.push({ nodeId, ...call });
+    return answers[call.method]?.() ?? { reply: { publishContext: { device: 'sdb' }, isReleased: true, problem: '' } };
+  };
+  const { state, clock, leadership, logger } = region;
+  attachments = new CsiAttachments({
+    state,
+    clock,
+    leadership,
+    logger,
+    calls: new CsiPluginCalls({ state, clock, send }),
+  });
+  await attachments.start();
+});
+afterEach(async () => {
+  await attachments.stop();
+  await region.keys.stop();
+  await region.stop();
+});
+
+const put = (id: string, changes: Partial<Allocation>) =>
+  region.state.transact((tx) =>
+    tx.put(ALLOCATIONS, {
+      ...STORED_ALLOCATION_WIRE.empty,
+      id,
+      namespace: 'default',
+      jobId: id,
+      taskGroup: 'front',
+      desiredStatus: 'run',
+      clientStatus: 'running',
+      ...region.allocation(id),
+      ...changes,
+    }),
+  );
+
+async function place(id: string, nodeId: string, accessMode = 'single-node-writer', request: object = {}) {
+  const data = { Type: 'csi', Source: 'data', AccessMode: accessMode, AttachmentMode: 'file-system', ...request };
+  await region.run({ ID: id }, { Volumes: { data } });
+  await put(id, {
+    nodeId,
+    nodeName: nodeId,
+    csiClaims: [{ volumeId: 'data', readOnly: false, accessMode, attachmentMode: 'file-system' }],
+  });
+  return claim(id);
+}
+
+async function claim(allocId: string, id = region.allocation(allocId)?.nodeId ?? '') {
+  const reply = attachments.claim({ id, secret: NODE_SECRET }, { allocId, volume: 'data' });
+  await region.settle(20_000);
+  return reply;
+}
+
+async function end(id: string, clientStatus = 'complete') {
+  await put(id, { clientStatus });
+  await region.settle();
+}
+
+const rows = () =>
+  region.state
+    .snapshot()
+    .rows(CSI_ATTACHMENTS)
+    .map(({ nodeId, status }) => `${nodeId} ${status}`);
+const methods = () => sent.map(({ method }) => method);
+const fail = (code: string) => () => ({ failure: { code, message: 'no luck' } });
+const GRANTED = { status: 'granted' };
+
+test('attaches once, grants the secrets, and detaches after the node has confirmed', async () => {
+  expect(await place('a', 'n1', 'single-node-writer', { MountOptions: { FSType: 'xfs' } })).toMatchObject({
+    grant: {
+      externalId: 'disk-1',
+      readOnly: false,
+      secrets: { password: 'sesame' },
+      publishContext: { device: 'sdb' },
+      capability: { fsType: 'xfs', mountFlags: ['noatime', 'key=sesame'] },
+    },
+  });
+  expect(await claim('a')).toMatchObject(GRANTED);
+  const snapshot = region.state.snapshot();
+  expect(JSON.stringify([snapshot.rows(CSI_VOLUMES), snapshot.rows(CSI_ATTACHMENTS)])).not.toContain('sesame');
+  await end('a');
+  const request = { externalNodeId: 'vm-n1', secrets: { password: 'sesame' } };
+  expect(sent).toMatchObject([
+    { nodeId: 'n3', method: 'ControllerPublishVolume', request },
+    { nodeId: 'n1', method: 'ConfirmRelease' },
+    { nodeId: 'n3', method: 'ControllerUnpublishVolume', request },
+  ]);
+  expect(rows()).toEqual([]);
+  expect(await claim('a')).toEqual({ status: 'refused', reason: 'the allocation is complete' });
+});
+
+test('grants nothing to another node', async () => {
+  await place('a', 'n1');
+  expect(await claim('a', 'n2')).toEqual({ status: 'refused', reason: 'the allocation is not on this node' });
+  const forged = attachments.claim({ id: 'n1', secret: new Secret('wrong') }, { allocId: 'a', volume: 'data' });
+  await expect(forged).rejects.toMatchObject({ code: 'NODE_SECRET_MISMATCH' });
+});
+
+test.each(['single-node-writer', 'multi-node-single-writer'])(
+  'the next %s waits until the last has unmounted',
+  async (mode) => {
+    await place('a', 'n1', mode);
+    await put('a', { desiredStatus: 'stop' });
+    expect(await place('b', 'n2', mode)).toEqual({ status: 'waiting', reason: 'in use by allocation a on node n1' });
+    answers = { ConfirmRelease: () => ({ reply: { isReleased: false, problem: 'device is busy' } }) };
+    await end('a');
+    expect(await claim('b')).toEqual({ status: 'waiting', reason: 'detaching from node n1: device is busy' });
+    expect(methods()).not.toContain('ControllerUnpublishVolume');
+    answers = {};
+    await region.settle(15_000);
+    expect(await claim('b')).toMatchObject(GRANTED);
+    expect(rows()).toEqual(['n2 attached']);
+  },
+);
+
+test.each([
+  ['single-node-writer', 1],
+  ['multi-node-multi-writer', 4],
+])('a replacement on the same node as %s makes %d calls in all', async (mode, count) => {
+  await place('a', 'n1');
+  expect(await place('b', 'n1', mode)).toMatchObject({ status: 'waiting' });
+  await end('a');
+  expect(await claim('b')).toMatchObject({ grant: { capability: { accessMode: mode } } });
+  expect(sent).toHaveLength(count);
+});
+
+test('a writer joins a reader, and the attachment stays for the last of them', async () => {
+  expect(await place('reader', 'n1', 'multi-node-reader-only')).toMatchObject({ grant: { readOnly: true } });
+  expect(await place('writer', 'n1', 'multi-node-single-writer')).toMatchObject({ grant: { readOnly: false } });
+  await end('writer');
+  expect(methods()).toEqual(['ControllerPublishVolume']);
+});
+
+test('an unreachable node keeps the volume until it is down', async () => {
+  await place('a', 'n1');
+  alive.delete('n1');
+  await end('a');
+  expect(rows()).toEqual(['n1 detaching']);
+  await region.settle(60_000);
+  expect([region.node('n1')?.status, rows()]).toEqual(['down', []]);
+});
+
+test('an unknown allocation keeps the volume until it is stopped', async () => {
+  await place('a', 'n1');
+  alive.delete('n1');
+  await end('a', 'unknown');
+  await region.state.transact((tx) => tx.put(NODES, { ...(region.node('n1') as Node), status: 'down' }));
+  await region.settle(60_000);
+  expect(rows()).toEqual(['n1 attached']);
+  await put('a', { desiredStatus: 'stop' });
+  await region.settle();
+  expect(rows()).toEqual([]);
+});
+
+test('a new leader undoes an attach of unknown outcome, without the allocation and the node', async () => {
+  answers = { ControllerPublishVolume: () => new Promise(() => undefined) };
+  expect(await place('a', 'n1')).toEqual({ status: 'waiting', reason: 'attaching to node n1' });
+  region.lead(false);
+  alive.delete('n1');
+  await region.state.transact((tx) => {
+    tx.delete(ALLOCATIONS, 'a');
+    tx.delete(NODES, 'n1');
+  });
+  region.lead(true);
+  await region.settle();
+  expect(sent.at(-1)).toMatchObject({ method: 'ControllerUnpublishVolume', request: { externalNodeId: 'vm-n1' } });
+  expect(rows()).toEqual([]);
+});
+
+test.each([
+  ['NOT_FOUND', 'refused', 'refused'],
+  ['INTERNAL', 'waiting', 'refused'],
+  ['UNAVAILABLE', 'waiting', 'waiting'],
+])('a claim whose attach fails with %s is %s at first, and %s after ten minutes', async (code, first, later) => {
+  answers = { ControllerPublishVolume: fail(code) };
+  const reason = expect.stringContaining(`ControllerPublishVolume: ${code}: no luck`);
+  expect(await place('a', 'n1')).toEqual({ status: first, reason });
+  await region.settle(600_000);
+  expect(await claim('a')).toEqual({ status: later, reason });
+  answers = {};
+  await end('a', 'failed');
+  expect(await place('b', 'n1')).toMatchObject(GRANTED);
+});
+
+test('a malformed reply is a failure', async () => {
+  answers = { ControllerPublishVolume: () => ({ reply: { publishContext: 7 } }) };
+  expect(await place('a', 'n1')).toEqual({ status: 'waiting', reason: expect.stringContaining('malformed') });
+});
