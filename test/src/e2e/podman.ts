@@ -77,5 +77,5 @@ export function startPodman(): Podman | string {
 }
 
 /** Shared libraries of a program, and the loader that starts it. */
-const findLibraries = (program: string): readonly string[] =>
+export const findLibraries = (program: string): readonly string[] =>
   Array.from(execFileSync('ldd', [program], { encoding: 'utf8' }).matchAll(/(\/\S+) \(0x/g), ([, path = '']) => path);
