@@ -53,7 +53,7 @@ export { pausedOrResumed } from './deployments/running-deployment.js';
 
 export { awaitIndex } from './state/await-index.js';
 export type { AwaitIndexOptions } from './state/await-index.js';
-export type { SchedulingState, VolumeState } from './state/scheduling-state.js';
+export type { CsiPlacement, CsiState, CsiUser, SchedulingState, VolumeState } from './state/scheduling-state.js';
 export { groupFinder, volumeConflicts } from './plan/volume-conflicts.js';
 
 export { BUILT_IN_SCHEDULERS, builtInScheduler } from './evaluation/built-in-scheduler.js';

@@ -24,7 +24,6 @@ test.each([
   ['failures', 'function "peerings"', job(template('[[ peerings ]]', { LeftDelim: '[[', RightDelim: ']]' }))],
   ['failures', 'function "plugin"', job(template('{{ plugin "a" }}'))],
   ['failures', 'device (group "app")', job({ Resources: { Devices: [{ Name: 'gpu' }] } })],
-  ['failures', 'CSI volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'csi', Source: 'db' } } })],
   ['failures', 'Job.Priority', { ...job({}), Priority: 'high' }],
   ['ignored', 'cpuset_cpus', job({ Config: { image: 'web', cpuset_cpus: '0' } })],
   ['ignored', 'Job.Novelty', { ...job({}), Novelty: true }],

@@ -55,11 +55,16 @@ describe('nomad', () => {
   test.each([
     [
       { version: '2.0.6', revision: 'abc' },
-      { 'nomad.version': '2.0.6', 'nomad.revision': 'abc', 'nomad.service_discovery': 'true' },
+      {
+        'nomad.version': '2.0.6',
+        'nomad.revision': 'abc',
+        'nomad.csi_plugins': 'true',
+        'nomad.service_discovery': 'true',
+      },
     ],
     [
       { version: '2.0.6', serviceDiscovery: false, httpAddress: '10.0.0.1:4646' },
-      { 'nomad.version': '2.0.6', 'unique.advertise.address': '10.0.0.1:4646' },
+      { 'nomad.version': '2.0.6', 'nomad.csi_plugins': 'true', 'unique.advertise.address': '10.0.0.1:4646' },
     ],
   ])('%j', async (options, attributes) => {
     await expect(new NomadFingerprinter(options).fingerprint()).resolves.toEqual({ attributes });

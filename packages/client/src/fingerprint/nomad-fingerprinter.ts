@@ -26,6 +26,8 @@ export class NomadFingerprinter implements Fingerprinter {
         'nomad.version': version,
         ...(revision !== '' && { 'nomad.revision': revision }),
         ...(httpAddress !== '' && { 'unique.advertise.address': httpAddress }),
+        // Tells the scheduler that this release acts on `csi_plugin`.
+        'nomad.csi_plugins': 'true',
         ...(serviceDiscovery && { 'nomad.service_discovery': 'true' }),
       },
     };

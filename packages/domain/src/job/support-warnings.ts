@@ -4,7 +4,7 @@ import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
 import { ignoredServiceKeys } from './ignored-service-keys.js';
 import type { Job } from './job.js';
-import { csiWarnings, essentialParts, leftOutParts, unsupportedParts } from './unsupported-parts.js';
+import { essentialParts, leftOutParts, unsupportedParts } from './unsupported-parts.js';
 
 /**
  * Warnings for everything in a job that Steppe does not act on, or not as its author expects.
@@ -19,7 +19,6 @@ export function supportWarnings(given: Job, canonical: Job, schemas?: DriverSche
     ...shortDurationWarnings(given),
     ...failingUses(canonical),
     ...driverSettingWarnings(canonical, schemas),
-    ...csiWarnings(canonical),
     ...(unsupported === '' ? [] : [unsupported]),
   ];
 }
@@ -31,7 +30,6 @@ export const supportFindings = (
 ): { readonly failures: readonly string[]; readonly ignored: readonly string[] } => ({
   failures: [
     ...essentialParts(canonical).map((part) => `${part} is not supported, the group cannot be placed`),
-    ...csiWarnings(canonical),
     ...failingUses(canonical),
     ...driverSettingWarnings(canonical),
   ],

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { jobSpec } from '@steppe/testing';
 import { canonicalJob } from './canonical-job.js';
 import { JOB_WIRE, type Job } from './job.js';
-import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
+import { unsupportedParts } from './unsupported-parts.js';
 
 const jobWith = (group: object, task: object = {}, job: object = {}): Job => {
   const given = JOB_WIRE.decode(jobSpec('web', { job, group, task }), 'Job');
@@ -33,12 +33,4 @@ test('names parts that no node offers', () => {
     'The job is stored in full, but uses features that Steppe does not support yet. ' +
       'Groups cannot be placed with: network mode (group "front"), device (group "front").',
   );
-});
-
-test('says which groups are not placed because of CSI', () => {
-  const volumes = { data: { Type: 'csi', Source: 'vol1' }, logs: { Type: 'host', Source: 'logs' } };
-  expect(csiWarnings(jobWith({ Volumes: volumes }, { CSIPluginConfig: { ID: 'nfs' } }))).toEqual([
-    'group "front" uses CSI volume "vol1"; this cluster has no CSI support, the group cannot be placed',
-    'task "main": csi_plugin is not supported, the group cannot be placed',
-  ]);
 });

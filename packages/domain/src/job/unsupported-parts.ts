@@ -53,11 +53,8 @@ const ESSENTIAL: readonly Part<TaskGroup>[] = [
  */
 export function unplaceableReason(job: Job, group: TaskGroup): string | undefined {
   const [part] = ESSENTIAL.find(([, isIn]) => isIn(group, job)) ?? [];
-  // Devices and CSI volumes have Nomad's wording.
-  if (part !== undefined) return part === 'device' ? 'missing devices' : `${part} is not supported`;
-  if (group.tasks.some(({ csiPlugin }) => csiPlugin !== undefined)) return 'missing CSI support';
-  const volume = Object.values(group.volumes).find(({ type }) => type === 'csi');
-  return volume && `missing CSI volume(s) ${volume.source}`;
+  // Devices have Nomad's wording.
+  return part && (part === 'device' ? 'missing devices' : `${part} is not supported`);
 }
 
 const partsOf = <T extends { readonly name: string }>(job: Job, parts: readonly Part<T>[], owner: T, kind: string) =>
@@ -72,7 +69,7 @@ export function leftOutParts(job: Job): readonly string[] {
   ]);
 }
 
-/** The parts of a job that keep its groups from being placed, besides CSI. */
+/** The parts of a job that keep its groups from being placed. */
 export const essentialParts = (job: Job): readonly string[] =>
   job.taskGroups.flatMap((group) => partsOf(job, ESSENTIAL, group, 'group'));
 
@@ -88,16 +85,5 @@ export function unsupportedParts(job: Job): string {
     : `The job is stored in full, but uses features that Steppe does not support yet. ${effects.join(' ')}`;
 }
 
-/** Warnings for groups that are never placed, because Steppe has no CSI volumes. */
-export const csiWarnings = ({ taskGroups }: Job): readonly string[] =>
-  taskGroups.flatMap(({ name, volumes, tasks }) => [
-    ...Object.values(volumes)
-      .filter(({ type }) => type === 'csi')
-      .map(
-        ({ source }) =>
-          `group ${goQuote(name)} uses CSI volume ${goQuote(source)}; this cluster has no CSI support, the group cannot be placed`,
-      ),
-    ...tasks
-      .filter(({ csiPlugin }) => csiPlugin !== undefined)
-      .map((task) => `task ${goQuote(task.name)}: csi_plugin is not supported, the group cannot be placed`),
-  ]);
+/** @deprecated Always empty, because CSI is supported. */
+export const csiWarnings = (_job: Job): readonly string[] => [];

@@ -7,15 +7,20 @@ import {
   type Job,
   type JobKey,
   type Node,
+  type Task,
   type TaskGroup,
 } from '@steppe/domain';
 import { drainDeadlineMs } from '@steppe/domain/internal';
 import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
+import type { CsiAttachmentRow } from '@steppe/state/internal';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
+import { leavingAttachments, losesAllControllers, usesAttachment } from './drained-volumes.js';
 import { groupBy, type Some } from './group-by.js';
+
+type CsiPlugin = NonNullable<Task['csiPlugin']>;
 
 /** An allocation on a draining node that is not yet marked for migration. */
 interface Candidate {
@@ -36,7 +41,7 @@ interface GroupCapacity {
 export interface DrainPlan {
   /** Allocations to migrate, by node ID. */
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
-  /** Fully drained nodes: every allocation that must leave is terminal, and its ephemeral disk has been fetched. */
+  /** Fully drained nodes: every allocation that must leave is terminal, and its disk and volumes have left too. */
   readonly drainedNodeIds: readonly string[];
   /** When the plan changes even without a write, Unix milliseconds; `Infinity` for never. */
   readonly recheckAtMs: number;
@@ -47,7 +52,7 @@ export interface DrainPlan {
 /**
  * Chooses the allocations to migrate. Service allocations move first, as many at once as their groups allow on all
  * nodes together; system allocations move after all others; batch allocations stay until the deadline. At the deadline
- * everything moves.
+ * everything moves. CSI plugins of any job type move last, once their volumes are detached.
  */
 export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const round = new DrainPlanner(reader, nowMs);
@@ -55,7 +60,9 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
   const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
   const drainedNodeIds = nodes
-    .filter(({ id, remaining }) => remaining?.length === 0 && !round.holdsDisks(id))
+    .filter(
+      ({ id, remaining, attachments }) => remaining?.length === 0 && attachments?.length === 0 && !round.holdsDisks(id),
+    )
     .map(({ id }) => id);
   return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs, jobs: round.jobs };
 }
@@ -67,12 +74,21 @@ export function confirmMigrations(reader: StateReader, ids: readonly string[], n
 
 /** How long a drain that is forced, or past its deadline, still waits for a disk after its allocation has ended. */
 const DISK_GRACE_MS = 300_000;
+/** How long it still waits for CSI volumes to be detached, which cannot begin before their tasks have stopped. */
+const VOLUME_GRACE_MS = 120_000;
 
 interface NodeDrain {
   /** Allocations that must still stop. */
   readonly remaining: readonly Allocation[];
-  /** Whether all of them leave now: at the deadline, or when only system allocations remain. */
+  /** Those of them that run no CSI plugin. */
+  readonly workloads: readonly Allocation[];
+  readonly isForced: boolean;
+  /** Whether all workloads leave now: at the deadline, or when only system allocations remain. */
   readonly isFinal: boolean;
+  /** Whether the drain still waits for CSI volumes. */
+  readonly awaitsVolumes: boolean;
+  /** The attachments that it waits for. */
+  readonly attachments: readonly CsiAttachmentRow[];
   readonly ignoreSystemJobs: boolean;
 }
 
@@ -84,6 +100,10 @@ class DrainPlanner {
   readonly #nowMs: number;
   readonly #drains = new Map<string, NodeDrain | undefined>();
   readonly #leavingNodes = new Map<string, boolean>();
+  /** By version of a group. */
+  readonly #plugins = new Map<string, readonly CsiPlugin[]>();
+  /** By plugin ID. */
+  readonly #neededControllers = new Map<string, boolean>();
 
   constructor(reader: StateReader, nowMs: number) {
     this.#reader = reader;
@@ -93,8 +113,8 @@ class DrainPlanner {
   /** `undefined` if the node is not draining. */
   drainOf(nodeId: string): NodeDrain | undefined {
     if (!this.#drains.has(nodeId)) {
-      const drain = this.#reader.get(NODES, nodeId)?.drain;
-      this.#drains.set(nodeId, drain && this.#readDrain(nodeId, drain));
+      const node = this.#reader.get(NODES, nodeId);
+      this.#drains.set(nodeId, node?.drain && this.#readDrain(node, node.drain));
     }
     return this.#drains.get(nodeId);
   }
@@ -105,7 +125,8 @@ class DrainPlanner {
     for (const allocation of allocations) {
       const drain = this.drainOf(allocation.nodeId);
       if (drain === undefined || isLeaving(allocation) || !this.#mustLeave(allocation, drain)) continue;
-      if (drain.isFinal) final.push(allocation);
+      if (this.#isNeededPlugin(allocation, drain)) continue;
+      if (drain.isForced || (drain.isFinal && this.#typeOf(allocation) === 'system')) final.push(allocation);
       else if (this.#typeOf(allocation) === 'service') services.push(allocation);
     }
     const byJob = groupBy(services, (allocation) => jobKey(keyOf(allocation)));
@@ -127,13 +148,61 @@ class DrainPlanner {
     });
   }
 
-  #readDrain(nodeId: string, drain: DrainStrategy): NodeDrain {
+  #readDrain({ id: nodeId, status }: Node, drain: DrainStrategy): NodeDrain {
     const allocations = [...this.#reader.find(ALLOCATIONS, 'node', nodeId)];
     for (const allocation of allocations) this.jobs.add(jobKey(keyOf(allocation)));
     const remaining = allocations.filter((each) => !isClientTerminal(each) && this.#mustLeave(each, drain));
     this.#recheckAt(drainDeadlineMs(drain) ?? Infinity);
-    const isFinal = isDrainForced(drain, this.#nowMs) || remaining.every((each) => this.#typeOf(each) === 'system');
-    return { remaining, isFinal, ignoreSystemJobs: drain.ignoreSystemJobs };
+    const workloads = remaining.filter((each) => this.#pluginsOf(each).length === 0);
+    const isForced = isDrainForced(drain, this.#nowMs);
+    const isFinal = isForced || workloads.every((each) => this.#typeOf(each) === 'system');
+    const graceEndMs = isForced
+      ? (drainDeadlineMs(drain) ?? drain.updatedAtMs ?? drain.startedAtMs) + VOLUME_GRACE_MS
+      : Infinity;
+    const awaitsVolumes = status !== 'down' && this.#nowMs < graceEndMs;
+    const attachments = awaitsVolumes
+      ? leavingAttachments(this.#reader, nodeId, (each) => !this.#mustLeave(each, drain))
+      : [];
+    if (attachments.length > 0 || workloads.length < remaining.length) this.#recheckAt(graceEndMs);
+    const { ignoreSystemJobs } = drain;
+    return { remaining, workloads, isForced, isFinal, awaitsVolumes, attachments, ignoreSystemJobs };
+  }
+
+  #isNeededPlugin(allocation: Allocation, { workloads, isForced, awaitsVolumes, attachments }: NodeDrain): boolean {
+    const plugins = this.#pluginsOf(allocation);
+    if (plugins.length === 0 || !awaitsVolumes) return false;
+    if (workloads.some(({ csiClaims }) => !isForced || csiClaims !== undefined)) return true;
+    // It cannot wait for a volume that it uses itself.
+    const awaited = attachments.filter((each) => !usesAttachment(allocation, each));
+    if (plugins.some(({ id }) => awaited.some(({ pluginId }) => pluginId === id))) return true;
+    return (
+      allocation.csiClaims === undefined &&
+      plugins.some(({ id, type }) => type !== 'node' && this.#isControllerNeeded(id))
+    );
+  }
+
+  /** Whether another draining node would be left with a volume that no controller can detach. */
+  #isControllerNeeded(id: string): boolean {
+    const hasVolumes = (node: Node): boolean =>
+      this.drainOf(node.id)?.attachments.some(({ pluginId, usesController }) => usesController && pluginId === id) ===
+      true;
+    const isNeeded =
+      this.#neededControllers.get(id) ??
+      (losesAllControllers(this.#reader, id) && [...this.#reader.find(NODES, 'draining', 'true')].some(hasVolumes));
+    this.#neededControllers.set(id, isNeeded);
+    return isNeeded;
+  }
+
+  #pluginsOf(allocation: Allocation): readonly CsiPlugin[] {
+    const key = `${jobKey(keyOf(allocation))}\0${allocation.jobModifyIndex}\0${allocation.taskGroup}`;
+    const plugins =
+      this.#plugins.get(key) ??
+      groupOf(jobOfAllocation(this.#reader, allocation), allocation)?.tasks.flatMap(
+        ({ csiPlugin }) => csiPlugin ?? [],
+      ) ??
+      [];
+    this.#plugins.set(key, plugins);
+    return plugins;
   }
 
   #chooseInJob(candidates: Some<Allocation>): readonly Allocation[] {
@@ -181,7 +250,7 @@ class DrainPlanner {
     const known = this.#leavingNodes.get(nodeId);
     if (known !== undefined) return known;
     const node = this.#reader.get(NODES, nodeId);
-    const leaves = isGone(node) || (node?.drain !== undefined && this.drainOf(nodeId)?.isFinal === true);
+    const leaves = isGone(node) || (node?.drain !== undefined && this.drainOf(nodeId)?.isForced === true);
     this.#leavingNodes.set(nodeId, leaves);
     return leaves;
   }

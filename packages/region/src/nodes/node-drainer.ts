@@ -10,6 +10,7 @@ import {
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { CSI_ATTACHMENTS } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
@@ -77,6 +78,7 @@ export class NodeDrainer implements Startable {
     return mutations.some(({ table, key }) => {
       if (table === NODES.name) return true;
       if (draining === undefined) return false;
+      if (table === CSI_ATTACHMENTS.name) return true;
       if (table === JOBS.name) return this.#jobs.has(key);
       if (table !== ALLOCATIONS.name) return false;
       const allocation = snapshot.get(ALLOCATIONS, key);

@@ -11,6 +11,9 @@ export function affectsFeasibility(before: Node, after: Node): boolean {
     Object.entries(node.drivers).map(([driver, { detected, healthy }]) => [driver, detected, healthy]),
     networksOf(node),
     node.hostVolumes ?? {},
+    Object.entries(node.csiNodePlugins ?? {}).flatMap(([id, { healthy, maxVolumes, topology }]) =>
+      healthy ? [id, maxVolumes, topology] : [],
+    ),
   ];
   return !isDeepStrictEqual(relevant(before), relevant(after));
 }

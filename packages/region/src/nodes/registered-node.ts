@@ -20,7 +20,10 @@ export function registeredNode(
   const { id, datacenter, name, nodeClass, nodePool, httpAddress, tlsEnabled } = registration;
   const { attributes, meta, drivers, resources, reserved, hostVolumes, hostNetworks } = registration;
   const { defaultIneligible = false, maxAllocs = 0, gcVolumesOnNodeGc = false, prefersIpv6 = false } = registration;
+  const { csiControllerPlugins, csiNodePlugins } = registration;
   const {
+    csiControllerPlugins: _controllers,
+    csiNodePlugins: _plugins,
     hostVolumes: _volumes,
     hostNetworks: _networks,
     maxAllocs: _max,
@@ -46,6 +49,8 @@ export function registeredNode(
     reserved,
     ...(hostVolumes && { hostVolumes: ownVolumes(reader, id, hostVolumes) }),
     ...(hostNetworks && { hostNetworks }),
+    ...(csiControllerPlugins && { csiControllerPlugins }),
+    ...(csiNodePlugins && { csiNodePlugins }),
     ...(maxAllocs > 0 && { maxAllocs }),
     ...(gcVolumesOnNodeGc && { gcVolumesOnNodeGc }),
     ...(prefersIpv6 && { prefersIpv6 }),

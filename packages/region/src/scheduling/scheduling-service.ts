@@ -1,4 +1,4 @@
-import { isClientTerminal, type Allocation } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation, type Allocation } from '@steppe/domain';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
 import { isReady, type SchedulingLeader } from '@steppe/scheduler';
 import {
@@ -16,6 +16,7 @@ import {
   type StateSnapshot,
   type StateStore,
 } from '@steppe/state';
+import { CSI_VOLUMES } from '@steppe/state/internal';
 import { jobOfAllocation } from './job-rows.js';
 
 export interface SchedulingServiceDeps {
@@ -73,10 +74,24 @@ export class SchedulingService implements Startable {
       leader.gain();
       return;
     }
-    for (const mutation of commit.mutations) this.#onMutation(mutation, snapshot, before);
+    for (const mutation of commit.mutations) {
+      this.#onMutation(mutation, snapshot, before);
+      this.#feedCsiVolumes(mutation, snapshot, before);
+    }
     if (commit.mutations.some(affectsAllNodes)) {
       for (const node of snapshot.rows(NODES)) if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
     }
+  }
+
+  /** A volume or the end of a claim helps on other nodes too, whatever their class. */
+  #feedCsiVolumes({ op, table, key }: Mutation, snapshot: StateSnapshot, before: StateSnapshot | undefined): void {
+    const { feed } = this.#deps.leader;
+    const reader = op === 'delete' ? before : snapshot;
+    const volume = table === CSI_VOLUMES.name ? reader?.get(CSI_VOLUMES, key) : undefined;
+    if (volume !== undefined) feed.csiVolumeChanged(volume.namespace, volume.id, snapshot.index);
+    const user = table === ALLOCATIONS.name ? reader?.get(ALLOCATIONS, key) : undefined;
+    if (user?.csiClaims === undefined || (op !== 'delete' && !isTerminalAllocation(user))) return;
+    for (const { volumeId } of user.csiClaims) feed.csiVolumeChanged(user.namespace, volumeId, snapshot.index);
   }
 
   #onMutation({ op, table, key }: Mutation, snapshot: StateSnapshot, before: StateSnapshot | undefined): void {

@@ -8,7 +8,7 @@ import {
   type Node,
   type SchedulerConfiguration,
 } from '@steppe/domain';
-import type { CoreState, SchedulingState, VolumeState } from '@steppe/scheduler';
+import type { CoreState, CsiState, SchedulingState, VolumeState } from '@steppe/scheduler';
 import type { CoreLookup } from '@steppe/scheduler/internal';
 import {
   ALLOCATIONS,
@@ -23,11 +23,12 @@ import {
   VOLUME_CLAIMS,
   type StateReader,
 } from '@steppe/state';
+import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
 import { claimsOfJob } from '../volumes/volume-claims.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
 
 /** Tables that decide where allocations can be placed. */
-const PLACEMENT_TABLES = [NODES, ALLOCATIONS, HOST_VOLUMES, VOLUME_CLAIMS] as const;
+const PLACEMENT_TABLES = [NODES, ALLOCATIONS, HOST_VOLUMES, VOLUME_CLAIMS, CSI_VOLUMES] as const;
 
 /** Presents a state or transaction to schedulers, the plan applier and garbage collection. */
 export class SchedulingStateView implements SchedulingState, CoreState {
@@ -53,6 +54,11 @@ export class SchedulingStateView implements SchedulingState, CoreState {
     isReady: (volumeId) => this.#reader.get(HOST_VOLUMES, volumeId)?.step === 'keep',
     claimedNodes: (...key) => this.#claims(...key).map(({ nodeId }) => nodeId),
     claims: (...key) => this.#claims(...key),
+  };
+
+  readonly csi: CsiState = {
+    volume: (namespace, id) => this.#reader.get(CSI_VOLUMES, csiVolumeKey(namespace, id)),
+    users: (namespace, id) => this.#reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, id)),
   };
 
   #claims(job: JobKey, group: string, volumeName: string): ReturnType<NonNullable<VolumeState['claims']>> {

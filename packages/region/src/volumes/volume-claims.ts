@@ -16,8 +16,9 @@ export function claimVolumes(tx: StateTransaction, allocations: readonly Allocat
   const groupOf = groupFinder(state);
   for (const allocation of allocations) {
     if (allocation.createIndex !== 0) continue;
-    for (const { source, sticky } of Object.values(groupOf(allocation)?.volumes ?? {})) {
-      const volumeId = sticky ? state.node(allocation.nodeId)?.hostVolumes?.[source]?.created?.id : undefined;
+    for (const { type, source, sticky } of Object.values(groupOf(allocation)?.volumes ?? {})) {
+      const volumeId =
+        sticky && type === 'host' ? state.node(allocation.nodeId)?.hostVolumes?.[source]?.created?.id : undefined;
       if (volumeId === undefined) continue;
       const { namespace, jobId, taskGroup, id: allocationId, name: allocationName } = allocation;
       const claim = { namespace, jobId, taskGroup, volumeId, volumeName: source };

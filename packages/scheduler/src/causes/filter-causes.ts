@@ -8,12 +8,14 @@ import {
   type VolumeRequest,
 } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
+import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { constraintText } from '../feasibility/feasibility.js';
 import { resolveTarget } from '../feasibility/target.js';
 import { volumeProblem, type VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
-import { hasDriver } from '../rules/built-in-rules.js';
+import { hasDriver, NO_CSI_SUPPORT } from '../rules/built-in-rules.js';
+import { csiCauses } from './csi-causes.js';
 import { firstUnmet, offeredBy } from './limits.js';
 import { causeOf, counted, lackOf, listed, quoted, suggestion } from './wording.js';
 
@@ -25,9 +27,11 @@ export interface Unplaced extends VolumeUser {
 /** Suggesting one of these reveals nothing about nodes. */
 const BUILT_IN_DRIVERS = ['docker', 'exec', 'node', 'podman', 'raw_exec'];
 const MAX_DESCRIPTION = 200;
+const CSI_VOLUMES = 'CSI volumes';
 
 /** Joins reasons that differ only by the value of a node. */
-export const filterKey = (reason: string): string => /^distinct_property: [^=]*/.exec(reason)?.[0] ?? reason;
+export const filterKey = (reason: string): string =>
+  isObstacleReason(reason) ? CSI_VOLUMES : (/^distinct_property: [^=]*/.exec(reason)?.[0] ?? reason);
 
 /** Explains why nodes are infeasible. @param reason - a {@link filterKey} that all of them share */
 export function filterCauses(
@@ -42,6 +46,12 @@ export function filterCauses(
   if (failed !== undefined) return [constraintCause(failed, nodes)];
   if (reason === 'missing drivers') return driverCauses(group, nodes);
   if (reason === 'missing compatible host volumes') return volumeCauses(unplaced, nodes, context);
+  if (reason === CSI_VOLUMES) return csiCauses(unplaced, nodes, context);
+  if (reason === NO_CSI_SUPPORT) {
+    return [
+      causeOf('csi', nodes.length, `csi_plugin needs a newer release of Steppe on ${counted(nodes.length, 'node')}`),
+    ];
+  }
   return [networkCause(reason, group, nodes) ?? distinctCause(reason, nodes) ?? otherCause(reason, group, nodes)];
 }
 

@@ -223,7 +223,8 @@ export class Attempt {
     for (const [computedClass, isEligible] of all.flatMap((each) => Object.entries(each.eligibility))) {
       eligibility[computedClass] = eligibility[computedClass] === true || isEligible;
     }
-    return { eligibility, hasEscaped: all.some(({ hasEscaped }) => hasEscaped) };
+    const resources = [...new Set(all.flatMap((each) => each.resources ?? []))];
+    return { eligibility, resources, hasEscaped: all.some(({ hasEscaped }) => hasEscaped) };
   }
 
   #draft(): DraftPlan {

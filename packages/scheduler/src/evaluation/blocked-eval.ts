@@ -13,10 +13,11 @@ export interface BlockedEvalOptions {
   readonly nodeId?: string;
 }
 
-/** Class eligibility, which determines what unblocks the evaluation later. */
-export const learnt = ({ eligibility, hasEscaped }: ClassFindings) => ({
+/** What unblocks the evaluation later. */
+export const learnt = ({ eligibility, hasEscaped, resources = [] }: ClassFindings) => ({
   classEligibility: hasEscaped ? {} : eligibility,
   escapedComputedClass: hasEscaped,
+  missingNonNodeResources: resources,
 });
 
 /** Creates a blocked evaluation for allocations that another evaluation could not place. */

@@ -1,8 +1,10 @@
 import type { Constraint, Job, Node, TaskGroup } from '@steppe/domain';
 import { unplaceableReason } from '@steppe/domain/internal';
 import { parseGoBool } from '@steppe/values';
+import { claimsFor, csiRequests, volumeResource } from '../csi/claims.js';
+import { obstacleReason } from '../csi/obstacle-reason.js';
 import type { PlacementContext } from '../placement/placement-context.js';
-import { DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
+import { CSI_PLUGINS, DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
 import { meets } from './condition.js';
 import { usesVolumes, volumeProblem, type VolumeUser } from './volumes.js';
 import { isUniqueTarget, resolveTarget } from './target.js';
@@ -12,9 +14,14 @@ export interface ClassFindings {
   readonly eligibility: Readonly<Record<string, boolean>>;
   /** Whether a constraint depends on individual nodes. */
   readonly hasEscaped: boolean;
+  /** What placements depend on besides nodes. */
+  readonly resources?: readonly string[];
 }
 
-type Placed = Pick<VolumeUser, 'name' | 'claims'>;
+interface Placed extends Pick<VolumeUser, 'name' | 'claims'> {
+  /** Whether it is on the node already, so that it has its CSI volumes whatever has become of their plugins. */
+  readonly isInPlace?: boolean;
+}
 
 interface Scope {
   /** Constraints with the same result for all nodes of a computed class. */
@@ -26,9 +33,13 @@ interface Scope {
 interface GroupScope extends Scope {
   /** Why no node can run the group, if it depends on a missing feature. */
   readonly unsupported: string | undefined;
+  /** The CSI volumes that the group requests. */
+  readonly resources: readonly string[];
 }
 
 const CLASS_INELIGIBLE = 'computed class ineligible';
+/** Reasons are stored in evaluations and allocations, so they name only this many nodes. */
+const MAX_NAMED_NODES = 10;
 
 /** A constraint as the metrics name it. */
 export const constraintText = ({ left, operand, right }: Constraint): string => `${left} ${operand} ${right}`;
@@ -45,6 +56,7 @@ export class Feasibility {
   /** Why a class is ineligible, by computed class; `undefined` if it is eligible. */
   readonly #jobClasses = new Map<string, string | undefined>();
   readonly #groupClasses = new Map<string, Map<string, string | undefined>>();
+  readonly #namedNodes = new Set<string>();
 
   constructor(job: Job, context: PlacementContext) {
     this.#context = context;
@@ -72,13 +84,17 @@ export class Feasibility {
         node,
         this.#ensureClasses(group),
         () =>
-          problemOf(DRIVERS, candidate) ?? this.#conditionProblem(node, scope.shared) ?? problemOf(NETWORK, candidate),
+          problemOf(DRIVERS, candidate) ??
+          this.#conditionProblem(node, scope.shared) ??
+          problemOf(NETWORK, candidate) ??
+          problemOf(CSI_PLUGINS, candidate),
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
       problemOf(HOST_NETWORKS, candidate) ??
       volumeProblem(node, { ...allocation, job: this.#job, group }, this.#context) ??
       distinctProblem(node, this.#jobScope.distinct, this.#context) ??
-      distinctProblem(node, scope.distinct, this.#context, group.name)
+      distinctProblem(node, scope.distinct, this.#context, group.name) ??
+      (scope.resources.length === 0 ? undefined : this.#csiProblem(node, group, allocation))
     );
   }
 
@@ -98,12 +114,14 @@ export class Feasibility {
     return this.#conditionProblem(node, conditions) !== undefined;
   }
 
-  /** Whether a node has the drivers, networks and volumes of a group, in use or not. */
+  /** Whether a node has the drivers, networks and host volumes of a group, in use or not. */
   isEquipped(node: Node, group: TaskGroup): boolean {
     const candidate = { node, job: this.#job, group };
     return (
-      [DRIVERS, NETWORK, HOST_NETWORKS].every((rule) => problemOf(rule, candidate) === undefined) &&
-      Object.values(group.volumes).every(({ source }) => Object.hasOwn(node.hostVolumes ?? {}, source))
+      [DRIVERS, NETWORK, HOST_NETWORKS, CSI_PLUGINS].every((rule) => problemOf(rule, candidate) === undefined) &&
+      Object.values(group.volumes).every(
+        ({ type, source }) => type === 'csi' || Object.hasOwn(node.hostVolumes ?? {}, source),
+      )
     );
   }
 
@@ -124,7 +142,21 @@ export class Feasibility {
       }
     }
     const scopes = [this.#jobScope, ...this.#groupScopes.values()];
-    return { eligibility, hasEscaped: scopes.some(({ escaped }) => escaped.length > 0) };
+    const resources = [...this.#groupScopes.values()].flatMap((scope) => scope.resources);
+    return {
+      eligibility,
+      hasEscaped: scopes.some(({ escaped }) => escaped.length > 0),
+      ...(resources.length > 0 && { resources }),
+    };
+  }
+
+  #csiProblem(node: Node, group: TaskGroup, { name, isInPlace = false }: Placed): string | undefined {
+    const obstacle = isInPlace ? undefined : this.#context.csi.obstacle(node, claimsFor(group, name) ?? []);
+    if (obstacle === undefined) return undefined;
+    return obstacleReason(obstacle, () => {
+      if (this.#namedNodes.size < MAX_NAMED_NODES) this.#namedNodes.add(node.id);
+      return this.#namedNodes.has(node.id) ? `client ${node.id}` : 'other clients';
+    });
   }
 
   #classProblem(
@@ -148,7 +180,8 @@ export class Feasibility {
     let scope = this.#groupScopes.get(group.name);
     if (scope === undefined) {
       const constraints = [...group.constraints, ...group.tasks.flatMap((task) => task.constraints)];
-      scope = { ...scopeOf(constraints), unsupported: unplaceableReason(this.#job, group) };
+      const resources = csiRequests(group).map(({ source }) => volumeResource(this.#job.namespace, source));
+      scope = { ...scopeOf(constraints), resources, unsupported: unplaceableReason(this.#job, group) };
       this.#groupScopes.set(group.name, scope);
     }
     return scope;

@@ -161,8 +161,8 @@ describe('placing', () => {
 
   test.each([
     ['host', 'single-node-writer', 'missing compatible host volumes'],
-    ['csi', 'single-node-writer', 'missing CSI volume(s) shared'],
-    ['csi', 'multi-node-single-writer', 'missing CSI volume(s) shared'],
+    ['csi', 'single-node-writer', 'missing CSI Volume shared'],
+    ['csi', 'multi-node-single-writer', 'missing CSI Volume shared'],
   ])('blocks a job that uses a %s volume as %s if no node has it', async (Type, mode, reason) => {
     const harness = new SchedulerHarness({ nodes: 1 });
     harness.job(withCount(2, { Volumes: { data: { Name: 'data', Type, Source: 'shared', AccessMode: mode } } }));

@@ -1,6 +1,7 @@
 import { isClientTerminal, type Allocation, type Evaluation, type Node } from '@steppe/domain';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
+import { volumeResource } from '../csi/claims.js';
 
 /**
  * Feeds the leader's broker and blocked evaluations from the state. Nothing else adds evaluations to them, so that a
@@ -48,6 +49,11 @@ export class EvalFeed {
   /** Handles an allocation update from a node. @param node - the node that runs the allocation */
   reported(allocation: Allocation, node: Node, index: number): void {
     if (isClientTerminal(allocation)) this.roomOn(node, index);
+  }
+
+  /** Handles a CSI volume that has been written or deleted, or has lost a claim. */
+  csiVolumeChanged(namespace: string, volumeId: string, index: number): void {
+    this.#blocked.unblockResource(volumeResource(namespace, volumeId), index);
   }
 
   /** Handles a deleted node, for which a sysbatch job would otherwise wait for ever. */

@@ -1,5 +1,6 @@
 import { ALLOCATION_WIRE, type Allocation, type Job, type TaskGroup } from '@steppe/domain';
 import { withPreemptionNamespaces } from '@steppe/domain/internal';
+import { claimsFor } from '../csi/claims.js';
 import type { Placement } from './node-stack.js';
 
 /** Creates an allocation that is to start on the selected node. */
@@ -19,6 +20,7 @@ export function newAllocation(
   },
   job: Job,
 ): Allocation {
+  const csiClaims = claimsFor(group, name);
   const allocation: Allocation = {
     ...ALLOCATION_WIRE.empty,
     id,
@@ -36,6 +38,7 @@ export function newAllocation(
     clientStatus: 'pending',
     allocatedResources: resources,
     metrics: metric,
+    ...(csiClaims && { csiClaims }),
     ...(preempted && { preemptedAllocations: preempted.map((each) => each.id) }),
   };
   return preempted === undefined ? allocation : withPreemptionNamespaces(allocation, preempted);

@@ -53,6 +53,7 @@ interface Search {
   readonly antiAffinity: boolean;
   /** Whether allocations with a lower priority may be preempted. */
   readonly mayPreempt?: boolean;
+  readonly isInPlace?: boolean;
   readonly isVolatile: boolean;
   readonly spreads: SpreadScore;
   readonly metric: PlacementMetric;
@@ -123,11 +124,11 @@ export class NodeStack {
   }
 
   /**
-   * Checks a single node, for jobs that run on every node and for in-place updates.
+   * Checks the node of an allocation for an in-place update.
    * @param name - name of the allocation
    */
   selectOn(node: Node, group: TaskGroup, name?: string): SelectionOnNode {
-    return this.#selectOn(node, group, { name });
+    return this.#selectOn(node, group, { name, isInPlace: true });
   }
 
   /** Checks a single node, with preemption. */
@@ -199,7 +200,7 @@ export class NodeStack {
   #selectOn(
     node: Node,
     group: TaskGroup,
-    options: Pick<SelectOptions, 'name'> & Pick<Search, 'mayPreempt'>,
+    options: Pick<SelectOptions, 'name'> & Pick<Search, 'mayPreempt' | 'isInPlace'>,
   ): SelectionOnNode {
     const search = this.#search(group, { ...options, antiAffinity: false });
     const found = this.#placement(this.#check(node, search), search);
@@ -212,7 +213,7 @@ export class NodeStack {
       name = '',
       penaltyNodes = NO_NODES,
       ...options
-    }: Omit<SelectOptions, 'preferredNode'> & Pick<Search, 'claims' | 'antiAffinity' | 'mayPreempt'>,
+    }: Omit<SelectOptions, 'preferredNode'> & Pick<Search, 'claims' | 'antiAffinity' | 'mayPreempt' | 'isInPlace'>,
   ): Search {
     return {
       ...options,

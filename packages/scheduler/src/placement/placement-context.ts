@@ -1,4 +1,5 @@
 import { isClientTerminal, isTerminalAllocation, type Allocation, type AllocationStop, type Job } from '@steppe/domain';
+import { ClaimLedger } from '../csi/claim-ledger.js';
 import { usedBy, type Usage } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -39,6 +40,7 @@ export class PlacementContext {
   readonly #ofJob: OwnAllocations;
   /** Allocations that end when their canaries are promoted. */
   readonly #superseded: OwnAllocations;
+  #csi: ClaimLedger | undefined;
   #names: ReadonlyMap<string, string> | undefined;
   readonly #changedNodes: string[] = [];
 
@@ -56,6 +58,11 @@ export class PlacementContext {
   /** Ids of the nodes that the plan changes, in the order of the changes. Grows with the plan. */
   get changedNodes(): readonly string[] {
     return this.#changedNodes;
+  }
+
+  /** The claims on CSI volumes, with the plan applied. */
+  get csi(): ClaimLedger {
+    return (this.#csi ??= new ClaimLedger(this.state, this.#job.namespace, this.#stoppedIds));
   }
 
   stop(allocation: Allocation, stop: Omit<AllocationStop, 'allocationId'>): void {
@@ -79,7 +86,10 @@ export class PlacementContext {
 
   /** Adds a new allocation, possibly preempting others, or a new version of an existing one. */
   place(allocation: Allocation): void {
-    if (allocation.createIndex === 0) this.#preempt(allocation.preemptedAllocations ?? [], allocation);
+    if (allocation.createIndex === 0) {
+      this.#preempt(allocation.preemptedAllocations ?? [], allocation);
+      if (allocation.csiClaims !== undefined) this.csi.add(allocation);
+    }
     append(this.#placed, allocation.nodeId, allocation);
     if (!isTerminalAllocation(allocation)) this.#ofJob.put(allocation);
     this.#didChange(allocation.nodeId);

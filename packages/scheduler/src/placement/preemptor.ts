@@ -56,7 +56,12 @@ export class Preemptor {
     const { scorer } = this.#deps;
     // Allocations that are already stopping free their resources without preemption.
     const staying = options.proposed.allocations.filter((each) => !isServerTerminal(each));
-    const preemptible = staying.map((each) => this.#preemptible(each)).filter((each) => each !== undefined);
+    // Without their plugins, volumes can be neither mounted nor released.
+    const plugins = [node.csiNodePlugins, node.csiControllerPlugins].flatMap((byId = {}) => Object.values(byId));
+    const preemptible = staying
+      .filter(({ id }) => !plugins.some(({ allocId }) => allocId === id))
+      .map((each) => this.#preemptible(each))
+      .filter((each) => each !== undefined);
     const held = this.#holdersOfPorts(node, group, { staying, preemptible });
     if (held === undefined) return undefined;
     const used = usedBy(staying);

@@ -8,6 +8,7 @@ import {
   type PlanResult,
 } from '@steppe/domain';
 import { hasDiskPressure } from '@steppe/domain/internal';
+import { claimConflicts, withClaims } from '../csi/plan-claims.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -28,15 +29,17 @@ export interface EvaluatedPlan {
  */
 export function evaluatePlan(
   state: SchedulingState,
-  plan: Plan,
-  refused: ReadonlyMap<string, string> = refusedNodes(state, plan),
+  submitted: Plan,
+  refused: ReadonlyMap<string, string> = refusedNodes(state, submitted),
 ): EvaluatedPlan {
+  const plan = withClaims(state, submitted);
   const refusals = new Map([...volumeConflicts(state, plan), ...refused]);
   // A replacement and the stop of its predecessor may be on different nodes, and neither is committed without the other.
   for (let size = -1; size < refusals.size; ) {
     ({ size } = refusals);
     for (const nodeId of nodesOfPredecessors(plan, refusals)) refusals.set(nodeId, 'a replacement was rejected');
     for (const [nodeId, reason] of duplicateAllocations(state, plan, refusals)) refusals.set(nodeId, reason);
+    for (const [nodeId, reason] of claimConflicts(state, plan, refusals)) refusals.set(nodeId, reason);
   }
   const isNothingLeft = plan.allAtOnce && refusals.size > 0;
   const kept = <T>(byNode: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>

@@ -76,6 +76,7 @@ function updated(before: Allocation, placed: Allocation): Allocation {
   const goesAway = placed.clientStatus === 'unknown' && !isClientTerminal(before);
   return {
     ...placed,
+    ...((before.csiClaims ?? placed.csiClaims) && { csiClaims: before.csiClaims }),
     clientStatus: goesAway ? 'unknown' : before.clientStatus,
     allocStates: goesAway ? placed.allocStates : before.allocStates,
     clientDescription: before.clientDescription,

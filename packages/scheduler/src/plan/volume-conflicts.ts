@@ -16,13 +16,14 @@ export function volumeConflicts(
     for (const each of placed) {
       // Only new allocations have no index yet.
       const group = each.createIndex === 0 ? groupOf(each) : undefined;
+      if (group !== undefined && lacksCsiVolume(state, each)) conflicts.set(nodeId, unavailable(each));
       const requests = Object.values(group?.volumes ?? {}).filter(({ type }) => type === 'host');
       if (requests.length === 0) continue;
       const node = state.node(nodeId);
       const isUsable = requests.every(
         (request) => node !== undefined && usableVolume(node, volumeName(request, each), state) !== undefined,
       );
-      if (!isUsable) conflicts.set(nodeId, `a volume of allocation "${each.name}" is not available`);
+      if (!isUsable) conflicts.set(nodeId, unavailable(each));
       const gone = new Set([each.id, ...(nodeUpdate[nodeId] ?? []).map(({ allocationId }) => allocationId)]);
       const others = [...state.allocationsOfNode(nodeId), ...placed].filter(
         (other) => !isClientTerminal(other) && !gone.has(other.id),
@@ -37,6 +38,11 @@ export function volumeConflicts(
   }
   return conflicts;
 }
+
+const unavailable = ({ name }: Allocation): string => `a volume of allocation "${name}" is not available`;
+
+const lacksCsiVolume = ({ csi }: SchedulingState, { namespace, csiClaims }: Allocation): boolean =>
+  csiClaims?.some(({ volumeId }) => csi?.volume(namespace, volumeId)?.isDeleting !== false) === true;
 
 /** Looks up the groups of allocations. Most allocations of a plan belong to the same version of their job. */
 export function groupFinder(state: SchedulingState): (allocation: Allocation) => TaskGroup | undefined {

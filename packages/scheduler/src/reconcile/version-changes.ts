@@ -127,6 +127,7 @@ function taskStartedWith(job: Job, group: TaskGroup, task: Task) {
     consul,
     meta,
     logs,
+    csiPlugin: task.csiPlugin,
   };
 }
 

@@ -24,7 +24,30 @@ export interface SchedulingState {
   readonly configuration: SchedulerConfiguration;
   /** The state of dynamic host volumes; by default, all volumes of the nodes are usable. */
   readonly volumes?: VolumeState;
+  /** By default, there are no CSI volumes. */
+  readonly csi?: CsiState;
 }
+
+/** The part of a region's state that concerns CSI volumes. */
+export interface CsiState {
+  volume(namespace: string, id: string): CsiPlacement | undefined;
+  /** The allocations that claim a volume and whose tasks have not ended. */
+  users(namespace: string, id: string): Iterable<CsiUser>;
+}
+
+/** What decides where a CSI volume can be used. */
+export interface CsiPlacement {
+  readonly pluginId: string;
+  /** A node must have all segments of one of these; empty for any node. */
+  readonly topologies: readonly Readonly<Record<string, string>>[];
+  readonly isDeleting: boolean;
+}
+
+/** An allocation with claims on CSI volumes. */
+export type CsiUser = Pick<
+  Allocation,
+  'id' | 'name' | 'namespace' | 'nodeId' | 'desiredStatus' | 'clientStatus' | 'csiClaims'
+>;
 
 /** The part of a region's state that concerns dynamic host volumes. */
 export interface VolumeState {

@@ -12,6 +12,8 @@ import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import { shortageCauses, type FullNode } from '../causes/shortages.js';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';
+import { claimsFor } from '../csi/claims.js';
+import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
 import { candidateNodes } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
@@ -35,6 +37,8 @@ export class SystemAttempt {
   readonly #present = new Set<string>();
   /** Groups that no node can run, although their old allocations stay. */
   readonly #unsupported = new Set<string>();
+  /** Groups that CSI volumes keep from a node, and whether that is a failure even if they run on others. */
+  readonly #withoutVolumes = new Map<string, boolean>();
   /** Progress of groups that join the deployment with their first allocation. */
   readonly #joining = new Map<string, GroupDeployment>();
   /** Desired total of a group's allocations across all nodes. */
@@ -68,8 +72,7 @@ export class SystemAttempt {
       }
     }
     for (const [group, metric] of this.#filtered) {
-      const isFailure = !this.#present.has(group) || this.#unsupported.has(group);
-      if (isFailure && !failures.has(group)) failures.set(group, metric);
+      if (this.#isFilterFailure(group) && !failures.has(group)) failures.set(group, metric);
     }
     return Object.fromEntries(
       [...failures].map(([group, metric], at) => [
@@ -77,6 +80,15 @@ export class SystemAttempt {
         at < MAX_EXPLAINED_GROUPS ? this.#explained(group, metric) : metric,
       ]),
     );
+  }
+
+  /** Whether a placement has failed that a change of a CSI volume or its claims may allow. */
+  get waitsForVolumes(): boolean {
+    return [...this.#withoutVolumes.keys()].some((group) => this.#isFilterFailure(group));
+  }
+
+  #isFilterFailure(group: string): boolean {
+    return !this.#present.has(group) || this.#unsupported.has(group) || this.#withoutVolumes.get(group) === true;
   }
 
   #explained(name: string, metric: FailedMetric): FailedMetric {
@@ -199,6 +211,8 @@ export class SystemAttempt {
       const [dimension = ''] = Object.keys(found.metric.dimensionExhausted);
       // Before the previous allocation gets its resources back.
       const full = found.isFiltered ? undefined : stack.fullNode(node, group, dimension);
+      if (Object.keys(found.metric.constraintFiltered).some(isObstacleReason))
+        this.#lackVolume(node, group, previousStop !== undefined);
       if (previous !== undefined && previousStop !== undefined) {
         context.unstop(previous);
         this.#present.add(group.name);
@@ -222,6 +236,14 @@ export class SystemAttempt {
       ...(isRetry && { rescheduleTracker: trackerOfReplacement(previous, SYSTEM_RESCHEDULE, options.nowMs) }),
     });
     return true;
+  }
+
+  /** A node without the plugin or outside of the topology is not meant to run the group, unless it does already. */
+  #lackVolume(node: Node, group: TaskGroup, isUpdate: boolean): void {
+    const kind = this.books.context.csi.obstacle(node, claimsFor(group, '') ?? [])?.kind;
+    const isWanted = isUpdate || (kind !== 'no plugin' && kind !== 'topology');
+    if (isWanted) this.books.want(group);
+    if (isWanted || !this.#withoutVolumes.has(group.name)) this.#withoutVolumes.set(group.name, isWanted);
   }
 
   #filter(node: Node, group: string, metric: AllocMetric): void {

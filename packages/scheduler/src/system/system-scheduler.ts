@@ -64,11 +64,25 @@ export class SystemScheduler implements SchedulerContribution {
     await this.#finish({ ...evaluation, ...outcome }, attempt, planner);
   }
 
-  async #finish(evaluation: Evaluation, { full, books }: SystemAttempt, planner: Planner): Promise<void> {
+  async #finish(
+    evaluation: Evaluation,
+    { full, books, waitsForVolumes }: SystemAttempt,
+    planner: Planner,
+  ): Promise<void> {
     const { findings } = books;
-    // The evaluation keeps waiting for its own node.
-    const staysBlocked = evaluation.status === 'blocked' && full.has(evaluation.nodeId);
+    // The evaluation keeps waiting for its own node. One without a node waits for CSI volumes, on behalf of all nodes.
+    const isForVolumes =
+      evaluation.status === 'blocked' && evaluation.triggeredBy === 'queued-allocs' && evaluation.nodeId === '';
+    const staysBlocked = isForVolumes
+      ? waitsForVolumes
+      : evaluation.status === 'blocked' && full.has(evaluation.nodeId);
     let blockedEval = '';
+    if (waitsForVolumes && !isForVolumes) {
+      const { failedTgAllocs: failures, queuedAllocations: queued } = evaluation;
+      const blocked = blockedEvalOf(evaluation, this.#deps.random, { findings, failures, queued });
+      await planner.createEval(blocked);
+      blockedEval = blocked.id;
+    }
     for (const [nodeId, metrics] of full) {
       if (staysBlocked && nodeId === evaluation.nodeId) continue;
       const failures = Object.fromEntries(metrics);

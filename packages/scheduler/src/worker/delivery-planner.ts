@@ -95,12 +95,12 @@ function isSameQueued({ queuedAllocations: a }: Evaluation, { queuedAllocations:
 }
 
 /**
- * Compares only the kinds, because amounts change with every allocation that ends. A leader of an earlier release
- * stores no causes, which must not lead to a write for each attempt.
+ * Compares only the kinds, because amounts change with every allocation that ends; the causes of CSI volumes have none.
+ * A leader of an earlier release stores no causes, which must not lead to a write for each attempt.
  */
 function hasOtherCauses({ failedTgAllocs }: Evaluation, stored: Evaluation): boolean {
   const kinds = (causes: readonly PlacementCause[] = []): string =>
-    [...new Set(causes.map(({ kind }) => kind))].toSorted().join();
+    [...new Set(causes.map(({ kind, message }) => (kind === 'csi' ? message : kind)))].toSorted().join();
   return Object.entries(stored.failedTgAllocs).some(
     ([group, { causes }]) => causes !== undefined && kinds(causes) !== kinds(failedTgAllocs[group]?.causes),
   );

@@ -1,4 +1,5 @@
 import type { AllocatedResources, Job } from '@steppe/domain';
+import { csiVolumeKey } from '@steppe/state/internal';
 import { InternedJson, type Interned } from './interned-json.js';
 import { versionKey, type OccupancyChange, type Occupant, type SentOccupant } from './occupants.js';
 
@@ -17,6 +18,7 @@ const NONE: readonly StoredOccupant[] = Object.freeze([]);
 /** The allocations that hold resources on each node, as a scheduler thread knows them. */
 export class Occupancy {
   readonly #byNode = new Map<string, readonly StoredOccupant[]>();
+  readonly #byCsiVolume = new Map<string, Set<Occupant>>();
   readonly #versions = new Map<string, Version>();
   readonly #resources = new InternedJson<AllocatedResources>();
   readonly #outlines = new InternedJson<Job>();
@@ -24,6 +26,11 @@ export class Occupancy {
   /** In the order of their ids; the same frozen array until one of them changes. */
   ofNode(nodeId: string): readonly Occupant[] {
     return this.#byNode.get(nodeId) ?? NONE;
+  }
+
+  /** In the order of their ids. */
+  ofCsiVolume(key: string): readonly Occupant[] {
+    return [...(this.#byCsiVolume.get(key) ?? [])].toSorted((a, b) => (a.id < b.id ? -1 : 1));
   }
 
   /** The job version of an occupant, with only `priority` and the `name`, `migrate` and `volumes` of its groups. */
@@ -41,7 +48,7 @@ export class Occupancy {
     const others = this.#byNode.get(sent.nodeId) ?? NONE;
     const interned = this.#resources.take(sent.resources);
     const { value } = interned;
-    const { id, ports } = sent;
+    const { id, ports, csiClaims } = sent;
     const occupant: StoredOccupant = {
       id,
       name: sent.name,
@@ -54,7 +61,10 @@ export class Occupancy {
       clientStatus: sent.clientStatus,
       allocatedResources: ports && value?.shared ? { ...value, shared: { ...value.shared, ports } } : value,
       interned,
+      ...(csiClaims && { csiClaims }),
     };
+    for (const key of csiVolumesOf(occupant))
+      this.#byCsiVolume.set(key, (this.#byCsiVolume.get(key) ?? new Set<Occupant>()).add(occupant));
     const at = others.findLastIndex((other) => other.id < id) + 1;
     this.#byNode.set(occupant.nodeId, Object.freeze(others.toSpliced(at, 0, occupant)));
   }
@@ -65,6 +75,11 @@ export class Occupancy {
     if (occupant === undefined) return;
     if (all.length === 1) this.#byNode.delete(nodeId);
     else this.#byNode.set(nodeId, Object.freeze(all.filter((each) => each !== occupant)));
+    for (const key of csiVolumesOf(occupant)) {
+      const users = this.#byCsiVolume.get(key);
+      users?.delete(occupant);
+      if (users?.size === 0) this.#byCsiVolume.delete(key);
+    }
     this.#resources.release(occupant.interned);
     this.#leaveVersion(occupant);
   }
@@ -90,3 +105,6 @@ export class Occupancy {
     this.#outlines.release(version.outline);
   }
 }
+
+const csiVolumesOf = ({ namespace, csiClaims = [] }: Occupant): readonly string[] =>
+  csiClaims.map(({ volumeId }) => csiVolumeKey(namespace, volumeId));

@@ -12,7 +12,10 @@ type VersionOf = Pick<Allocation, 'namespace' | 'jobId' | 'jobModifyIndex'>;
 
 /** An allocation that holds resources on its node, with only the fields that placement reads. */
 export type Occupant = VersionOf &
-  Pick<Allocation, 'id' | 'name' | 'nodeId' | 'taskGroup' | 'desiredStatus' | 'clientStatus' | 'allocatedResources'>;
+  Pick<
+    Allocation,
+    'id' | 'name' | 'nodeId' | 'taskGroup' | 'desiredStatus' | 'clientStatus' | 'allocatedResources' | 'csiClaims'
+  >;
 
 /** An {@link Occupant} on its way to a thread. Parts that many have in common are JSON, which the thread interns. */
 export interface SentOccupant extends Omit<Occupant, 'allocatedResources'> {
@@ -74,7 +77,7 @@ const isSameOccupant = (a: Allocation, b: Allocation): boolean =>
 
 function sentOccupant(allocation: Allocation): SentOccupant {
   const { id, name, nodeId, namespace, jobId, jobModifyIndex, taskGroup, desiredStatus } = allocation;
-  const { allocatedResources } = allocation;
+  const { allocatedResources, csiClaims } = allocation;
   const ports = allocatedResources?.shared?.ports;
   return {
     id,
@@ -88,6 +91,7 @@ function sentOccupant(allocation: Allocation): SentOccupant {
     clientStatus: statusOf(allocation),
     resources: JSON.stringify(allocatedResources === undefined ? null : withoutPorts(allocatedResources)),
     ports: ports?.length === 0 ? undefined : ports,
+    ...(csiClaims && { csiClaims }),
   };
 }
 

@@ -1,6 +1,8 @@
 import type { Allocation } from '@steppe/domain';
 import { sleep, type Clock } from '@steppe/runtime';
 import { ALLOCATIONS, imagePieces, type Commit, type StateSnapshot } from '@steppe/state';
+import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
+import { csiPlacements } from './csi-placements.js';
 import { addedOccupants, occupancyChange } from './occupants.js';
 import { SCHEDULING_TABLES, schedulingCommit } from './scheduling-tables.js';
 import type { ToThread } from './thread-messages.js';
@@ -21,6 +23,7 @@ interface Backlog {
   readonly before: StateSnapshot;
   after: StateSnapshot;
   readonly allocationIds: Set<string>;
+  readonly csiVolumeKeys: Set<string>;
   /** Limited to the copied tables. */
   readonly commits: Commit[];
   /** Also counts the commits to other tables, because `before` keeps their old rows in memory. */
@@ -55,7 +58,10 @@ export class StateFeed {
     if (backlog === undefined) return;
     const copied = schedulingCommit(commit);
     if (copied !== undefined) backlog.commits.push(copied);
-    for (const { table, key } of commit.mutations) if (table === ALLOCATIONS.name) backlog.allocationIds.add(key);
+    for (const { table, key } of commit.mutations) {
+      if (table === ALLOCATIONS.name) backlog.allocationIds.add(key);
+      else if (table === CSI_VOLUMES.name) backlog.csiVolumeKeys.add(key);
+    }
     backlog.after = after;
     backlog.length += 1;
     if (backlog.length >= MAX_BUFFERED || backlog.allocationIds.size >= OCCUPANTS_PER_PIECE) this.#flush();
@@ -67,7 +73,7 @@ export class StateFeed {
    */
   async load(snapshot: StateSnapshot): Promise<void> {
     const { send, clock } = this.#deps;
-    const held = this.#held?.filter(({ kind }) => kind !== 'commit' && kind !== 'occupancy') ?? [];
+    const held = this.#held?.filter(({ kind }) => kind !== 'commit' && kind !== 'occupancy' && kind !== 'csi') ?? [];
     this.#held = held;
     this.#backlog = emptyBacklog(snapshot);
     send({ kind: 'load' });
@@ -89,9 +95,10 @@ export class StateFeed {
 
   #flush(): void {
     if (this.#backlog === undefined || this.#backlog.length === 0) return;
-    const { before, after, allocationIds, commits } = this.#backlog;
+    const { before, after, allocationIds, csiVolumeKeys, commits } = this.#backlog;
     this.#backlog = emptyBacklog(after);
     for (const commit of commits) this.#send({ kind: 'commit', commit });
+    if (csiVolumeKeys.size > 0) this.#send({ kind: 'csi', volumes: csiPlacements(csiVolumeKeys, after) });
     const change = occupancyChange(allocationIds, before, after);
     if (change.put.length + change.deleted.length > 0) this.#send({ kind: 'occupancy', change });
   }
@@ -106,6 +113,7 @@ const emptyBacklog = (snapshot: StateSnapshot): Backlog => ({
   before: snapshot,
   after: snapshot,
   allocationIds: new Set(),
+  csiVolumeKeys: new Set(),
   commits: [],
   length: 0,
 });
@@ -114,6 +122,8 @@ function* statePieces(snapshot: StateSnapshot): Generator<ToThread> {
   for (const piece of imagePieces(snapshot, { tables: SCHEDULING_TABLES, rows: ROWS_PER_PIECE })) {
     yield { kind: 'piece', piece };
   }
+  const keys = snapshot.rows(CSI_VOLUMES).map(({ namespace, id }) => csiVolumeKey(namespace, id));
+  while (keys.length > 0) yield { kind: 'csi', volumes: csiPlacements(keys.splice(-ROWS_PER_PIECE), snapshot) };
   const rows: Allocation[] = [];
   // Ordered by job, so that a piece needs few outlines.
   for (const allocation of snapshot.ordered(ALLOCATIONS, 'job')) {

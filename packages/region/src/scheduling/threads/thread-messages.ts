@@ -5,6 +5,7 @@ import type { LogFields, RecordLevel } from '@steppe/runtime';
 import type { DraftPlan } from '@steppe/scheduler';
 import type { Commit, ImagePiece } from '@steppe/state';
 import type { ThreadPort } from '../../threads/spawn-thread.js';
+import type { CsiPlacements } from './csi-placements.js';
 import type { OccupancyChange } from './occupants.js';
 import type { BriefResult } from './omitted-fields.js';
 
@@ -61,6 +62,7 @@ export type StateMessage =
   | { readonly kind: 'loaded'; readonly index: number }
   | { readonly kind: 'commit'; readonly commit: Commit }
   | { readonly kind: 'occupancy'; readonly change: OccupancyChange }
+  | { readonly kind: 'csi'; readonly volumes: CsiPlacements }
   /** Changes a copy of a job's allocations, which is empty at first. */
   | {
       readonly kind: 'allocations';

@@ -1,6 +1,7 @@
 import type { Allocation, Job } from '@steppe/domain';
-import type { SchedulingState } from '@steppe/scheduler';
+import type { CsiPlacement, SchedulingState } from '@steppe/scheduler';
 import { imageOf, Projection, type ImagePiece } from '@steppe/state';
+import { csiVolumeKey } from '@steppe/state/internal';
 import { SchedulingStateView } from '../scheduling-state-view.js';
 import { Occupancy } from './occupancy.js';
 import { SCHEDULING_TABLES } from './scheduling-tables.js';
@@ -13,6 +14,7 @@ export class ThreadState {
   readonly #projection = new Projection(SCHEDULING_TABLES, { didCommit: ignore, didReset: ignore });
   /** Allocations by id, for each copy of a job. */
   readonly #copies = new Map<number, Map<string, Allocation>>();
+  #csiVolumes = new Map<string, CsiPlacement>();
   #occupancy = new Occupancy();
   /** Pieces of a state that is being received. */
   #pieces: ImagePiece[] = [];
@@ -22,6 +24,7 @@ export class ThreadState {
       case 'load':
         this.#pieces = [];
         this.#occupancy = new Occupancy();
+        this.#csiVolumes = new Map();
         return;
       case 'piece':
         this.#pieces.push(message.piece);
@@ -35,6 +38,12 @@ export class ThreadState {
         return;
       case 'occupancy':
         this.#occupancy.apply(message.change);
+        return;
+      case 'csi':
+        for (const [key, volume] of message.volumes) {
+          if (volume === undefined) this.#csiVolumes.delete(key);
+          else this.#csiVolumes.set(key, volume);
+        }
         return;
       case 'allocations': {
         const copy = this.#copies.get(message.copy) ?? new Map<string, Allocation>();
@@ -57,6 +66,7 @@ export class ThreadState {
   viewFor({ index, key, copy, job, versions, deployments, followUps }: JobState): SchedulingState {
     const tables = new SchedulingStateView(this.#projection.snapshot);
     const occupancy = this.#occupancy;
+    const csiVolumes = this.#csiVolumes;
     const allocations = [...(this.#copies.get(copy)?.values() ?? [])].toSorted((a, b) => (a.id < b.id ? -1 : 1));
     const evaluations = new Map(followUps.map((each) => [each.id, each]));
     const isOwn = (namespace: string, id: string): boolean => id === key.id && namespace === key.namespace;
@@ -66,6 +76,10 @@ export class ThreadState {
       placementIndex: index,
       configuration: tables.configuration,
       volumes: tables.volumes,
+      csi: {
+        volume: (namespace, id) => csiVolumes.get(csiVolumeKey(namespace, id)),
+        users: (namespace, id) => occupancy.ofCsiVolume(csiVolumeKey(namespace, id)),
+      },
       job: (namespace, id) => (isOwn(namespace, id) ? job : undefined),
       jobVersion: (namespace, id, at) => (isOwn(namespace, id) ? version(at) : occupancy.outline(namespace, id, at)),
       evaluation: (id) => evaluations.get(id),
