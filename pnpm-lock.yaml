@@ -874,15 +874,9 @@ importers:
       '@steppe/client':
         specifier: workspace:*
         version: link:../client
-      '@steppe/config':
-        specifier: workspace:*
-        version: link:../config
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
-      '@steppe/extension':
-        specifier: workspace:*
-        version: link:../extension
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime

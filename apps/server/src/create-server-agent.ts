@@ -18,6 +18,7 @@ import { clientModule } from '@steppe/client/di';
 import { checkSettings, devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/config';
 import { consulModule, consulPoolModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
+import { csiModule } from '@steppe/csi/di';
 import { dnsModule, dnsStateModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
 import type { LoadedExtension } from '@steppe/extension';
@@ -70,6 +71,7 @@ const CLIENT_MODULES = [
   artifactsModule,
   taskFilesModule,
   vaultModule,
+  csiModule,
   reverseLinkModule,
   clientRoleModule,
 ];

@@ -10,6 +10,7 @@ import { clientModule } from '@steppe/client/di';
 import { checkSettings, type AgentConfig } from '@steppe/config';
 import { consulModule } from '@steppe/consul/di';
 import { containersModule } from '@steppe/containers/di';
+import { csiModule } from '@steppe/csi/di';
 import { dnsModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
 import type { LoadedExtension } from '@steppe/extension';
@@ -59,6 +60,7 @@ export function createWorkerAgent(options: WorkerAgentOptions): Agent {
     artifactsModule,
     taskFilesModule,
     vaultModule,
+    csiModule,
     reverseLinkModule,
     clientRoleModule,
     consulModule,

@@ -1,7 +1,7 @@
-import { namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AllocLink, ClientRuntime, ServerLink, VolumeLink } from '@steppe/client/di';
-import { UploadLink } from '@steppe/client/internal';
+import { CsiLink, CsiService, UploadLink } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import {
   ReverseLink,
@@ -12,6 +12,7 @@ import {
   RpcClient,
 } from '@steppe/rpc/di';
 import { RpcAllocLink } from '../client/rpc-alloc-link.js';
+import { csiEndpoints, rpcCsiLink } from '../client/rpc-csi-link.js';
 import { rpcUploadLink } from '../client/rpc-upload-link.js';
 import { RpcVolumeLink } from '../client/rpc-volume-link.js';
 import { RpcServerLink } from '../client/rpc-server-link.js';
@@ -27,6 +28,8 @@ const REVERSE_PING_MS = 5_000;
 /** The RPC between a client node and its servers, in both directions. */
 export const clientLinksModule = new ContainerModule(({ bind, onActivation }) => {
   provide(bind(VolumeLink), { rpc: RpcClient }, ({ rpc }) => new RpcVolumeLink(rpc));
+  provide(bind(CsiLink), { rpc: RpcClient }, ({ rpc }) => rpcCsiLink(rpc));
+  provide(bind(ReverseRpcContribution), { csi: optional(CsiService) }, ({ csi }) => csiEndpoints(csi));
   bind(UploadLink).toDynamicValue((context) => rpcUploadLink(context.get(RpcClient), () => context.get(ClientRuntime)));
   provide(
     bind(AllocLink),

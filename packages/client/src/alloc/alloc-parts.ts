@@ -85,7 +85,12 @@ export class AllocParts {
     const before = isRebooted ? undefined : record?.network;
     this.network = new AllocNetwork({ allocId, group, before, mayExist }, deps);
     this.identity = new IdentityHook({ allocId, renewals: record?.renewals }, deps);
-    this.starts = new TaskStarts({ ...deps, network: this.network, tokens: (task) => this.identity.variables(task) });
+    this.starts = new TaskStarts({
+      ...deps,
+      network: this.network,
+      tokens: (task) => this.identity.variables(task),
+      mounts: (task) => this.hooks.forTask(task).mounts(),
+    });
     this.contexts = new HookContexts({
       ...deps,
       allocId,

@@ -129,6 +129,10 @@ export class AllocRunner {
     return groupOf(this.#assigned);
   }
 
+  get hasCsiPlugin(): boolean {
+    return this.#tasks.some(({ task }) => task.csiPlugin !== undefined);
+  }
+
   /** Current status, as reported to the servers. */
   get report(): AllocReport {
     const { id } = this;
@@ -198,7 +202,11 @@ export class AllocRunner {
     // Without tasks, nothing else would report the end.
     if (this.#tasks.length === 0) void this.#deps.onChange(this);
     if (this.#tasks.every(({ state }) => state.events.length === 0)) this.note(TASK_EVENTS.received());
-    if (this.#deps.isShuttingDown?.() === true) return void this.halt();
+    if (this.#deps.isShuttingDown?.() === true) {
+      // Plugins are halted after the users of their volumes.
+      if (!this.hasCsiPlugin) void this.halt();
+      return;
+    }
     this.#parts.identity.start();
     this.#followDesiredStatus();
     this.#machine.dispatch({ kind: 'start' });

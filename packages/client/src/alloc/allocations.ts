@@ -18,6 +18,7 @@ import { AllocTable, type AllocIndexes } from './alloc-table.js';
 import type { WatchedAllocations } from './alloc-watch.js';
 import { UsageMeter, type AllocationUsage } from './allocation-usage.js';
 import { DisconnectStop } from './disconnect-stop.js';
+import type { CsiHost, CsiService } from '../volumes/csi-service.js';
 
 export interface AllocationsOptions {
   /** `client.max_kill_timeout`. */
@@ -30,6 +31,7 @@ export interface AllocationsOptions {
 
 export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'> {
   readonly store: AllocStore;
+  readonly csi?: Pick<CsiService, 'release'> | undefined;
   /** Without them, only predecessors on this node are waited for and hand over their disks. */
   readonly diskServers?: DiskServers | undefined;
   /** Knows the allocations whose data outlasts a restore; default: none. */
@@ -51,6 +53,8 @@ const RELEASE_TIMEOUT_MS = 2_000;
 const STOP_WAVES = 3;
 /** How long a shutdown waits for drivers, in addition to the kill timeouts. */
 const HALT_GRACE_MS = 20_000;
+/** How long a shutdown waits for CSI plugins to unmount volumes. */
+const UNMOUNT_TIMEOUT_MS = 15_000;
 
 /** The allocations of this node: connects their runners to reconciliation, status reports and garbage collection. */
 export class Allocations implements WatchedAllocations {
@@ -72,6 +76,7 @@ export class Allocations implements WatchedAllocations {
   #isFirstHeartbeat = true;
   /** Whether nothing is reported or removed until the next list of allocations. */
   #isSuspended = false;
+  #isRestored = false;
   #isStopping = false;
   #isShuttingDown = false;
 
@@ -127,12 +132,19 @@ export class Allocations implements WatchedAllocations {
   /** Restores the allocations that existed before the agent restarted. */
   async restore(): Promise<void> {
     await this.#reconciler.restore();
+    this.#isRestored = true;
     this.#disconnect.reconcile();
   }
 
   /** Ids of all allocations that have data on the node. */
   ids(): readonly string[] {
     return [...this.#table.ids(), ...this.#leftovers.ids];
+  }
+
+  phaseOf(id: string): ReturnType<CsiHost['allocationPhase']> {
+    const runner = this.#table.get(id);
+    if (runner === undefined) return this.#isRestored && !this.#leftovers.mayHaveTasks(id) ? 'ended' : 'active';
+    return runner.isTerminal ? 'ended' : runner.isEnding ? 'stopping' : 'active';
   }
 
   /** Stops reporting and collecting, because the servers' state is not the one that the allocations come from. */
@@ -221,7 +233,8 @@ export class Allocations implements WatchedAllocations {
 
   /** How long it may take to kill all tasks, in milliseconds. */
   get killTimeoutMs(): number {
-    return Math.max(0, ...this.#table.runners().map((runner) => runner.killTimeoutMs));
+    const { plugins, others } = splitPlugins(this.#table.runners());
+    return longestKillMs(others) + longestKillMs(plugins);
   }
 
   /** From now on no task starts, and allocations that are restored or received are halted. */
@@ -234,16 +247,29 @@ export class Allocations implements WatchedAllocations {
 
   /** Stops all tasks for a shutdown of the machine, without ending their allocations. @returns whether all stopped in time */
   async halt(): Promise<boolean> {
-    const { clock, logger } = this.#deps;
+    const { clock, csi, logger } = this.#deps;
     this.beginShutdown();
-    const left = new Set([...this.#table.runners(), ...this.#reconciler.superseded]);
-    const limitMs = Math.min(this.killTimeoutMs, STOP_WAVES * this.#options.maxKillTimeoutMs) + HALT_GRACE_MS;
     logger.info('stopping all tasks until the next start of the agent');
+    const { plugins, others } = splitPlugins([...this.#table.runners(), ...this.#reconciler.superseded]);
+    const left = await this.#halt(others);
+    if (plugins.length === 0) return left.size === 0;
+    const halted = others.filter((runner) => !left.has(runner)).map(({ id }) => id);
+    await raceDeadline({ clock, timeoutMs: UNMOUNT_TIMEOUT_MS }, (signal) => csi?.release(halted, signal)).catch(() =>
+      logger.warn('CSI volumes were not unmounted in time'),
+    );
+    return (await this.#halt(plugins)).size + left.size === 0;
+  }
+
+  /** @returns the runners that did not stop in time */
+  async #halt(runners: readonly AllocRunner[]): Promise<ReadonlySet<AllocRunner>> {
+    const { clock, logger } = this.#deps;
+    const left = new Set(runners);
+    const limitMs = Math.min(longestKillMs(runners), STOP_WAVES * this.#options.maxKillTimeoutMs) + HALT_GRACE_MS;
     await raceDeadline({ clock, timeoutMs: limitMs }, () =>
       Promise.all([...left].map((runner) => runner.halt().then(() => left.delete(runner)))),
     ).catch(() => undefined);
     for (const { id } of left) logger.error('tasks did not stop in time', { alloc_id: id, timeout_ms: limitMs });
-    return left.size === 0;
+    return left;
   }
 
   /** @param options - `killTasks`: kills the tasks; otherwise they keep running without the agent */
@@ -320,3 +346,12 @@ export class Allocations implements WatchedAllocations {
     if (excess > 0 && !this.#isStopping) void this.#collector.collectOldest(excess);
   }
 }
+
+/** CSI plugins stop last, because the other allocations need them to unmount their volumes. */
+const splitPlugins = (runners: readonly AllocRunner[]): Record<'plugins' | 'others', readonly AllocRunner[]> => ({
+  plugins: runners.filter(({ hasCsiPlugin }) => hasCsiPlugin),
+  others: runners.filter(({ hasCsiPlugin }) => !hasCsiPlugin),
+});
+
+const longestKillMs = (runners: readonly AllocRunner[]): number =>
+  Math.max(0, ...runners.map(({ killTimeoutMs }) => killTimeoutMs));

@@ -8,7 +8,7 @@ import {
   type TaskGroup,
 } from '@steppe/domain';
 import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
-import type { DriverAbilities } from '../drivers/alloc-context.js';
+import type { DriverAbilities, TaskMount } from '../drivers/alloc-context.js';
 import { taskAbilities } from '../drivers/task-abilities.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { tokenVariable } from '../identity/token-destinations.js';
@@ -34,6 +34,8 @@ export interface TaskStartsDeps {
   readonly parentCgroup?: string | undefined;
   /** Writes the files of a task's tokens. @returns those for its environment, by variable name */
   readonly tokens: (task: Task) => Promise<Variables>;
+  /** The mounts that hooks add to a task. */
+  readonly mounts: (task: string) => readonly TaskMount[];
 }
 
 interface HookVariables {
@@ -135,7 +137,10 @@ export class TaskStarts {
         },
         ports: allocation.allocatedResources?.shared?.ports ?? [],
         taskPorts: portsOfNetworks(allocation.allocatedResources?.tasks[name]?.networks),
-        mounts: taskMounts({ allocation, group, task, node: node(), interpolate }),
+        mounts: [
+          ...taskMounts({ allocation, group, task, node: node(), interpolate }),
+          ...this.#deps.mounts(name).map((mount) => ({ ...mount, target: interpolate(mount.target) })),
+        ],
         network: network.current,
         dns,
         fallbackDns,

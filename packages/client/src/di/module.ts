@@ -7,6 +7,7 @@ import { NodeStorage } from '../runtime/node-storage.js';
 import { createGroupNetworks, createHostMeter, createParts, type RuntimeParts } from '../runtime/parts/create-parts.js';
 import { systemResolver } from '../servers/system-resolver.js';
 import { UsageSampler } from '../usage/usage-sampler.js';
+import { CsiLink, CsiService } from './csi.js';
 import { bindDrivers } from './drivers.js';
 import { bindFingerprinters } from './fingerprinters.js';
 import { ServerFinder } from './server-finder.js';
@@ -58,6 +59,8 @@ export const clientModule = new ContainerModule(({ bind }) => {
       link: ServerLink,
       allocLink: optional(AllocLink),
       volumeLink: optional(VolumeLink),
+      csi: optional(CsiService),
+      csiLink: optional(CsiLink),
       hostMeter: HostMeter,
       groupNetworks: GroupNetworks,
       nameServer: optional(TaskNameServer),

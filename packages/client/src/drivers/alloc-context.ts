@@ -64,6 +64,10 @@ export interface TaskMount {
   readonly propagation: 'private' | 'host-to-task' | 'bidirectional';
   /** `z` or `Z` if the driver may relabel the source for SELinux. */
   readonly selinuxLabel?: string;
+  /** Whether the task must also see the mounts that exist below the source; default: the driver decides. */
+  readonly isRecursive?: boolean;
+  /** Whether the source is a block device, which the task may open; default false. */
+  readonly isDevice?: boolean;
 }
 
 /** The network namespace that the tasks of a group share. */

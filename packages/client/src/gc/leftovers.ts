@@ -21,6 +21,8 @@ export type LeftoverAction = 'keep' | 'stop' | 'remove';
 export class Leftovers {
   readonly #deps: LeftoversDeps;
   readonly #ids = new Set<string>();
+  /** Those whose tasks have been stopped. */
+  readonly #stopped = new Set<string>();
   #isSwept = false;
   #isStopped = false;
   readonly #sweeps = new SerialQueue();
@@ -31,6 +33,10 @@ export class Leftovers {
 
   get ids(): readonly string[] {
     return [...this.#ids].filter((id) => !this.#deps.hasRunner(id));
+  }
+
+  mayHaveTasks(id: string): boolean {
+    return this.#ids.has(id) && !this.#stopped.has(id);
   }
 
   async load(): Promise<void> {
@@ -106,6 +112,7 @@ export class Leftovers {
     const { directories, logger } = this.#deps;
     await this.#clear(tasks);
     if (action === 'stop') {
+      if (this.#ids.has(allocId)) this.#stopped.add(allocId);
       logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
       return;
     }

@@ -12,7 +12,7 @@ import type { Contribution } from '@steppe/runtime';
 import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { UntimedEvent } from '../task-events.js';
 import type { RunningCommand, RunningTask, TaskCommand } from '../drivers/task-driver.js';
-import type { GroupNetwork } from '../drivers/alloc-context.js';
+import type { GroupNetwork, TaskMount } from '../drivers/alloc-context.js';
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string>>;
@@ -98,6 +98,11 @@ export interface TaskHook {
    * task.
    */
   references?(): Variables;
+  /**
+   * Paths of the node that the task mounts, as of the latest `prepare`. Their targets are interpolated. Only drivers with
+   * filesystem isolation mount them.
+   */
+  mounts?(): readonly TaskMount[];
   /**
    * The secrets that the hook has given to the task. They are redacted from the events of the allocation, and from log
    * lines about its failures. Called for each of those, at any time, also after `release`. If it throws, the whole text

@@ -5,6 +5,7 @@ import { tokenVariable } from '../identity/token-destinations.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { TaskStartContext, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
 import { asHookFailure } from './hook-failure.js';
+import type { TaskMount } from '../drivers/alloc-context.js';
 
 export interface TaskHookSource {
   readonly name: string;
@@ -59,6 +60,10 @@ export class TaskHooks {
 
   references(): Variables {
     return Object.fromEntries(this.#ask((hook) => Object.entries(hook.references?.() ?? {})));
+  }
+
+  mounts(): readonly TaskMount[] {
+    return this.#ask((hook) => hook.mounts?.() ?? []);
   }
 
   /** The secrets that the hooks declare, and the identity tokens in the environment. */

@@ -46,6 +46,8 @@ const PSEUDO_TYPES = new Set([
   'tmpfs',
   'tracefs',
 ]);
+/** CSI volumes are left out, because an unreachable storage server would block the agent's thread pool. */
+const CSI_MOUNT = /\/(?:csi|steppe-csi-\w{8})\/node\/[^/]{1,100}\/(?:staging|per-alloc)\//;
 const MOUNT_TABLE = '/proc/self/mounts';
 
 interface Reading {
@@ -58,7 +60,11 @@ interface Reading {
  */
 export async function mountedFileSystems({ read = readText }: Reading = {}): Promise<readonly FileSystemUsage[]> {
   const mounts = await readMounts(read);
-  const real = new Map(mounts.filter(({ type }) => !PSEUDO_TYPES.has(type)).map((mount) => [mount.mountpoint, mount]));
+  const real = new Map(
+    mounts
+      .filter(({ type, mountpoint }) => !PSEUDO_TYPES.has(type) && !CSI_MOUNT.test(mountpoint))
+      .map((mount) => [mount.mountpoint, mount]),
+  );
   const asked = mounts.length === 0 ? [ROOT] : [...real.values()];
   const usages = await Promise.all(asked.map((mount) => readUsage(mount).catch(() => undefined)));
   return usages.filter((usage) => usage !== undefined && usage.sizeBytes > 0) as readonly FileSystemUsage[];

@@ -23,3 +23,8 @@ export { DnsGateway } from '../networks/dns-gateway.js';
 export { DEFAULT_PIDS_LIMIT } from '../cgroups/pids-limits.js';
 export { findContainerPidsCgroup, watchRefusedForks } from '../cgroups/refused-forks.js';
 export { UploadLink } from '../di/upload-link.js';
+export { CsiLink, CsiService } from '../di/csi.js';
+export type { CsiHost } from '../volumes/csi-service.js';
+export { propagationOf } from '../volumes/volume-mounts.js';
+export { mountOf, parseMountInfo, type MountInfo } from '../host/mount-table.js';
+export { keepUnreadable, readRecordFile } from '../host/record-file.js';

@@ -65,7 +65,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   }
 
   async #start({ signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const { allocations, collector, diskPressure, localNode, region, session, shutdown } = this.#parts;
+    const { allocations, collector, csi, diskPressure, localNode, region, session, shutdown } = this.#parts;
+    await csi?.service.start(csi.host);
     const registration = await localNode.start({ signal });
     await allocations.restore();
     const restored = allocations.list().map(({ allocation }) => allocation);
@@ -74,7 +75,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     setMaxListeners(0, shutdown.signal);
     const lifetime = { signal: shutdown.signal };
     this.#running = Promise.all([
-      session.run(registration, lifetime),
+      // A restored CSI plugin may have changed it.
+      session.run(localNode.registration ?? registration, lifetime),
       collector.run(lifetime),
       diskPressure?.run(lifetime),
     ]);
@@ -82,21 +84,22 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
 
   /** Tasks keep running, unless this is a development agent or there is no state directory to recover them from. */
   async stop(): Promise<void> {
-    const { allocations, region, session, shutdown, storage } = this.#parts;
+    const { allocations, csi, region, session, shutdown, storage } = this.#parts;
     shutdown.abort(new Error('the client is stopping'));
     session.stop();
     await this.#running;
     await allocations.stop({ killTasks: storage.isTransient });
-    await Promise.all([storage.close(), region.flush()]);
+    await Promise.all([storage.close(), region.flush(), csi?.service.stop()]);
   }
 
   async stopTasks(): Promise<boolean> {
-    const { allocations, localNode, shutdown, storage } = this.#parts;
+    const { allocations, csi, localNode, shutdown, storage } = this.#parts;
     // No later agent could start them again, so `stop` ends their allocations.
     if (storage.isTransient && this.#starting !== undefined) return true;
     allocations.beginShutdown();
     if (this.#starting !== undefined) return this.#starting.then(() => allocations.halt());
     try {
+      await csi?.service.start(csi.host);
       // Drivers are given the settings of a task, which may refer to attributes of the node.
       await localNode.start({ signal: shutdown.signal });
       await allocations.restore();
@@ -104,7 +107,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     } finally {
       shutdown.abort(new Error('the client is stopping'));
       await allocations.stop({ killTasks: false });
-      await storage.close();
+      await Promise.all([storage.close(), csi?.service.stop()]);
     }
   }
 

@@ -13,6 +13,7 @@ import { fingerprintProblem, missingSources, type FingerprintProblem } from '../
 import type { DiskPressure } from '../gc/disk-pressure.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import { DEFAULT_FINGERPRINT_TIMEOUT_MS, type ClientRuntimeOptions } from '../options.js';
+import type { CsiService } from '../volumes/csi-service.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
 import { DynamicMetadata } from './dynamic-metadata.js';
 import { FingerprintLists } from './fingerprint-lists.js';
@@ -28,6 +29,7 @@ export interface LocalNodeDeps {
   readonly enabledDrivers: ReadonlyMap<string, TaskDriver>;
   readonly driverWatch: DriverWatch;
   readonly volumes: HostVolumeManager | undefined;
+  readonly csi?: Pick<CsiService, 'registration'> | undefined;
   readonly diskPressure: Pick<DiskPressure, 'start' | 'shortage'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -125,7 +127,10 @@ export class LocalNode {
     };
     const { node } = this.#options;
     const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };
-    this.#registration = nodeRegistration(identity.id, { ...node, hostVolumes, meta: this.metadata.effective }, all);
+    this.#registration = {
+      ...nodeRegistration(identity.id, { ...node, hostVolumes, meta: this.metadata.effective }, all),
+      ...this.#deps.csi?.registration,
+    };
     this.#updateProblem(found);
     return this.#registration;
   }

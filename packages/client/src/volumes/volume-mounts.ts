@@ -74,5 +74,5 @@ function mountedVolumes({ allocation, group, task, node }: VolumeMountsInput): r
   });
 }
 
-const propagationOf = ({ propagationMode }: VolumeMount): TaskMount['propagation'] =>
+export const propagationOf = ({ propagationMode }: VolumeMount): TaskMount['propagation'] =>
   propagationMode === 'host-to-task' || propagationMode === 'bidirectional' ? propagationMode : 'private';

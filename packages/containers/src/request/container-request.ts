@@ -11,10 +11,9 @@ import {
   bindMount,
   binds,
   devices,
-  labeledBinds,
+  groupVolumes,
   mounts,
   requireFewMounts,
-  volumeMounts,
   withoutSeparators,
   type FileContext,
 } from './files.js';
@@ -61,20 +60,20 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const names = nameSettings(input, network);
   const { add, drop } = capabilities({ add: settings.capAdd, drop: settings.capDrop }, plugin.allowCaps);
   const { type, config } = logConfig(settings, plugin, input.machine);
-  const labeled = surroundings.mounts.filter(
-    ({ selinuxLabel }) => plugin.labelsHostVolumes && selinuxLabel !== undefined,
-  );
-  const unlabeled = surroundings.mounts.filter((mount) => !labeled.includes(mount));
+  const volumes = groupVolumes(surroundings.mounts, {
+    canLabel: plugin.labelsHostVolumes,
+    isPrivileged: settings.privileged,
+  });
   const { limits, warnings } = limitsOf(input);
   const hostConfig = {
-    Binds: [...binds(settings, files), ...labeledBinds(labeled)],
-    Mounts: withoutSeparators([...mounts(settings.mounts, files), ...volumeMounts(unlabeled), ...names.mounts], files),
+    Binds: [...binds(settings, files), ...volumes.binds],
+    Mounts: withoutSeparators([...mounts(settings.mounts, files), ...volumes.mounts, ...names.mounts], files),
     Tmpfs: settings.tmpfs,
     VolumeDriver: settings.volumeDriver,
     ReadonlyRootfs: settings.readonlyRootfs,
     StorageOpt: settings.storageOpt,
     ShmSize: settings.shmSize,
-    Devices: devices(settings.devices),
+    Devices: devices([...settings.devices, ...volumes.devices]),
     NetworkMode: network.mode,
     PortBindings: network.ports.bindings,
     ...names.hostConfig,

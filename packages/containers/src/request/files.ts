@@ -107,27 +107,43 @@ export const mounts = (blocks: readonly MountSettings[], context: FileContext): 
 
 const PROPAGATION = { private: 'rprivate', 'host-to-task': 'rslave', bidirectional: 'rshared' } as const;
 
-/** Volumes of the group. */
-export const volumeMounts = (volumes: readonly TaskMount[]): readonly object[] =>
-  volumes.map(({ source, target, readOnly, propagation }) => ({
-    Type: 'bind',
-    Source: source,
-    Target: target,
-    ReadOnly: readOnly,
-    BindOptions: { Propagation: PROPAGATION[propagation] },
-  }));
+interface GroupVolumes {
+  readonly binds: readonly string[];
+  readonly mounts: readonly object[];
+  readonly devices: TaskSettings['devices'];
+}
 
-/** Volumes of the group with an SELinux label, which only the short form can express. @throws DRIVER_START_REFUSED */
-export const labeledBinds = (volumes: readonly TaskMount[]): readonly string[] =>
-  volumes.map(({ source, target, readOnly, propagation, selinuxLabel }) => {
-    const path = [source, target].find((each) => /[:,"\r\n]/.test(each));
-    if (path !== undefined) {
-      throw startRefused(
-        `a mount with selinux_label cannot contain colons, commas, quotes or newlines: ${JSON.stringify(path)}`,
-      );
-    }
-    return `${source}:${target}:${readOnly ? 'ro' : 'rw'},${PROPAGATION[propagation]},${selinuxLabel}`;
-  });
+/** Sorts the volumes of the group by the form that can express them. @throws DRIVER_START_REFUSED */
+export function groupVolumes(
+  volumes: readonly TaskMount[],
+  { canLabel, isPrivileged }: { readonly canLabel: boolean; readonly isPrivileged: boolean },
+): GroupVolumes {
+  const sorted = { binds: [] as string[], mounts: [] as object[], devices: [] as GroupVolumes['devices'][number][] };
+  for (const volume of volumes) {
+    const { source, target, readOnly, propagation } = volume;
+    const label = canLabel ? volume.selinuxLabel : undefined;
+    // Podman ignores the devices of a privileged container, which may open a mounted one anyway.
+    if (volume.isDevice === true && !isPrivileged) {
+      sorted.devices.push({ hostPath: source, containerPath: target, permissions: readOnly ? 'r' : 'rw' });
+    } else if (label !== undefined || volume.isRecursive === true) sorted.binds.push(shortBind(volume, label));
+    else
+      sorted.mounts.push({
+        ...bindMount(source, target, volume),
+        BindOptions: { Propagation: PROPAGATION[propagation] },
+      });
+  }
+  return sorted;
+}
+
+/** Only this form takes an SELinux label, and makes Podman bind recursively. */
+function shortBind({ source, target, readOnly, propagation }: TaskMount, label: string | undefined): string {
+  const path = [source, target].find((each) => /[:,"\r\n]/.test(each));
+  if (path !== undefined) {
+    const subject = label === undefined ? 'a recursive mount' : 'a mount with selinux_label';
+    throw startRefused(`${subject} cannot contain colons, commas, quotes or newlines: ${JSON.stringify(path)}`);
+  }
+  return withLabel(`${source}:${target}:${readOnly ? 'ro' : 'rw'},${PROPAGATION[propagation]}`, label ?? '');
+}
 
 /** Device files of the node. @throws DRIVER_START_REFUSED */
 export const devices = (blocks: TaskSettings['devices']): readonly object[] =>

@@ -167,9 +167,19 @@ function allocationHook(): Contract {
   const [action, notice] = [is.optional(is.asyncMethod()), is.optional(is.callable)];
   const variables = is.record(is.text);
   const start = is.optional(is.asyncMethod(is.optional(variables)));
+  const mount = is.object({
+    source: is.text,
+    target: is.text,
+    readOnly: is.flag,
+    propagation: is.oneOf('private', 'host-to-task', 'bidirectional'),
+    selinuxLabel: is.optional(is.oneOf('z', 'Z')),
+    isRecursive: is.optional(is.flag),
+    isDevice: is.optional(is.flag),
+  });
   const taskHook = is.object<TaskHook>({
     setUp: action,
     references: is.optional(is.method(variables)),
+    mounts: is.optional(is.method(is.list(mount))),
     secretValues: is.optional(is.method(is.iterable(is.text))),
     prepare: start,
     resume: start,

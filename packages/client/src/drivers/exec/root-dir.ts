@@ -15,6 +15,7 @@ export const SCAFFOLDING: readonly string[] = ['old/proc', 'task/proc'];
 export interface TaskBind extends Bind {
   readonly readOnly?: boolean;
   readonly isShared?: boolean;
+  readonly isDevice?: boolean;
 }
 
 export interface RootDirOptions {
@@ -37,23 +38,29 @@ export const ownBinds = (taskDir: string, { folders }: AllocContext): readonly T
 ];
 
 export const volumeBinds = (mounts: readonly TaskMount[], system: SystemView): readonly TaskBind[] =>
-  mounts.map(({ source, target, readOnly, propagation }) => ({
+  mounts.map(({ source, target, readOnly, propagation, isDevice }) => ({
     source,
     target: system.resolve(posix.resolve('/', target)),
     readOnly,
     isShared: propagation === 'host-to-task',
+    ...(isDevice === true && { isDevice }),
   }));
 
 /**
  * The target of a volume that cannot be mounted safely; `undefined` if there is none. The mount is done as root, and a
  * symlink could lead it to any path of the node: one that a task has made, or one of those in `/proc` and `/dev`.
  */
-export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string | undefined {
+export function unsafeTarget(volumes: readonly Pick<TaskBind, 'target' | 'isDevice'>[]): string | undefined {
   const targets = volumes.map(({ target }) => posix.resolve('/', target));
   const untrusted = ['/alloc', '/local', '/secrets', '/tmp', '/proc', '/dev', ...targets];
   const isBelow = (target: string, directory: string): boolean =>
     target.startsWith(`${directory}/`) && !(target === '/dev/shm' && !targets.includes(directory));
-  return targets.find((target) => target === '/' || untrusted.some((directory) => isBelow(target, directory)));
+  // `mknod` follows no symlink in the last component.
+  const isInDev = (target: string, i: number): boolean =>
+    volumes[i]?.isDevice === true && posix.dirname(target) === '/dev';
+  return targets.find(
+    (target, i) => target === '/' || (!isInDev(target, i) && untrusted.some((directory) => isBelow(target, directory))),
+  );
 }
 
 /**
@@ -63,11 +70,14 @@ export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string |
  * read-only root with nothing but the node's programs. The task's root is mounted on top of that one: it is the root of
  * the namespace, and processes in the lower one reach it as `/..`.
  *
- * Nothing can be a device except the files in `/dev`, so that a task with `mknod` cannot reach the node's disks.
+ * Nothing can be a device except the files in `/dev` and block volumes, so that a task with `mknod` cannot reach the
+ * node's disks.
  */
 export function rootDirScript({ mountPoint, system, binds, hiddenPaths, resolverFile }: RootDirOptions): string {
   const root = shellQuote(mountPoint);
   const submounts = new Submounts(hiddenPaths);
+  const devices = binds.filter(({ isDevice }) => isDevice === true);
+  const others = binds.filter(({ isDevice }) => isDevice !== true);
   return `
 set -e
 umask 022
@@ -83,7 +93,9 @@ cd task
 ${systemFiles(system, submounts, 'proc sys dev alloc local secrets tmp')}
 ${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? resolverFile : '')).join('\n')}
 ${KERNEL_FILES}
-${binds.map(bind).join('\n')}
+${devices.map(device).join('\n')}
+mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev
+${others.map(bind).join('\n')}
 cd ..
 mount -o remount,bind,nodev,ro ${root}
 pivot_root . old
@@ -117,8 +129,7 @@ mkdir dev/pts dev/shm dev/mqueue
 } >../fstab
 mount --all --fstab ../fstab
 ln -s pts/ptmx /proc/self/fd dev
-for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}" "dev/\${number#*:}"; done
-mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev`;
+for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}" "dev/\${number#*:}"; done`;
 
 /**
  * Puts the node's files below the working directory.
@@ -157,6 +168,16 @@ function bind({ source, target, readOnly = false, isShared = false }: TaskBind):
     `mount ${readOnly && !isShared ? '--bind' : '--rbind'} ${isShared ? '' : '--make-rprivate '}${from} ${to}`,
     // A separate remount adds to the flags of the source, such as `ro`; options of the bind would replace them.
     `mount -o remount,bind,nodev${readOnly ? ',ro' : ''} ${to}`,
+  ].join('\n');
+}
+
+/** Creates a device file that the task's user may open. The read-only mount protects its mode, not its content. */
+function device({ source, target, readOnly = false }: TaskBind): string {
+  const to = inRoot(target);
+  return [
+    `${makeParent(target)}mknod -m ${readOnly ? '0444' : '0666'} ${to} b $(stat -c '0x%t 0x%T' ${shellQuote(source)})`,
+    `mount --bind ${to} ${to}`,
+    `mount -o remount,bind,dev,ro ${to}`,
   ].join('\n');
 }
 

@@ -101,6 +101,12 @@ export abstract class SandboxDriver extends ProcessDriver {
     const { surroundings, taskFolder } = task;
     if (surroundings === undefined) throw refused('the allocation directories are unknown');
     const binds = bindsOf(taskFolder, surroundings, system);
+    const hasReadOnlyDevice = binds.some(({ isDevice, readOnly }) => isDevice === true && readOnly === true);
+    if (hasReadOnlyDevice && hasCapability(confinement.capabilities, 'dac_override')) {
+      throw refused(
+        'a block device cannot be read-only for a task with the capability dac_override: add it to cap_drop',
+      );
+    }
     const rootScript = rootDirScript({
       mountPoint: join(recordsDirectory(taskFolder), 'root'),
       system,

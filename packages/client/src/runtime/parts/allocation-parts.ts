@@ -33,7 +33,7 @@ const DEFAULT_MAX_KILL_TIMEOUT_MS = 30_000;
 const DEFAULT_MAX_ALLOCS = 50;
 const DEFAULT_UNREACHABLE_TIMEOUT_MS = 60_000;
 
-interface AllocationParts extends Pick<NodeNetworks, 'nameServer'> {
+interface AllocationParts extends Pick<NodeNetworks, 'nameServer'>, Pick<AllocationsDeps, 'csi'> {
   readonly options: ClientRuntimeOptions;
   readonly allocLink: AllocLink | undefined;
   readonly identity: NodeIdentity;
@@ -81,6 +81,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
     {
       ...allocRpcs(parts),
       restartSlots: restartSlots(parts),
+      csi: parts.csi,
       drivers: new Map(
         parts.drivers.map((each) => [each.name, parts.enabledDrivers.get(each.name) ?? deniedDriver(each)]),
       ),

@@ -30,6 +30,8 @@ import { NodeStorage } from '../node-storage.js';
 import { permittedNames } from '../permitted-names.js';
 import { createAllocations } from './allocation-parts.js';
 import { createServerParts } from './server-parts.js';
+import { taskAbilities } from '../../drivers/task-abilities.js';
+import type { CsiHost, CsiLink, CsiService } from '../../volumes/csi-service.js';
 
 export interface ClientRuntimeDeps {
   readonly link: ServerLink;
@@ -56,6 +58,8 @@ interface InjectedParts extends Pick<NodeNetworks, 'nameServer'> {
   readonly storage?: NodeStorage;
   readonly hostMeter?: HostMeter;
   readonly finders?: readonly ServerFinder[];
+  readonly csi?: CsiService | undefined;
+  readonly csiLink?: CsiLink | undefined;
 }
 
 /** The parts that the runtime itself calls. */
@@ -71,6 +75,7 @@ export interface RuntimeParts {
   readonly collector: GarbageCollector;
   readonly diskPressure?: DiskPressure;
   readonly session: NodeSession;
+  readonly csi?: { readonly service: CsiService; readonly host: CsiHost } | undefined;
   /** Aborted when the client stops. */
   readonly shutdown: AbortController;
   readonly clock: Clock;
@@ -83,7 +88,7 @@ const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent
  * @throws CLIENT_IDENTITY_INVALID; an `Error` if two fingerprinters, drivers or hooks have the same name
  */
 export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDeps & InjectedParts): RuntimeParts {
-  const { allocLink, volumeLink, drivers = [], hooks = [], clock, logger } = deps;
+  const { allocLink, volumeLink, csi, csiLink, drivers = [], hooks = [], clock, logger } = deps;
   const {
     identity = loadNodeIdentity(options.stateFolder, deps),
     storage = new NodeStorage(options, { identity, clock, logger }),
@@ -141,6 +146,16 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     volumes,
     diskPressure,
   });
+  const host: CsiHost | undefined = csiLink && {
+    nodeId: identity.id,
+    directory: storage.statePath('csi'),
+    claim: (query, signal) => caller.call((server) => csiLink.claim(server, identity, query, signal), { signal }),
+    allocationPhase: (id) => allocations.phaseOf(id),
+    abilities: (task) => taskAbilities(enabledDrivers.get(task.driver), task),
+    onPluginsChanged: () => {
+      if (localNode.registration !== undefined) session.refresh();
+    },
+  };
   return {
     options,
     identity,
@@ -153,6 +168,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     collector,
     diskPressure,
     session,
+    csi: csi && host && { service: csi, host },
     shutdown,
     clock,
   };

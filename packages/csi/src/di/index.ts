@@ -1,0 +1,1 @@
+export { csiModule } from './module.js';
