@@ -1,4 +1,4 @@
-import type { Paths } from './generated/paths.js';
+import type { CSIVolumeListStub, HostVolumeStub, Paths as Documented } from './generated/paths.js';
 import type { RequestParameters } from './request-path.js';
 
 type Method = 'get' | 'put' | 'post' | 'delete';
@@ -21,6 +21,14 @@ interface UnknownOperation extends Operation {
   readonly reply: unknown;
   readonly stream: unknown;
   readonly input: object;
+}
+
+type VolumeList<Stub> = { get: Omit<Documented['/v1/volumes']['get'], 'reply'> & { reply: readonly Stub[] } };
+
+/** The query decides what `/v1/volumes` lists, so CSI volumes have it in their path. */
+interface Paths extends Omit<Documented, '/v1/volumes'> {
+  '/v1/volumes': VolumeList<HostVolumeStub>;
+  '/v1/volumes?type=csi': VolumeList<CSIVolumeListStub>;
 }
 
 type OperationAt<M extends Method, P extends string> = P extends keyof Paths

@@ -2,6 +2,7 @@ import { aclModule } from './acl/module.js';
 import { allocationsModule } from './allocations/module.js';
 import { authMethodsModule } from './auth-methods/module.js';
 import { backupsModule } from './backups/module.js';
+import { csiModule } from './csi/module.js';
 import { deploymentsModule } from './deployments/module.js';
 import { evaluationsModule } from './evaluations/module.js';
 import { eventsModule } from './events/module.js';
@@ -35,6 +36,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   allocationsModule,
   authMethodsModule,
   backupsModule,
+  csiModule,
   deploymentsModule,
   evaluationsModule,
   eventsModule,

@@ -106,8 +106,10 @@ const unusedAddress = await closedPort();
 
 /** Requests that together reach every check of a route. */
 function variantsFor(name: string): readonly Variant[] {
-  const Volumes = { data: { Type: 'host', Source: 'data', ReadOnly: true } };
-  const TaskGroups = [{ Name: 'main', Volumes, Tasks: [shellTask('main', 'true')] }];
+  const disk = { Type: 'csi', Source: 'disk', AccessMode: 'single-node-writer', AttachmentMode: 'file-system' };
+  const CSIPluginConfig = { ID: 'disks', Type: 'node' };
+  const Volumes = { data: { Type: 'host', Source: 'data', ReadOnly: true }, disk };
+  const TaskGroups = [{ Name: 'main', Volumes, Tasks: [{ ...shellTask('main', 'true'), CSIPluginConfig }] }];
   const job = { id: 'other', body: { Job: sampleJob('other', { TaskGroups }) }, denied: 'mount-readwrite' };
   const search = (Context: string): Variant => ({
     body: { Prefix: '', Text: 'shop', Context },
@@ -119,10 +121,13 @@ function variantsFor(name: string): readonly Variant[] {
     [/\/restart$/, { body: { TaskName: 'none' } }],
     [/^DELETE \/v1\/job/, { id: 'none' }],
     [/^(PUT|DELETE) \/v1\/var\//, { query: 'cas=1', body: { Items: { a: 'c' } } }],
-    [/\/search/, search('all'), search('host_volumes')],
+    [/\/search/, search('all'), search('host_volumes'), search('volumes'), search('plugins')],
     [/\/volumes$/, { query: 'type=csi' }, { query: 'type=host' }],
     [/\/join-tokens/, { body: { Role: 'client' } }, { body: { Role: 'server' } }],
-    [/\/event\/stream/, { query: 'topic=Job&topic=HostVolume&topic=Node&topic=NodePool' }],
+    [
+      /\/event\/stream/,
+      { query: 'topic=Job&topic=HostVolume&topic=CSIVolume&topic=CSIPlugin&topic=Node&topic=NodePool' },
+    ],
     [/\/fs\/|\/exec$|\/action$/, { query: `path=none&task=main&type=stdout&command=["true"]&allocID=${ids['/fs/']}` }],
     [/\/monitor\/export/, { query: 'on_disk=true' }],
     [/\/agent\/servers/, { query: `address=${unusedAddress}` }],
@@ -153,9 +158,10 @@ async function recordChecks(method: string, path: string): Promise<ReadonlySet<s
 /** Writes that may store a job ask for Mgmt, which overrides `RejectJobRegistration`. The manual says so above its table. */
 const REGISTRATION_OVERRIDE = /^PUT \/v1\/(jobs|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
 
-/** These need a variable's event, a stored job with volumes, a failed placement, or a node with allocations, which other tests set up. */
+/** These need a variable's event, a stored job with volumes, a plugin, a failed placement, or a node with allocations, which other tests set up. */
 const UNREACHED = [
   'GET /v1/event/stream: list',
+  'GET /v1/plugin/csi/:id+: read-job',
   'PUT /v1/job/:id+/plan: read-job',
   'PUT /v1/node/:id/evict: read-job list',
   ...[
@@ -164,7 +170,7 @@ const UNREACHED = [
     ...['revert', 'scale', 'stable', 'periodic/force', 'dispatch', 'dispatch/payload'].map(
       (name) => `job/:id+/${name}`,
     ),
-  ].map((path) => `PUT /v1/${path}: mount-readwrite mount-readonly`),
+  ].map((path) => `PUT /v1/${path}: mount-readwrite mount-readonly csi-mount-volume PluginRead csi-register-plugin`),
 ];
 
 test('every route asks for the permissions that it documents, and for no others', async () => {

@@ -18,15 +18,15 @@ async function read(path: string, token: string): Promise<readonly unknown[]> {
   return [status, headers.get('x-nomad-index'), text];
 }
 
-describe('lists of objects that Steppe does not have', () => {
+describe('lists of a new region', () => {
   test.each([
     ['/v1/services', '1'],
     ['/v1/service/web', '1'],
     ['/v1/volumes', null],
-    ['/v1/volumes?type=csi', '0'],
+    ['/v1/volumes?type=csi', '1'],
     ['/v1/volumes?type=host', '1'],
     ['/v1/plugins', null],
-    ['/v1/plugins?type=csi', '0'],
+    ['/v1/plugins?type=csi', '1'],
     ['/v1/acl/auth-methods', '1'],
   ])('%s is empty, with index %s', async (path, index) => {
     expect(await read(path, 'reader')).toEqual([200, index, '[]']);

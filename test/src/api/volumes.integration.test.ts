@@ -206,16 +206,12 @@ describe('reasons to refuse a volume', () => {
     expect(await write('create', volume)).toEqual({ status: 500, text });
   });
 
-  test('missing rights, and CSI', async () => {
+  test('missing rights', async () => {
     expect((await write('create', { Name: 'a' }, 'deleter')).status).toBe(403);
     expect((await write('register', { Name: 'a' }, 'creator')).status).toBe(403);
     expect(await write('register', { Name: 'a' })).toEqual({
       status: 500,
       text: 'cannot register volume: node ID is required',
-    });
-    expect(await send('PUT', '/v1/volume/csi/a/create', 'root', {})).toEqual({
-      status: 501,
-      text: 'CSI volumes are not supported',
     });
   });
 });

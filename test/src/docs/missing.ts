@@ -22,9 +22,7 @@ type Route = Agent['routes'][number];
 
 /** Whether a route only stands in for a missing feature. */
 export const isPlaceholder = ({ summary }: Route): boolean =>
-  /^(Not supported|Only in Nomad Enterprise|Find no |Refuse a CSI|Answer that there is no)|Steppe has none/.test(
-    summary,
-  );
+  /^(Not supported|Only in Nomad Enterprise|Answer that there is no)/.test(summary);
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 

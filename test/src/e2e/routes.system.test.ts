@@ -390,6 +390,22 @@ const rows: readonly Row[] = [
   { method: 'PUT', path: '/v1/system/reconcile/summaries', shows: '' },
   { path: '/v1/event/stream?index=1', type: JSON_TYPE, shows: /^\{/, live: true },
   { path: '/v1/operator/snapshot', type: 'application/x-gzip', shows: GZIP },
+  ...(
+    [
+      ['PUT', 'volume/csi/none/create', 'missing volume definition'],
+      ['DELETE', 'volume/csi/none/delete', 'volume not found: none'],
+      ['DELETE', 'volume/csi/none/detach?node=none', 'volume not found: none'],
+      ['GET', 'volumes/external?plugin_id=none', 'no CSI plugin named: none'],
+      ['GET', 'volumes/snapshot?plugin_id=none', 'no CSI plugin named: none'],
+    ] as const
+  ).map(([method, path, shows]) => ({
+    method,
+    path: `/v1/${path}`,
+    ...(method === 'PUT' && { body: '{}' }),
+    status: 500,
+    shows,
+  })),
+  { path: '/v1/plugin/csi/none', status: 404, type: TEXT, shows: 'plugin not found' },
   { path: '/v1/operator/license', status: 204, shows: '' },
   { path: '/v1/service/', status: 400, type: TEXT, shows: /./ },
   { path: '/v1/volumes/claims', type: JSON_TYPE, shows: [] },

@@ -637,7 +637,7 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ignored(
     'server',
     'csi_volume_claim_gc_interval csi_volume_claim_gc_threshold csi_plugin_gc_threshold',
-    'There is no CSI.',
+    'Unnecessary: claims end with their allocations, and plugins with their jobs and volumes.',
   ),
   ignored('server', 'plan_apply_pipeline start_timeout', 'These limits cannot be tuned.'),
   ignored(

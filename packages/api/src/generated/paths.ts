@@ -712,6 +712,43 @@ export interface CNIConfigInput {
   Args?: Readonly<Record<string, string>> | null;
 }
 
+export interface CSIAttachment {
+  NodeID: string;
+  NodeName: string;
+  /** Why attaching or detaching has not finished. */
+  Problem: string;
+  Status: 'attaching' | 'attached' | 'detaching';
+}
+
+export interface CSIControllerInfo {
+  SupportsAttachDetach: boolean;
+  SupportsClone: boolean;
+  SupportsCondition: boolean;
+  SupportsCreateDelete: boolean;
+  SupportsCreateDeleteSnapshot: boolean;
+  SupportsExpand: boolean;
+  SupportsGet: boolean;
+  SupportsGetCapacity: boolean;
+  SupportsListSnapshots: boolean;
+  SupportsListVolumes: boolean;
+  SupportsListVolumesAttachedNodes: boolean;
+  SupportsReadOnlyAttach: boolean;
+}
+
+export interface CSIInfo {
+  AllocID: string;
+  ControllerInfo?: CSIControllerInfo;
+  HealthDescription: string;
+  Healthy: boolean;
+  NodeInfo?: CSINodeInfo;
+  PluginID: string;
+  Provider: string;
+  ProviderVersion: string;
+  RequiresControllerPlugin: boolean;
+  RequiresTopologies: boolean;
+  UpdateTime: string;
+}
+
 export interface CSIMountOptions {
   FSType: string;
   MountFlags: readonly string[] | null;
@@ -720,6 +757,230 @@ export interface CSIMountOptions {
 export interface CSIMountOptionsInput {
   FSType?: string | null;
   MountFlags?: readonly string[] | null;
+}
+
+export interface CSINodeInfo {
+  AccessibleTopology: CSITopology | null;
+  ID: string;
+  MaxVolumes: number;
+  RequiresNodeStageVolume: boolean;
+  SupportsCondition: boolean;
+  SupportsExpand: boolean;
+  SupportsStats: boolean;
+}
+
+export interface CSIPlugin {
+  Allocations: readonly AllocationListStub[];
+  /** By namespace and job ID. */
+  ControllerJobs: Readonly<Record<string, Readonly<Record<string, CSIPluginJob>>>>;
+  ControllerRequired: boolean;
+  /** By node ID. */
+  Controllers: Readonly<Record<string, CSIInfo>>;
+  ControllersExpected: number;
+  ControllersHealthy: number;
+  CreateIndex: number;
+  /** Unix time in nanoseconds. */
+  CreateTime: number;
+  ID: string;
+  ModifyIndex: number;
+  /** Unix time in nanoseconds. */
+  ModifyTime: number;
+  /** By namespace and job ID. */
+  NodeJobs: Readonly<Record<string, Readonly<Record<string, CSIPluginJob>>>>;
+  /** By node ID. */
+  Nodes: Readonly<Record<string, CSIInfo>>;
+  NodesExpected: number;
+  NodesHealthy: number;
+  Provider: string;
+  Version: string;
+}
+
+export interface CSIPluginJob {
+  Expected: number;
+  ID: string;
+  Namespace: string;
+}
+
+export interface CSIPluginListStub {
+  ControllerRequired: boolean;
+  ControllersExpected: number;
+  ControllersHealthy: number;
+  CreateIndex: number;
+  ID: string;
+  ModifyIndex: number;
+  NodesExpected: number;
+  NodesHealthy: number;
+  Provider: string;
+}
+
+export interface CSISnapshot {
+  /** Unix time in seconds. */ CreateTime: number;
+  ExternalSourceVolumeID: string;
+  ID: string;
+  IsReady: boolean;
+  Name: string;
+  Parameters: null;
+  PluginID: string;
+  Secrets: null;
+  SizeBytes: number;
+  SourceVolumeID: string;
+}
+
+export interface CSISnapshotRequest {
+  Snapshots: readonly CSISnapshotSpecInput[] | null;
+}
+
+export interface CSISnapshotResponse {
+  Index: number;
+  KnownLeader: boolean;
+  /** Nanoseconds. */
+  LastContact: number;
+  NextToken: string;
+  Snapshots: readonly CSISnapshot[];
+}
+
+export interface CSISnapshotSpecInput {
+  Name?: string | null;
+  Parameters?: Readonly<Record<string, string>> | null;
+  PluginID?: string | null;
+  Secrets?: Readonly<Record<string, string>> | null;
+  SourceVolumeID?: string | null;
+}
+
+export interface CSITopology {
+  Segments: Readonly<Record<string, string>>;
+}
+
+export interface CSITopologyInput {
+  Segments?: Readonly<Record<string, string>> | null;
+}
+
+export interface CSITopologyRequestInput {
+  Preferred?: readonly CSITopologyInput[] | null;
+  Required?: readonly CSITopologyInput[] | null;
+}
+
+export interface CSIVolume {
+  /** Of the current claims. */ AccessMode: string;
+  Allocations: readonly AllocationListStub[];
+  AttachmentMode: string;
+  Attachments: readonly CSIAttachment[];
+  Capacity: number;
+  CloneID: string;
+  Context: Readonly<Record<string, string>>;
+  ControllerRequired: boolean;
+  ControllersExpected: number;
+  ControllersHealthy: number;
+  CreateIndex: number;
+  /** Unix time in nanoseconds. */
+  CreateTime: number;
+  Deleting: boolean;
+  ExternalID: string;
+  ID: string;
+  ModifyIndex: number;
+  /** Unix time in nanoseconds. */
+  ModifyTime: number;
+  MountOptions: { FSType: string; MountFlags: readonly string[] | null };
+  Name: string;
+  Namespace: string;
+  NodesExpected: number;
+  NodesHealthy: number;
+  Parameters: Readonly<Record<string, string>>;
+  PluginID: string;
+  Provider: string;
+  ProviderVersion: string;
+  ReadAllocs: Readonly<Record<string, null>>;
+  RequestedCapabilities: readonly { AccessMode: string; AttachmentMode: string }[];
+  RequestedCapacityMax: number;
+  RequestedCapacityMin: number;
+  RequestedTopologies: { Preferred: readonly CSITopology[] | null; Required: readonly CSITopology[] | null } | null;
+  ResourceExhausted: string | null;
+  Schedulable: boolean;
+  Secrets: null;
+  SnapshotID: string;
+  Topologies: readonly CSITopology[];
+  WriteAllocs: Readonly<Record<string, null>>;
+}
+
+export interface CSIVolumeExternalStub {
+  CapacityBytes: number;
+  CloneID: string;
+  ExternalID: string;
+  IsAbnormal: boolean;
+  PublishedExternalNodeIDs: readonly string[] | null;
+  SnapshotID: string;
+  Status: string;
+  VolumeContext: Readonly<Record<string, string>>;
+}
+
+export interface CSIVolumeInput {
+  CloneID?: string | null;
+  Context?: Readonly<Record<string, string>> | null;
+  ExternalID?: string | null;
+  ID?: string | null;
+  MountOptions?: CSIMountOptionsInput | null;
+  Name?: string | null;
+  Namespace?: string | null;
+  Parameters?: Readonly<Record<string, string>> | null;
+  PluginID?: string | null;
+  RequestedCapabilities?: readonly CapabilityInput[] | null;
+  RequestedCapacityMax?: number | null;
+  RequestedCapacityMin?: number | null;
+  RequestedTopologies?: CSITopologyRequestInput | null;
+  Secrets?: Readonly<Record<string, string>> | null;
+  SnapshotID?: string | null;
+}
+
+export interface CSIVolumeListExternalResponse {
+  Index: number;
+  KnownLeader: boolean;
+  /** Nanoseconds. */
+  LastContact: number;
+  NextToken: string;
+  Volumes: readonly CSIVolumeExternalStub[];
+}
+
+export interface CSIVolumeListStub {
+  /** Of the current claims. */ AccessMode: string;
+  AttachmentMode: string;
+  Attachments: readonly CSIAttachment[];
+  ControllerRequired: boolean;
+  ControllersExpected: number;
+  ControllersHealthy: number;
+  CreateIndex: number;
+  /** Unix time in nanoseconds. */
+  CreateTime: number;
+  CurrentReaders: number;
+  CurrentWriters: number;
+  Deleting: boolean;
+  ExternalID: string;
+  ID: string;
+  ModifyIndex: number;
+  /** Unix time in nanoseconds. */
+  ModifyTime: number;
+  Name: string;
+  Namespace: string;
+  NodesExpected: number;
+  NodesHealthy: number;
+  PluginID: string;
+  Provider: string;
+  ResourceExhausted: string | null;
+  Schedulable: boolean;
+  Topologies: readonly CSITopology[];
+}
+
+export interface CSIVolumeRequest {
+  Volumes: readonly CSIVolumeInput[];
+}
+
+export interface CSIVolumeWriteResponse {
+  Index: number;
+  KnownLeader: boolean;
+  /** Nanoseconds. */
+  LastContact: number;
+  NextToken: string;
+  Volumes: readonly CSIVolume[];
+  Warnings: string;
 }
 
 export interface Capability {
@@ -1220,6 +1481,8 @@ export interface Event {
     | 'Node'
     | 'NodePool'
     | 'HostVolume'
+    | 'CSIVolume'
+    | 'CSIPlugin'
     | 'Service'
     | 'Variable'
     | 'ACLPolicy'
@@ -1245,8 +1508,9 @@ export interface EventPayload {
   Metadata?: VariableMetadata;
   Node?: Node;
   NodePool?: NodePool;
+  Plugin?: CSIPlugin;
   Service?: ServiceRegistration;
-  Volume?: HostVolume;
+  Volume?: HostVolume | CSIVolume;
 }
 
 export interface Events {
@@ -2332,8 +2596,8 @@ export interface NewJoinToken {
 
 export interface Node {
   Attributes: Readonly<Record<string, string>>;
-  CSIControllerPlugins: Readonly<Record<string, unknown>>;
-  CSINodePlugins: Readonly<Record<string, unknown>>;
+  CSIControllerPlugins: Readonly<Record<string, CSIInfo>>;
+  CSINodePlugins: Readonly<Record<string, CSIInfo>>;
   CgroupParent: string;
   ComputedClass: string;
   CreateIndex: number;
@@ -5382,7 +5646,7 @@ export interface Paths {
     };
   };
   '/v1/event/stream': {
-    /** Stream changes of jobs, evaluations, allocations, nodes, node pools, host volumes, variables and ACL objects. */
+    /** Stream changes of jobs, evaluations, allocations, nodes, node pools, volumes, plugins, variables and ACL objects. */
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
@@ -6637,8 +6901,25 @@ export interface Paths {
       };
     };
   };
+  '/v1/plugin/csi/{id}': {
+    /** Read a CSI plugin. */
+    get: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: CSIPlugin;
+    };
+  };
   '/v1/plugins': {
-    /** List plugins; Steppe has none. */
+    /** List the plugins of a type. */
     get: {
       parameters: {
         type?: 'csi';
@@ -6650,8 +6931,18 @@ export interface Paths {
         index?: number;
         /** Longest time to wait, such as `60s`. Default: 5 minutes. */
         wait?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Returns only objects that match this expression. */
+        filter?: string;
+        /** Number of objects on a page; 0 for all. */
+        per_page?: number;
+        /** Starts at this object, which `X-Nomad-NextToken` of the previous page names. */
+        next_token?: string;
+        /** Whether to return the newest objects first. */
+        reverse?: boolean;
       };
-      reply: readonly unknown[];
+      reply: readonly CSIPluginListStub[];
     };
   };
   '/v1/regions': {
@@ -7013,6 +7304,88 @@ export interface Paths {
       reply: readonly VariableMetadata[];
     };
   };
+  '/v1/volume/csi/{id}': {
+    /** Read a CSI volume. */
+    get: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: CSIVolume;
+    };
+    /** Register existing storage as CSI volumes, or update them. */
+    put: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: CSIVolumeRequest;
+      reply: CSIVolumeWriteResponse;
+    };
+    /** Deregister an unused CSI volume, and keep its storage. */
+    delete: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Even if it cannot be detached. */
+        force?: boolean;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/volume/csi/{id}/create': {
+    /** Create CSI volumes with their storage, or update them. */
+    put: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: CSIVolumeRequest;
+      reply: CSIVolumeWriteResponse;
+    };
+  };
+  '/v1/volume/csi/{id}/delete': {
+    /** Delete an unused CSI volume with its storage. The header `X-Nomad-CSI-Secrets` adds secrets. */
+    delete: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/volume/csi/{id}/detach': {
+    /** Wait until a CSI volume is detached from a node that no longer uses it. */
+    delete: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        node: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
   '/v1/volume/host/create': {
     /** Create a volume on a node. */
     put: {
@@ -7097,15 +7470,14 @@ export interface Paths {
     };
   };
   '/v1/volumes': {
-    /** List the volumes of a type; there are none of the type csi. */
+    /** List the volumes of a type; filters and pages apply to the type csi. */
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
-        /** Returns only objects whose id starts with this text. */
-        prefix?: string;
         type?: 'host' | 'csi';
         node_id?: string;
         node_pool?: string;
+        plugin_id?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -7114,8 +7486,18 @@ export interface Paths {
         index?: number;
         /** Longest time to wait, such as `60s`. Default: 5 minutes. */
         wait?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Returns only objects that match this expression. */
+        filter?: string;
+        /** Number of objects on a page; 0 for all. */
+        per_page?: number;
+        /** Starts at this object, which `X-Nomad-NextToken` of the previous page names. */
+        next_token?: string;
+        /** Whether to return the newest objects first. */
+        reverse?: boolean;
       };
-      reply: readonly HostVolumeStub[];
+      reply: readonly HostVolumeStub[] | readonly CSIVolumeListStub[];
     };
   };
   '/v1/volumes/claim/{id}': {
@@ -7151,6 +7533,60 @@ export interface Paths {
         wait?: string;
       };
       reply: readonly TaskGroupHostVolumeClaim[];
+    };
+  };
+  '/v1/volumes/external': {
+    /** List the volumes in the storage system of a CSI plugin. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        plugin_id: string;
+        per_page?: number;
+        /** `NextToken` of the previous page. */
+        next_token?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: CSIVolumeListExternalResponse;
+    };
+  };
+  '/v1/volumes/snapshot': {
+    /** List the snapshots of a CSI plugin. The header `X-Nomad-CSI-Secrets` adds secrets. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        plugin_id: string;
+        per_page?: number;
+        /** `NextToken` of the previous page. */
+        next_token?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: CSISnapshotResponse;
+    };
+    /** Take snapshots of CSI volumes. The header `X-Nomad-CSI-Secrets` adds secrets. */
+    put: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: CSISnapshotRequest;
+      reply: CSISnapshotResponse;
+    };
+    /** Delete a snapshot of a CSI volume. The header `X-Nomad-CSI-Secrets` adds secrets. */
+    delete: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        plugin_id: string;
+        snapshot_id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
     };
   };
 }

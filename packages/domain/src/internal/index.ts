@@ -62,6 +62,7 @@ export {
 } from '../wire/json-schema.js';
 export type { JsonSchema, JsonType, ObjectSchema, Shape, WireShape } from '../wire/json-schema.js';
 export { absent, computed, field, nested, optionalField, sharedFields } from '../wire/computed-object.js';
+export { CSI_INFO_JSON, CSI_TOPOLOGY_JSON } from '../wire/csi-plugin.js';
 export { NODE_JSON, NODE_STUB_JSON } from '../wire/node.js';
 export { TASK_STATE_JSON } from '../wire/task-states.js';
 export { MEMBER_JSON, MEMBER_STATUS } from '../member/member.js';

@@ -4,8 +4,8 @@ import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from '../node
 import type { DrainRecord, DrainStrategy, DriverInfo, HostNetwork, HostVolume, Node, NodeEvent } from '../node/node.js';
 import { isUnheard } from '../node/unheard-node.js';
 import { absent, computed, field, optionalField, sharedFields, type ComputedField } from './computed-object.js';
+import { CSI_INFO_JSON } from './csi-plugin.js';
 import {
-  ANYTHING,
   described,
   encoderOf,
   FLAG,
@@ -24,7 +24,6 @@ import { LEGACY_RESOURCES, NODE_RESOURCES, RESERVED_RESOURCES } from './node-res
 import { GO_ZERO_TIME_MS } from './timestamp.js';
 
 const UNIX_SECONDS = described(INTEGER, 'Unix time in seconds.');
-const CSI_PLUGINS = mapOf(ANYTHING);
 const TEXT_MAP: JsonType<Readonly<Record<string, string>>> = mapOf(TEXT);
 
 const unlessEmpty = <T extends object>(map: T): T | undefined => (Object.keys(map).length === 0 ? undefined : map);
@@ -58,6 +57,9 @@ const HOST_VOLUMES: ComputedField<Node, Record<string, ReturnType<typeof encodeH
   schema: orNull(mapOf(HOST_VOLUME)),
   encode: ({ hostVolumes = {} }) => mapValues(hostVolumes, (volume, name) => encodeHostVolume([name, volume])),
 };
+
+const csiPlugins = (key: 'csiControllerPlugins' | 'csiNodePlugins') =>
+  field(mapOf(CSI_INFO_JSON), (node: Node) => mapValues(node[key] ?? {}, (plugin, id) => [id, plugin] as const));
 
 const HOST_NETWORK = computed<HostNetwork>()({
   CIDR: field(TEXT, (network) => network.cidr),
@@ -116,8 +118,8 @@ export const NODE_STUB_JSON = computed<Node>('NodeListStub')({
 export const NODE_JSON = computed<Node>('Node')({
   ...COMMON,
   Attributes: field(TEXT_MAP, (node) => node.attributes),
-  CSIControllerPlugins: field(CSI_PLUGINS, () => ({})),
-  CSINodePlugins: field(CSI_PLUGINS, () => ({})),
+  CSIControllerPlugins: csiPlugins('csiControllerPlugins'),
+  CSINodePlugins: csiPlugins('csiNodePlugins'),
   CgroupParent: field(TEXT, () => ''),
   ComputedClass: field(TEXT, (node) => node.computedClass),
   DrainStrategy: field(orNull(DRAIN_STRATEGY), (node) => node.drain),

@@ -5,7 +5,7 @@ import { streamBody, type BodyLimits } from './body.js';
 import { presentedToken } from './presented-token.js';
 
 /** Headers that are forwarded with a request to other agents. */
-const FORWARDED_HEADERS = ['accept', 'last-event-id', 'upgrade'] as const;
+const FORWARDED_HEADERS = ['accept', 'last-event-id', 'upgrade', 'x-nomad-csi-secrets'] as const;
 export type ForwardedHeader = (typeof FORWARDED_HEADERS)[number];
 
 /** The forwarded headers that a request contains. */

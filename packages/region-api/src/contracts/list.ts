@@ -4,6 +4,7 @@ import { ALLOCATIONS_API } from '../allocations/contract.js';
 import { AUTH_METHODS_API } from '../auth-methods/contract.js';
 import { BACKUPS_API } from '../backups/contract.js';
 import { CA_API } from '../ca/contract.js';
+import { CSI_API } from '../csi/contract.js';
 import { DEPLOYMENTS_API } from '../deployments/contract.js';
 import { EVALUATIONS_API } from '../evaluations/contract.js';
 import { EVENTS_API } from '../events/contract.js';
@@ -59,4 +60,5 @@ export const RESOURCE_CONTRACTS = [
   CA_API,
   RECENT_EVENTS_API,
   UPLOADS_API,
+  CSI_API,
 ] as const;

@@ -10,7 +10,7 @@ import {
 } from '@steppe/http/internal';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
-import { MOUNT_VOLUME } from '../jobs/volume-checks.js';
+import { VOLUME_CHECKS } from '../jobs/volume-checks.js';
 import { defineResource } from '../resource.js';
 import { READ_JOBS } from '../shared/permissions.js';
 import { HEALTH_BODY, PAUSE_BODY, PROMOTE_BODY, UNBLOCK_BODY } from './deployment-requests.js';
@@ -104,10 +104,7 @@ function writeContract(
     ...description,
     describes: { reply: DEPLOYMENT_CHANGED },
     acl: reverts
-      ? withChecks(
-          rule,
-          MOUNT_VOLUME.labeled((check) => `for a revert ${check}`),
-        )
+      ? withChecks(rule, ...VOLUME_CHECKS.map(({ of, label }) => ({ of, label: `for a revert ${label}` })))
       : rule,
   });
 }

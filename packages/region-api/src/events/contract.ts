@@ -10,7 +10,7 @@ import { Permission, withChecks } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { EventFilter } from '@steppe/region-client';
 import { defineResource } from '../resource.js';
-import { MANAGE, READ_NODES } from '../shared/permissions.js';
+import { MANAGE, READ_NODES, READ_PLUGINS } from '../shared/permissions.js';
 import { EACH_VARIABLE } from '../variables/contract.js';
 import { EVENT_ERRORS, eventError } from './errors.js';
 import { EVENTS } from './schemas.js';
@@ -20,6 +20,7 @@ const capability = (operation: string): Permission<string> =>
 
 export const READ_JOB_EVENTS = capability('read-job');
 export const READ_VOLUME_EVENTS = capability('host-volume-read');
+export const READ_CSI_VOLUME_EVENTS = capability('csi-read-volume');
 
 /** Limits a requirement to requests for one of the topics. */
 const forTopics = (
@@ -42,7 +43,17 @@ const BY_TOPIC: AclRule = withChecks(
       forTopics(
         READ_VOLUME_EVENTS.required(({ query }) => namespaceOf(query)),
         'host volumes',
-        (query) => hasVolumes(query),
+        (query) => hasTopic(query, 'HostVolume'),
+      ),
+      forTopics(
+        READ_CSI_VOLUME_EVENTS.required(({ query }) => namespaceOf(query)),
+        'CSI volumes',
+        (query) => hasTopic(query, 'CSIVolume'),
+      ),
+      forTopics(
+        READ_PLUGINS.required(() => undefined),
+        'CSI plugins',
+        (query) => hasTopic(query, 'CSIPlugin'),
       ),
       forTopics(
         READ_NODES.required(() => undefined),
@@ -56,7 +67,7 @@ const BY_TOPIC: AclRule = withChecks(
       ),
     ],
     // With `*`, the handler repeats these for each namespace.
-    handlerChecks: [READ_JOB_EVENTS, READ_VOLUME_EVENTS],
+    handlerChecks: [READ_JOB_EVENTS, READ_VOLUME_EVENTS, READ_CSI_VOLUME_EVENTS],
     tokenErrors: 'denied',
   },
   EACH_VARIABLE,
@@ -76,7 +87,7 @@ export const EVENTS_API = defineResource({
       path: '/v1/event/stream',
       methods: ['GET'],
       summary:
-        'Stream changes of jobs, evaluations, allocations, nodes, node pools, host volumes, variables and ACL objects.',
+        'Stream changes of jobs, evaluations, allocations, nodes, node pools, volumes, plugins, variables and ACL objects.',
       describes: {
         query: { ...NAMESPACE, ...QUERY },
         reply: { media: 'application/json', isStream: true, schema: EVENTS },
@@ -88,13 +99,15 @@ export const EVENTS_API = defineResource({
   }),
 });
 
-const isVolumeTopic = (topic: string): boolean => /^HostVolume(:|$)/.test(topic);
+const isStorageTopic = (topic: string): boolean => /^(HostVolume|CSIVolume|CSIPlugin)(:|$)/.test(topic);
 
-export const hasVolumes = (query: Query): boolean => query.all('topic').some(isVolumeTopic);
+export const hasTopic = (query: Query, name: string): boolean =>
+  query.all('topic').some((topic) => topic === name || topic.startsWith(`${name}:`));
 
 function needsManagement(query: Query): boolean {
-  if (!hasVolumes(query)) return createFilter(query).hasOthers;
-  return query.all('topic').some((topic) => !isVolumeTopic(topic) && createFilter(query, [topic]).hasOthers);
+  const topics = query.all('topic');
+  if (!topics.some(isStorageTopic)) return createFilter(query).hasOthers;
+  return topics.some((topic) => !isStorageTopic(topic) && createFilter(query, [topic]).hasOthers);
 }
 
 /** @throws EVENT_TOPIC_INVALID */

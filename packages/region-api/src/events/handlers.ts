@@ -8,7 +8,14 @@ import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { LIST_VARIABLE } from '../variables/contract.js';
-import { createFilter, hasVolumes, READ_JOB_EVENTS, READ_VOLUME_EVENTS, type EVENTS_API } from './contract.js';
+import {
+  createFilter,
+  hasTopic,
+  READ_CSI_VOLUME_EVENTS,
+  READ_JOB_EVENTS,
+  READ_VOLUME_EVENTS,
+  type EVENTS_API,
+} from './contract.js';
 import { eventError } from './errors.js';
 
 interface EventHandlersDeps {
@@ -37,6 +44,7 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     const namespace = namespaceOf(query);
     const mayRead = (name: string): Promise<boolean> => READ_JOB_EVENTS.allows(request, name);
     const mayReadVolumes = (name: string): Promise<boolean> => READ_VOLUME_EVENTS.allows(request, name);
+    const mayReadCsiVolumes = (name: string): Promise<boolean> => READ_CSI_VOLUME_EVENTS.allows(request, name);
     const { workload } = await request.caller();
     const mayList = (variable: VariableKey): Promise<boolean> =>
       LIST_VARIABLE.allows(request, { ...variable, claim: workload });
@@ -44,13 +52,23 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
       // Nomad: a request for all namespaces requires permission for each existing one.
       for (const { name } of namespacesOf(state.snapshot())) {
         if (filter.hasNamespaced) await READ_JOB_EVENTS.authorize(request, name);
-        if (hasVolumes(query)) await READ_VOLUME_EVENTS.authorize(request, name);
+        if (hasTopic(query, 'CSIVolume')) await READ_CSI_VOLUME_EVENTS.authorize(request, name);
+        if (hasTopic(query, 'HostVolume')) await READ_VOLUME_EVENTS.authorize(request, name);
       }
     }
     // An index above 2^53 cannot be represented exactly, but no state reaches it.
     const events = new FeedStream(
       { filter, namespace, fromIndex: Number(common.index) },
-      { state, feed: this.#feed, slicer: REQUEST_SLICER, clock: this.#deps.clock, mayRead, mayReadVolumes, mayList },
+      {
+        state,
+        feed: this.#feed,
+        slicer: REQUEST_SLICER,
+        clock: this.#deps.clock,
+        mayRead,
+        mayReadVolumes,
+        mayReadCsiVolumes,
+        mayList,
+      },
     );
     const release = await this.#deps.slots.take(request);
     const run: StreamWriter = (sink, options) => events.run(sink, options).finally(release);

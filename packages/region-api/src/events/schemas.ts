@@ -3,6 +3,7 @@ import { FLAG, INTEGER, listOf, named, objectOf, oneOf, orNull, TEXT, written } 
 import { ACL_POLICY, ACL_ROLE, ACL_TOKEN_STUB } from '../acl/schemas.js';
 import { ALLOCATION } from '../allocations/schemas.js';
 import { AUTH_METHOD, BINDING_RULE } from '../auth-methods/schemas.js';
+import { CSI_PLUGIN, CSI_VOLUME } from '../csi/schemas.js';
 import { DEPLOYMENT } from '../deployments/schemas.js';
 import { EVALUATION } from '../evaluations/schemas.js';
 import { NODE } from '../nodes/schemas.js';
@@ -29,8 +30,9 @@ const PAYLOAD = named(
       Metadata: VARIABLE_METADATA,
       Node: NODE,
       NodePool: written(NODE_POOL_WIRE),
+      Plugin: CSI_PLUGIN,
       Service: SERVICE,
-      Volume: VOLUME,
+      Volume: { anyOf: [VOLUME, CSI_VOLUME] },
     },
   ),
 );
@@ -51,6 +53,8 @@ const EVENT = named(
       'Node',
       'NodePool',
       'HostVolume',
+      'CSIVolume',
+      'CSIPlugin',
       'Service',
       'Variable',
       'ACLPolicy',

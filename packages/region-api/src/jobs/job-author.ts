@@ -1,14 +1,18 @@
 import type { Job } from '@steppe/domain';
 import { apiError, type ApiRequest } from '@steppe/http';
+import type { Permission } from '@steppe/http/internal';
 import type { JobAuthor } from '@steppe/region/internal';
-import { deniedMount, MOUNT_VOLUME, type Mount } from './volume-checks.js';
+import { csiPluginIdsOf } from '@steppe/state/internal';
+import { READ_PLUGINS } from '../shared/permissions.js';
+import { deniedMount, MOUNT_CSI_VOLUME, MOUNT_VOLUME, REGISTER_PLUGIN } from './volume-checks.js';
 
 class MissingCapability extends Error {
-  readonly mount: Mount;
+  /** Repeats the check, which logs the denial like any other. */
+  readonly deny: () => Promise<void>;
 
-  constructor(mount: Mount) {
+  constructor(deny: () => Promise<void>) {
     super('Permission denied');
-    this.mount = mount;
+    this.deny = deny;
   }
 }
 
@@ -26,16 +30,24 @@ export async function resolveAdmissionCaller(request: ApiRequest): Promise<NonNu
 export async function writeAsAuthor<T>(request: ApiRequest, write: (author: JobAuthor) => Promise<T>): Promise<T> {
   const caller = await resolveAdmissionCaller(request);
   const { acl } = caller;
+  const check = <Subject>(permission: Permission<Subject>, subject: Subject): void => {
+    if (!permission.predicate(request, acl)(subject))
+      throw new MissingCapability(() => permission.authorize(request, subject));
+  };
   const authorize = (job: Job): void => {
     const missing = deniedMount(job, MOUNT_VOLUME.predicate(request, acl));
-    if (missing !== undefined) throw new MissingCapability(missing);
+    if (missing !== undefined) check(MOUNT_VOLUME, missing);
+    if (job.taskGroups.some(({ volumes }) => Object.values(volumes).some(({ type }) => type === 'csi'))) {
+      check(MOUNT_CSI_VOLUME, job.namespace);
+      check(READ_PLUGINS, undefined);
+    }
+    if (csiPluginIdsOf(job).length > 0) check(REGISTER_PLUGIN, job.namespace);
   };
   try {
     return await write({ isManagement: acl.isManagement(), authorize, caller, callerSignal: () => request.signal });
   } catch (error) {
     if (!(error instanceof MissingCapability)) throw error;
-    // Logs the denial like any other.
-    await MOUNT_VOLUME.authorize(request, error.mount);
+    await error.deny();
     throw apiError('PERMISSION_DENIED');
   }
 }

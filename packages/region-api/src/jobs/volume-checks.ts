@@ -1,11 +1,12 @@
 import type { Job, TaskGroup, VolumeRequest } from '@steppe/domain';
 import type { AclRule } from '@steppe/http';
-import { Permission, withChecks } from '@steppe/http/internal';
+import { namespacePermission, Permission, withChecks } from '@steppe/http/internal';
+import { READ_PLUGINS } from '../shared/permissions.js';
 
 const READ = 'mount-readonly';
 const WRITE = 'mount-readwrite';
 
-export interface Mount {
+interface Mount {
   readonly volume: string;
   readonly operation: string;
 }
@@ -16,8 +17,19 @@ export const MOUNT_VOLUME = new Permission((mount: Mount) => ({ check: 'HvOp', .
   operation: `${WRITE} or ${READ}`,
 });
 
+export const MOUNT_CSI_VOLUME = namespacePermission('namespace of the job', 'csi-mount-volume');
+export const REGISTER_PLUGIN = namespacePermission('namespace of the job', 'csi-register-plugin');
+
+/** What `writeAsAuthor` checks. */
+export const VOLUME_CHECKS = [
+  MOUNT_VOLUME,
+  MOUNT_CSI_VOLUME.labeled((check) => `with CSI volumes ${check}`),
+  READ_PLUGINS.labeled((check) => `with CSI volumes ${check}`),
+  REGISTER_PLUGIN.labeled((check) => `with CSI plugins ${check}`),
+] as const;
+
 /** The rule of a route whose handler uses `asAuthor`. */
-export const withVolumeChecks = (rule: AclRule): AclRule => withChecks(rule, MOUNT_VOLUME);
+export const withVolumeChecks = (rule: AclRule): AclRule => withChecks(rule, ...VOLUME_CHECKS);
 
 /** The first mount of a job's host volumes that is not allowed. */
 export const deniedMount = ({ taskGroups }: Job, mayMount: (mount: Mount) => boolean): Mount | undefined =>

@@ -1,5 +1,5 @@
 import { defineContract, LEADER_OF_REGION } from '@steppe/http';
-import { checkedLater, SMALL_BODY, wireBody } from '@steppe/http/internal';
+import { checkedLater, plainPermission, SMALL_BODY, wireBody } from '@steppe/http/internal';
 import { NAMESPACE } from '@steppe/http/schema';
 import { EACH_NAMESPACE } from '../namespaces/contract.js';
 import { READ_POOL } from '../node-pools/contract.js';
@@ -7,7 +7,7 @@ import { defineResource } from '../resource.js';
 import { LIST_POLICIES } from '../scaling/contract.js';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { EACH_VARIABLE } from '../variables/contract.js';
-import { READ_VOLUMES } from '../volumes/contract.js';
+import { LIST_CSI_VOLUMES, READ_VOLUMES } from '../volumes/contract.js';
 import { SEARCH_ERRORS } from './errors.js';
 import { FOUND, FOUND_NAMES, FUZZY_REQUEST, FUZZY_WIRE, PREFIX_REQUEST, PREFIX_WIRE } from './schemas.js';
 
@@ -19,6 +19,8 @@ const BY_CONTEXT = checkedLater(
   READ_JOBS.labeled((check) => `${check} for jobs, evaluations, allocations, deployments and services`),
   ...LIST_POLICIES.map((permission) => permission.labeled((check) => `${check} for scaling policies`)),
   READ_VOLUMES.labeled((check) => `${check} for host volumes`),
+  LIST_CSI_VOLUMES.labeled((check) => `${check} or read-job for CSI volumes`),
+  plainPermission('PluginList').labeled((check) => `${check} for plugins`),
   READ_NODES.labeled((check) => `${check} for nodes`),
   READ_POOL.labeled((check) => `of each node pool ${check}`),
   EACH_NAMESPACE,

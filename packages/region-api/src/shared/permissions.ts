@@ -4,6 +4,7 @@ import { namespacePermission, plainPermission, withFilters } from '@steppe/http/
 export const READ_JOBS = namespacePermission('namespace', 'read-job');
 export const LIST_JOBS = namespacePermission('namespace', 'list-jobs');
 export const READ_NODES = plainPermission('NodeRead');
+export const READ_PLUGINS = plainPermission('PluginRead');
 export const MANAGE = plainPermission('Mgmt');
 
 /** The rule of a route whose reply has the causes of placement failures, which can name nodes and other jobs. */

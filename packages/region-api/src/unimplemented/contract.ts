@@ -1,5 +1,4 @@
-import { defineContract, defineRoute, empty, LEADER_OF_REGION, type AnyHttpRoute } from '@steppe/http';
-import { ANYTHING, listOf, oneOf } from '@steppe/http/schema';
+import { defineRoute, empty, LEADER_OF_REGION, type AnyHttpRoute } from '@steppe/http';
 import { defineResource } from '../resource.js';
 import { UNIMPLEMENTED_ERRORS, unimplementedError } from './errors.js';
 
@@ -40,22 +39,15 @@ const ENTERPRISE_ROUTES: Readonly<Record<`/${string}`, AnyHttpRoute>> = Object.f
   ]),
 );
 
-/** Features of Nomad that Steppe lacks. Lists are empty, so that scripts that only read them keep working. */
+/** Features of Nomad that Steppe lacks. */
 export const UNIMPLEMENTED_API = defineResource({
   name: 'unimplemented',
   errors: UNIMPLEMENTED_ERRORS,
   routes: () => ({
-    listPlugins: defineContract({
-      ...READ,
-      path: '/v1/plugins',
-      summary: 'List plugins; Steppe has none.',
-      describes: { query: { type: oneOf('csi') }, blocks: true, reply: listOf(ANYTHING) },
-      acl: { requires: ['PluginList'], tokenErrors: 'plain' },
-    }),
     readPlugin: defineRoute({
       ...READ,
       path: '/v1/plugin/:id+',
-      summary: 'Find no plugin.',
+      summary: 'Refuse plugins of other types than csi.',
       describes: { isRefused: true },
       acl: { requires: ['PluginRead'], tokenErrors: 'plain' },
       handle: refuse('PLUGIN_UNKNOWN'),

@@ -1,13 +1,5 @@
 import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from '@steppe/domain';
-import {
-  defineContract,
-  defineRoute,
-  inNamespace,
-  jsonBody,
-  LEADER_OF_REGION,
-  namespaceOf,
-  type RouteContract,
-} from '@steppe/http';
+import { defineContract, inNamespace, jsonBody, LEADER_OF_REGION, namespaceOf, type RouteContract } from '@steppe/http';
 import {
   checkedLater,
   decodedBody,
@@ -19,10 +11,11 @@ import {
 } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { isObject } from '@steppe/values/internal';
+import { CSI_VOLUME_STUB } from '../csi/schemas.js';
 import { defineResource } from '../resource.js';
 import { VOLUME_NODES } from '../shared/permissions.js';
 import { INDEX } from '../shared/read-meta.js';
-import { VOLUME_ERRORS, volumeError } from './errors.js';
+import { VOLUME_ERRORS } from './errors.js';
 import { VOLUME, VOLUME_CLAIM, VOLUME_REQUEST, VOLUME_STUB, VOLUME_WRITTEN } from './schemas.js';
 
 export const LIST_CSI_VOLUMES = namespacePermission(
@@ -48,7 +41,7 @@ export const VOLUME_BODY = decodedBody(VOLUME_REQUEST, (body, { query }): Dynami
 const WITH_SUFFIX = '/v1/volume/host/*';
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 
-/** `/v1/volumes` and `/v1/volume/…`: dynamic host volumes. CSI volumes are not supported. */
+/** `/v1/volumes` and `/v1/volume/…`: dynamic host volumes, and the list of CSI volumes. */
 export const VOLUMES_API = defineResource({
   name: 'volumes',
   errors: VOLUME_ERRORS,
@@ -57,11 +50,12 @@ export const VOLUMES_API = defineResource({
       ...COMMON,
       path: '/v1/volumes',
       methods: ['GET'],
-      summary: 'List the volumes of a type; there are none of the type csi.',
+      summary: 'List the volumes of a type; filters and pages apply to the type csi.',
       describes: {
-        query: { ...NAMESPACE, ...PREFIX, type: oneOf('host', 'csi'), node_id: TEXT, node_pool: TEXT },
+        query: { ...NAMESPACE, type: oneOf('host', 'csi'), node_id: TEXT, node_pool: TEXT, plugin_id: TEXT },
         blocks: true,
-        reply: listOf(VOLUME_STUB),
+        isPaged: true,
+        reply: { anyOf: [listOf(VOLUME_STUB), listOf(CSI_VOLUME_STUB)] },
       },
       acl: checkedLater(
         LIST_CSI_VOLUMES.labeled((check) => `with type=csi ${check}`),
@@ -97,28 +91,6 @@ export const VOLUMES_API = defineResource({
     registerWithSuffix: writeContract('register', 'Register a volume, and ignore the rest of the path.', '/*'),
     readWithSuffix: readContract(WITH_SUFFIX, 'Read a volume, and ignore the path after its ID.'),
     deleteWithSuffix: deleteContract(WITH_SUFFIX, 'Delete a volume, and ignore the path after its ID.'),
-    readCsi: defineRoute({
-      ...COMMON,
-      path: '/v1/volume/csi/:id+',
-      methods: ['GET'],
-      summary: 'Find no CSI volume.',
-      describes: { isRefused: true },
-      acl: inNamespace('csi-read-volume', 'csi-mount-volume', 'read-job'),
-      handle: () => {
-        throw volumeError('VOLUME_UNKNOWN');
-      },
-    }),
-    writeCsi: defineRoute({
-      ...COMMON,
-      path: '/v1/volume/csi/:id+',
-      methods: ['PUT', 'POST'],
-      summary: 'Refuse a CSI volume.',
-      describes: { isRefused: true },
-      acl: inNamespace('csi-write-volume'),
-      handle: () => {
-        throw volumeError('CSI_UNSUPPORTED');
-      },
-    }),
   }),
 });
 

@@ -28,14 +28,7 @@ import { READ_NODES } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { listed } from '../shared/watch-targets.js';
-import {
-  DELETE_CLAIM,
-  LIST_CSI_VOLUMES,
-  READ_VOLUMES,
-  VOLUME_BODY,
-  WRITE_VOLUME,
-  type VOLUMES_API,
-} from './contract.js';
+import { DELETE_CLAIM, READ_VOLUMES, VOLUME_BODY, WRITE_VOLUME, type VOLUMES_API } from './contract.js';
 import { volumeError } from './errors.js';
 
 /** What the state of a volume depends on. */
@@ -65,11 +58,8 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
         // Nomad: without a type, the list is empty whatever the permissions are.
         await request.permissions();
         return json([]);
-      case 'csi': {
-        await LIST_CSI_VOLUMES.authorize(request, namespaceOf(query));
-        const read = await readRows(this.#deps.reads, request, []);
-        return json([], readHeaders(read));
-      }
+      case 'csi':
+        return (await import('../csi/reads.js')).listVolumes(this.#deps.reads, request);
       case 'host': {
         if (namespaceOf(query) !== '*') await READ_VOLUMES.authorize(request, namespaceOf(query));
         const isVisible = await resolveVisibleNamespaces(request, READ_VOLUMES);

@@ -36,6 +36,8 @@ export interface EventStreamDeps {
   readonly mayRead: (namespace: string) => Promise<boolean>;
   /** Whether the caller may currently read the host volumes of a namespace; by default it may not. */
   readonly mayReadVolumes?: (namespace: string) => Promise<boolean>;
+  /** The same for CSI volumes. */
+  readonly mayReadCsiVolumes?: (namespace: string) => Promise<boolean>;
   /** Whether the caller may currently list a variable; by default it may not. */
   readonly mayList?: (variable: VariableKey) => Promise<boolean>;
 }
@@ -174,23 +176,29 @@ export class FeedStream {
   /** The positions of the selected events that the caller may still read. */
   async #filterVisible(events: readonly StateEvent<string>[]): Promise<readonly number[]> {
     const { filter, namespace: wanted } = this.#options;
-    const { mayRead, mayReadVolumes = async () => false, mayList = async () => false, slicer } = this.#deps;
+    const { mayRead, slicer } = this.#deps;
     const readable = new Map<string, boolean>([['', true]]);
     const visible: number[] = [];
     if (slicer.isOver) await slicer.next(this.#lane);
     for (const [position, event] of events.entries()) {
       if (!filter.matches(event, wanted)) continue;
-      const { Topic, Namespace: namespace, Key: path } = event;
-      if (Topic === 'Variable' || Topic === 'HostVolume') {
+      const { Topic, Namespace: namespace } = event;
+      if (Topic === 'Variable' || Topic === 'HostVolume' || Topic === 'CSIVolume') {
         if (slicer.isOver) await slicer.next(this.#lane);
-        if (await (Topic === 'Variable' ? mayList({ namespace, path }) : mayReadVolumes(namespace)))
-          visible.push(position);
+        if ((await this.#mayReadObject(event)) === true) visible.push(position);
         continue;
       }
       if (!readable.has(namespace)) readable.set(namespace, await mayRead(namespace));
       if (readable.get(namespace) === true) visible.push(position);
     }
     return visible;
+  }
+
+  /** For the topics that have permissions of their own. */
+  #mayReadObject({ Topic, Namespace: namespace, Key: path }: StateEvent<string>): Promise<boolean> | undefined {
+    const { mayList, mayReadVolumes, mayReadCsiVolumes } = this.#deps;
+    if (Topic === 'Variable') return mayList?.({ namespace, path });
+    return (Topic === 'HostVolume' ? mayReadVolumes : mayReadCsiVolumes)?.(namespace);
   }
 
   /** After an abort, the rest of the line is written without waiting, so that the stream ends with a whole line. */

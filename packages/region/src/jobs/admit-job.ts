@@ -21,6 +21,7 @@ import {
 } from '@steppe/domain/internal';
 import { NODES, type StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
+import { csiVolumeWarnings } from '../csi/job-warnings.js';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
@@ -74,6 +75,7 @@ export function checkJob(reader: StateReader, given: Job, settings: JobSettings)
     warnings: [
       ...jobWarnings(job, { memoryOversubscription }),
       ...consulWarnings(reader, job),
+      ...csiVolumeWarnings(reader, job),
       ...(settings.hasVault === true ? vaultWarnings(job) : []),
       ...supportWarnings(given, job, settings.driverSchemas),
     ],

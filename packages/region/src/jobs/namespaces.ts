@@ -1,6 +1,7 @@
 import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
 import { JOBS, NAMESPACES, VARIABLES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { goQuote } from '@steppe/values';
+import { hasCsiVolumes } from '../csi/volume-status.js';
 import { regionError } from '../errors.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { MAX_DESCRIPTION, withBuiltIn } from './named-rows.js';
@@ -47,7 +48,7 @@ export class Namespaces {
     return this.#state.transact((tx) => tx.put(NAMESPACES, namespace));
   }
 
-  /** @throws NAMESPACE_NOT_FOUND, NAMESPACE_REFUSED if a job in it still runs or it has variables, and what a transaction throws */
+  /** @throws NAMESPACE_NOT_FOUND, NAMESPACE_REFUSED if it has running jobs, CSI volumes or variables, and what a transaction throws */
   delete(name: string): Promise<Indexed<void>> {
     if (name === DEFAULT_NAMESPACE) throw refused('can not delete default namespace');
     const { region } = this.#options;
@@ -56,6 +57,9 @@ export class Namespaces {
       if (jobThatUses(tx, name) !== undefined) {
         // Terraform's provider retries if the message contains `has non-terminal jobs`.
         throw refused(`namespace ${goQuote(name)} has non-terminal jobs in regions: [${region}]`);
+      }
+      if (hasCsiVolumes(tx, name)) {
+        throw refused(`namespace ${goQuote(name)} has volumes associated with it in regions: [${region}]`);
       }
       for (const _ of tx.range(VARIABLES, { prefix: `${name}/` })) {
         throw refused(`namespace ${goQuote(name)} has variables associated with it in regions: [${region}]`);

@@ -23,6 +23,7 @@ import {
 import { errorMessage, Secret } from '@steppe/values';
 import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
 import { encryptsMethods, rekeyMethods } from '../auth-methods/method-secrets.js';
+import { encryptsVolumes, rekeyVolumes } from '../csi/rekey.js';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
@@ -63,7 +64,7 @@ const ALGORITHM = 'RS256';
 
 /**
  * Creates and rotates the root keys, which sign workload identities and encrypt variables. Deletes old keys once all
- * tokens they may have signed are invalid and no variable or auth method needs them. Runs on the leader.
+ * tokens they may have signed are invalid and nothing is encrypted with them. Runs on the leader.
  */
 export class SigningKeys implements Startable {
   readonly name = 'signing-keys';
@@ -199,6 +200,7 @@ export class SigningKeys implements Startable {
         const { id } = old;
         await rekeyVariables(id, { state, clock });
         await rekeyMethods(id, state);
+        await rekeyVolumes(id, state);
         await state.transact((tx) => {
           const key = tx.get(SIGNING_KEYS, id);
           if (key !== undefined) tx.put(SIGNING_KEYS, { ...key, state: 'inactive' });
@@ -258,7 +260,7 @@ function retireKeys(tx: StateTransaction, { full, nowMs }: { readonly full: bool
 
 function encryptsData(reader: StateReader, { id }: SigningKey): boolean {
   for (const _ of reader.find(VARIABLES, 'key', id)) return true;
-  if (encryptsMethods(reader, id)) return true;
+  if (encryptsMethods(reader, id) || encryptsVolumes(reader, id)) return true;
   // An unreadable variable may still be repaired.
   return unreadableIn(reader, VARIABLES).some(({ value }) => value.includes(id));
 }

@@ -1,4 +1,5 @@
 import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
+import { hasCsiVolumes } from '@steppe/region/internal';
 import { NAMESPACES, NODE_POOLS } from '@steppe/state';
 import { jobThatUses, TableReplica, usersOfPool, type Replica } from '@steppe/region';
 import { encodeJson } from '@steppe/values';
@@ -18,7 +19,8 @@ export const JOB_REPLICAS: readonly Replica[] = [
     fetchPath: undefined,
     hashOf: (namespace) => contentOf(NAMESPACE_WIRE.encode(namespace)),
     isShared: () => true,
-    isUsed: (reader, name) => name === DEFAULT_NAMESPACE || jobThatUses(reader, name) !== undefined,
+    isUsed: (reader, name) =>
+      name === DEFAULT_NAMESPACE || jobThatUses(reader, name) !== undefined || hasCsiVolumes(reader, name),
   }),
   new TableReplica({
     what: 'node pools',

@@ -27,5 +27,6 @@ export { checkedJsonCodec } from '../table/checked-json-codec.js';
 export { staticVolumesOf } from '../tables/nodes.js';
 export { orphanedTables } from '../store/orphaned-tables.js';
 export { uploadKey, UPLOADS, type UploadRow } from '../tables/uploads.js';
+export { csiPluginIdsOf } from '../tables/jobs.js';
 export { CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey, csiVolumeKey } from '../tables/csi.js';
 export type { CsiAttachmentRow, CsiVolumeRow } from '../tables/csi.js';

@@ -50,6 +50,7 @@ export const CSI_VOLUMES = defineTable<CsiVolumeRow>({
   indexes: {
     plugin: { values: ({ pluginId }) => pluginId },
     externalId: { values: ({ externalId }) => externalId },
+    deleting: { values: ({ isDeleting }) => (isDeleting ? 'true' : undefined) },
     key: { values: ({ keyId }) => keyId || undefined },
   },
 });

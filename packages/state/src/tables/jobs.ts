@@ -62,6 +62,11 @@ export const dispatchKey = ({
 }: Pick<Job, 'namespace' | 'parentId' | 'dispatchIdempotencyToken'>): string | undefined =>
   token === '' ? undefined : `${jobKey({ namespace, id: parentId })} ${token}`;
 
+/** The CSI plugins that a job runs. */
+export const csiPluginIdsOf = ({ taskGroups }: Job): readonly string[] => [
+  ...new Set(taskGroups.flatMap(({ tasks }) => tasks.flatMap(({ csiPlugin }) => csiPlugin?.id ?? []))),
+];
+
 /**
  * Specifications of jobs, by {@link jobVersionKey}. A row is written only once, so its index is the job modify index of
  * its version.
@@ -93,6 +98,7 @@ export const JOB_VERSIONS = defineTable<Job>({
       values: ({ namespace, taskGroups }) =>
         uploadDigestsOf(taskGroups).map((digest) => uploadKey({ namespace, digest })),
     },
+    csiPlugin: { values: csiPluginIdsOf },
     system: { values: ({ type, stop }) => (type === 'system' && !stop ? 'true' : undefined) },
   },
 });

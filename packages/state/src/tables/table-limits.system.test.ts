@@ -59,6 +59,8 @@ const LARGEST: Readonly<Record<string, readonly [key: number, value: number, row
   acl_binding_rules: [UUID, BODY],
   import_records: [JOB, MIB],
   uploads: [NAME + 72, KIB, 16],
+  csi_volumes: [2 * NAME + 1, MIB],
+  csi_attachments: [UUID + 2 * NAME + 2, MIB],
 };
 
 test('every table has its largest write listed', () => {

@@ -11,8 +11,9 @@ import {
   type StateReader,
 } from '@steppe/state';
 import type { Exposure } from '@steppe/state/internal';
+import { CSI_VOLUMES } from '@steppe/state/internal';
 import { compareBytes } from '@steppe/values';
-import { jobVersion, readJob } from '../../scheduling/job-rows.js';
+import { jobOfAllocation, jobVersion, readJob } from '../../scheduling/job-rows.js';
 
 /** Jobs choose the names, and the list must fit into one transaction. */
 const MAX_NAME_LENGTH = 200;
@@ -37,6 +38,7 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
   }
   for (const { namespace, name } of reader.find(HOST_VOLUMES, 'node', nodeId))
     yield { kind: 'volume', namespace, name };
+  yield* csiVolumes(reader, nodeId);
   const acls = new Map<string, Acl>();
   for (const { id: allocationId, namespace, jobId: id, jobModifyIndex, taskGroup: group } of reader.find(
     ALLOCATIONS,
@@ -52,6 +54,23 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
     for (const { name: task } of tasks ?? [{ name: '' }]) {
       yield* grantedSecrets(reader, { allocationId, namespace, jobId, group, task }, acls);
     }
+  }
+}
+
+/** A node gets the secrets of the volumes that it mounts, and of all volumes of a controller that it runs. */
+function* csiVolumes(reader: StateReader, nodeId: string): Generator<Exposure> {
+  const plugins = new Set<string>();
+  for (const allocation of reader.find(ALLOCATIONS, 'node', nodeId)) {
+    const { namespace, csiClaims = [], taskGroup } = allocation;
+    for (const { volumeId } of csiClaims) yield { kind: 'volume', namespace, name: volumeId };
+    const group = jobOfAllocation(reader, allocation)?.taskGroups.find(({ name }) => name === taskGroup);
+    for (const { csiPlugin } of group?.tasks ?? []) {
+      if (csiPlugin !== undefined && csiPlugin.type !== 'node') plugins.add(csiPlugin.id);
+    }
+  }
+  for (const plugin of plugins) {
+    for (const { namespace, id } of reader.find(CSI_VOLUMES, 'plugin', plugin))
+      yield { kind: 'volume', namespace, name: id };
   }
 }
 

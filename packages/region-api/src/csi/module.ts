@@ -1,0 +1,25 @@
+import { StateReads } from '@steppe/region';
+import { AbandonedDeletions, CsiPluginCalls, loadCsiOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { EventSource, SearchContext } from '../shared/tokens.js';
+import { CSI_API } from './contract.js';
+import { CSI_EVENTS } from './events.js';
+import { CsiHandlers } from './handlers.js';
+
+export const csiModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(CSI_API.handlers),
+    { reads: StateReads, state: StateStore, clock: Clock, calls: CsiPluginCalls },
+    ({ reads, ...deps }) => new CsiHandlers({ reads, state: deps.state, load: () => loadCsiOperations(deps) }),
+  );
+  provide(
+    bind(Startable),
+    { state: StateStore, leadership: Leadership, clock: Clock, logger: namedLogger('nomad') },
+    (deps) => new AbandonedDeletions(deps),
+  );
+  bind(EventSource).toConstantValue(CSI_EVENTS);
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.csiVolumes);
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.csiPlugins);
+});

@@ -1,0 +1,152 @@
+import { isServerTerminal, type Allocation } from '@steppe/domain';
+import { NODES, type Indexed, type StateReader } from '@steppe/state';
+import {
+  CSI_ATTACHMENTS,
+  CSI_VOLUMES,
+  csiAttachmentKey,
+  csiVolumeKey,
+  type CsiAttachmentRow,
+} from '@steppe/state/internal';
+import { readJob } from '../scheduling/job-rows.js';
+import type { CsiOperationsDeps } from './operations-deps.js';
+import { refused, requireController, requireReply, requireSecrets, requireVolume } from './refusals.js';
+import { aliasesOf, describeOther } from './shared-storage.js';
+import type { VolumeLocks } from './volume-locks.js';
+import type { VolumeSecrets } from './volume-secrets.js';
+import { csiVolumeTargets, csiVolumeUsage, type CsiVolumeKey, type CsiVolumeUsage } from './volume-status.js';
+
+/** How long a request waits for stopped tasks to end, and for their volume to be detached. */
+const RELEASE_WAIT_MS = 15_000;
+/** After these failures, the plugin may still be deleting the volume. */
+const UNFINISHED: ReadonlySet<string> = new Set(['DEADLINE_EXCEEDED', 'ABORTED', 'CANCELLED']);
+
+/** Deletes, deregisters and detaches volumes, but never one that a task uses. */
+export class VolumeRemovals {
+  readonly #deps: CsiOperationsDeps;
+  readonly #locks: VolumeLocks;
+
+  constructor(deps: CsiOperationsDeps, locks: VolumeLocks) {
+    this.#deps = deps;
+    this.#locks = locks;
+  }
+
+  /** Keeps the storage. @param options - `force`: also forgets the attachments that cannot be removed */
+  async deregister(
+    key: CsiVolumeKey,
+    { force }: { readonly force: boolean },
+    signal: AbortSignal,
+  ): Promise<Indexed<void>> {
+    await this.#awaitRelease(key, signal);
+    return this.#locks.volume(key, signal, () =>
+      this.#deps.state.transact((tx) => {
+        requireVolume(tx, key);
+        const { claims, attachments } = csiVolumeUsage(tx, key);
+        requireUnused(key, { claims, attachments: force ? [] : attachments });
+        for (const attachment of attachments) tx.delete(CSI_ATTACHMENTS, csiAttachmentKey(attachment));
+        tx.delete(CSI_VOLUMES, csiVolumeKey(key.namespace, key.id));
+      }),
+    );
+  }
+
+  /** Destroys the storage. @param secrets - override those of the volume */
+  async delete(key: CsiVolumeKey, secrets: VolumeSecrets['secrets'], signal: AbortSignal): Promise<Indexed<void>> {
+    await this.#awaitRelease(key, signal);
+    return this.#locks.volume(key, signal, async () =>
+      this.#locks.name(requireVolume(this.#deps.state.snapshot(), key), () => this.#destroy(key, secrets)),
+    );
+  }
+
+  /** The leader detaches unused volumes by itself, so this only waits for that, or says what prevents it. */
+  async detach(key: CsiVolumeKey, nodeId: string, signal: AbortSignal): Promise<void> {
+    const { state } = this.#deps;
+    const onNode = (reader: StateReader): CsiVolumeUsage => {
+      const { claims, attachments } = csiVolumeUsage(reader, key);
+      return {
+        claims: claims.filter(({ allocation }) => allocation.nodeId === nodeId),
+        attachments: attachments.filter((attachment) => attachment.nodeId === nodeId),
+      };
+    };
+    const before = state.snapshot();
+    requireVolume(before, key);
+    if (before.get(NODES, nodeId) === undefined && isFree(onNode(before))) throw refused(`Unknown node: ${nodeId}`);
+    await this.#awaitRelease(key, signal, onNode);
+    const { claims, attachments } = onNode(state.snapshot());
+    const user = claims[0]?.allocation;
+    if (user !== undefined) {
+      const advice = isServerTerminal(user) ? 'has not ended yet' : 'must be stopped first';
+      throw refused(`volume in use: ${key.id}: allocation ${user.id} ${advice}`);
+    }
+    if (attachments[0] !== undefined) throw refused(`volume ${key.id} is ${detaching(attachments[0])}`);
+  }
+
+  async #destroy(key: CsiVolumeKey, overrides: VolumeSecrets['secrets']): Promise<Indexed<void>> {
+    const { state, clock, calls } = this.#deps;
+    const { value: marked } = await state.transact((tx) => {
+      const volume = requireVolume(tx, key);
+      requireUnused(key, csiVolumeUsage(tx, key));
+      const [alias] = aliasesOf(tx, volume);
+      if (alias !== undefined) {
+        throw refused(
+          `cannot delete volume ${key.id}: ${describeOther(alias, key)} has the same external ID and would lose its data. Deregister one of them`,
+        );
+      }
+      requireController(tx, volume.pluginId, 'CREATE_DELETE_VOLUME');
+      tx.put(CSI_VOLUMES, { ...volume, isDeleting: true, modifyTimeMs: clock.now() });
+      return { ...volume, secrets: { ...requireSecrets(tx, volume).secrets, ...overrides } };
+    });
+    const { pluginId, externalId, secrets } = marked;
+    const result = await calls.controller(pluginId, 'DeleteVolume', { externalId, secrets });
+    const code = 'failure' in result ? result.failure.code : 'OK';
+    const isGone = code === 'OK' || code === 'NOT_FOUND';
+    const written = await state.transact((tx) => {
+      const rowKey = csiVolumeKey(key.namespace, key.id);
+      const current = tx.get(CSI_VOLUMES, rowKey);
+      if (current?.createIndex !== marked.createIndex) return;
+      // An earlier attempt that is unfinished keeps its mark.
+      if (!isGone) tx.put(CSI_VOLUMES, { ...current, isDeleting: marked.isDeleting || UNFINISHED.has(code) });
+      else {
+        requireUnused(key, csiVolumeUsage(tx, key));
+        tx.delete(CSI_VOLUMES, rowKey);
+      }
+    });
+    if (!isGone) requireReply('delete volume', result);
+    return written;
+  }
+
+  /** Returns at once if an allocation that is meant to run claims the volume. */
+  async #awaitRelease(
+    key: CsiVolumeKey,
+    signal: AbortSignal,
+    usageIn = (reader: StateReader): CsiVolumeUsage => csiVolumeUsage(reader, key),
+  ): Promise<void> {
+    const { state, clock } = this.#deps;
+    const deadline = clock.monotonic() + RELEASE_WAIT_MS;
+    for (;;) {
+      signal.throwIfAborted();
+      const snapshot = state.snapshot();
+      const usage = usageIn(snapshot);
+      const timeoutMs = deadline - clock.monotonic();
+      const isEnding = usage.claims.every(({ allocation }) => isStopping(snapshot, allocation));
+      if (isFree(usage) || !isEnding || timeoutMs <= 0) return;
+      await state.waitBeyond(csiVolumeTargets(key), snapshot.index, { timeoutMs, signal });
+    }
+  }
+}
+
+/** The scheduler may not have seen the stop of the job yet. */
+const isStopping = (reader: StateReader, allocation: Allocation): boolean =>
+  isServerTerminal(allocation) ||
+  readJob(reader, { namespace: allocation.namespace, id: allocation.jobId })?.stop !== false;
+
+const isFree = ({ claims, attachments }: CsiVolumeUsage): boolean => claims.length + attachments.length === 0;
+
+const detaching = ({ nodeName, problem }: CsiAttachmentRow): string =>
+  `still being detached from node ${nodeName}${problem && ` (${problem})`}`;
+
+function requireUnused({ id }: CsiVolumeKey, { claims, attachments: [attachment] }: CsiVolumeUsage): void {
+  if (claims.length > 0) throw refused(`volume in use: ${id}`);
+  if (attachment === undefined) return;
+  throw refused(
+    `volume in use: ${id}: it is ${detaching(attachment)}. If its plugin is gone for good, deregister it with -force`,
+  );
+}
