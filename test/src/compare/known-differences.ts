@@ -42,7 +42,10 @@ const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     lines: /^. drwx/,
     reason: 'other users cannot write to the directories of an allocation',
   },
-  { calls: /^volume status/, reason: 'Steppe has no CSI volumes, and made its volume before the command ended' },
+  {
+    calls: /^volume status/,
+    reason: 'Steppe omits an empty CSI section, and made its volume before the command ended',
+  },
   { calls: /^operator root keyring rotate$/, lines: /^/, reason: 'without a flag, the new key is used at once' },
   { calls: /^operator gossip keyring generate -nonsense$/, lines: /^/, reason: 'Nomad ignores unknown flags here' },
   { calls: /^operator metrics -format=nonsense$/, lines: /^/, reason: 'Nomad ignores unknown formats' },
@@ -58,8 +61,8 @@ const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   { calls: /^operator snapshot save -help$/, lines: /-redact/, reason: 'Steppe has no snapshots without keys yet' },
   {
     calls: /^volume .* -help$/,
-    lines: /-(policy-override|secret)$/,
-    reason: 'only Enterprise and CSI volumes use them',
+    lines: /-policy-override$/,
+    reason: 'only Enterprise uses it',
   },
 ];
 

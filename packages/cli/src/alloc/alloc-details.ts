@@ -6,6 +6,7 @@ import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatTime, formatSpan, timeMs } from '../format/time.js';
 import { taskSections, taskTable } from './alloc-task-details.js';
+import type { CsiVolumes } from './alloc-volumes.js';
 
 interface DisplayOptions {
   readonly isVerbose: boolean;
@@ -14,6 +15,7 @@ interface DisplayOptions {
   readonly withStats: boolean;
   readonly nowMs: number;
   readonly usage: AllocResourceUsage | undefined;
+  readonly volumes: CsiVolumes | undefined;
   /** The section about health checks; empty if there are none. */
   readonly checks: string;
   /** The section about the cause of its failure; empty if there is none. */

@@ -12,6 +12,7 @@ import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { fetchAllocUsage } from './alloc-usage.js';
+import { fetchCsiVolumes } from './alloc-volumes.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -47,6 +48,7 @@ export const allocStatus = defineCommand({
       withStats: flags.stats === true,
       nowMs: Date.now(),
       usage,
+      volumes: isVerbose ? await fetchCsiVolumes(client, alloc) : undefined,
       checks: isRunning && !isShort ? await checkSection(client, alloc) : '',
       failure: isShort ? '' : await buildFailureSection(client, failuresOf([alloc], Date.now()), { isVerbose }),
       rescheduleAt: isShort ? undefined : await rescheduleTime(client, alloc),

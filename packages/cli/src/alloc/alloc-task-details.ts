@@ -8,11 +8,13 @@ import { formatTime } from '../format/time.js';
 import { jsonField } from '../shared/json-field.js';
 import { used } from './alloc-usage.js';
 import { tasksOf } from './alloc-lookup.js';
+import { csiVolumeSection, type CsiVolumes } from './alloc-volumes.js';
 
 interface DisplayOptions {
   /** Whether to show all measured values. */
   readonly withStats: boolean;
   readonly usage: AllocResourceUsage | undefined;
+  readonly volumes: CsiVolumes | undefined;
 }
 
 const NEWEST_EVENTS = 10;
@@ -44,6 +46,7 @@ export const taskSections = (alloc: Allocation, shown: DisplayOptions): readonly
       section(`${title}\nTask Resources:`, resourceTable(alloc, name, shown.usage)),
       ...runtimeSections(shown.usage, name),
       ...(shown.withStats ? statsSections(shown.usage, name) : []),
+      ...csiVolumeSection(alloc, name, shown.volumes),
       ...(state === undefined ? [] : stateSections(state)),
     ];
   });

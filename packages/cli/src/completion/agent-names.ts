@@ -37,7 +37,7 @@ export const agentNames =
 export function kindsFor(placeholder: string): readonly ObjectKind[] {
   if (placeholder.startsWith('id ')) return OBJECT_KINDS.filter(({ loadStatus }) => loadStatus !== undefined);
   const fitting = OBJECT_KINDS.filter(({ name }) => placeholder.startsWith(name));
-  return fitting.toSorted((a, b) => b.name.length - a.name.length).slice(0, 1);
+  return fitting.filter(({ name }) => fitting.every((other) => other.name.length <= name.length));
 }
 
 /** Number of characters that all names begin with. */

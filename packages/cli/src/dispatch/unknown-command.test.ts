@@ -39,7 +39,7 @@ test('a mistyped flag is one line with a suggestion', async () => {
 
 test.each([
   ['quota list -json', 'steppe quota: only Nomad Enterprise has quotas\n'],
-  ['volume detach a b', 'steppe volume detach: Steppe does not support CSI volumes yet\n'],
+  ['operator snapshot redact a', 'steppe operator snapshot redact: Steppe does not support redacting snapshots yet\n'],
 ])('steppe %s says why it does not exist', async (line, error) => {
   expect(await runInMemory(line.split(' '))).toEqual({ code: 1, out: '', error });
 });

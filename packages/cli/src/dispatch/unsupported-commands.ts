@@ -17,9 +17,6 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['recommendation', enterprise('recommendations')],
   ['sentinel', enterprise('Sentinel policies')],
   ['setup consul', notYet('workload identities for Consul')],
-  ['volume deregister', `${notYet('CSI volumes')}; use \`steppe volume delete\` for host volumes`],
-  ['volume detach', notYet('CSI volumes')],
-  ['volume snapshot', notYet('CSI volumes')],
 ]);
 
 /**

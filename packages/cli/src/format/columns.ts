@@ -33,3 +33,7 @@ export function formatKeyValues(pairs: readonly (readonly [key: string, value: s
     { separator: ' = ' },
   );
 }
+
+/** Columns below their titles; empty without rows. */
+export const formatTable = (titles: readonly string[], rows: readonly (readonly string[])[]): string =>
+  rows.length === 0 ? '' : formatColumns([titles, ...rows]);

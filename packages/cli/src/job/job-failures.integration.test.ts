@@ -142,3 +142,19 @@ test.each([false, true])(
     expect(error.match(/Exit Code: 3|stderr \| no database/g)).toEqual(['Exit Code: 3', 'stderr | no database']);
   },
 );
+
+test.each([
+  ['env', { steppe_deploy: 'true' }, 'steppe deploy -env-file=FILE'],
+  ['env', null, 'steppe deploy -output -env-file=FILE'],
+  ['db', { steppe_deploy: 'true' }, 'steppe var put shop KEY=VALUE'],
+])('the remedy for the secret %s of a job with the meta %j', async (Name, Meta, command) => {
+  const alloc = withEvents([eventOf('Secret', `Waiting for secret "${Name}": not found`)]);
+  const task = {
+    Name: 'main',
+    Env: { A: '${secret.env.A-1700000000000}' },
+    Secrets: [{ Name, Provider: 'nomad', Path: 'shop' }],
+  };
+  const Job = { Meta, TaskGroups: [{ Name: 'app', Tasks: [task] }] };
+  const { run } = await start([alloc], { [`GET /v1/allocation/${idOf(0)}`]: { Job } });
+  expect((await run('job status', ['web'])).out).toContain(command);
+});

@@ -1,18 +1,22 @@
-import type { DriverInfo, Node, NodeEvent } from '@steppe/api';
+import type { CSIVolumeListStub, DriverInfo, Node, NodeEvent } from '@steppe/api';
 import { formatDurationMs } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
-import { section } from '../format/section.js';
+import { section, tableSection } from '../format/section.js';
 
 interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly isShort: boolean;
   /** Seconds since the host started, if known. */
   readonly uptime: number | undefined;
+  /** The CSI volumes of its running allocations. */
+  readonly volumeIds: readonly string[];
+  /** For the verbose form. */
+  readonly volumes: readonly CSIVolumeListStub[];
 }
 
 /** Summary, drivers and events of a node. */
-export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: DisplayOptions): string {
+export function nodeDetails(node: Node, { isVerbose, isShort, uptime, volumeIds, volumes }: DisplayOptions): string {
   const drivers = byName(node.Drivers);
   const summary = formatKeyValues([
     ['ID', node.ID],
@@ -32,14 +36,14 @@ export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: DisplayO
       : ([
           ['Host Volumes', names(node.HostVolumes)],
           ['Host Networks', names(node.HostNetworks)],
-          // No allocation can use one yet.
-          ['CSI Volumes', '<none>'],
+          ['CSI Volumes', orNone([...new Set(volumeIds)].toSorted().join(','))],
           [isShort ? 'Drivers' : 'Driver Status', orNone(driverSummary(drivers))],
         ] as const)),
   ]);
   if (isShort) return summary;
   return [
     summary,
+    ...volumeSection(volumes),
     ...(isVerbose ? [section('Drivers', driverTable(drivers))] : []),
     section('Node Events', eventTable(node.Events ?? [], isVerbose)),
   ].join('\n\n');
@@ -60,6 +64,15 @@ const names = (map: object | null): string =>
   );
 
 const pairs = (map: Readonly<Record<string, string>> | null): string => formatKeyValues(byName(map));
+
+const volumeSection = (volumes: readonly CSIVolumeListStub[]): readonly string[] =>
+  tableSection(
+    'CSI Volumes',
+    ['ID', 'Name', 'Namespace', 'Plugin ID', 'Schedulable', 'Provider', 'Access Mode'],
+    volumes.map(({ ID, Name, Namespace, PluginID, Schedulable, Provider, AccessMode }) =>
+      [ID, Name, Namespace, PluginID, `${Schedulable}`, Provider, AccessMode].map(orNone),
+    ),
+  );
 
 type Drivers = readonly (readonly [string, DriverInfo])[];
 

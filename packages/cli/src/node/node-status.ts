@@ -1,8 +1,9 @@
-import type { Allocation, AllocResourceUsage, ApiClient, NodeListStub } from '@steppe/api';
+import type { Allocation, AllocResourceUsage, ApiClient, CSIVolumeListStub, NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { fetchAllocUsage } from '../alloc/alloc-usage.js';
+import { csiRequestsOf } from '../alloc/alloc-volumes.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { section } from '../format/section.js';
@@ -18,6 +19,8 @@ import { nodeUsage } from './node-usage.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { unlessDenied } from '../shared/unless-denied.js';
+import { listCsiVolumes } from '../volume/volume-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -94,6 +97,9 @@ const fetchNodeAllocs = (client: ApiClient, id: string): Promise<readonly Alloca
     async () => (await client.get('/v1/node/{id}/allocations', { id })) ?? [],
   );
 
+const fetchVolumes = async (client: ApiClient, id: string): Promise<readonly CSIVolumeListStub[]> =>
+  (await unlessDenied(listCsiVolumes(client, { namespace: '*', node_id: id }))) ?? [];
+
 /** Number of concurrent requests for the usage of allocations. */
 const CONCURRENCY = 8;
 
@@ -147,7 +153,9 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     const running = allocs.filter(isRunning);
     const uses = isShort ? [] : await fetchUsages(client, running, io);
     const usage = isShort ? undefined : await retrieveStats(client.get('/v1/client/stats', { node_id: stub.ID }), io);
-    const parts = [nodeDetails(node, { isVerbose, isShort, uptime: usage?.Uptime })];
+    const volumeIds = running.flatMap(csiRequestsOf).map((each) => each.id);
+    const volumes = isVerbose && volumeIds.length > 0 ? await fetchVolumes(client, stub.ID) : [];
+    const parts = [nodeDetails(node, { isVerbose, isShort, uptime: usage?.Uptime, volumeIds, volumes })];
     if (!isShort) parts.push(nodeResources(node, { running, uses }));
     if (usage !== undefined) {
       const cpuShares = node.NodeResources?.Cpu?.CpuShares ?? 0;

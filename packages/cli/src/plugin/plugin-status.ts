@@ -1,50 +1,40 @@
 import type { FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { formatColumns } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import { jsonField } from '../shared/json-field.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { pluginDetails } from './plugin-details.js';
+import { findPluginId, pluginTable } from './plugin-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
   type: { kind: 'string', oneOf: ['csi'], usage: 'type of the plugins; only "csi" exists' },
-  short: { kind: 'bool', usage: 'accepted for compatibility' },
-  verbose: { kind: 'bool', usage: 'accepted for compatibility' },
+  short: { kind: 'bool', usage: 'show only the summary of a plugin' },
+  verbose: { kind: 'bool', usage: 'show capabilities, topologies and full IDs' },
 } as const satisfies FlagTable;
-
-/** Steppe's agents have no CSI plugins, so the API has no type for those that Nomad's agents list. */
-const field = (plugin: unknown, name: string): string => String(jsonField(plugin, name));
 
 export const pluginStatus = defineCommand({
   flags: FLAGS,
   takes: '[<plugin>]',
-  help: 'Lists CSI plugins, or shows one. Steppe has none.',
+  help: 'Lists CSI plugins, or shows one with its health and allocations.',
   run: async ({ flags, args, io }) => {
     const [prefix = ''] = args;
     if (flags.type !== undefined && flags.type !== 'csi') {
       throw new UsageError(`Unsupported plugin type: ${flags.type}`);
     }
-    const plugins = await withErrorPrefix('Error listing plugins: ', async () => {
-      const all = await createCommandClient({ flags, io }).get('/v1/plugins', { type: 'csi' });
-      const matching = all.filter((plugin) => field(plugin, 'ID').startsWith(prefix));
-      if (prefix !== '' && matching.length === 0) throw new Error(`no plugins with prefix or ID "${prefix}" found`);
-      return matching;
-    });
-    const rows = plugins.map((plugin) => [
-      field(plugin, 'ID'),
-      field(plugin, 'Provider'),
-      `${field(plugin, 'ControllersHealthy')}/${field(plugin, 'ControllersExpected')}`,
-      `${field(plugin, 'NodesHealthy')}/${field(plugin, 'NodesExpected')}`,
-    ]);
-    const table = formatColumns([
-      ['ID', 'Provider', 'Controllers Healthy/Expected', 'Nodes Healthy/Expected'],
-      ...rows,
-    ]);
+    const client = createCommandClient({ flags, io });
+    if (prefix !== '') {
+      const id = await withErrorPrefix('Error listing plugins: ', () => findPluginId(client, prefix));
+      const plugin = await withErrorPrefix('Error querying plugin: ', () => client.get('/v1/plugin/csi/{id}', { id }));
+      const shown = { isVerbose: flags.verbose === true, isShort: flags.short === true };
+      io.writeOut(formatted(flags, plugin) ?? `${pluginDetails(plugin, shown)}\n`);
+      return 0;
+    }
+    const plugins = await withErrorPrefix('Error listing plugins: ', () => client.get('/v1/plugins', { type: 'csi' }));
     const text = formatted(flags, plugins);
-    io.writeOut(text ?? `${section('Container Storage Interface', rows.length === 0 ? '' : table)}\n`);
-    if (text === undefined && rows.length === 0) io.writeError('No CSI plugins\n');
+    io.writeOut(text ?? `${section('Container Storage Interface', pluginTable(plugins))}\n`);
+    if (text === undefined && plugins.length === 0) io.writeError('No CSI plugins\n');
     return 0;
   },
 });

@@ -14,6 +14,8 @@ export interface ObjectKind {
   /** Placeholders of arguments and flag values that start with this name refer to the kind. */
   readonly name: string;
   readonly isUuid: boolean;
+  /** Whether `steppe status` skips the kind if the token cannot list it. */
+  readonly isSecondary?: boolean;
   /** Lists IDs or names. May ignore the prefix. */
   readonly list: List<readonly string[]>;
   /** For a kind with UUIDs whose objects can also be given by name. */

@@ -20,11 +20,14 @@ interface ReadOptions {
 export async function readNamed(path: string, { isJson, what, parseHcl }: ReadOptions, io: CliIo): Promise<NamedBody> {
   const text = await readText(path, io);
   try {
-    const body = isJson || isJsonDocument(text) ? parseJsonFile(text) : parseHcl(text);
-    const name = jsonField(body, 'Name');
-    if (typeof body !== 'object' || typeof name !== 'string' || name === '') throw new Error('it has no Name');
-    return { ...body, Name: name };
+    return requireName(isJson || isJsonDocument(text) ? parseJsonFile(text) : parseHcl(text));
   } catch (error) {
     throw new Error(`Error reading ${what} from ${path}: ${errorMessage(error)}`, { cause: error });
   }
+}
+
+export function requireName(body: unknown): NamedBody {
+  const name = jsonField(body, 'Name');
+  if (typeof body !== 'object' || typeof name !== 'string' || name === '') throw new Error('it has no Name');
+  return { ...body, Name: name };
 }

@@ -1,8 +1,9 @@
-import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '../format/control-characters.js';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';
+import { unlessDenied } from '../shared/unless-denied.js';
 
 /** Finds the only object with an ID, prefix or name, in this order of precedence. */
 export async function resolveByPrefix<Kind extends ObjectKind>(
@@ -12,7 +13,12 @@ export async function resolveByPrefix<Kind extends ObjectKind>(
 ): Promise<{ readonly kind: Kind; readonly name: string }> {
   // Servers reject a single digit as the prefix of an ID.
   const kinds = among.filter(({ isUuid }) => !isUuid || id.replaceAll('-', '').length > 1);
-  const found = await Promise.all(kinds.map(async (kind) => ({ kind, ...(await listNames(client, kind, id)) })));
+  const found = await Promise.all(
+    kinds.map(async (kind) => {
+      const list = listNames(client, kind, id);
+      return { kind, names: (await (kind.isSecondary === true ? unlessDenied(list) : list))?.names ?? [] };
+    }),
+  );
   const exact = found.find(({ names }) => names.includes(id));
   if (exact !== undefined) return { kind: exact.kind, name: id };
   const byPrefix = found.flatMap(({ kind, names }) => names.map((name) => ({ kind, name })));
@@ -30,11 +36,8 @@ async function findByName<Kind extends ObjectKind>(
   kinds: readonly Kind[],
 ): Promise<readonly { readonly kind: Kind; readonly name: string }[]> {
   const found = kinds.map(async (kind) => {
-    const ids = await kind.byName?.ids(client, given).catch((error: unknown) => {
-      // A token for jobs alone should learn that there is no such job.
-      if (error instanceof UnexpectedResponse && error.status === 403) return [];
-      throw error;
-    });
+    // A token for jobs alone should learn that there is no such job.
+    const ids = kind.byName && (await unlessDenied(kind.byName.ids(client, given)));
     return (ids ?? []).map((name) => ({ kind, name }));
   });
   return (await Promise.all(found)).flat();

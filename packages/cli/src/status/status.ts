@@ -17,7 +17,7 @@ export const status = (kinds: readonly ObjectKind[]): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '[<id or prefix>]',
-    help: 'Lists jobs, or shows the object with an ID or prefix: a job, an allocation, an evaluation, a deployment, a node, a namespace or a node pool.',
+    help: 'Lists jobs, or shows the object with an ID or prefix: a job, an allocation, an evaluation, a deployment, a node, a namespace, a node pool, or a CSI plugin or volume.',
     run: async (invocation) => {
       const { args } = invocation;
       const [id] = args;

@@ -18,6 +18,10 @@ const VOLUME = {
   Allocations: [],
 };
 
+const listing = (...volumes: readonly object[]): Script => ({
+  'GET /v1/volumes': ({ query }) => ({ body: query['type'] === 'host' ? volumes : [] }),
+});
+
 const directory = createTempDirectory();
 let agent: ScriptedAgent | undefined;
 const start = async (script: Script): Promise<ScriptedAgent> => {
@@ -48,7 +52,7 @@ test('creates a volume from a file, and waits until it is ready', async () => {
 });
 
 test('lists volumes, and shows the only one that matches', async () => {
-  const { run } = await start({ 'GET /v1/volumes': [VOLUME], [`GET /v1/volume/host/${ID}`]: VOLUME });
+  const { run } = await start({ ...listing(VOLUME), [`GET /v1/volume/host/${ID}`]: VOLUME });
   const list = await run('volume status');
   expect(list.out).toContain('5b1c0d9a  uploads  default    mkdir      fb2170a8  default    ready');
   const one = await run('volume status', [ID.slice(0, 4)]);
@@ -59,7 +63,7 @@ describe('a prefix of an id', () => {
   const OTHER = { ...VOLUME, ID: '5b2d0d9a-3333-4333-8333-000000000003', Name: 'logs' };
   const file = join(directory, 'logs.hcl');
   const script = {
-    'GET /v1/volumes': [{ ...VOLUME, Namespace: 'team' }, OTHER],
+    ...listing({ ...VOLUME, Namespace: 'team' }, OTHER),
     [`GET /v1/volume/host/${ID}`]: VOLUME,
     [`DELETE /v1/volume/host/${ID}`]: { Index: 9 },
     'PUT /v1/volume/host/register': { Volume: VOLUME, Warnings: '', Index: 7 },

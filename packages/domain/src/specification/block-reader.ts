@@ -1,6 +1,6 @@
 import { syntaxError, type Hcl1Entry, type Hcl1Object } from '@steppe/hcl';
 import { goQuote } from '@steppe/values';
-import { readValue, type ValueKind } from './hcl-values.js';
+import { readValue, unwrapBlock, type ValueKind } from './hcl-values.js';
 
 /** A block in JSON. */
 export type JsonBlock = Record<string, unknown>;
@@ -68,7 +68,7 @@ function readInner(
   if (labels.length !== expected) {
     throw syntaxError(at, `${goQuote(key)} of ${where} must have ${expected === 0 ? 'no label' : 'one label'}`);
   }
-  const items = isList === true && value.kind === 'list' ? value.items : [value];
+  const items = isList === true && value.kind === 'list' ? value.items : [unwrapBlock(value)];
   for (const item of items) {
     if (item.kind !== 'object') throw syntaxError(item.at, `${goQuote(key)} of ${where} must be a block`);
     const name = label === undefined ? key : `${key} ${goQuote(labels[0] ?? '')}`;

@@ -1,19 +1,22 @@
 import { syntaxError, type Hcl1Entry, type Hcl1Value, type Position } from '@steppe/hcl';
 import { goQuote, parseGoDuration } from '@steppe/values';
+import { parseStorageSize } from '../values/byte-size.js';
 
 /** Types of values in a block. */
-export type ValueKind = 'text' | 'integer' | 'flag' | 'duration' | 'textList' | 'textMap' | 'any';
+export type ValueKind = 'text' | 'integer' | 'flag' | 'duration' | 'size' | 'textList' | 'textMap' | 'any';
 
 const READERS: Readonly<Record<ValueKind, (value: Hcl1Value, what: string) => unknown>> = {
   text: scalarText,
   integer: integerOf,
   flag: flagOf,
   duration: durationOf,
+  size: sizeOf,
   textList: (value, what) => {
     if (value.kind !== 'list') throw mismatch(value.at, what, 'a list of strings');
     return value.items.map((item) => scalarText(item, what));
   },
-  textMap: (value, what) => {
+  textMap: (given, what) => {
+    const value = unwrapBlock(given);
     if (value.kind !== 'object') throw mismatch(value.at, what, 'a map of strings');
     return Object.fromEntries(value.entries.map((entry) => [keyOf(entry), scalarText(entry.value, what)]));
   },
@@ -22,6 +25,10 @@ const READERS: Readonly<Record<ValueKind, (value: Hcl1Value, what: string) => un
 
 /** Converts a value to the type used in JSON. @throws HCL_SYNTAX with line and column if it has another type */
 export const readValue = (kind: ValueKind, value: Hcl1Value, what: string): unknown => READERS[kind](value, what);
+
+/** JSON may have a block as a list of one object. */
+export const unwrapBlock = (value: Hcl1Value): Hcl1Value =>
+  value.kind === 'list' && value.items.length === 1 && value.items[0]?.kind === 'object' ? value.items[0] : value;
 
 /** As in Nomad, numbers and booleans are accepted as text. */
 function scalarText(value: Hcl1Value, what: string): string {
@@ -55,6 +62,14 @@ function durationOf(value: Hcl1Value, what: string): string {
     // Reported below, with the position.
   }
   throw mismatch(value.at, what, 'a duration such as "30s"');
+}
+
+function sizeOf(value: Hcl1Value, what: string): number {
+  try {
+    return parseStorageSize(scalarText(value, what) || '0');
+  } catch {
+    throw mismatch(value.at, what, 'a size such as "10GiB"');
+  }
 }
 
 /** Accepts any shape. Repeated keys become a list. */

@@ -2,35 +2,25 @@ import { parseHcl1 } from '@steppe/hcl';
 import { readBlock, type BlockRule, type JsonBlock } from '../specification/block-reader.js';
 import { parseByteSize } from '../values/byte-size.js';
 import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from './dynamic-volume.js';
+import { textKey, VOLUME_RULE } from './volume-rule.js';
 
-const text = (json: string) => ({ json, kind: 'text' }) as const;
-
-const VOLUME_RULE: BlockRule = {
+const RULE: BlockRule = {
   keys: {
-    id: text('ID'),
-    name: text('Name'),
-    type: text('Type'),
-    namespace: text('Namespace'),
-    plugin_id: text('PluginID'),
-    node_id: text('NodeID'),
-    node_pool: text('NodePool'),
-    host_path: text('HostPath'),
-    capacity: text('CapacityBytes'),
-    capacity_min: text('RequestedCapacityMinBytes'),
-    capacity_max: text('RequestedCapacityMaxBytes'),
-    parameters: { json: 'Parameters', kind: 'textMap' },
+    ...VOLUME_RULE.keys,
+    node_id: textKey('NodeID'),
+    node_pool: textKey('NodePool'),
+    host_path: textKey('HostPath'),
+    capacity: textKey('CapacityBytes'),
+    capacity_min: textKey('RequestedCapacityMinBytes'),
+    capacity_max: textKey('RequestedCapacityMaxBytes'),
   },
   blocks: {
-    capability: {
-      json: 'RequestedCapabilities',
-      isList: true,
-      block: { keys: { access_mode: text('AccessMode'), attachment_mode: text('AttachmentMode') } },
-    },
+    ...VOLUME_RULE.blocks,
     constraint: {
       json: 'Constraints',
       isList: true,
       block: {
-        keys: { attribute: text('LTarget'), value: text('RTarget'), operator: text('Operand') },
+        keys: { attribute: textKey('LTarget'), value: textKey('RTarget'), operator: textKey('Operand') },
         finish: (block: JsonBlock): JsonBlock => ({ Operand: '=', ...block }),
       },
     },
@@ -41,7 +31,7 @@ const VOLUME_RULE: BlockRule = {
   },
 };
 
-/** A host volume, or a volume of a type that Steppe does not support. */
+/** The file of a host volume. */
 export interface VolumeFile {
   /** `host` unless the file says otherwise. */
   readonly type: string;
@@ -50,6 +40,6 @@ export interface VolumeFile {
 
 /** Reads the definition of a volume. @throws HCL_SYNTAX with line and column, BYTE_SIZE_INVALID */
 export function parseVolumeHcl(source: string): VolumeFile {
-  const { Type = 'host', ...block } = readBlock(parseHcl1(source), VOLUME_RULE, 'the file');
+  const { Type = 'host', ...block } = readBlock(parseHcl1(source), RULE, 'the file');
   return { type: String(Type), volume: DYNAMIC_VOLUME_WIRE.decode(block, 'Volume') };
 }

@@ -1,10 +1,10 @@
-import type { ApiClient, Task } from '@steppe/api';
+import type { ApiClient, Job, Task } from '@steppe/api';
 import type { AllocationCause } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
 import { constants } from 'node:os';
-import { storedKeysOf } from '../../deploy/deployed-job.js';
+import { isFromDeploy, storedKeysOf } from '../../deploy/deployed-job.js';
 import { displayId } from '../../format/cells.js';
 import { oneLine } from '../../format/control-characters.js';
 import { section } from '../../format/section.js';
@@ -52,11 +52,13 @@ export async function buildFailureTexts(
 
 async function buildFailureText(failure: Failure, inquiry: Inquiry, isVerbose: boolean): Promise<string> {
   const { cause, example, count } = failure;
-  const [task, output, logs] = await Promise.all([
-    needsTask(failure) ? fetchTask(inquiry, cause.task) : undefined,
+  const [job, output, logs] = await Promise.all([
+    needsTask(failure) ? fetchJob(inquiry) : undefined,
     cause.check === undefined ? [] : checkLines(inquiry, cause.check),
     cause.logsHelp ? logLines(inquiry, cause.task) : [],
   ]);
+  const tasks = job?.TaskGroups?.find(({ Name }) => Name === example.TaskGroup)?.Tasks;
+  const task = tasks?.find(({ Name }) => Name === cause.task);
   const group = goQuote(example.TaskGroup);
   const noun = task?.Lifecycle?.Hook === 'prestart' ? 'Prestart task' : 'Task';
   const subject = cause.task === '' ? `Group ${group}` : `${noun} ${goQuote(cause.task)} of group ${group}`;
@@ -66,7 +68,7 @@ async function buildFailureText(failure: Failure, inquiry: Inquiry, isVerbose: b
     ...output,
     ...logs,
     ...remedies(cause, example.Namespace),
-    ...secretRemedy(cause, task, example.Namespace),
+    ...(job === undefined ? [] : secretRemedy(cause, job, task, example.Namespace)),
   ];
   return [`${subject}: ${reasonOf(cause, task)}`, ...details.map((line) => `  ${line}`)].map(oneLine).join('\n');
 }
@@ -81,12 +83,12 @@ function needsTask({ cause, example }: Failure): boolean {
   return cause.task !== '' && (cause.kind === 'oom' || SECRET.test(cause.reason) || isWaitedFor);
 }
 
-/** The task in the job version of the allocation; `undefined` if that cannot be read. */
-async function fetchTask({ client, alloc, signal }: Inquiry, name: string): Promise<Task | undefined> {
+/** The job version of the allocation; `undefined` if that cannot be read. */
+async function fetchJob({ client, alloc, signal }: Inquiry): Promise<Job | undefined> {
   const whole = await client
     .get('/v1/allocation/{id}', { id: alloc.ID, ...inNamespace(alloc.Namespace) }, { signal })
     .catch(() => undefined);
-  return whole?.Job?.TaskGroups?.find(({ Name }) => Name === alloc.TaskGroup)?.Tasks?.find(({ Name }) => Name === name);
+  return whole?.Job ?? undefined;
 }
 
 function reasonOf({ kind, reason }: AllocationCause, task: Task | undefined): string {
@@ -116,11 +118,22 @@ function withSignalName(number: string): string {
   return name === undefined ? number : `${number} (${name})`;
 }
 
-function secretRemedy({ reason }: AllocationCause, task: Task | undefined, namespace: string): readonly string[] {
+function secretRemedy(
+  { reason }: AllocationCause,
+  job: Job,
+  task: Task | undefined,
+  namespace: string,
+): readonly string[] {
   const name = SECRET.exec(reason)?.[1];
   const secret = task?.Secrets?.find(({ Name }) => Name === name);
   if (secret?.Provider !== 'nomad') return [];
-  if (Object.keys(storedKeysOf(task)).length > 0) return ['Store the values again with: steppe deploy -env-file=FILE'];
+  if (name === 'env' && Object.keys(storedKeysOf(task)).length > 0) {
+    return [
+      isFromDeploy(job)
+        ? 'Store the values again with: steppe deploy -env-file=FILE'
+        : 'Store the values again, and copy the printed env block into the job file: steppe deploy -output -env-file=FILE',
+    ];
+  }
   if (!reason.endsWith('not found')) return [];
   const own = secret.Config?.['namespace'];
   return variableRemedy(secret.Path, typeof own === 'string' ? own : namespace);

@@ -59,9 +59,13 @@ async function captureEach(
 ): Promise<void> {
   const found = await session.json(list, CSI, `${directory}/${file}.json`);
   if (!Array.isArray(found)) return;
-  for (const id of found.map((item) => jsonField(item, 'ID'))) {
+  for (const item of found) {
+    const [id, namespace] = [jsonField(item, 'ID'), jsonField(item, 'Namespace')];
     if (typeof id !== 'string') continue;
-    await session.json(each, { id }, `${directory}/${file.slice(0, -1)}-${directoryName(id)}.json`);
+    // With -namespace=*, several volumes can have one ID.
+    const key = typeof namespace === 'string' ? { namespace, id } : { id };
+    const name = directoryName((key.namespace ?? 'default') === 'default' ? id : `${key.namespace}/${id}`);
+    await session.json(each, key, `${directory}/${file.slice(0, -1)}-${name}.json`);
   }
 }
 

@@ -1,0 +1,38 @@
+import { DYNAMIC_VOLUME_WIRE, parseVolumeHcl } from '@steppe/domain';
+import { parseCsiVolumeFile, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
+import { isJsonDocument } from '@steppe/hcl';
+import { goQuote } from '@steppe/values';
+import { oneLine } from '../format/control-characters.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { jsonField } from '../shared/json-field.js';
+import { parseJsonFile } from '../shared/json-file.js';
+import { readText } from '../shared/read-input.js';
+import { requireName, type NamedBody } from '../shared/spec-file.js';
+
+type VolumeFile =
+  | { readonly type: 'csi'; readonly volume: CsiVolumeSpec }
+  | { readonly type: 'host'; readonly volume: NamedBody };
+
+/** Reads a file, or standard input for `-`, and prints its warnings. */
+export async function readVolumeFile(path: string, io: CliIo, { isJson = false } = {}): Promise<VolumeFile> {
+  const text = await readText(path, io);
+  return withErrorPrefix(`Error reading volume from ${path}: `, async () => {
+    const json = isJson || isJsonDocument(text) ? parseJsonFile(text) : undefined;
+    const csi = parseCsiVolumeFile(text);
+    if (csi !== undefined) {
+      for (const warning of csi.warnings) io.writeError(`Warning: ${oneLine(`${path}: ${warning}`)}\n`);
+      if (csi.volume.id === '') throw new Error('it has no id');
+      return { type: 'csi', volume: csi.volume };
+    }
+    // The JSON of a host volume has either the fields of the API or the keys of HCL.
+    const hasApiFields = jsonField(json, 'Name') !== undefined;
+    return { type: 'host', volume: requireName(hasApiFields ? json : parseHostVolume(text)) };
+  });
+}
+
+function parseHostVolume(text: string): unknown {
+  const { type, volume } = parseVolumeHcl(text);
+  if (type !== 'host') throw new Error(`its type must be "host" or "csi", got ${goQuote(type)}`);
+  return DYNAMIC_VOLUME_WIRE.encode(volume);
+}
