@@ -1885,8 +1885,10 @@ export interface ImportRequest {
     | 'variables'
     | 'host-volumes'
     | 'jobs'
-    | 'volume-claims';
-  /** As Nomad's API returns them. A job is an object with its `Versions`, which have the job's `Status`, their `Submissions`, and the current `Version`. */
+    | 'volume-claims'
+    | 'csi-holds'
+    | 'csi-volumes';
+  /** As Nomad's API returns them. A job is an object with its `Versions`, which have the job's `Status`, their `Submissions`, and the current `Version`. A CSI volume may have a `File` with `Secrets` and `MountFlags`. A CSI hold has the volume's `Namespace` and `ID`, and the `AccessModes` in which Nomad uses it; none end it. */
   Objects: readonly unknown[];
   /** Resolve conflicts in favour of these objects, except for jobs that run. */
   Overwrite?: boolean;
@@ -6748,7 +6750,9 @@ export interface Paths {
           | 'variables'
           | 'host-volumes'
           | 'jobs'
-          | 'volume-claims';
+          | 'volume-claims'
+          | 'csi-holds'
+          | 'csi-volumes';
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */

@@ -11,6 +11,7 @@ import { copyObjects } from './copy-objects.js';
 import { refusal } from './destination.js';
 import { section, skippedLines, tokenAdvice } from './import-report.js';
 import type { NomadReader } from './nomad-reader.js';
+import type { CsiFile } from './volume-files.js';
 import { currentVersionOf } from './source-jobs.js';
 
 const { acl, server } = defaultAgentConfig();
@@ -18,6 +19,7 @@ const { acl, server } = defaultAgentConfig();
 /** Runs the import into memory, and prints the report. @returns whether everything is copied, and all jobs run */
 export async function checkRegion(
   nomad: NomadReader,
+  files: readonly CsiFile[],
   flags: FlagValues<typeof OUTPUT_FLAGS>,
   io: CliIo,
 ): Promise<boolean> {
@@ -42,9 +44,10 @@ export async function checkRegion(
   };
   const checks: JobCheck[] = [];
   await dryRun.start();
-  const { reports, missing } = await copyObjects({
+  const { reports, missing, heldVolumes } = await copyObjects({
     nomad,
     access,
+    files,
     io,
     destination: {
       write: (kind, objects) => Promise.all(objects.map((object) => write(kind, object))),
@@ -63,6 +66,7 @@ export async function checkRegion(
     access === 'limited'
       ? `\nOnly the jobs that the token can list were checked. ${tokenAdvice(nomad.address)}\n`
       : section('Steppe’s servers need:', needs) +
+        section('The import will hold these CSI volumes:', heldVolumes) +
         section('The import will skip:', skippedLines(reports)) +
         (section('The import will not copy:', missing) || '\nThe import will copy everything.\n');
   const data = formatted(flags, checks);

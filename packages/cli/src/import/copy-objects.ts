@@ -2,13 +2,18 @@ import { UnexpectedResponse } from '@steppe/api';
 import { json } from 'node:stream/consumers';
 import type { CliIo } from '../shared/cli-io.js';
 import { jsonField } from '../shared/json-field.js';
+import { copyCsiVolumes } from './copy-csi-volumes.js';
 import { copyKind, type CopyOptions, type KindReport } from './copy-kind.js';
+import { CsiUses } from './csi-uses.js';
 import { missingLines } from './import-report.js';
 import type { NomadAccess, NomadReader } from './nomad-reader.js';
+import { currentVersionOf } from './source-jobs.js';
 import { SOURCE_KINDS } from './source-kinds.js';
+import type { CsiFile } from './volume-files.js';
 
 interface ObjectsCopy extends Omit<CopyOptions, 'onProgress'> {
   readonly access: NomadAccess;
+  readonly files: readonly CsiFile[];
   readonly io: CliIo;
   readonly onReport?: (report: KindReport) => void;
 }
@@ -17,24 +22,36 @@ export interface CopyReport {
   readonly reports: readonly KindReport[];
   /** One line for each object, or part of one, that was not copied. */
   readonly missing: readonly string[];
+  /** One line for each held CSI volume. */
+  readonly heldVolumes: readonly string[];
 }
 
 const PROGRESS_MS = 2_000;
 
 /** Copies the objects of all kinds, for both the import and its check. A limited token reads only jobs. */
-export async function copyObjects({ access, io, onReport, ...options }: ObjectsCopy): Promise<CopyReport> {
+export async function copyObjects({ access, files, io, onReport, ...options }: ObjectsCopy): Promise<CopyReport> {
   const sources = SOURCE_KINDS.filter(({ kind, needsAcls }) =>
     access === 'limited' ? kind === 'jobs' : access === 'management' || needsAcls !== true,
   );
   const reports: KindReport[] = [];
+  const uses = new CsiUses();
+  const onResult: CopyOptions['onResult'] = (item, result) => {
+    if (item.job !== undefined) uses.addJob(item.job, currentVersionOf(item.object));
+    options.onResult?.(item, result);
+  };
   for (const source of sources) {
     const onProgress = progress(source.title, io);
-    const report = await runUnlessInterrupted(io, copyKind(source, { ...options, onProgress }));
+    const report = await runUnlessInterrupted(io, copyKind(source, { ...options, onResult, onProgress }));
     onReport?.(report);
     reports.push(report);
   }
-  const unsupported = access === 'limited' ? [] : await findUnsupportedObjects(options.nomad);
-  return { reports, missing: [...missingLines(reports), ...unsupported] };
+  if (access === 'limited') return { reports, missing: missingLines(reports), heldVolumes: [] };
+  const onProgress = progress('CSI volumes', io);
+  const csi = await runUnlessInterrupted(io, copyCsiVolumes(files, uses, { ...options, onProgress }));
+  onReport?.(csi.report);
+  reports.push(csi.report);
+  const unsupported = await findUnsupportedObjects(options.nomad);
+  return { reports, missing: [...missingLines(reports), ...csi.unusedFiles, ...unsupported], heldVolumes: csi.held };
 }
 
 /** A pending write needs no cleanup, because the next import completes it. */
@@ -57,10 +74,6 @@ function progress(title: string, io: CliIo): (count: number) => void {
 /** Objects that Steppe does not support. */
 async function findUnsupportedObjects(nomad: NomadReader): Promise<readonly string[]> {
   const lines: string[] = [];
-  const query = { namespace: '*', type: 'csi' } as const;
-  for (const volume of await nomad.list((api, options) => api.get('/v1/volumes', query, options))) {
-    lines.push(`CSI volume ${volume.Namespace}/${volume.ID}: Steppe has no CSI support`);
-  }
   for (const [noun, path] of [
     ['quota', '/v1/quotas'],
     ['Sentinel policy', '/v1/sentinel/policies'],

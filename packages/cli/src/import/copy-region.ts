@@ -6,13 +6,15 @@ import type { CliIo } from '../shared/cli-io.js';
 import type { Connection } from './connections.js';
 import { copyObjects } from './copy-objects.js';
 import { steppeDestination } from './destination.js';
-import { countsLine, orphanLines, section, skippedLines, tokenAdvice } from './import-report.js';
+import { countsLine, HELD_VOLUMES, orphanLines, section, skippedLines, tokenAdvice } from './import-report.js';
 import type { NomadReader } from './nomad-reader.js';
+import type { CsiFile } from './volume-files.js';
 
 interface RegionCopy {
   readonly nomad: NomadReader;
   readonly steppe: Connection;
   readonly overwrite: boolean;
+  readonly files: readonly CsiFile[];
   readonly io: CliIo;
 }
 
@@ -20,14 +22,15 @@ const PROBE_MS = 60_000;
 const ALL = { namespace: '*' } as const;
 
 /** Copies all objects and prints the report. @returns whether everything was copied */
-export async function copyRegion({ nomad, steppe, overwrite, io }: RegionCopy): Promise<boolean> {
+export async function copyRegion({ nomad, steppe, overwrite, files, io }: RegionCopy): Promise<boolean> {
   const access = await nomad.access();
   if (access === 'limited') throw new Error(tokenAdvice(nomad.address));
   await countHeldJobs(steppe);
   io.writeOut(`Importing from Nomad at ${nomad.address} into Steppe at ${steppe.address}\n\n`);
-  const { reports, missing } = await copyObjects({
+  const { reports, missing, heldVolumes } = await copyObjects({
     nomad,
     access,
+    files,
     io,
     destination: steppeDestination(steppe, overwrite),
     onReport: (report) => io.writeOut(`${countsLine(report)}\n`),
@@ -41,6 +44,7 @@ export async function copyRegion({ nomad, steppe, overwrite, io }: RegionCopy): 
     const count = held === 1 ? '1 job is' : `${held} jobs are`;
     io.writeOut(`\n${count} held. "steppe import status" lists held jobs, and "steppe import release" starts them.\n`);
   }
+  io.writeOut(section(HELD_VOLUMES, heldVolumes));
   io.writeOut(section('Skipped:', skippedLines(reports)));
   io.writeOut(section('No longer in Nomad, and kept in Steppe:', orphanLines(reports)));
   io.writeOut(section('Not copied:', missing) || '\nEverything was copied.\n');

@@ -1,4 +1,4 @@
-import { UnexpectedResponse, type ImportRequest, type ImportResult } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type ImportRequest, type ImportResult } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -29,6 +29,17 @@ export function steppeDestination({ address, client }: Connection, overwrite: bo
           return objects.map(() => refusal(error.body));
         });
       }),
-    readImportedKeys: (kind) => send((signal) => client.get('/v1/operator/import', { kind }, { signal })),
+    readImportedKeys: (kind) => send((signal) => fetchImportedKeys(client, kind, signal)),
   };
 }
+
+/** None if the server is of an earlier version, which does not know the kind. */
+export const fetchImportedKeys = (
+  client: ApiClient,
+  kind: ImportRequest['Kind'],
+  signal?: AbortSignal,
+): Promise<readonly string[]> =>
+  client.get('/v1/operator/import', { kind }, { signal }).catch((error: unknown) => {
+    if (error instanceof UnexpectedResponse && error.status === 400) return [];
+    throw error;
+  });

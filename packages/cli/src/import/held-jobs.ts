@@ -6,7 +6,8 @@ import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { inOneLine, section } from './import-report.js';
+import { fetchImportedKeys } from './destination.js';
+import { HELD_VOLUMES, inOneLine, section } from './import-report.js';
 
 type JobName = Pick<HeldJob, 'Namespace' | 'ID'>;
 
@@ -33,9 +34,16 @@ const nameOf = ({ Namespace, ID }: JobName): string => `${Namespace}/${ID}`;
 export const importStatus = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '',
-  help: 'Lists the imported jobs that are held, in all namespaces unless one is given.',
+  help: 'Lists the imported jobs and CSI volumes that are held, in all namespaces unless one is given.',
   run: async ({ flags, io }) => {
-    const jobs = await fetchHeldJobs(createCommandClient({ flags, io }), connectionOf({ flags, io }).namespace || '*');
+    const client = createCommandClient({ flags, io });
+    const namespace = connectionOf({ flags, io }).namespace || '*';
+    const jobs = await fetchHeldJobs(client, namespace);
+    const keys = await send('listing held volumes', () => fetchImportedKeys(client, 'csi-holds'));
+    const volumes = section(
+      HELD_VOLUMES,
+      keys.filter((key) => namespace === '*' || key.startsWith(`${namespace}/`)),
+    );
     const rows = jobs.map((job) => [
       job.Namespace,
       job.ID,
@@ -44,7 +52,7 @@ export const importStatus = defineCommand({
       job.Partial ? 'incomplete; repeat the import' : runsOnce(job) ? 'held; unfinished on Nomad' : 'held',
     ]);
     const table = formatColumns([['Namespace', 'ID', 'Type', 'Version', 'State'], ...rows]);
-    io.writeOut(formatted(flags, jobs) ?? `${jobs.length === 0 ? 'No held jobs' : table}\n`);
+    io.writeOut(formatted(flags, jobs) ?? `${jobs.length === 0 ? 'No held jobs' : table}\n${volumes}`);
     return 0;
   },
 });
@@ -53,16 +61,24 @@ export const importRelease = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     all: { kind: 'bool', usage: 'release the held jobs of the namespace, or of all with -namespace=*' },
+    volume: {
+      kind: 'string',
+      value: 'volume id',
+      usage: 'release this CSI volume instead, without checking that Nomad has stopped using it',
+    },
   },
   takes: '[<job>...]',
   help: 'Starts imported jobs, and the schedules of periodic ones. A batch job that was unfinished on Nomad starts from the beginning, so -all leaves it held.',
   run: async ({ flags, args, io }) => {
     const isAll = flags.all === true;
-    if (isAll === args.length > 0) throw new UsageError('This command takes either job IDs or -all');
+    if ([isAll, args.length > 0, flags.volume !== undefined].filter(Boolean).length !== 1) {
+      throw new UsageError('This command takes either job IDs or -all, or else -volume');
+    }
     const client = createCommandClient({ flags, io });
     const namespace = connectionOf({ flags, io }).namespace || DEFAULT_NAMESPACE;
     if (!isAll) {
       if (namespace === '*') throw new UsageError('-namespace=* needs -all');
+      if (flags.volume !== undefined) return releaseVolume(client, { Namespace: namespace, ID: flags.volume }, io);
       return release(
         client,
         args.map((ID) => ({ Namespace: namespace, ID })),
@@ -84,6 +100,16 @@ export const importRelease = defineCommand({
     return code;
   },
 });
+
+/** @returns the exit code */
+async function releaseVolume(client: ApiClient, volume: JobName, io: CliIo): Promise<number> {
+  const [result] = await send('releasing volume', () =>
+    client.put('/v1/operator/import', {}, { Kind: 'csi-holds', Objects: [{ ...volume, AccessModes: [] }] }),
+  );
+  const name = `CSI volume ${inOneLine(nameOf(volume))}`;
+  io.writeOut(result?.Outcome === 'updated' ? `Released ${name}\n` : `${name} is not held\n`);
+  return 0;
+}
 
 async function requireNamespace(client: ApiClient, name: string): Promise<void> {
   const found = await client.get('/v1/namespaces', { prefix: name });

@@ -4,6 +4,7 @@ import { OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { NOMAD_FLAGS, nomadConnection, STEPPE_FLAGS, steppeConnection } from './connections.js';
 import { copyRegion } from './copy-region.js';
 import { NomadReader } from './nomad-reader.js';
+import { readCsiFiles } from './volume-files.js';
 
 const COPY_FLAGS = {
   ...STEPPE_FLAGS,
@@ -13,6 +14,12 @@ const COPY_FLAGS = {
 const FLAGS = {
   ...COPY_FLAGS,
   ...NOMAD_FLAGS,
+  'volume-file': {
+    kind: 'strings',
+    value: 'file',
+    usage:
+      'file of a CSI volume, or a directory of them, for the secrets and mount flags that Nomad hides; may be repeated',
+  },
   check: { kind: 'bool', usage: 'only report what would not be copied or run; needs no Steppe cluster' },
   ...OUTPUT_FLAGS,
 } as const satisfies FlagTable;
@@ -29,14 +36,15 @@ export const importNomad = defineCommand({
   help: 'Copies the objects of a Nomad region, and holds its jobs until "import release". Repeat it to resume, or to copy what has changed. The NOMAD_… variables name the source, and the STEPPE_… variables the destination. Exits with 2 if something was not copied, or with -check, if something would not be copied or run.',
   run: async ({ flags, io }) => {
     rejectIdleFlags(flags);
+    const files = await readCsiFiles(flags['volume-file'] ?? [], io);
     const nomad = new NomadReader(nomadConnection(flags, io));
     if (flags.check === true) {
       // Only the check needs the code of the servers.
       const { checkRegion } = await import('./check-region.js');
-      return (await checkRegion(nomad, flags, io)) ? 0 : FINDINGS;
+      return (await checkRegion(nomad, files, flags, io)) ? 0 : FINDINGS;
     }
     const steppe = await steppeConnection(flags, io);
-    return (await copyRegion({ nomad, steppe, overwrite: flags.overwrite === true, io })) ? 0 : FINDINGS;
+    return (await copyRegion({ nomad, steppe, overwrite: flags.overwrite === true, files, io })) ? 0 : FINDINGS;
   },
 });
 

@@ -3,6 +3,8 @@ import type { KindReport } from './copy-kind.js';
 
 const TITLE_WIDTH = 20;
 
+export const HELD_VOLUMES = 'CSI volumes that are held until an import finds them unused on Nomad:';
+
 /** One line with the number of objects by outcome. */
 export function countsLine({ source, counts, skipped }: KindReport): string {
   const { conflict, refused, ...copied } = counts;

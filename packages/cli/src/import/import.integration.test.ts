@@ -1,4 +1,6 @@
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { csiFileOf, csiVolumeOf } from '../testing/csi-shapes.js';
 import { runInMemory, startScriptedAgent, type Script, type ScriptedAgent } from '../testing/scripted-agent.js';
 
 const agents: ScriptedAgent[] = [];
@@ -33,10 +35,10 @@ const STEPPE: Script = {
   }),
 };
 
-async function importing(source: Script, destination: Script = STEPPE) {
+async function importing(source: Script, destination: Script = STEPPE, ...flags: readonly string[]) {
   const [nomad, steppe] = [await start(source), await start(destination)];
   const environment = { NOMAD_ADDR: nomad.address, STEPPE_ADDR: steppe.address };
-  return { nomad, steppe, ...(await runInMemory(['import', 'nomad'], '', { environment })) };
+  return { nomad, steppe, ...(await runInMemory(['import', 'nomad', ...flags], '', { environment })) };
 }
 
 test('an import skips what was deleted meanwhile, and names what Nomad no longer has', async () => {
@@ -148,4 +150,75 @@ test.each([
   ['import release -all web', 'either job IDs or -all'],
 ])('%s is a usage error', async (words, text) => {
   expect(await runInMemory(words.split(' '))).toMatchObject({ code: 1, error: expect.stringContaining(text) });
+});
+
+describe('CSI volumes', () => {
+  const withVolumes = (...volumes: ReturnType<typeof csiVolumeOf>[]): Script => ({
+    ...NOMAD,
+    'GET /v1/volumes': volumes,
+    ...Object.fromEntries(volumes.map((each) => [`GET /v1/volume/csi/${each.ID}`, each])),
+  });
+  function filesFlag(files: Record<string, string>): string {
+    const directory = createTempDirectory();
+    writeFiles(directory, files);
+    return `-volume-file=${directory}`;
+  }
+
+  test.each([
+    ['a writer', { AccessMode: 'single-node-writer', WriteAllocs: { a: null } }, 'dead', ['single-node-writer']],
+    [
+      'a reader',
+      { AccessMode: 'multi-node-single-writer', ReadAllocs: { a: null } },
+      'dead',
+      ['multi-node-reader-only'],
+    ],
+    ['a job without allocations', {}, 'running', ['multi-node-single-writer']],
+    ['nothing', {}, 'dead', []],
+  ])('the hold for %s is sent before the volume and its secrets', async (_, claims, Status, AccessModes) => {
+    const data = { Type: 'csi', Source: 'db', PerAlloc: true, AccessMode: 'multi-node-single-writer' };
+    const job = { Namespace: 'default', ID: 'web', Version: 0, Status, TaskGroups: [{ Volumes: { data } }] };
+    const jobs = { 'GET /v1/jobs': [job], 'GET /v1/job/web': job, 'GET /v1/job/web/versions': { Versions: [job] } };
+    const flag = filesFlag({ 'db.hcl': csiFileOf('db[0]'), 'web.hcl': 'job "web" { type = var.type }' });
+    const { steppe, out, code } = await importing(
+      { ...withVolumes(csiVolumeOf('db[0]', claims)), ...jobs },
+      STEPPE,
+      flag,
+    );
+    expect(steppe.requests.flatMap(({ body }) => body ?? []).slice(-2)).toMatchObject([
+      { Kind: 'csi-holds', Objects: [{ ID: 'db[0]', AccessModes }] },
+      { Kind: 'csi-volumes', Objects: [{ ID: 'db[0]', File: { Secrets: { key: 'sesame' } } }] },
+    ]);
+    expect([code, out.includes('default/db[0]: used by')]).toEqual([0, AccessModes.length > 0]);
+  });
+
+  test.each([
+    ['Nomad has no CSI volume other', { 'a.hcl': csiFileOf('other') }],
+    ['it needs a namespace', { 'a.hcl': csiFileOf('twin') }],
+    ['is not that of Nomad’s volume', { 'a.hcl': csiFileOf('db', 'external_id = "other"') }],
+    ['describes the same volume', { 'a.hcl': csiFileOf('db'), 'b.hcl': csiFileOf('db') }],
+  ])('a file is not used if the report says "%s"', async (text, files) => {
+    const { address } = await start(
+      withVolumes(csiVolumeOf('db'), csiVolumeOf('twin', { Namespace: 'a' }), csiVolumeOf('twin')),
+    );
+    const { code, out } = await runInMemory([
+      'import',
+      'nomad',
+      '-check',
+      `-nomad-address=${address}`,
+      filesFlag(files),
+    ]);
+    expect([code, out]).toEqual([2, expect.stringContaining(text)]);
+    expect(out).toContain('CSI volume default/db lacks its secrets');
+  });
+
+  test('a hold is listed, and can be ended without Nomad', async () => {
+    const { run, requests } = await start({
+      ...STEPPE,
+      'GET /v1/operator/import': ['shop/db'],
+      'PUT /v1/operator/import': [{ Outcome: 'updated' }],
+    });
+    expect((await run('import status')).out).toContain('\n  shop/db\n');
+    expect((await run('import release', ['-namespace=shop', '-volume=db'])).out).toBe('Released CSI volume shop/db\n');
+    expect(requests.at(-1)?.body).toMatchObject({ Objects: [{ Namespace: 'shop', ID: 'db', AccessModes: [] }] });
+  });
 });

@@ -68,8 +68,7 @@ export function jobSupport(json: unknown): JobSupport {
 const jobNeeds = ({ taskGroups, priority }: Job, text: string): readonly string[] => [
   ...taskGroups
     .flatMap(({ volumes }) => Object.values(volumes))
-    .filter(({ type }) => type === 'host')
-    .map(({ source }) => `host volume ${goQuote(source)}`),
+    .map(({ type, source }) => `${type === 'csi' ? 'CSI' : 'host'} volume ${goQuote(source)}`),
   ...taskGroups
     .flatMap(({ networks }) => networks)
     .flatMap(({ reservedPorts, dynamicPorts }) => [...reservedPorts, ...dynamicPorts])
@@ -106,6 +105,7 @@ function taskSupport(task: Task): TaskSupport {
         : []),
     ],
     needs: [
+      ...(config['privileged'] === true ? [`allow_privileged in the nodes’ plugin ${goQuote(driver)}`] : []),
       ...(vault === undefined ? [] : ['Vault, set up for Steppe’s workload identities']),
       ...(lacksVaultIdentity(task) ? ['vault.default_identity on the servers, before the import'] : []),
       ...(functions.some((each) => CONSUL_FUNCTIONS.test(each)) ? ['Consul, for templates'] : []),

@@ -63,7 +63,7 @@ export const snapshotList = defineCommand({
       const id = (await unlessDenied(findPluginId(client, plugin))) ?? plugin;
       return client.get(PATH, { plugin_id: id, per_page: size, next_token: token }, secrets);
     });
-    const more = nextPage({ nextToken: oneLine(reply.NextToken) || undefined }, 'snapshots');
+    const more = nextPage(reply.NextToken ? { nextToken: oneLine(reply.NextToken) } : {}, 'snapshots');
     io.writeOut(formatted(flags, reply) ?? `${snapshotTable(reply.Snapshots ?? [])}${more}\n`);
     return 0;
   },

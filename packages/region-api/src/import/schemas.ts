@@ -17,6 +17,8 @@ export const IMPORT_KINDS = [
   'host-volumes',
   'jobs',
   'volume-claims',
+  'csi-holds',
+  'csi-volumes',
 ] as const;
 
 const JOB_KEY = { ID: TEXT, Namespace: TEXT };
@@ -31,7 +33,7 @@ export const IMPORT_REQUEST = named(
       Objects: {
         ...listOf(ANYTHING),
         description:
-          "As Nomad's API returns them. A job is an object with its `Versions`, which have the job's `Status`, their `Submissions`, and the current `Version`.",
+          "As Nomad's API returns them. A job is an object with its `Versions`, which have the job's `Status`, their `Submissions`, and the current `Version`. A CSI volume may have a `File` with `Secrets` and `MountFlags`. A CSI hold has the volume's `Namespace` and `ID`, and the `AccessModes` in which Nomad uses it; none end it.",
       },
     },
     { Overwrite: { ...FLAG, description: 'Resolve conflicts in favour of these objects, except for jobs that run.' } },

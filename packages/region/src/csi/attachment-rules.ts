@@ -16,6 +16,7 @@ import {
   type CsiAttachmentRow,
   type CsiVolumeRow,
 } from '@steppe/state/internal';
+import { csiHoldProblem } from '../import/csi-holds.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { csiClaimsOf, isNodeLost, type HeldClaim } from './claims.js';
@@ -53,7 +54,7 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
   if (volume === undefined) return refused('the volume does not exist');
   if (volume.isDeleting) return refused('the volume is being deleted');
   if (isNodeLost(reader, nodeId)) return waiting('the node is marked as down');
-  const conflict = findConflict(reader, held);
+  const conflict = csiHoldProblem(reader, volume, held.claim) ?? findConflict(reader, held);
   if (conflict !== undefined) return waiting(conflict);
   if (attachment === undefined) return newAttachment(reader, volume, held);
   if (attachment.status !== 'attached' || !serves(attachment, held.claim)) return waiting(describe(attachment));

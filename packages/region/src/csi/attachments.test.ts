@@ -4,6 +4,7 @@ import type { CsiCall } from '@steppe/domain/csi/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
+import { putCsiHold } from '../import/csi-holds.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import { CsiAttachments } from './attachments.js';
@@ -119,6 +120,14 @@ const rows = () =>
 const methods = () => sent.map(({ method }) => method);
 const fail = (code: string) => () => ({ failure: { code, message: 'no luck' } });
 const GRANTED = { status: 'granted' };
+
+test('attaches nothing while Nomad uses the volume', async () => {
+  await region.state.transact((tx) => putCsiHold(tx, 'default/data', ['single-node-writer']));
+  expect(await place('a', 'n1')).toEqual({ status: 'waiting', reason: expect.stringContaining('import nomad') });
+  expect(methods()).toEqual([]);
+  await region.state.transact((tx) => putCsiHold(tx, 'default/data', []));
+  expect(await claim('a')).toMatchObject(GRANTED);
+});
 
 test('attaches once, grants the secrets, and detaches after the node has confirmed', async () => {
   expect(await place('a', 'n1', 'single-node-writer', { MountOptions: { FSType: 'xfs' } })).toMatchObject({

@@ -7,6 +7,7 @@ import {
   csiVolumeKey,
   type CsiAttachmentRow,
 } from '@steppe/state/internal';
+import { csiHoldProblem } from '../import/csi-holds.js';
 import { readJob } from '../scheduling/job-rows.js';
 import type { CsiOperationsDeps } from './operations-deps.js';
 import { refused, requireController, requireReply, requireSecrets, requireVolume } from './refusals.js';
@@ -84,6 +85,8 @@ export class VolumeRemovals {
     const { value: marked } = await state.transact((tx) => {
       const volume = requireVolume(tx, key);
       requireUnused(key, csiVolumeUsage(tx, key));
+      const hold = csiHoldProblem(tx, volume);
+      if (hold !== undefined) throw refused(`cannot delete volume ${key.id}: ${hold}`);
       const [alias] = aliasesOf(tx, volume);
       if (alias !== undefined) {
         throw refused(

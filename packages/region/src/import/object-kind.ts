@@ -22,6 +22,8 @@ export interface SourceObject {
   readonly key: string;
   /** Changes whenever the source changes the object. It is stored as a plain digest, so it must have no secrets. */
   readonly revision: string;
+  /** Whether it has secrets that can change without a new revision. */
+  readonly hasUnversionedSecrets?: boolean;
   /** Whether the authoritative region owns it. */
   readonly isShared?: boolean;
   /** @throws if the object is not valid in this region */

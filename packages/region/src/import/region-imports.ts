@@ -9,6 +9,8 @@ import type { JobAuthor } from '../jobs/store-job.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import { POLICIES, ROLES, TOKENS } from './acl-kinds.js';
 import { METHODS, RULES } from './auth-method-kinds.js';
+import { putCsiHold } from './csi-holds.js';
+import { CSI_VOLUME_KIND, decodeCsiHold } from './csi-kinds.js';
 import type { ImportOptions, ImportResult } from './import-result.js';
 import { isHold } from './job-holds.js';
 import { JobImports, type JobImportsDeps } from './job-imports.js';
@@ -30,9 +32,10 @@ const KINDS = {
   variables: VARIABLE_KIND,
   'host-volumes': VOLUME_KIND,
   'volume-claims': CLAIM_KIND,
+  'csi-volumes': CSI_VOLUME_KIND,
 } as const satisfies Readonly<Record<string, ObjectKind>>;
 
-export type ImportKind = keyof typeof KINDS | 'jobs';
+export type ImportKind = keyof typeof KINDS | 'jobs' | 'csi-holds';
 
 export interface RegionImportsOptions {
   readonly jobs: JobSettings;
@@ -83,6 +86,10 @@ export class RegionImports {
         key = job.key;
         return await this.jobs.import(job, request);
       }
+      if (name === 'csi-holds') {
+        const hold = decodeCsiHold(json);
+        return (await state.transact((tx) => putCsiHold(tx, hold.key, hold.accessModes))).value;
+      }
       const kind: ObjectKind = KINDS[name];
       const source = kind.decode(json);
       key = source.key;
@@ -102,7 +109,9 @@ export class RegionImports {
   *importedKeys(reader: StateReader, name: ImportKind): Generator<string, undefined> {
     for (const { key } of reader.range(IMPORT_RECORDS, { prefix: importKey({ kind: name, key: '' }) })) {
       const isListed =
-        name === 'jobs' ? isHold(reader.get(JOBS, key)?.imported) : reader.get(KINDS[name].table, key) !== undefined;
+        name === 'jobs'
+          ? isHold(reader.get(JOBS, key)?.imported)
+          : name === 'csi-holds' || reader.get(KINDS[name].table, key) !== undefined;
       if (isListed) yield key;
     }
   }
@@ -122,7 +131,8 @@ function importObject(tx: StateTransaction, source: SourceObject, options: Objec
   const userIndex = kind.userIndex === undefined ? row?.modifyIndex : kind.userIndex(tx, key);
   const isDeleted = record !== undefined && row === undefined;
   const isChanged = userIndex !== undefined && userIndex > (record?.modifyIndex ?? -1);
-  if (record?.revision === revision && !overwrite) {
+  const mayHaveNewSecrets = source.hasUnversionedSecrets === true && !isChanged && !isDeleted;
+  if (record?.revision === revision && !overwrite && !mayHaveNewSecrets) {
     return { key, outcome: 'unchanged', omissions: isChanged || isDeleted ? [] : record.omissions };
   }
   if (source.isShared === true && authoritativeRegion !== undefined) {
@@ -134,8 +144,9 @@ function importObject(tx: StateTransaction, source: SourceObject, options: Objec
     return { key, outcome: 'conflict', reason: conflictReason(record !== undefined, isDeleted) };
   }
   if (!isSame) prepared.write(tx);
+  const isRecorded = record?.revision === revision && record.omissions.join() === omissions.join();
   // A built-in object has no row, and would count as deleted.
-  if (!isSame || (row !== undefined && record?.revision !== revision)) {
+  if (!isSame || (row !== undefined && !isRecorded)) {
     tx.put(IMPORT_RECORDS, { kind: name, key, revision, omissions });
   }
   return { key, outcome: isSame ? 'unchanged' : row === undefined ? 'created' : 'updated', omissions };
