@@ -530,15 +530,27 @@ importers:
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6
+      aws4fetch:
+        specifier: 1.0.20
+        version: 1.0.20
       express:
         specifier: 5.3.0
         version: 5.3.0(supports-color@8.1.1)
+      https-proxy-agent:
+        specifier: 7.0.6
+        version: 7.0.6(supports-color@8.1.1)
       ipaddr.js:
         specifier: 2.5.0
         version: 2.5.0
+      jose:
+        specifier: 6.2.18
+        version: 6.2.18
       pbf:
         specifier: 5.1.2
         version: 5.1.2
+      proxy-from-env:
+        specifier: 2.1.0
+        version: 2.1.0
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -546,6 +558,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@types/proxy-from-env':
+        specifier: 1.0.4
+        version: 1.0.4
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)

@@ -86,6 +86,8 @@ export interface ClientRuntimeOptions {
    * because ports may not be known before the start.
    */
   readonly seeds: () => readonly string[];
+  /** Describes other configured sources of servers, without secrets. A change discards the saved server list. */
+  readonly seedQueries?: readonly string[];
   /** Development agent: is ready at once and retries every second. Default false. */
   readonly devMode?: boolean;
   /** Directory for the node's identity and records, which survive restarts; without it, the node is new each time. */

@@ -14,4 +14,5 @@ export * from './console/index.js';
 export * from './facade/index.js';
 export * from './health/index.js';
 export * from './jobs/index.js';
+export * from './join/index.js';
 export * from './routes/index.js';

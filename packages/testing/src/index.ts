@@ -5,6 +5,7 @@
 export { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
 export type { RecordedLine } from '@steppe/runtime/simulation';
 export { eventually } from './eventually.js';
+export { FakeCloud, type CloudCall } from './fake-cloud.js';
 export { FakeConsul } from './fake-consul.js';
 export type { ConsulRequest } from './fake-consul.js';
 export { ConsulServer, hasConsul } from './consul-server.js';

@@ -99,6 +99,17 @@ test('a client whose certificate has expired renews it at a remembered server, i
   await eventually(async () => expect((await second.call('/v1/agent/health')).status).toBe(200));
 });
 
+test('a client whose certificate has expired renews it at a server that retry_join discovers', async () => {
+  const server = await startIssuer(cluster, authority);
+  const host = ownLoopbackHost();
+  const first = await startNode(cluster, authority, server, { host });
+  await readyNode(server);
+  await first.agent.stop();
+  const gone = { ...server, host: ownLoopbackHost() };
+  const settings = `client { server_join { retry_join = ["exec=/bin/echo ${server.host}"] } }`;
+  await isRenewed(await startNode(cluster, authority, gone, { host, ageHours: 11, settings }));
+});
+
 test('the CA changes in three rounds, without a file being copied to a client', async () => {
   const server = await startIssuer(cluster, authority);
   const host = ownLoopbackHost();

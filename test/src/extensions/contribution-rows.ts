@@ -111,6 +111,12 @@ export const ROWS: Readonly<Record<string, Row>> = {
     mistakes: { 'did you mean timeoutMs?': { timeout: 5 } },
     results: { admit: [{ refusal: ['no'] }, 'admit() has the unknown member refusal'] },
   },
+  JoinProvider: {
+    token: extension.JoinProvider,
+    valid: { name, discover: () => [] },
+    mistakes: { 'keys must be an array': { keys: 'tag' } },
+    results: { discover: [[1], 'discover()[0] must be a string'] },
+  },
   LogSink: { token: LogSink, ...sink },
   LogSource: {
     token: LogSource,

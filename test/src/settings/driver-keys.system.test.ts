@@ -9,7 +9,7 @@ import {
   type TaskDriver,
   type TaskStart,
 } from '@steppe/client';
-import { nodeDriverOptions } from '@steppe/client/internal';
+import { JavaDriver, javaOptions, nodeDriverOptions } from '@steppe/client/internal';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { podmanDriver } from '../../../packages/containers/src/podman/podman-driver.js';
 import { readPodmanTaskSettings } from '../../../packages/containers/src/podman/podman-task-settings.js';
@@ -76,6 +76,8 @@ async function driverKeys(): Promise<readonly string[]> {
     'exec.plugin': (await knownTo(execOptions)).flatMap((key) =>
       key === 'allowed_modes' ? modes.map((mode) => `${key}.${mode}`) : key,
     ),
+    'java.task': await ofTask(new JavaDriver(execOptions(), { ...deps, cgroups: new TaskCgroups({}, deps) })),
+    'java.plugin': await knownTo((config) => javaOptions(config, execOptions())),
     'node.task': await ofTask(new NodeDriver(deps)),
     'node.plugin': await knownTo(nodeDriverOptions),
     'docker.task': askedBy(() => readTaskSettings('docker', { image: 'a' })),

@@ -5,6 +5,7 @@ const processes = (name: string): TestReference => ({
   file: 'test/src/settings/driver-keys-processes.system.test.ts',
   name,
 });
+const java = (name: string): TestReference => ({ file: 'test/src/e2e/java-driver.system.test.ts', name });
 const request = (name: string): TestReference => ({
   file: 'packages/containers/src/settings/request-effects.system.test.ts',
   name,
@@ -54,6 +55,20 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
   {
     keys: below('exec.plugin', 'default_pid_mode default_ipc_mode'),
     effect: processes('exec has the default modes of the node, and the older option enables raw_exec'),
+  },
+  {
+    keys: [
+      ...below('java.task', 'jar_path jvm_options args'),
+      ...below('java.plugin', 'default_pid_mode default_ipc_mode'),
+    ],
+    effect: java("runs a JAR in the node's default modes, with a heap that follows its memory"),
+  },
+  {
+    keys: [
+      ...below('java.task', 'class class_path work_dir pid_mode ipc_mode cap_add cap_drop'),
+      'java.plugin.allow_caps',
+    ],
+    effect: java('runs a class with the settings of the sandbox'),
   },
   {
     keys: below('node.task', 'module args isolation'),

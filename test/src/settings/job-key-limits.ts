@@ -36,7 +36,7 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     warning: 'hostname, which the network mode "host" does not support',
   },
   {
-    use: '`hostname` of a `network` in a group with a `raw_exec`, `exec` or `node` task',
+    use: '`hostname` of a `network` in a group with a `raw_exec`, `exec`, `java` or `node` task',
     outcome: 'fails on the node',
     example: { group: block('network', 'mode = "bridge"', 'hostname = "web"') },
     warning: 'hostname, which the driver "raw_exec" of task "t" does not support',

@@ -5,6 +5,7 @@ import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { isIP } from 'node:net';
+import type { JoinResolver } from '../join/join-resolver.js';
 import { NodeRenewCertificate, type IssuedCertificate, type RenewalRequest } from '../rpc/certificate-methods.js';
 import { hostOf } from './certificate-issuer.js';
 import type { CertificateSource } from './certificate-renewal.js';
@@ -19,6 +20,7 @@ interface ServerSourceDeps {
   readonly config: () => AgentConfig;
   readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'rememberedServers' | 'servers'>;
   readonly rpc: Pick<RpcClient, 'call'>;
+  readonly resolver: Pick<JoinResolver, 'resolve'>;
   readonly clock: Clock;
 }
 
@@ -101,7 +103,8 @@ export class ServerSource implements CertificateSource {
       timeoutMs: CALL_TIMEOUT_MS,
     };
     const remembered = (await this.#deps.client.rememberedServers?.()) ?? [];
-    const servers = [...this.#deps.client.servers(), ...client.servers, ...client.serverJoin.retryJoin, ...remembered];
+    const { addresses } = await this.#deps.resolver.resolve(client.serverJoin.retryJoin, signal);
+    const servers = [...this.#deps.client.servers(), ...client.servers, ...addresses, ...remembered];
     const hosts = [...new Set(servers.map(hostOf).filter(isHost))];
     return likelyPorts(ports).flatMap((port) =>
       hosts.map(

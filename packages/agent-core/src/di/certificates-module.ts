@@ -6,6 +6,7 @@ import { CertificateIssuer } from '../certificates/certificate-issuer.js';
 import { CertificateRenewal } from '../certificates/certificate-renewal.js';
 import { ownSource } from '../certificates/own-source.js';
 import { ServerSource } from '../certificates/server-source.js';
+import { JoinResolver } from '../join/join-resolver.js';
 import { Reloader } from '../reload/reloader.js';
 import { CertificateRoutes } from '../routes/certificate-routes.js';
 import { RpcCertificates } from '../rpc/rpc-certificates.js';
@@ -28,17 +29,18 @@ export const certificatesModule = new ContainerModule(({ bind }) => {
       certificates: RpcCertificates,
       client: optional(ClientRuntime),
       rpc: RpcClient,
+      resolver: JoinResolver,
       clock: Clock,
       random: Random,
       logger: namedLogger('agent.tls'),
       metrics: Metrics,
     },
-    ({ issuer, certificates, client, rpc, ...deps }) => {
+    ({ issuer, certificates, client, rpc, resolver, ...deps }) => {
       const { reloader } = deps;
       const source =
         reloader.config.server.enabled || client === undefined
           ? ownSource(reloader.config, issuer)
-          : new ServerSource({ config: () => reloader.config, client, rpc, clock: deps.clock });
+          : new ServerSource({ config: () => reloader.config, client, rpc, resolver, clock: deps.clock });
       return new CertificateRenewal({ ...deps, source, certificate: () => String(certificates.current?.cert ?? '') });
     },
   );

@@ -1,4 +1,4 @@
-import { provide } from '@steppe/runtime/di';
+import { Clock, provide, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { execOptions, rawExecOptions } from '@steppe/client';
 import {
@@ -8,14 +8,17 @@ import {
   NodeDriverOptions,
   RawExecOptions,
 } from '@steppe/client/di';
-import { nodeDriverOptions } from '@steppe/client/internal';
+import { JavaOptions, javaOptions, nodeDriverOptions, ServerFinder } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
+import { isJoinQuery, redactJoinEntry } from '@steppe/config/internal';
 import { parseCores, type ReservedResources } from '@steppe/domain';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientDir } from '../identity/create-identity.js';
 import { privatePaths } from '../host/private-paths.js';
 import { BUILD } from '../identity/build.js';
+import { JoinResolver } from '../join/join-resolver.js';
+import { QueryFinder } from '../join/query-finder.js';
 import { AgentAddresses, AgentHost, AgentIdentity } from './tokens.js';
 
 const prefersIpv6 = ({ client }: AgentConfig): boolean => client.preferredAddressFamily.toLowerCase() === 'ipv6';
@@ -72,8 +75,9 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         seeds: () => [
           ...(identity.roles.server ? [addresses.rpc] : []),
           ...client.servers,
-          ...client.serverJoin.retryJoin,
+          ...client.serverJoin.retryJoin.filter((entry) => !isJoinQuery(entry)),
         ],
+        seedQueries: client.serverJoin.retryJoin.filter(isJoinQuery).map(redactJoinEntry),
         devMode,
         introToken: client.introToken,
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
@@ -99,6 +103,14 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
       };
     },
   );
+  provide(
+    bind(ServerFinder),
+    { config: AgentConfig, resolver: JoinResolver, clock: Clock, random: Random },
+    ({ config, ...deps }) => {
+      const queries = config.client.serverJoin.retryJoin.filter(isJoinQuery);
+      return queries.length === 0 ? undefined : new QueryFinder(queries, deps);
+    },
+  );
   provide(bind(RawExecOptions), { config: AgentConfig }, ({ config: { client, plugin, devMode } }) => {
     const options = rawExecOptions(blockOf(plugin.find(({ name }) => name === 'raw_exec')?.config));
     // The older form of the setting.
@@ -107,6 +119,9 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
   });
   provide(bind(NodeDriverOptions), { config: AgentConfig }, ({ config }) =>
     nodeDriverOptions(blockOf(config.plugin.find(({ name }) => name === 'node')?.config)),
+  );
+  provide(bind(JavaOptions), { config: AgentConfig, exec: ExecOptions }, ({ config, exec }) =>
+    javaOptions(blockOf(config.plugin.find(({ name }) => name === 'java')?.config), exec),
   );
   provide(bind(ExecOptions), { config: AgentConfig }, ({ config }) => ({
     ...execOptions(blockOf(config.plugin.find(({ name }) => name === 'exec')?.config)),

@@ -1,4 +1,5 @@
 import { combineModules } from './combine-modules.js';
+import { joinModule } from './join-module.js';
 import { lifecycleModule } from './lifecycle-module.js';
 import { observabilityModule } from './observability-module.js';
 import { metricsModule } from './metrics-module.js';
@@ -20,6 +21,7 @@ export const commonModule = combineModules([
   rpcModule,
   httpModule,
   certificatesModule,
+  joinModule,
   agentRoutesModule,
   clientRoutesModule,
   diagnosticsModule,

@@ -1,6 +1,7 @@
 import { Clock, many, Metrics, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
+import { redactIfJoinQuery } from '@steppe/config/internal';
 import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
 import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
 import { parseLogLevel } from '@steppe/runtime';
@@ -48,7 +49,12 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
       historyIntervalMs: profiling.historyIntervalMs,
     }),
   );
-  provide(bind(ProcessFacts), { host: AgentHost }, ({ host }) => host.process);
+  provide(bind(ProcessFacts), { host: AgentHost }, ({ host: { process: facts } }) => ({
+    argv: facts.argv.map(redactIfJoinQuery),
+    memoryUsage: () => facts.memoryUsage(),
+    activeResources: () => facts.activeResources(),
+    threadCount: () => facts.threadCount(),
+  }));
   provide(
     bind(HealthMonitor),
     { identity: AgentIdentity, checks: many(HealthCheck), clock: Clock },

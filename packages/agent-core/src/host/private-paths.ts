@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import { providerEntries } from '@steppe/config/internal';
 import { basename, dirname, resolve } from 'node:path';
 
 /** Another agent on the same machine may have its files there. */
@@ -18,7 +19,8 @@ const SECRET_FILE = /(?:key|secret|token)_?file$|\.tls\.key$|\.auth\.config$/i;
 /** The agent's configuration, keys and data, which tasks must not see even if their modes would allow it. */
 export function privatePaths(config: AgentConfig): readonly string[] {
   const { client, dataDir } = config;
-  const files = [...config.files, ...secretFiles(config, '')].map((path) => resolve(path));
+  const ofProviders = providerEntries(config).flatMap(({ settings }) => settings['credentials_file'] ?? []);
+  const files = [...config.files, ...ofProviders, ...secretFiles(config, '')].map((path) => resolve(path));
   // Hiding the directory also covers backups of a file, and a new file that replaces it while a task runs.
   const ownDirectories = files.map(dirname).filter((path) => /steppe|nomad/i.test(basename(path)));
   const data = [dataDir, client.stateDir, client.hostVolumesDir].filter((path) => path !== '');

@@ -11,6 +11,7 @@ export { ClientCertificateCheck, LocalMember, RequestAdmission, TokenSubstitutio
 export { isAuthoritative } from '../identity/agent-identity.js';
 export { serverDir } from '../identity/create-identity.js';
 export { FatalErrors } from '../lifecycle/fatal-errors.js';
+export { JoinResolver } from '../join/join-resolver.js';
 export { OperationMeter } from '../metrics/operation-meter.js';
 export { ApiRelay } from '../relay/api-relay.js';
 export { RelayedRequestHandler } from '../relay/relayed-request-handler.js';

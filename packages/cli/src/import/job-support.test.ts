@@ -18,7 +18,7 @@ test('a job with supported features has no findings', () => {
 });
 
 test.each([
-  ['failures', 'driver "java"', job({ Driver: 'java' })],
+  ['failures', 'driver "qemu"', job({ Driver: 'qemu' })],
   ['failures', 'has no setting "imag"', job({ Config: { imag: 'web' } })],
   ['failures', 'isolation', job({ Config: { image: 'web', isolation: 'hyperv' } })],
   ['failures', 'function "peerings"', job(template('[[ peerings ]]', { LeftDelim: '[[', RightDelim: ']]' }))],

@@ -3,15 +3,19 @@ import type { Bind } from 'inversify';
 import { TaskCgroups as TaskCgroupsImpl } from '../cgroups/task-cgroups.js';
 import { ExecDriver as ExecDriverImpl } from '../drivers/exec/exec-driver.js';
 import { execOptions } from '../drivers/exec/exec-options.js';
+import { JavaDriver as JavaDriverImpl } from '../drivers/java/java-driver.js';
 import { NodeDriver as NodeDriverImpl } from '../drivers/node-driver.js';
 import { RawExecDriver as RawExecDriverImpl } from '../drivers/raw-exec-driver.js';
+import { JavaOptions } from './java-options.js';
 import {
   ClientRuntimeOptions,
   DefaultExecDriver,
+  DefaultJavaDriver,
   DefaultNodeDriver,
   DefaultRawExecDriver,
   ExecDriver,
   ExecOptions,
+  JavaDriver,
   NodeDriver,
   NodeDriverOptions,
   RawExecDriver,
@@ -44,8 +48,14 @@ export function bindDrivers(bind: Bind): void {
     { options: optional(ExecOptions), ...shared },
     ({ options = execOptions(), ...deps }) => new ExecDriverImpl(options, deps),
   );
+  provide(
+    bind(DefaultJavaDriver),
+    { options: optional(JavaOptions), exec: optional(ExecOptions), ...shared },
+    ({ options, exec, ...deps }) => new JavaDriverImpl(options ?? exec ?? execOptions(), deps),
+  );
+  bind(JavaDriver).toService(DefaultJavaDriver);
   bind(ExecDriver).toService(DefaultExecDriver);
   bind(RawExecDriver).toService(DefaultRawExecDriver);
   bind(NodeDriver).toService(DefaultNodeDriver);
-  for (const driver of [RawExecDriver, NodeDriver, ExecDriver]) bind(TaskDriver).toService(driver);
+  for (const driver of [RawExecDriver, NodeDriver, ExecDriver, JavaDriver]) bind(TaskDriver).toService(driver);
 }

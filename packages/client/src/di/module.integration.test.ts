@@ -62,6 +62,7 @@ describe('clientModule', () => {
       container.get(RawExecDriver),
       container.get(NodeDriver),
       container.get(ExecDriver),
+      expect.objectContaining({ name: 'java' }),
       own,
     ]);
     const [part] = container.getAll(Startable);

@@ -79,6 +79,12 @@ export const ExecDriver = token<core.TaskDriver>('@steppe/client/ExecDriver');
 /** The built-in driver `exec`, for wrapping. */
 export const DefaultExecDriver = token<core.TaskDriver>('@steppe/client/DefaultExecDriver');
 
+/** Replaceable: the driver `java`. */
+export const JavaDriver = token<core.TaskDriver>('@steppe/client/JavaDriver');
+
+/** The built-in driver `java`, for wrapping. */
+export const DefaultJavaDriver = token<core.TaskDriver>('@steppe/client/DefaultJavaDriver');
+
 /** Replaceable: the driver `raw_exec`. */
 export const RawExecDriver = token<core.TaskDriver>('@steppe/client/RawExecDriver');
 

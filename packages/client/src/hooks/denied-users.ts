@@ -26,8 +26,8 @@ export class DeniedUsers {
 
   /** Differs from Nomad: compares ids too, because `user = "0"` is root as well. */
   async includes({ driver, user }: Pick<Task, 'driver' | 'user'>, abilities?: DriverAbilities): Promise<boolean> {
-    // The sandbox of `node` is that of `exec`, so it must not be a way around that driver's list.
-    const names = driver === 'node' && abilities?.fileSystem === 'own' ? [driver, 'exec'] : [driver];
+    // The sandbox of `java` and `node` is that of `exec`, so it must not be a way around that driver's list.
+    const names = ['java', 'node'].includes(driver) && abilities?.fileSystem === 'own' ? [driver, 'exec'] : [driver];
     if (user === '' || !names.some((each) => this.#drivers.has(each))) return false;
     // Containers take `user:group`, and run as root if the user is left out.
     const name = user.split(':', 1).join('') || '0';

@@ -33,6 +33,7 @@ describe('flags accept the syntax of Go programs', () => {
     [['-bootstrap-expect=x'], 'invalid value "x" for flag -bootstrap-expect: parse error'],
     [['now'], 'unexpected argument: now'],
     [['-dev', 'now'], 'unexpected argument: now'],
+    [['-retry-join', 'provider=a', 'key=b'], 'unexpected argument; quote the whole value of -retry-join'],
     [['-=x'], 'bad flag syntax: -=x'],
   ])('rejects %j', (args, message) => {
     expect(() => parseAgentFlags(args)).toThrow(message);

@@ -1,5 +1,6 @@
 import { LOG_LEVELS } from '@steppe/runtime';
 import { configError } from '../errors.js';
+import { isJoinQuery } from '../join/join-query.js';
 import { INTEGRATION_FLAGS, integrationSettings } from './integration-flags.js';
 import type { Layer } from '../schema/layer.js';
 import {
@@ -104,6 +105,12 @@ export type AgentFlags = FlagValues<typeof AGENT_FLAGS>;
 /** @throws FLAG_INVALID, also for positional arguments, which the command does not accept */
 export function parseAgentFlags(args: readonly string[]): AgentFlags {
   const { values, args: rest } = parseGoFlags(args, AGENT_FLAGS);
+  // The argument is probably a part of the entry, and may be its secret.
+  if (rest.length > 0 && values['retry-join']?.some(isJoinQuery))
+    throw configError(
+      { code: 'FLAG_INVALID', flag: 'retry-join' },
+      'unexpected argument; quote the whole value of -retry-join',
+    );
   if (rest[0] !== undefined)
     throw configError({ code: 'FLAG_INVALID', flag: rest[0] }, `unexpected argument: ${rest[0]}`);
   return values;

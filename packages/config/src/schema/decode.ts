@@ -3,6 +3,7 @@ import type { Hcl1Entry, Hcl1Object, Hcl1Value, Position } from '@steppe/hcl';
 import { parseLogLevel } from '@steppe/runtime';
 import { errorMessage, goQuote, isSteppeError, parseGoDuration, Secret, shorten, shortenQuoted } from '@steppe/values';
 import { configError } from '../errors.js';
+import { redactIfJoinQuery } from '../join/join-secrets.js';
 import { block, fieldName, type Block, type Field, type NamedBlocksField, type StringField } from './field.js';
 import { freeForm, labelled, withKnownKeys } from './free-form.js';
 import type { Layer, NamedLayer } from './layer.js';
@@ -336,7 +337,7 @@ function stringMapOf(value: Hcl1Value, place: Place): Readonly<Record<string, st
 function describe(value: Hcl1Value): string {
   switch (value.kind) {
     case 'string':
-      return goQuote(value.text);
+      return goQuote(redactIfJoinQuery(value.text));
     case 'number':
       return shorten(value.text);
     case 'bool':

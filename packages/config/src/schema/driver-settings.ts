@@ -39,6 +39,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     no_pivot_root: noEffect(flag()),
     ...deniedIds,
   },
+  java: { allow_caps: texts(), default_pid_mode: namespaceMode(), default_ipc_mode: namespaceMode() },
   node: { allowed_isolation: strings('replace', { someOf: ['process', 'thread', 'sandbox'] }) },
   docker: {
     endpoint: string('', {

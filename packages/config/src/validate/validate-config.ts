@@ -2,6 +2,7 @@ import { parseCores } from '@steppe/domain';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { configError } from '../errors.js';
+import { joinProblem, joinWarnings } from '../join/join-entries.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { artifactSettings } from '../schema/artifact-settings.js';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
@@ -62,6 +63,7 @@ const RULES: readonly Rule[] = [
   issuingProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
+  joinProblem,
   clientIntroductionProblem,
   vaultConnectionProblem,
   vaultIdentityProblem,
@@ -168,6 +170,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
     ...statsdWarnings(config),
     ...dnsWarnings(config),
     ...otlpWarnings(config),
+    ...joinWarnings(config),
     ...unusedTlsWarnings(config),
   );
   const ofKeys = clientKeyWarning(config);

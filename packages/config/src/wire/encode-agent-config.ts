@@ -1,6 +1,7 @@
 import { isSecretName, redactUrlCredentials } from '@steppe/domain';
 import { formatGoDuration, msToNanoseconds } from '@steppe/values';
 import { formatDurationMs, REDACTED } from '@steppe/values/internal';
+import { redactJoinEntry } from '../join/join-secrets.js';
 import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 import { defaultOf, fieldName, type Block, type Field, type FreeField, type FreeForm } from '../schema/field.js';
 import { isDeepStrictEqual } from 'node:util';
@@ -27,6 +28,9 @@ const INITIALISMS = new Set([
   'url',
   'uuid',
 ]);
+
+/** Lists that may hold queries for servers, if only by mistake. */
+const SERVER_LISTS: ReadonlySet<string> = new Set(['retry_join', 'start_join', 'servers']);
 
 type Wire = Readonly<Record<string, unknown>>;
 type Settings = Readonly<Record<string, unknown>>;
@@ -77,7 +81,9 @@ function encodeBlock(settings: Settings, schema: Block): Wire {
   const encoded: Record<string, unknown> = {};
   for (const [key, field] of Object.entries(schema)) {
     if (field.wire === false) continue;
-    encoded[field.wire ?? goName(key)] = encodeField(settings[fieldName(key, field)], field);
+    const value = settings[fieldName(key, field)];
+    const shown = SERVER_LISTS.has(key) && Array.isArray(value) ? value.map(redactJoinEntry) : value;
+    encoded[field.wire ?? goName(key)] = encodeField(shown, field);
   }
   return encoded;
 }

@@ -27,6 +27,13 @@ const MOUNT = block({
   volume_options: block({ no_copy: FLAG, labels: MAP, driver_config: block({ name: TEXT, options: MAP }) }),
 });
 
+const SANDBOX: Fields = {
+  args: LIST,
+  work_dir: TEXT,
+  ...all(choice('private', 'host'), 'pid_mode ipc_mode'),
+  ...all(LIST, 'cap_add cap_drop'),
+};
+
 const CONTAINER: Fields = {
   ...all(TEXT, 'command hostname ipc_mode ipv4_address ipv6_address network_mode'),
   ...all(LIST, 'args cap_add cap_drop extra_hosts ports security_opt volumes'),
@@ -38,12 +45,8 @@ const CONTAINER: Fields = {
 
 /** The `config` of each built-in driver. */
 export const DRIVER_CONFIGS = {
-  exec: driver('command', {
-    args: LIST,
-    work_dir: TEXT,
-    ...all(choice('private', 'host'), 'pid_mode ipc_mode'),
-    ...all(LIST, 'cap_add cap_drop'),
-  }),
+  exec: driver('command', SANDBOX),
+  java: block({ ...all(TEXT, 'jar_path class class_path'), jvm_options: LIST, ...SANDBOX }),
   raw_exec: driver('command', {
     args: LIST,
     work_dir: TEXT,
@@ -84,7 +87,7 @@ export const DRIVER_CONFIGS = {
   }),
 } as const;
 
-/** The keys of `config` for each built-in driver; the first one is required. */
+/** The keys of `config` for each built-in driver; the first one is required, or for `java` one of the first two. */
 export const DRIVER_SETTINGS = Object.fromEntries<readonly string[]>(
   Object.entries(DRIVER_CONFIGS).map(([name, { fields }]) => [name, Object.keys(fields)]),
 ) as Readonly<Record<keyof typeof DRIVER_CONFIGS, readonly string[]>>;

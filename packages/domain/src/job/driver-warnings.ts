@@ -84,19 +84,20 @@ function schemaProblem(task: DriverUse, schema: ConfigSchema, issue: ConfigIssue
 }
 
 function* builtInProblems(task: DriverUse, known: readonly string[]): Generator<string> {
-  const [required = ''] = known;
-  let isMissing = (task.config[required] ?? '') === '';
+  const required = known.slice(0, task.driver === 'java' ? 2 : 1);
+  let isMissing = required.every((key) => (task.config[key] ?? '') === '');
   for (const key of Object.keys(task.config)) {
     if (known.includes(key)) continue;
-    if (similarWord(key, known) === required) isMissing = false;
+    if (required.includes(similarWord(key, known) ?? '')) isMissing = false;
     yield unknownSetting(task, key, known);
   }
-  if (isMissing) yield missingSetting(task, required);
+  if (isMissing) yield missingSetting(task, ...required);
 }
 
 const nameOf = ({ driver }: DriverUse): string => `the driver ${goQuote(driver)}`;
 
-const missingSetting = (task: DriverUse, key: string): string => `${nameOf(task)} needs ${goQuote(key)} in config`;
+const missingSetting = (task: DriverUse, ...keys: readonly string[]): string =>
+  `${nameOf(task)} needs ${keys.map((key) => goQuote(key)).join(' or ')} in config`;
 
 function unknownSetting(task: DriverUse, key: string, known: readonly string[]): string {
   const similar = similarWord(key, known);

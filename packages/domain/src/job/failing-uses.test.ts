@@ -10,7 +10,7 @@ const POSTSTOP = { Lifecycle: { Hook: 'poststop' } };
 const warnings = (Tasks: readonly object[], network: object = {}): readonly string[] =>
   failingUses(JOB_WIRE.decode(jobSpec('web', { group: { Tasks, Networks: [network] } }), 'Job'));
 
-test.each(['raw_exec', 'exec', 'node'])('warns of a hostname in a group with a task of %s', (Driver) => {
+test.each(['raw_exec', 'exec', 'java', 'node'])('warns of a hostname in a group with a task of %s', (Driver) => {
   expect(warnings([{ Driver: 'docker' }, { Name: 'main', Driver }], NAMED)).toEqual([
     `group "front" has a hostname, which the driver "${Driver}" of task "main" does not support; its allocations will fail`,
   ]);

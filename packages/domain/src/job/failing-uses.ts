@@ -5,7 +5,7 @@ import type { TaskGroup } from './task-group.js';
 import { isLocalSource, UPLOAD_PREFIX } from './uploads.js';
 
 /** Built-in drivers whose tasks always have the hostname of the node. */
-const WITHOUT_HOSTNAME: ReadonlySet<string> = new Set(['raw_exec', 'exec', 'node']);
+const WITHOUT_HOSTNAME: ReadonlySet<string> = new Set(['raw_exec', 'exec', 'java', 'node']);
 const UNSUPPORTED_SOURCE = /^(?:hg|gcs)::/;
 /** Without a scheme or a variable, and without a host name before its first slash. */
 const PLAIN_PATH = /^(?:[\w-]*\/[^:$@?]*|[\w.-]+)$/;

@@ -25,7 +25,7 @@ export interface Unplaced extends VolumeUser {
 }
 
 /** Suggesting one of these reveals nothing about nodes. */
-const BUILT_IN_DRIVERS = ['docker', 'exec', 'node', 'podman', 'raw_exec'];
+const BUILT_IN_DRIVERS = ['docker', 'exec', 'java', 'node', 'podman', 'raw_exec'];
 const MAX_DESCRIPTION = 200;
 const CSI_VOLUMES = 'CSI volumes';
 

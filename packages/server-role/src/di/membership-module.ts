@@ -1,6 +1,6 @@
 import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
-import { FatalErrors, LocalMember, serverDir } from '@steppe/agent-core/internal';
+import { FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
@@ -11,6 +11,7 @@ import { ServerPeers } from '../cluster/server-peers.js';
 import { GossipStats } from '../cluster/server-stats.js';
 import { gossipTiming, joinSettings } from '../membership/gossip-settings.js';
 import { memberGuard } from '../membership/member-guard.js';
+import { resolvingMembership } from '../membership/resolving-membership.js';
 import { isEmbedded, runsMember } from '../state/member-settings.js';
 
 /** This server in the gossip pool. */
@@ -61,13 +62,14 @@ export const membershipModule = new ContainerModule(({ bind }) => {
       config: AgentConfig,
       membership: Membership,
       fatal: FatalErrors,
+      resolver: JoinResolver,
       clock: Clock,
       random: Random,
       logger: namedLogger('agent.joiner'),
     },
-    ({ config: { server }, membership, fatal, clock, random, logger }) =>
+    ({ config: { server }, membership, resolver, fatal, clock, random, logger }) =>
       new RetryJoiner(joinSettings(server), {
-        membership,
+        membership: resolvingMembership(membership, resolver, server),
         clock,
         random,
         logger,

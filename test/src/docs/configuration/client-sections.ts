@@ -10,7 +10,8 @@ export const CLIENT_SECTIONS: readonly Section[] = [
     keys: {
       enabled: 'Runs the client role.',
       servers: 'RPC addresses of servers, which are tried until one answers.',
-      'server_join.retry_join': 'Further addresses, used like `servers`.',
+      'server_join.retry_join':
+        'Further addresses, used like `servers`, or [`exec=` and `provider=`](../operating/auto-join.md).',
       key: '[Client key](../operating/certificates.md) that authenticates the agent without TLS; separate several with commas.',
       intro_token: [
         '[Introduction token](../operating/node-admission.md) with which a new node registers.',

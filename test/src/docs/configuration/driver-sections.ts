@@ -53,6 +53,11 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     'allowed_modes.ipc': '`["host"]` lets tasks ask for the IPC namespace of the node.',
     ...DENIED_IDS,
   }),
+  driver('java', 'See [the `java` driver](../jobs/java-driver.md). The other keys of `plugin "exec"` apply too.', {
+    allow_caps: ['Capabilities that tasks may have, or `"all"`.', 'that of `exec`'],
+    default_pid_mode: ['PID namespace of a task without `pid_mode`: `private` or `host`.', 'that of `exec`'],
+    default_ipc_mode: ['IPC namespace of a task without `ipc_mode`: `private` or `host`.', 'that of `exec`'],
+  }),
   driver('node', 'See [Sandboxed Node.js tasks](../jobs/node-sandbox.md).', {
     allowed_isolation: 'Values of `isolation` that tasks may use. Only `sandbox` confines them.',
   }),

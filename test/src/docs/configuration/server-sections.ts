@@ -30,7 +30,8 @@ export const SERVER_SECTIONS: readonly Section[] = [
     keys: {
       encrypt:
         'Gossip [encryption key](../operating/certificates.md): 16, 24 or 32 bytes in base64; a keyring that the server has already stored takes precedence.',
-      'server_join.retry_join': 'Gossip addresses to try in the background until one answers.',
+      'server_join.retry_join':
+        'Gossip addresses to try in the background until one answers, or [`exec=` and `provider=`](../operating/auto-join.md).',
       'server_join.retry_interval': 'Delay between those attempts.',
       'server_join.retry_max': ['Number of failed attempts after which the agent exits.', 'no limit'],
       'server_join.start_join': 'Gossip addresses to join at startup, which fails if none answers.',

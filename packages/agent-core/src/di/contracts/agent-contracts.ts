@@ -1,4 +1,4 @@
-import type { ConsoleEntry } from '@steppe/extension';
+import type { ConsoleEntry, JoinProvider } from '@steppe/extension';
 import type { LogSink, LogSource, RecordSink } from '@steppe/log-stream';
 import type { ProfileContribution } from '@steppe/profiling';
 import { LOG_LEVELS, PHASES, type MetricSink, type MetricSource, type Startable } from '@steppe/runtime';
@@ -48,6 +48,11 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
     }),
     '@steppe/rpc/RpcContribution': rpcContribution(),
     '@steppe/rpc/ReverseRpcContribution': rpcContribution(),
+    '@steppe/extension/JoinProvider': is.object<JoinProvider>({
+      name: is.text,
+      keys: is.optional(is.list(is.text)),
+      discover: is.eitherMethod(is.list(is.text)),
+    }),
     '@steppe/extension/ConsoleEntry': is.object<ConsoleEntry>({
       name: is.text,
       title: is.text,

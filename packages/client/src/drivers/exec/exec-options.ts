@@ -64,5 +64,5 @@ export function taskNamespaceMode(config: DriverConfig, kind: 'pid' | 'ipc', opt
   throw config.invalid(`${kind}_mode`, `needs allowed_modes { ${kind} = ["host"] } in the node's plugin "exec"`);
 }
 
-const namespaceMode = (settings: DriverConfig, name: string, fallback: NamespaceMode): NamespaceMode =>
+export const namespaceMode = (settings: DriverConfig, name: string, fallback: NamespaceMode): NamespaceMode =>
   settings.oneOf(name, ['private', 'host'], fallback);

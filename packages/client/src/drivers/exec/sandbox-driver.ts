@@ -54,6 +54,8 @@ for tool in ${ISOLATION_TOOLS.join(' ')}; do
   command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
 done
 env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
+/** Drivers are fingerprinted together, and share one run. */
+let runningCheck: Promise<unknown> | undefined;
 
 /**
  * A driver that runs each task in its own root filesystem, with the system's programs but without the node's other
@@ -195,7 +197,8 @@ export abstract class SandboxDriver extends ProcessDriver {
     if (process.getuid?.() !== 0) return 'Driver must run as root';
     if (this.#cgroups.problem !== undefined) return `Driver cannot limit tasks: ${this.#cgroups.problem}`;
     try {
-      await promisify(execFile)('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH } });
+      runningCheck ??= promisify(execFile)('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH } });
+      await runningCheck.finally(() => (runningCheck = undefined));
     } catch (error) {
       const { stderr = '' } = error as { readonly stderr?: string };
       return `Driver cannot isolate tasks: ${stderr.trim() || errorMessage(error)}`;

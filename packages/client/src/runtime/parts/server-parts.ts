@@ -24,13 +24,16 @@ interface ServerParts {
 
 /** Creates the parts with which a node finds and calls its servers. */
 export function createServerParts(
-  options: Pick<ClientRuntimeOptions, 'seeds' | 'rpcHoldTimeoutMs'>,
+  options: Pick<ClientRuntimeOptions, 'seeds' | 'seedQueries' | 'rpcHoldTimeoutMs'>,
   deps: ServerPartsDeps,
 ): ServerParts {
   const { rpcHoldTimeoutMs: holdTimeoutMs = DEFAULT_RPC_HOLD_TIMEOUT_MS } = options;
   const servers = new ServerList(deps);
   const file = deps.storage?.statePath('servers.json');
-  const remembered = new RememberedServers({ file, seeds: () => options.seeds() }, deps);
+  const remembered = new RememberedServers(
+    { file, seeds: () => [...options.seeds(), ...(options.seedQueries ?? [])] },
+    deps,
+  );
   return {
     servers,
     caller: new ServerCaller({ holdTimeoutMs }, { ...deps, servers }),

@@ -18,6 +18,18 @@ export interface DriverConfigs {
     cap_add?: readonly (string | number | boolean)[] | undefined;
     cap_drop?: readonly (string | number | boolean)[] | undefined;
   };
+  java: {
+    jar_path?: string | undefined;
+    class?: string | undefined;
+    class_path?: string | undefined;
+    jvm_options?: readonly (string | number | boolean)[] | undefined;
+    args?: readonly (string | number | boolean)[] | undefined;
+    work_dir?: string | undefined;
+    pid_mode?: 'private' | 'host' | Interpolated | undefined;
+    ipc_mode?: 'private' | 'host' | Interpolated | undefined;
+    cap_add?: readonly (string | number | boolean)[] | undefined;
+    cap_drop?: readonly (string | number | boolean)[] | undefined;
+  };
   raw_exec: {
     command: string;
     args?: readonly (string | number | boolean)[] | undefined;

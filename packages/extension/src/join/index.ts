@@ -1,0 +1,1 @@
+export { JoinProvider } from './join-provider.js';
