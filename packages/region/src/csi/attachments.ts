@@ -32,6 +32,8 @@ export class CsiAttachments implements Startable {
     { readonly reconciler: AttachmentReconciler; readonly controller: AbortController }
   >();
   readonly #subscriptions: (() => void)[] = [];
+  /** As announced: `isLeader` can be false for a moment while a late renewal of the lease arrives. */
+  #isLeading = false;
 
   constructor(deps: CsiAttachmentsDeps) {
     this.#deps = deps;
@@ -40,7 +42,10 @@ export class CsiAttachments implements Startable {
   async start(): Promise<void> {
     const { state, leadership } = this.#deps;
     this.#subscriptions.push(
-      leadership.onDidChange(() => this.#restart()),
+      leadership.onDidChange((isLeader) => {
+        this.#isLeading = isLeader;
+        this.#restart();
+      }),
       state.onDidCommit((commit) => {
         if (commit === undefined) return this.#restart();
         if (state.snapshot().tableIndex(CSI_ATTACHMENTS) !== commit.index) return;
@@ -51,6 +56,7 @@ export class CsiAttachments implements Startable {
         }
       }),
     );
+    this.#isLeading = leadership.isLeader;
     this.#restart();
   }
 
@@ -122,8 +128,8 @@ export class CsiAttachments implements Startable {
   }
 
   async #run(key: string): Promise<void> {
-    const { state, leadership } = this.#deps;
-    if (!leadership.isLeader || this.#running.has(key)) return;
+    const { state } = this.#deps;
+    if (!this.#isLeading || this.#running.has(key)) return;
     const controller = new AbortController();
     const reconciler = new AttachmentReconciler(key, controller.signal, this.#deps);
     this.#running.set(key, { reconciler, controller });
