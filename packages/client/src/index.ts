@@ -9,6 +9,7 @@ export { ClientRuntimeImpl } from './runtime/client-runtime-impl.js';
 export type { ClientRuntimeDeps } from './runtime/parts/create-parts.js';
 export type { NodeIdentity } from './identity/node-identity.js';
 export type { BridgeOptions } from './networks/bridge-options.js';
+export type { CniOptions } from './networks/cni/cni-port.js';
 export type { ClientRuntimeOptions, FingerprintOptions, NodeDescription } from './options.js';
 
 export type { ServerCallOptions, ServerLink } from './servers/server-link.js';

@@ -5,6 +5,7 @@ import type { DiskPressureOptions } from './gc/disk-pressure.js';
 import type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 import type { TaskCgroups } from './cgroups/task-cgroups.js';
 import type { BridgeOptions } from './networks/bridge-options.js';
+import type { CniOptions } from './networks/cni/cni-port.js';
 
 /** Node settings from the configuration. */
 export interface NodeDescription {
@@ -62,6 +63,8 @@ export interface FingerprintOptions {
   readonly hostNetworks?: readonly HostNetwork[];
   /** Settings of bridge networking. */
   readonly bridge?: BridgeOptions;
+  /** Default: the node has no CNI networks. */
+  readonly cni?: CniOptions;
   /** MHz over all cores; default 0: measured. */
   readonly cpuTotalCompute?: number;
   /** Numbers of the processor cores that tasks may use; default: all. */
@@ -139,6 +142,8 @@ export interface ClientRuntimeOptions {
   readonly rollingRestart?: { readonly enabled?: boolean; readonly unreachableTimeoutMs?: number };
   /** Settings of bridge networking. */
   readonly bridge?: BridgeOptions;
+  /** Default: the node has no CNI networks. */
+  readonly cni?: CniOptions;
   /** Introduces a new node to the servers; default, also if empty: the file `intro_token.jwt` in the state directory. */
   readonly introToken?: Secret;
   /** The agent's environment. Tasks see it without secrets and agent settings; default: empty. */

@@ -407,6 +407,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'bridge_network_name bridge_network_subnet bind_wildcard_default_host_network',
     'agents of other machines need no key with insecure, and groups get the configured bridge',
   ),
+  e2e('cni-networks.system')(
+    'client',
+    'cni_path cni_config_dir',
+    'a group joins a CNI network, keeps its address in a new pause container, and releases it',
+  ),
   e2e('process-limits.system')(
     'client',
     'task_pids_limit total_pids_limit',
@@ -645,11 +650,7 @@ const UNSUPPORTED: readonly SettingRow[] = [
     'start_join retry_max retry_interval',
     'Clients try `servers` and `retry_join` until one answers.',
   ),
-  ignored(
-    'client',
-    'cni_path cni_config_dir bridge_network_subnet_ipv6',
-    'There are no CNI networks, and the bridge has only IPv4.',
-  ),
+  ignored('client', 'bridge_network_subnet_ipv6', 'The bridge has only IPv4.'),
   ignored('client', 'bridge_network_hairpin_mode', 'It only sets the attribute `nomad.bridge.hairpin_mode`.'),
   ignored('client', 'no_host_uuid', 'The id of a node is always random.'),
   ignored(

@@ -24,9 +24,15 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     warning: 'uses CSI volume "a"',
   },
   {
-    use: '`network` with a `mode` other than `host`, `bridge` and `none`, such as `cni/…`',
+    use: '`cni` in a `network` without the mode `cni/NAME`',
+    outcome: 'ignored',
+    example: { group: block('network', block('cni', 'args = { a = "b" }')) },
+    warning: 'cni of a network',
+  },
+  {
+    use: '`network` with a `mode` other than `host`, `bridge`, `none` and `cni/NAME`, or a CNI network that only a later block names',
     outcome: 'not placed',
-    example: { group: block('network', 'mode = "cni/overlay"') },
+    example: { group: block('network', 'mode = "overlay"') },
     warning: 'cannot be placed with: network mode',
   },
   {
@@ -162,7 +168,7 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     warning: 'without Consul, these settings of services are ignored: weights',
   },
   {
-    use: '`address_mode = "alloc_ipv6"`: the IPv4 address is used',
+    use: '`address_mode = "alloc_ipv6"` outside of CNI networks: the IPv4 address is used',
     outcome: 'ignored',
     example: { group: block('service', 'provider = "nomad"', 'port = "80"', 'address_mode = "alloc_ipv6"') },
     warning: 'IPv6 in address_mode',

@@ -176,6 +176,10 @@ const TASKS: readonly SettingRow[] = [
     at(`${GROUP}.network`, 'mode port.to'),
   ),
   testedIn('e2e/containers.system')('a container resolves the hostname of its group', at(GROUP, 'network.hostname')),
+  testedIn('e2e/cni-networks.system')(
+    'a group joins a CNI network, keeps its address in a new pause container, and releases it',
+    at(GROUP, 'network.cni.args'),
+  ),
   testedIn('e2e/reserved-cores.system')(
     'a task has its cores for itself, and all others share the rest',
     at(TASK, 'resources.cores'),
@@ -229,10 +233,9 @@ const UNSUPPORTED: readonly SettingRow[] = [
     at(GROUP, 'stop_after_client_disconnect max_client_disconnect prevent_reschedule_on_lost'),
   ),
   ignored('use `host_network` of a port', at([`${GROUP}.network`, TASK_NETWORK], 'device cidr ip')),
-  ignored('there are no CNI plugins', at([`${GROUP}.network`, TASK_NETWORK], 'cni.*')),
   ignored(
     'use a `network` of the group',
-    at(TASK_NETWORK, 'mode hostname dns.* port.to port.host_network port.ignore_collision'),
+    at(TASK_NETWORK, 'mode hostname dns.* cni.* port.to port.host_network port.ignore_collision'),
   ),
   ignored('deprecated in Nomad', inside('mbits', `${GROUP}.network`, TASK_NETWORK), at(TASK, 'resources.iops')),
   ignored('use `role`', at(VAULT, 'policies')),

@@ -1,6 +1,6 @@
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { execOptions, rawExecOptions } from '@steppe/client';
+import { execOptions, rawExecOptions, type CniOptions } from '@steppe/client';
 import {
   ClientRuntimeOptions,
   ExecOptions,
@@ -36,6 +36,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     networkSpeed: config.client.networkSpeed,
     hostNetworks: config.client.hostNetwork,
     bridge: bridgeOf(config),
+    cni: cniOf(config),
     diskTotalMb: config.client.diskTotalMb,
     diskFreeMb: config.client.diskFreeMb,
     version: BUILD.fullVersion,
@@ -100,6 +101,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         },
         environment: host.environment,
         bridge: bridgeOf(config),
+        cni: cniOf(config),
       };
     },
   );
@@ -149,6 +151,11 @@ const bridgeOf = ({ client }: AgentConfig) => ({
   subnet: client.bridgeNetworkSubnet,
   hairpinMode: client.bridgeNetworkHairpinMode,
   bindsEveryAddress: client.bindWildcardDefaultHostNetwork,
+});
+
+const cniOf = ({ client }: AgentConfig): CniOptions => ({
+  path: client.cniPath || '/opt/cni/bin',
+  configDir: client.cniConfigDir || '/opt/cni/config',
 });
 
 const volumesDirOf = ({ client, dataDir }: AgentConfig): { readonly volumesFolder?: string } => {

@@ -2,6 +2,7 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { TASK_GROUP_WIRE, type TaskGroup } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
+import type { CniNetworks } from '../networks/cni/cni-port.js';
 import { NetworkWatch } from '../networks/network-watch.js';
 import { ALLOC_ID, exampleTask } from '../testing/example-alloc.js';
 import { createRunner } from '../testing/example-runner.js';
@@ -14,13 +15,14 @@ const PORTS = [{ label: 'http', value: 23_456, to: 80, hostIp: '10.0.0.1' }];
 type RunnerDeps = NonNullable<Parameters<typeof createRunner>[1]>;
 interface NodeState extends Pick<RunnerDeps, 'record' | 'driver' | 'files' | 'boot'> {
   readonly networks?: FakeGroupNetworks;
+  readonly cni?: CniNetworks;
 }
 
 /** A runner for a group with this network, on a node that can create networks. */
 function create(
   network: object,
   options: Parameters<typeof createRunner>[0] = {},
-  { networks = new FakeGroupNetworks(), ...rest }: NodeState = {},
+  { networks = new FakeGroupNetworks(), cni, ...rest }: NodeState = {},
 ) {
   const clock = new SimClock();
   const driver = rest.driver ?? new FakeTaskDriver({ clock });
@@ -34,10 +36,54 @@ function create(
   const watch = new NetworkWatch({ reconcile, clock, logger: silentLogger });
   const created = createRunner(
     { ...options, group, allocation: { allocatedResources, ...options.allocation } },
-    { clock, ...rest, driver, networks: { own: networks, watch } },
+    { clock, ...rest, driver, networks: { own: networks, watch, cni } },
   );
   return { ...created, networks, reconcile };
 }
+
+describe('a group in a CNI network', () => {
+  const dns = { servers: ['10.1.0.53'], searches: [], options: [] };
+  const attached = { interfaceName: 'net1', address: '10.1.0.2', addressIpv6: 'fd00::2', dns };
+  const createCni = () => ({
+    attach: jest.fn<CniNetworks['attach']>(async () => attached),
+    detach: jest.fn(async () => undefined),
+    detachOthers: async () => undefined,
+  });
+
+  test('is attached with its arguments, and its dns block replaces that of the network', async () => {
+    const cni = createCni();
+    const network = { Mode: 'cni/lab', CNI: { Args: { N: '${NOMAD_ALLOC_INDEX}' } }, DNS: { Servers: ['10.9.9.9'] } };
+    const { driver, networks, runner, start } = create(network, {}, { cni });
+    await start();
+    expect(networks.requests).toMatchObject([{ mode: 'none' }]);
+    expect(cni.attach.mock.lastCall?.[0].args).toContain(`;NOMAD_ALLOC_ID=${ALLOC_ID};N=3`);
+    expect(runner.report.networkStatus).toMatchObject({ ...attached, dns: { servers: ['10.9.9.9'] } });
+    expect(driver.tasks.get('main')?.start.env).toMatchObject({ NOMAD_ALLOC_INTERFACE_http: 'net1' });
+    await runner.stop();
+    expect(cni.detach).toHaveBeenCalledTimes(1);
+  });
+
+  test('is detached after a restart, if the agent was killed when its tasks had just ended', async () => {
+    const first = create({ Mode: 'cni/lab' }, {}, { cni: createCni() });
+    await first.start();
+    await first.runner.stop();
+    const cni = createCni();
+    await create({ Mode: 'cni/lab' }, {}, { cni, record: { ...first.runner.record, acknowledged: '' } }).start();
+    expect([cni.attach.mock.calls.length, cni.detach.mock.calls.length]).toEqual([0, 1]);
+  });
+
+  test.each([
+    [{ A: '${NOMAD_META_a}' }, "invalid ';'"],
+    [{ 'A=B': 'c' }, 'invalid CNI arg key'],
+    [{ NOMAD_NAMESPACE: 'other' }, 'is set by the node'],
+  ])('fails with the arguments %j', async (Args, problem) => {
+    const group = { meta: { a: 'b;c' } };
+    const { networks, runner, start } = create({ Mode: 'cni/lab', CNI: { Args } }, { group }, { cni: createCni() });
+    await start();
+    expect([runner.report.clientStatus, networks.existing.size]).toEqual(['failed', 0]);
+    expect(JSON.stringify(runner.report)).toContain(problem);
+  });
+});
 
 describe('a group with a network of its own', () => {
   test('creates the network before the first task starts, and removes it after the last one stops', async () => {

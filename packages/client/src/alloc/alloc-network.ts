@@ -1,21 +1,25 @@
 import type { JobNetwork, NetworkStatus, TaskGroup } from '@steppe/domain';
+import { cniNetworkName } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage, goQuote } from '@steppe/values';
-import type { GroupNetworks } from '../drivers/group-networks.js';
+import type { GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { taskAbilities } from '../drivers/task-abilities.js';
 import type { DnsSettings, DriverAbilities, GroupNetwork } from '../drivers/alloc-context.js';
 import type { CurrentAllocation } from '../hooks/allocation-hook.js';
 import type { NameLister, TextReader } from '../host/text-reader.js';
 import { bridgesOf, type BridgeOptions } from '../networks/bridge-options.js';
+import { cniArgs } from '../networks/cni/cni-args.js';
+import type { CniNetworks } from '../networks/cni/cni-port.js';
 import type { EngineForwarding } from '../networks/engine-forwarding.js';
 import type { NetworkWatch } from '../networks/network-watch.js';
 import type { TaskNameServer } from '../networks/task-name-server.js';
-import { chooseResolver, type Resolver } from '../drivers/resolver-settings.js';
+import { chooseResolver, type Resolver, type ResolverRequest } from '../drivers/resolver-settings.js';
 import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
 import { interpolateForGroup } from '../interpolation/group-scope.js';
 
 type Drivers = ReadonlyMap<string, TaskDriver>;
+type Mode = ResolverRequest['mode'];
 
 /** Networks that the node can create for groups. */
 export interface NodeNetworks {
@@ -23,6 +27,7 @@ export interface NodeNetworks {
   readonly own?: GroupNetworks | undefined;
   /** For networks that a container engine holds; `undefined` if the agent may not change the firewall. */
   readonly engineForwarding?: Pick<EngineForwarding, 'add' | 'remove' | 'removeOthers'> | undefined;
+  readonly cni?: CniNetworks | undefined;
   /** Without it, networks are only checked when a task starts. */
   readonly watch?: NetworkWatch | undefined;
   /** Finds the configuration files of a local resolver. */
@@ -55,7 +60,7 @@ export interface AllocNetworkOptions {
 export class AllocNetwork {
   readonly #allocId: string;
   readonly #deps: AllocNetworkDeps;
-  readonly #mode: 'host' | 'bridge' | 'none';
+  readonly #mode: Mode;
   readonly #dns: DnsSettings | undefined;
   readonly #creator: GroupNetworks | undefined;
   #network: GroupNetwork | undefined;
@@ -72,7 +77,8 @@ export class AllocNetwork {
     this.#dns = group?.networks[0]?.dns;
     this.#creator = group === undefined ? undefined : creatorFor(group, deps);
     this.#network = before;
-    this.#mayExist = mayExist && this.#mode !== 'host';
+    // CNI attachments have records of their own, which may be ahead of the allocation's.
+    this.#mayExist = this.#mode === 'cni' || (mayExist && this.#mode !== 'host');
   }
 
   /** Whether the group uses the node's network. */
@@ -88,8 +94,8 @@ export class AllocNetwork {
   /** Addresses for the servers; `undefined` if the group uses the node's network and name servers. */
   get status(): NetworkStatus | undefined {
     if (this.#network === undefined && this.#dns === undefined) return undefined;
-    const { address = '' } = this.#network ?? {};
-    return { interfaceName: address === '' ? '' : GROUP_INTERFACE, address, addressIpv6: '', dns: this.#dns };
+    const { address = '', addressIpv6 = '', interfaceName = GROUP_INTERFACE, dns } = this.#network ?? {};
+    return { interfaceName: address === '' ? '' : interfaceName, address, addressIpv6, dns: this.#dns ?? dns };
   }
 
   /** DNS settings for a task of a driver with these abilities. */
@@ -97,11 +103,14 @@ export class AllocNetwork {
     const { logger, networks, read } = this.#deps;
     const { nameServer } = networks;
     if (this.#mode === 'host' && this.#dns === undefined && nameServer === undefined) return {};
-    const wanted = this.#dns && {
-      servers: this.#dns.servers.map(interpolate),
-      searches: this.#dns.searches.map(interpolate),
-      options: this.#dns.options.map(interpolate),
-    };
+    const wanted =
+      this.#dns === undefined
+        ? this.#network?.dns
+        : {
+            servers: this.#dns.servers.map(interpolate),
+            searches: this.#dns.searches.map(interpolate),
+            options: this.#dns.options.map(interpolate),
+          };
     const engineGateway = bridgesOf(networks.bridge).ofEngine.gateway;
     const request = { wanted, mode: this.#mode, network: this.#network, engineGateway, abilities, nameServer };
     const resolver = await chooseResolver(request, { read, list: networks.list });
@@ -145,7 +154,7 @@ export class AllocNetwork {
     const before = this.#network;
     const abort = new AbortController();
     this.#mayExist = true;
-    this.#creation = { abort, done: this.#create(this.#mode, current, abort.signal) };
+    this.#creation = { abort, done: this.#create(current, abort.signal) };
     try {
       await this.#creation.done;
     } finally {
@@ -160,6 +169,7 @@ export class AllocNetwork {
   async remove(): Promise<void> {
     this.cancel();
     await this.#creation?.done.catch(() => undefined);
+    if (this.#mode === 'cni') await this.#deps.networks.cni?.detach(this.#allocId);
     try {
       await this.#creator?.remove(this.#allocId);
     } catch (error) {
@@ -174,10 +184,14 @@ export class AllocNetwork {
     this.#mayExist = false;
   }
 
-  async #create(mode: 'bridge' | 'none', current: CurrentAllocation, signal: AbortSignal): Promise<void> {
+  async #create(current: CurrentAllocation, signal: AbortSignal): Promise<void> {
     const { networks } = this.#deps;
     const { allocation, group, node } = current;
-    if (this.#creator === undefined) throw new Error(`this node cannot create a network with the mode "${mode}"`);
+    const mode = group.networks[0]?.mode ?? '';
+    const name = cniNetworkName(mode);
+    if (this.#creator === undefined || (name !== undefined && networks.cni === undefined)) {
+      throw new Error(`this node cannot create a network with the mode "${mode}"`);
+    }
     const hostname = interpolateForGroup(group.networks[0]?.hostname ?? '', current);
     if (hostname !== '' && !HOSTNAME.test(hostname)) {
       throw new Error(`network hostname ${goQuote(hostname)} is not a valid DNS name`);
@@ -186,19 +200,24 @@ export class AllocNetwork {
     const { ofAgent, ofEngine } = bridgesOf(bridge);
     const isEverywhere = !hasHostNetworks && (bridge.bindsEveryAddress ?? true);
     const ports = allocation.allocatedResources?.shared?.ports ?? [];
-    const request = {
+    const request: GroupNetworkRequest = {
       allocId: this.#allocId,
       nodeId: node.id,
-      mode,
+      mode: mode === 'bridge' ? mode : 'none',
       hostname,
       ports: isEverywhere ? ports.map((port) => ({ ...port, hostIp: '' })) : ports,
       bridge: this.#creator === networks.own ? ofAgent : ofEngine,
       signal,
     };
-    this.#network = await this.#creator.create(request, this.#network);
+    const created = await this.#creator.create(request, this.#network);
+    const { containerId, address, namespace } = created;
+    const attached =
+      name === undefined
+        ? undefined
+        : await networks.cni?.attach({ ...request, name, namespace, args: cniArgs(current), signal });
+    this.#network = { ...created, ...attached };
     this.#isVerified = true;
-    const { containerId, address, namespace } = this.#network;
-    if (containerId === undefined || address === '') return;
+    if (containerId === undefined || address === '' || attached !== undefined) return;
     const mayHaveEnded = (): Promise<boolean> => this.mayHaveLostHolder();
     await networks.engineForwarding?.add({ ...request, address, namespace, mayHaveEnded });
   }
@@ -211,8 +230,11 @@ const HOSTNAME = /^(?=.{1,253}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0
 const creatorFor = ({ tasks }: TaskGroup, { drivers, networks }: AllocNetworkDeps): GroupNetworks | undefined =>
   tasks.map(({ driver }) => drivers.get(driver)?.groupNetworks).find((each) => each !== undefined) ?? networks.own;
 
-const modeOf = (network: JobNetwork | undefined): 'host' | 'bridge' | 'none' =>
-  network?.mode === 'bridge' || network?.mode === 'none' ? network.mode : 'host';
+function modeOf(network: JobNetwork | undefined): Mode {
+  const mode = network?.mode ?? '';
+  if (mode === 'bridge' || mode === 'none') return mode;
+  return cniNetworkName(mode) === undefined ? 'host' : 'cni';
+}
 
 /** Why the tasks of a group cannot use the network that it asks for; `undefined` if they can. */
 export function networkProblem({ networks: [network], tasks }: TaskGroup, drivers: Drivers): string | undefined {
@@ -226,7 +248,7 @@ export function networkProblem({ networks: [network], tasks }: TaskGroup, driver
     // The task itself reports a missing driver.
     if (known === undefined) continue;
     const { groupNetwork, hostname } = taskAbilities(known, { config });
-    if (!groupNetwork) return `task ${name} does not support ${goQuote(mode)} networking mode`;
+    if (!groupNetwork) return `task ${name} does not support ${goQuote(network?.mode ?? mode)} networking mode`;
     if (hasHostname && !hostname) return `hostname is not currently supported on driver ${driver}`;
   }
   return undefined;

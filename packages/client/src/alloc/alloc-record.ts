@@ -4,11 +4,15 @@ import * as v from 'valibot';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
 import { TASK_RECORD, type TaskRecord } from '../task/task-record.js';
 
+const WORDS = v.pipe(v.array(v.string()), v.readonly());
 const NETWORK = fieldsFor<GroupNetwork>({
   namespace: v.string(),
   containerId: v.optional(v.string()),
   address: v.string(),
   hostname: v.string(),
+  addressIpv6: v.optional(v.string()),
+  interfaceName: v.optional(v.string()),
+  dns: v.optional(fields({ servers: WORDS, searches: WORDS, options: WORDS })),
 });
 
 /** The state that the node adds to an allocation and its job. */

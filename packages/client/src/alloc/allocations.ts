@@ -105,9 +105,12 @@ export class Allocations implements WatchedAllocations {
     this.#leftovers = new Leftovers({
       ...deps,
       hasRunner: (id) => table.get(id) !== undefined,
+      detachNetwork: (id) => void deps.networks.cni?.detach(id),
       removeNetworks: async (except) => {
         const known = new Set([...table.ids(), ...except]);
-        const { own, engineForwarding } = deps.networks;
+        const { own, engineForwarding, cni } = deps.networks;
+        // Not awaited, because a plugin may hang. Each attachment has pinned its namespace.
+        void cni?.detachOthers((id) => table.get(id) !== undefined || except.includes(id));
         await Promise.all([own, engineForwarding].map(async (each) => each?.removeOthers?.(deps.node().id, known)));
       },
     });

@@ -50,6 +50,7 @@ export class HookContexts {
     this.#interpolation = new HookInterpolation({
       current: () => this.#current(),
       groupAddress: () => deps.network.current?.address ?? '',
+      groupInterface: () => deps.network.current?.interfaceName,
       environment: (task) => deps.starts.environment(task),
       placement: () => deps.starts.placement(),
     });

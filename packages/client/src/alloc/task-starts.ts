@@ -177,6 +177,7 @@ export class TaskStarts {
       node: node(),
       directories: this.folderNames(task, allocation.id),
       groupAddress: network.current?.address ?? '',
+      groupInterface: network.current?.interfaceName,
       host: { ...(this.abilities(task).environment === 'own' ? {} : host), ...this.#portVariable(task) },
       parentCgroup,
       tokens: await tokens(task),

@@ -1,9 +1,10 @@
-import { provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
 import { BUILT_IN_FINGERPRINTERS } from '../fingerprint/built-in-fingerprinters.js';
 import {
   ArchFingerprinter,
   BridgeFingerprinter,
+  CniFingerprinter,
   CpuFingerprinter,
   Fingerprinter,
   FingerprintOptions,
@@ -33,6 +34,7 @@ const FINGERPRINTER_TOKENS: Readonly<Record<BuiltInFingerprinter, typeof ArchFin
   memory: MemoryFingerprinter,
   storage: StorageFingerprinter,
   bridge: BridgeFingerprinter,
+  cni: CniFingerprinter,
   network: NetworkFingerprinter,
   nomad: NomadFingerprinter,
   host: HostFingerprinter,
@@ -42,8 +44,10 @@ const FINGERPRINTER_TOKENS: Readonly<Record<BuiltInFingerprinter, typeof ArchFin
 export function bindFingerprinters(bind: Bind): void {
   for (const name of Object.keys(FINGERPRINTER_TOKENS) as BuiltInFingerprinter[]) {
     const builtIn = FINGERPRINTER_TOKENS[name];
-    provide(bind(builtIn), { options: FingerprintOptions, cgroups: TaskCgroups }, ({ options, cgroups }) =>
-      BUILT_IN_FINGERPRINTERS[name]({ cgroups, ...options }),
+    provide(
+      bind(builtIn),
+      { options: FingerprintOptions, cgroups: TaskCgroups, clock: Clock, logger: namedLogger('client') },
+      ({ options, cgroups, ...deps }) => BUILT_IN_FINGERPRINTERS[name]({ cgroups, ...options }, deps),
     );
     bind(Fingerprinter).toService(builtIn);
   }

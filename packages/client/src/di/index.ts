@@ -6,6 +6,7 @@ export {
   BridgeFingerprinter,
   ClientRuntime,
   ClientRuntimeOptions,
+  CniFingerprinter,
   ConsulApi,
   CpuFingerprinter,
   DefaultClientRuntime,

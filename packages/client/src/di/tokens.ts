@@ -135,6 +135,9 @@ export const NetworkFingerprinter = token<core.Fingerprinter>('@steppe/client/Ne
 /** The built-in fingerprinter `bridge`. */
 export const BridgeFingerprinter = token<core.Fingerprinter>('@steppe/client/BridgeFingerprinter');
 
+/** The built-in fingerprinter `cni`. */
+export const CniFingerprinter = token<core.Fingerprinter>('@steppe/client/CniFingerprinter');
+
 /** The built-in fingerprinter `nomad`. */
 export const NomadFingerprinter = token<core.Fingerprinter>('@steppe/client/NomadFingerprinter');
 

@@ -79,6 +79,12 @@ export interface GroupNetwork {
   /** Address of the group in its network; empty without one. */
   readonly address: string;
   readonly hostname: string;
+  /** Only CNI networks have IPv6. If the group has no IPv4 address, this is also its `address`. */
+  readonly addressIpv6?: string | undefined;
+  /** The interface with the address. Only CNI networks name it; in others it is `eth0`. */
+  readonly interfaceName?: string | undefined;
+  /** The settings of a CNI network, which the job's `dns` block replaces. */
+  readonly dns?: DnsSettings | undefined;
 }
 
 /** Complete DNS settings; those that the job omits are the node's. */

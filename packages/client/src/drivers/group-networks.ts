@@ -5,7 +5,7 @@ import type { GroupNetwork } from './alloc-context.js';
 export interface GroupNetworkRequest {
   readonly allocId: string;
   readonly nodeId: string;
-  /** `none`: only the loopback interface. */
+  /** `none`: only the loopback interface. Also for a CNI network, whose plugins the agent calls afterwards. */
   readonly mode: 'bridge' | 'none';
   /** Host name of the group; empty if the job sets none. */
   readonly hostname: string;

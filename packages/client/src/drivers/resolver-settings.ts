@@ -12,7 +12,7 @@ const EMBEDDED_SERVER = '127.0.0.11';
 export interface ResolverRequest {
   /** The `dns` block of the group; empty lists mean those of the node. */
   readonly wanted: DnsSettings | undefined;
-  readonly mode: 'host' | 'bridge' | 'none';
+  readonly mode: 'host' | 'bridge' | 'cni' | 'none';
   readonly network: GroupNetwork | undefined;
   /** The node's address on the engine's bridge, at which Podman may serve DNS. */
   readonly engineGateway: string;
@@ -52,15 +52,17 @@ async function canHaveOwnFile({ mode, abilities }: ResolverRequest, { read }: No
 async function completeResolver(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
   const { read } = files;
   const { wanted, mode, abilities } = request;
-  const takesBlock = wanted !== undefined && abilities.fileSystem === 'own';
-  if (mode !== 'bridge' && !takesBlock) return {};
+  const isContainer = abilities.environment === 'own';
+  const isConnected = mode === 'bridge' || mode === 'cni';
+  // To its engine, a container in a CNI network has no network, and so needs no name servers.
+  const takesBlock = (wanted !== undefined || (mode === 'cni' && isContainer)) && abilities.fileSystem === 'own';
+  if (!isConnected && !takesBlock) return {};
   const ofNode = await readResolvConf('/etc/resolv.conf', read);
   const isFileUsable = ofNode.servers.slice(0, MAX_SERVERS).some(isReachable);
   if (isFileUsable && !takesBlock) return {};
 
   // A container has a network of its own by default, even if its group has none.
-  const isContainer = abilities.environment === 'own';
-  const isIsolated = mode === 'bridge' || (mode === 'host' && isContainer);
+  const isIsolated = isConnected || (mode === 'host' && isContainer);
   const engine = await findEngineResolver(request, read);
   if (isContainer && !takesBlock && engine !== 'none') return {};
   let servers = firstFilled(wanted?.servers, isIsolated ? ofNode.servers.filter(isReachable) : ofNode.servers);
@@ -75,7 +77,7 @@ async function completeResolver(request: ResolverRequest, files: NodeFiles): Pro
   };
   return {
     dns: takesBlock ? settings : undefined,
-    fallbackDns: mode === 'bridge' && !isFileUsable && servers.length > 0 ? settings : undefined,
+    fallbackDns: isConnected && !isFileUsable && servers.length > 0 ? settings : undefined,
     isUnreachable: isIsolated && servers.length === 0,
   };
 }

@@ -1,6 +1,7 @@
 import type { FingerprintOptions } from '../options.js';
 import { ArchFingerprinter } from './arch-fingerprinter.js';
 import { BridgeFingerprinter } from './bridge-fingerprinter.js';
+import { CniFingerprinter, type CniFingerprinterDeps } from './cni-fingerprinter.js';
 import { CpuFingerprinter } from './cpu-fingerprinter.js';
 import type { Fingerprinter } from './fingerprinter.js';
 import { HostFingerprinter } from './host-fingerprinter.js';
@@ -24,13 +25,16 @@ export const BUILT_IN_FINGERPRINTERS = {
   storage: ({ storageFolder, diskTotalMb = 0, diskFreeMb = 0 }) =>
     new StorageFingerprinter({ directory: storageFolder, diskTotalMb, diskFreeMb }),
   bridge: ({ bridge = {} }) => new BridgeFingerprinter(bridge),
+  cni: ({ cni }, deps) => new CniFingerprinter(cni, deps),
   network: ({ networkInterface = '', networkSpeed = 0, hostNetworks = [], prefersIpv6 = false }) =>
     new NetworkFingerprinter({ interfaceName: networkInterface, speedMbits: networkSpeed, hostNetworks, prefersIpv6 }),
   nomad: (options) => new NomadFingerprinter(options),
   host: () => new HostFingerprinter(),
-} as const satisfies Readonly<Record<string, (options: FingerprintOptions) => Fingerprinter>>;
+} as const satisfies Readonly<
+  Record<string, (options: FingerprintOptions, deps: CniFingerprinterDeps) => Fingerprinter>
+>;
 
 /** All built-in fingerprinters, for use without the container. */
 export function builtInFingerprinters(options: FingerprintOptions): readonly Fingerprinter[] {
-  return Object.values(BUILT_IN_FINGERPRINTERS).map((create) => create(options));
+  return Object.values(BUILT_IN_FINGERPRINTERS).map((create) => create(options, {}));
 }

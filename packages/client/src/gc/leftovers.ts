@@ -9,6 +9,8 @@ export interface LeftoversDeps {
   readonly directories: AllocDirs;
   /** Removes the networks of all allocations that have no runner, except these. */
   readonly removeNetworks: (except: readonly string[]) => Promise<void>;
+  /** Releases the addresses of an allocation whose tasks have been stopped, in the background. */
+  readonly detachNetwork?: (id: string) => void;
   /** Whether the allocation has a runner. */
   readonly hasRunner: (id: string) => boolean;
   readonly logger: Logger;
@@ -77,6 +79,7 @@ export class Leftovers {
 
   async #clearAllocation(id: string): Promise<void> {
     await this.#clear((await this.#deps.directories.list()).find(({ allocId }) => allocId === id)?.tasks ?? []);
+    this.#deps.detachNetwork?.(id);
   }
 
   /** Rejects with the first failure, after every driver has had its turn. */

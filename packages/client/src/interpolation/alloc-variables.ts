@@ -8,6 +8,7 @@ import { processVariables } from './variable-names.js';
 export interface GroupInput extends CurrentAllocation {
   /** Address of the group in its own network; default: none. */
   readonly groupAddress?: string | undefined;
+  readonly groupInterface?: string | undefined;
   /** The directory of the allocation on the node; default: unknown. */
   readonly allocDir?: string | undefined;
   /** The parent cgroup of all tasks; default `nomad.slice`. */
@@ -31,7 +32,7 @@ export function allocVariables(input: GroupInput, task = ''): Variables {
     NOMAD_REGION: job.region,
     NOMAD_DC: node.datacenter,
     NOMAD_PARENT_CGROUP: parentCgroup,
-    ...portVariables(allocation, { task, groupAddress }),
+    ...portVariables(allocation, { task, groupAddress, groupInterface: input.groupInterface }),
   };
 }
 

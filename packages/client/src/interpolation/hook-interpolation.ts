@@ -10,6 +10,7 @@ export interface HookInterpolationDeps {
   readonly current: () => CurrentAllocation;
   /** Address of the group in its own network; empty without one. */
   readonly groupAddress: () => string;
+  readonly groupInterface?: () => string | undefined;
   /** The latest environment of a task. */
   readonly environment: (task: string) => Variables;
   /** Must not change. */
@@ -32,7 +33,11 @@ export class HookInterpolation {
     const groupAddress = this.#deps.groupAddress();
     const inputs = [current.allocation, current.job, current.node.attributes, current.node.meta, groupAddress];
     if (this.#group?.inputs.every((input, n) => input === inputs[n]) !== true) {
-      this.#group = { inputs, scope: groupScope({ ...current, ...this.#deps.placement?.(), groupAddress }) };
+      const groupInterface = this.#deps.groupInterface?.();
+      this.#group = {
+        inputs,
+        scope: groupScope({ ...current, ...this.#deps.placement?.(), groupAddress, groupInterface }),
+      };
     }
     return interpolateSetting(text, this.#group.scope);
   }

@@ -4,23 +4,33 @@ import { joinHostPort } from '@steppe/values/internal';
 /** The interface of a group in its own network. */
 export const GROUP_INTERFACE = 'eth0';
 
+interface PortContext {
+  readonly task: string;
+  readonly groupAddress: string;
+  readonly groupInterface?: string | undefined;
+}
+
 /**
  * Variables for the ports of an allocation, by label as the job writes it.
  * @param groupAddress - address of the group in its own network; empty if it has none
  */
 export function portVariables(
   { allocatedResources }: Allocation,
-  { task, groupAddress }: { readonly task: string; readonly groupAddress: string },
+  { task, groupAddress, groupInterface = GROUP_INTERFACE }: PortContext,
 ): Readonly<Record<string, string>> {
   const { tasks = {}, shared } = allocatedResources ?? {};
-  const ofGroup = (shared?.ports ?? []).map((port) => groupPort(port, groupAddress));
+  const ofGroup = (shared?.ports ?? []).map((port) => groupPort(port, groupAddress, groupInterface));
   const ofTasks = Object.entries(tasks).flatMap(([name, { networks }]) =>
     portsOfNetworks(networks).map((port) => (name === task ? ownPort(port) : portOfOther(name, port))),
   );
   return Object.assign({}, ...ofTasks, ...ofGroup) as Readonly<Record<string, string>>;
 }
 
-function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<string, string>> {
+function groupPort(
+  port: AllocatedPort,
+  groupAddress: string,
+  groupInterface: string,
+): Readonly<Record<string, string>> {
   const { label, value, hostIp } = port;
   const inTask = `${port.to > 0 ? port.to : value}`;
   const address = joinHostPort(hostIp, value);
@@ -33,7 +43,7 @@ function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<s
     [`NOMAD_HOST_ADDR_${label}`]: address,
     [`NOMAD_ALLOC_PORT_${label}`]: inTask,
     ...(groupAddress !== '' && {
-      [`NOMAD_ALLOC_INTERFACE_${label}`]: GROUP_INTERFACE,
+      [`NOMAD_ALLOC_INTERFACE_${label}`]: groupInterface,
       [`NOMAD_ALLOC_IP_${label}`]: groupAddress,
       [`NOMAD_ALLOC_ADDR_${label}`]: joinHostPort(groupAddress, inTask),
     }),

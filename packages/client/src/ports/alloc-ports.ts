@@ -70,7 +70,9 @@ export class AllocPorts {
       if (network.address === '') throw new Error('the network of the group has no address');
       // The node has no route into the networks of a rootless engine, but engines bind the ports of the group.
       const isPublished = allocation.current().allocation.allocatedResources?.shared?.ports.includes(port) === true;
-      return [network.containerId !== undefined && isPublished ? onNode : { host: network.address, port: inTask }];
+      // They bind none for a CNI network, which is the only kind that names its interface.
+      const isOfEngine = network.containerId !== undefined && network.interfaceName === undefined;
+      return [isOfEngine && isPublished ? onNode : { host: network.address, port: inTask }];
     }
     const published = await Promise.all(allocation.tasks().map(async (task) => task.running()?.publishedPorts?.()));
     if (published.flat().includes(port.value)) return [onNode];

@@ -1,10 +1,12 @@
 import { isUuid } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
+import { silentLogger, type Clock } from '@steppe/runtime';
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { unmount } from '../alloc-fs/mount-programs.js';
 import { parseMountInfo } from '../host/mount-table.js';
 import { runProgram } from '../host/run-program.js';
 import type { BridgeOptions } from '../networks/bridge-options.js';
+import { CNI_RECORDS } from '../networks/cni/cni-port.js';
 import { removeCgroups } from './remove-cgroups.js';
 import { removeNetworks } from './remove-networks.js';
 
@@ -12,6 +14,7 @@ interface StoppedNode {
   readonly id: string;
   /** The parents of the directories of its allocations. */
   readonly allocDirs: readonly string[];
+  readonly stateDir?: string;
   readonly cgroupParent: string;
   readonly bridge: BridgeOptions;
 }
@@ -30,7 +33,14 @@ export async function uninstallNode(node: StoppedNode, clock: Clock): Promise<re
   if (mounts.length > 0) await unmount(mounts).catch(() => undefined);
   const stuck = (await readMountpoints()).filter(isOfAllocation);
   if (stuck.length > 0) throw new Error(`Failed to unmount ${stuck.join(', ')}.`);
-  return [...kept, ...(await removeNetworks(node.id, node.bridge))];
+  return [...kept, ...(await releaseCniAttachments(node, clock)), ...(await removeNetworks(node.id, node.bridge))];
+}
+
+async function releaseCniAttachments({ stateDir }: StoppedNode, clock: Clock): Promise<readonly string[]> {
+  if (stateDir === undefined) return [];
+  const { CniAttachments } = await import('../networks/cni/cni-attachments.js');
+  const deps = { records: join(stateDir, CNI_RECORDS), signal: AbortSignal.abort(), clock, logger: silentLogger };
+  return new CniAttachments(undefined, deps).releaseAll();
 }
 
 export async function readMountpoints(): Promise<readonly string[]> {

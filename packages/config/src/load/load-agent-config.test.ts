@@ -265,7 +265,7 @@ describe('existing configuration files', () => {
     consul { address = "127.0.0.1:8501" share_ssl = true }
     vault { token = "t" }`;
     expect(load({ files: { '/x.hcl': text } }).warnings).toContain(
-      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.circonus_api_app, consul.share_ssl, vault.token',
+      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, telemetry.circonus_api_app, consul.share_ssl, vault.token',
     );
   });
 

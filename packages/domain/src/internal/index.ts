@@ -23,6 +23,7 @@ export type {
   PredecessorsQuery,
   RegionStamp,
 } from '../node/node-messages.js';
+export { cniNetworkName } from '../job/network-mode.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';

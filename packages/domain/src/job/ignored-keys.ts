@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/values';
 import type { Job } from './job.js';
+import { cniNetworkName } from './network-mode.js';
 import { DISCONNECT_STRATEGY_WIRE, UPDATE_STRATEGY_WIRE } from './policies.js';
 import type { JobNetwork, Port } from './resources.js';
 import type { Service } from './service.js';
@@ -52,7 +53,6 @@ const IN_ANY_NETWORK: readonly Rule<JobNetwork>[] = [
   ['device of a network', ({ device }) => device !== ''],
   ['cidr of a network', ({ cidr }) => cidr !== ''],
   ['ip of a network', ({ ip }) => ip !== '', 'use host_network of its ports'],
-  ['cni of a network', ({ cni }) => cni !== undefined],
 ];
 
 const anyPort =
@@ -68,6 +68,7 @@ const IN_TASK_NETWORK: readonly Rule<JobNetwork>[] = [
   ['mbits of a network', ({ mbits }) => mbits !== 0],
   ['mode of a network', ({ mode }) => mode !== '' && mode !== 'host', MOVE_NETWORK],
   ['hostname of a network', ({ hostname }) => hostname !== '', MOVE_NETWORK],
+  ['cni of a network', ({ cni }) => cni !== undefined, MOVE_NETWORK],
   ['dns of a network', ({ dns }) => dns !== undefined, MOVE_NETWORK],
   ['"to" of a port', anyPort(({ to }) => to !== 0), MOVE_NETWORK],
   ['host_network of a port', anyPort(({ hostNetwork }) => !['', 'default'].includes(hostNetwork)), MOVE_NETWORK],
@@ -80,6 +81,11 @@ const inNetworks = <T>(rules: readonly Rule<JobNetwork>[], of: (owner: T) => rea
 const OF_GROUPS: readonly Rule<TaskGroup>[] = [
   ...PREFERENCES,
   ...inNetworks(IN_ANY_NETWORK, ({ networks }: TaskGroup) => networks),
+  [
+    'cni of a network',
+    ({ networks }) => cniNetworkName(networks[0]?.mode) === undefined && networks.some(({ cni }) => cni !== undefined),
+    'it needs the mode "cni/NAME"',
+  ],
   [
     'mode, hostname or dns in a second network',
     ({ networks: [first, ...others] }) =>

@@ -1,9 +1,11 @@
 import { goQuote } from '@steppe/values';
 import type { Job } from './job.js';
+import { cniNetworkName } from './network-mode.js';
 import type { Service, ServiceCheck } from './service.js';
+import type { TaskGroup } from './task-group.js';
 
 /** A setting without effect, how to tell whether a service has it, and why it has none. */
-type Rule = readonly [what: string, isIn: (service: Service) => boolean, reason: string];
+type Rule = readonly [what: string, isIn: (service: Service, group: TaskGroup) => boolean, reason: string];
 
 const anyCheck =
   (isIn: (check: ServiceCheck) => boolean) =>
@@ -24,8 +26,10 @@ const RULES: readonly Rule[] = [
   ['notes of a check', anyCheck(({ notes }) => notes !== ''), 'only the job shows them'],
   [
     'IPv6 in address_mode "alloc_ipv6"',
-    (service) => [service, ...service.checks].some(({ addressMode }) => addressMode === 'alloc_ipv6'),
-    'groups have only an IPv4 address, which is used instead',
+    (service, { networks }) =>
+      cniNetworkName(networks[0]?.mode) === undefined &&
+      [service, ...service.checks].some(({ addressMode }) => addressMode === 'alloc_ipv6'),
+    'outside of CNI networks, groups have only an IPv4 address, which is used instead',
   ],
   onlyInConsul('meta', ({ meta }) => hasEntries(meta)),
   onlyInConsul('canary_meta', ({ canaryMeta }) => hasEntries(canaryMeta)),
@@ -42,12 +46,14 @@ export function ignoredServiceKeys({ taskGroups, namespace }: Job): readonly str
     // The API returns every job with one of these values.
     ['Namespace of a service', (service) => !['', 'default', namespace].includes(service.namespace), 'servers set it'],
   ];
-  const ofServices = (place: string, services: readonly Service[]): readonly string[] =>
-    rules.filter(([, isIn]) => services.some(isIn)).map(([what, , reason]) => ignored(place, what, reason));
+  const ofServices = (place: string, services: readonly Service[], group: TaskGroup): readonly string[] =>
+    rules
+      .filter(([, isIn]) => services.some((each) => isIn(each, group)))
+      .map(([what, , reason]) => ignored(place, what, reason));
   return taskGroups.flatMap((group) => [
-    ...ofServices(`group ${goQuote(group.name)}`, group.services),
+    ...ofServices(`group ${goQuote(group.name)}`, group.services, group),
     ...group.tasks.flatMap(({ name, services, templates }) => [
-      ...ofServices(`task ${goQuote(name)}`, services),
+      ...ofServices(`task ${goQuote(name)}`, services, group),
       ...(templates.some(({ vaultGraceMs }) => vaultGraceMs !== 0)
         ? [ignored(`task ${goQuote(name)}`, 'vault_grace of a template', 'remove it')]
         : []),

@@ -29,7 +29,7 @@ test('names servers for names only if a task would not use them', () => {
 });
 
 test('names parts that no node offers', () => {
-  expect(told({ Networks: [{ Mode: 'cni/x' }] }, { Resources: { Devices: [{ Name: 'gpu' }] } })).toBe(
+  expect(told({ Networks: [{ Mode: 'overlay' }] }, { Resources: { Devices: [{ Name: 'gpu' }] } })).toBe(
     'The job is stored in full, but uses features that Steppe does not support yet. ' +
       'Groups cannot be placed with: network mode (group "front"), device (group "front").',
   );

@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/values';
 import type { Job } from './job.js';
+import { cniNetworkName } from './network-mode.js';
 import type { Task } from './task.js';
 import type { TaskGroup } from './task-group.js';
 
@@ -9,6 +10,10 @@ type Part<T> = readonly [name: string, isIn: (owner: T, job: Job) => boolean];
 /** Drivers without filesystem isolation, whose tasks use the host's `resolv.conf`. */
 const WITHOUT_FILES: ReadonlySet<string> = new Set(['raw_exec', 'node']);
 const NETWORK_MODES: ReadonlySet<string> = new Set(['', 'host', 'none', 'bridge']);
+
+/** A group joins only the CNI network of its first block. */
+const isKnownMode = (mode: string, first: string | undefined): boolean =>
+  NETWORK_MODES.has(mode) || (mode === first && cniNetworkName(mode) !== undefined);
 
 /** Tasks start without these features. */
 const LEFT_OUT_OF_GROUPS: readonly Part<TaskGroup>[] = [
@@ -43,7 +48,7 @@ const ESSENTIAL: readonly Part<TaskGroup>[] = [
       ),
   ],
   ['consul partition', (group) => consulBlocks(group).some(({ partition }) => partition !== '')],
-  ['network mode', ({ networks }) => networks.some(({ mode }) => !NETWORK_MODES.has(mode))],
+  ['network mode', ({ networks }) => networks.some(({ mode }) => !isKnownMode(mode, networks[0]?.mode))],
   ['device', ({ tasks }) => tasks.some(({ resources }) => (resources?.devices.length ?? 0) > 0)],
 ];
 

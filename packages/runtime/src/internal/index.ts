@@ -43,7 +43,7 @@ export { FairQuota } from '../waiting/fair-quota.js';
 export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';
 export { closeInheritableDescriptors, exclusiveStdio } from '../program/inheritable-descriptors.js';
 export { spawnHelper } from '../program/spawn-helper.js';
-export { captureProgram } from '../program/capture-program.js';
+export { captureProgram, killGroup } from '../program/capture-program.js';
 export { readAwsCredentials, type AwsCredentials } from '../files/aws-credentials.js';
 export { CONTRIBUTION_GUARD, type ContributionGuard } from '../contribution/guard.js';
 export { verifyDigest } from '../streams/verify-digest.js';

@@ -9,6 +9,8 @@ interface CaptureOptions {
   readonly env: Environment;
   readonly cwd?: string;
   readonly signal: AbortSignal;
+  /** Gives its standard input, once it has started. */
+  readonly input?: (pid: number) => Promise<string>;
   /** Default: standard error is discarded. */
   readonly keepsStderr?: boolean;
 }
@@ -27,7 +29,7 @@ interface Captured {
 export async function captureProgram(
   file: string,
   args: readonly string[],
-  { env, cwd, signal, keepsStderr = false }: CaptureOptions,
+  { env, cwd, signal, input, keepsStderr = false }: CaptureOptions,
 ): Promise<Captured> {
   signal.throwIfAborted();
   const child = withoutOomProtection(() =>
@@ -35,9 +37,14 @@ export async function captureProgram(
       env,
       cwd,
       detached: true,
-      stdio: exclusiveStdio(['ignore', 'pipe', keepsStderr ? 'pipe' : 'ignore']),
+      stdio: exclusiveStdio([input ? 'pipe' : 'ignore', 'pipe', keepsStderr ? 'pipe' : 'ignore']),
     }),
   );
+  // A program that fails at once does not read its input.
+  child.stdin?.on('error', () => undefined);
+  const writeInput = async (): Promise<void> => {
+    if (input !== undefined && child.pid !== undefined) child.stdin?.end(await input(child.pid));
+  };
   const ended = new Promise<string | undefined>((resolve, reject) => {
     child.on('error', ({ code }: NodeJS.ErrnoException) => reject(new Error(`the program cannot be started: ${code}`)));
     child.once('exit', (status, name) => {
@@ -50,6 +57,7 @@ export async function captureProgram(
   const end = (): void => {
     if (child.exitCode === null && child.signalCode === null) killGroup(child.pid);
     // There is no stream if the agent is out of file descriptors.
+    child.stdin?.destroy();
     child.stdout?.destroy();
     child.stderr?.destroy();
   };
@@ -59,6 +67,7 @@ export async function captureProgram(
       ended,
       readOutput(child.stdout ?? []),
       readOutput(child.stderr ?? []),
+      writeInput(),
     ]);
     return { failure, stdout, stderr: stderr.toString().trim() };
   } catch (error) {
@@ -81,7 +90,7 @@ async function readOutput(stream: AsyncIterable<Buffer> | readonly Buffer[]): Pr
   return Buffer.concat(chunks);
 }
 
-function killGroup(pid: number | undefined): void {
+export function killGroup(pid: number | undefined): void {
   try {
     if (pid !== undefined) process.kill(-pid, 'SIGKILL');
   } catch {

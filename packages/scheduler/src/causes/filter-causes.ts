@@ -7,7 +7,7 @@ import {
   type TaskGroup,
   type VolumeRequest,
 } from '@steppe/domain';
-import type { PlacementCause } from '@steppe/domain/internal';
+import { cniNetworkName, type PlacementCause } from '@steppe/domain/internal';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { constraintText } from '../feasibility/feasibility.js';
 import { resolveTarget } from '../feasibility/target.js';
@@ -131,7 +131,17 @@ function networkCause(reason: string, { networks }: TaskGroup, nodes: readonly N
   if (reason === 'missing network') {
     const mode = networks[0]?.mode || 'host';
     const modes = offeredBy(nodes, ({ resources: { interfaces = [] } }) => interfaces.map((each) => each.mode));
-    return lackOf('network', nodes.length, `Network mode ${quoted(mode)} is not available on ${where}`, mode, modes);
+    const needs =
+      cniNetworkName(mode) === undefined
+        ? ''
+        : ' (it needs a file in client.cni_config_dir, and its plugins in client.cni_path)';
+    return lackOf(
+      'network',
+      nodes.length,
+      `Network mode ${quoted(mode)} is not available on ${where}${needs}`,
+      mode,
+      modes,
+    );
   }
   const [, name, port] = /^missing host network "((?:(?!" for port ").)*)" for port "(.*)"$/.exec(reason) ?? [];
   if (name === undefined || port === undefined) return undefined;

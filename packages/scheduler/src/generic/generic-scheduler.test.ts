@@ -83,7 +83,8 @@ describe('placing', () => {
 
   test.each<[string, object, object, string]>([
     ['a device', {}, { Resources: { Devices: [{ Name: 'gpu' }] } }, 'missing devices'],
-    ['a network of a plugin', { Networks: [{ Mode: 'cni/blue' }] }, {}, 'network mode is not supported'],
+    ['a network of a plugin', { Networks: [{ Mode: 'cni/blue' }] }, {}, 'missing network'],
+    ['an unknown network mode', { Networks: [{ Mode: 'blue' }] }, {}, 'network mode is not supported'],
     [
       'an unknown host network',
       { Networks: [{ DynamicPorts: [{ Label: 'a', HostNetwork: 'lan' }] }] },

@@ -53,7 +53,14 @@ export interface PlacedCheck {
 
 export function checksOf(offered: OfferedService): readonly PlacedCheck[] {
   const { id, address, port, places, service } = offered;
-  const addresses = [address, port, service.address, places.groupAddress, places.driverNetwork?.address];
+  const addresses = [
+    address,
+    port,
+    service.address,
+    places.groupAddress,
+    places.groupAddressIpv6,
+    places.driverNetwork?.address,
+  ];
   return service.checks.map((check, n) => ({
     offered,
     check,

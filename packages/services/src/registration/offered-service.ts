@@ -123,6 +123,7 @@ function placesOf(allocation: AllocHookContext, task: TaskHookContext | undefine
     ports: [...portsOfNetworks(ownNetworks), ...(shared?.ports ?? [])],
     hostAddress: networks.length === 1 && only !== undefined ? only.ip : '',
     groupAddress: allocation.network()?.address ?? '',
+    groupAddressIpv6: allocation.network()?.addressIpv6,
     driverNetwork: task?.running()?.network,
   };
 }

@@ -40,6 +40,7 @@ test.each([
   [{ addressMode: 'host', portLabel: 'admin' }, { driverNetwork: portMap }, '10.0.0.6:24011'],
   [{ addressMode: 'driver', portLabel: 'http' }, { driverNetwork: shared }, '172.26.64.4:8080'],
   [{ addressMode: 'driver', portLabel: 'admin' }, { driverNetwork: shared, groupAddress: '' }, '10.0.0.6:24011'],
+  [{ addressMode: 'alloc_ipv6', portLabel: '9090' }, { groupAddressIpv6: 'fd00::4' }, 'fd00::4:9090'],
   [{ addressMode: 'driver', portLabel: '9090' }, { driverNetwork: shared, groupAddress: '' }, ':9090'],
   [{ portLabel: 'http' }, { driverNetwork }, '10.0.0.5:24010'],
   [{ portLabel: 'http' }, { driverNetwork: { ...driverNetwork, isAdvertised: true } }, '172.17.0.2:8080'],

@@ -9,6 +9,8 @@ export interface ServicePlaces {
   readonly hostAddress: string;
   /** Address of the group in its own network; empty without one. */
   readonly groupAddress: string;
+  /** Only in CNI networks. Without it, `alloc_ipv6` uses the other address. */
+  readonly groupAddressIpv6?: string | undefined;
   /** The network that the task's driver has created; `undefined` for group services. */
   readonly driverNetwork: DriverNetwork | undefined;
 }
@@ -59,11 +61,13 @@ function addressOf({ address, mode, label }: Wanted, places: ServicePlaces): Ser
       return { address: network.address || shared, port: insidePort(label, port, mapped) };
     }
     case 'alloc':
-    case 'alloc_ipv6':
+    case 'alloc_ipv6': {
       if (places.groupAddress === '') {
         throw new Error(`cannot use address_mode="${mode}": no allocation network status reported`);
       }
-      return { address: places.groupAddress, port: insidePort(label, port, undefined) };
+      const own = (mode === 'alloc_ipv6' && places.groupAddressIpv6) || places.groupAddress;
+      return { address: own, port: insidePort(label, port, undefined) };
+    }
     default:
       if (label === '') return { address: places.hostAddress, port: 0 };
       if (port !== undefined) return { address: port.hostIp, port: port.value };

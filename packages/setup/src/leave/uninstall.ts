@@ -19,6 +19,7 @@ export interface NodeCleanup {
     node: {
       readonly id: string;
       readonly allocDirs: readonly string[];
+      readonly stateDir?: string;
       readonly cgroupParent: string;
       readonly bridge: { readonly name: string; readonly subnet: string };
     },
@@ -44,6 +45,7 @@ export async function uninstall(agent: Installation, host: SetupHost & NodeClean
     {
       id,
       allocDirs: [client.allocDir, join(dataDir, 'alloc'), join(directory, 'alloc')],
+      stateDir: directory,
       cgroupParent: client.cgroupParent,
       bridge: { name: client.bridgeNetworkName, subnet: client.bridgeNetworkSubnet },
     },

@@ -82,6 +82,11 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'host_network.cidr': "Selects the node's addresses in this range.",
       'host_network.interface': 'Selects the addresses of this interface.',
       'host_network.reserved_ports': 'Ports that are never assigned on this network.',
+      cni_path: [
+        'Directories of the plugins of [CNI networks](../operating/cni-networks.md), separated by `:`.',
+        '`"/opt/cni/bin"`',
+      ],
+      cni_config_dir: ['Directory of the configuration files of CNI networks.', '`"/opt/cni/config"`'],
       bridge_network_name: ['Name of the bridge for groups in `bridge` mode; at most 13 characters.', '`"nomad"`'],
       bridge_network_subnet: ['IPv4 range for those groups; a `/28` or larger.', '`"172.26.64.0/20"`'],
       bind_wildcard_default_host_network:
@@ -191,7 +196,7 @@ export const CLIENT_SECTIONS: readonly Section[] = [
     block: 'client.options',
     opening: [
       'A map of strings, as in `options { "driver.denylist" = "raw_exec,docker" }`. Lists are separated by commas. The `docker.*` keys are ignored if `plugin "docker"` has a `config`.',
-      "The fingerprinters are `arch`, `bridge`, `cgroup`, `consul`, `cpu`, `host`, `host_volume_plugins` (only the denylist disables it), `memory`, `network`, `nomad`, `plugins_cni`, `signal`, `storage` and `vault`; Steppe's own names `kernel`, `os` and `signals` work too. The agent warns about an unknown name in `driver.allowlist` or a list of fingerprinters, but the denylist may name those that only Nomad has, such as `env_aws`.",
+      "The fingerprinters are `arch`, `bridge`, `cgroup`, `cni`, `consul`, `cpu`, `host`, `host_volume_plugins` (only the denylist disables it), `memory`, `network`, `nomad`, `plugins_cni`, `signal`, `storage` and `vault`; Steppe's own names `kernel`, `os` and `signals` work too. The agent warns about an unknown name in `driver.allowlist` or a list of fingerprinters, but the denylist may name those that only Nomad has, such as `env_aws`.",
     ].join('\n\n'),
     keys: {
       'driver.allowlist': 'Disables all drivers but these.',

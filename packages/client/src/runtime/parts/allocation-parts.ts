@@ -15,6 +15,7 @@ import { listNames, readText } from '../../host/text-reader.js';
 import type { NodeIdentity } from '../../identity/node-identity.js';
 import { visibleHostEnvironment } from '../../interpolation/host-environment.js';
 import { bridgesOf } from '../../networks/bridge-options.js';
+import { CNI_RECORDS, lazyCniNetworks } from '../../networks/cni/cni-port.js';
 import { EngineForwarding } from '../../networks/engine-forwarding.js';
 import { NetworkWatch } from '../../networks/network-watch.js';
 import type { ClientRuntimeOptions } from '../../options.js';
@@ -67,7 +68,9 @@ function nodeNetworks(parts: AllocationParts): NodeNetworks {
   };
   const watch = new NetworkWatch({ reconcile, clock, logger });
   const hasHostNetworks = Object.keys(node.hostNetworks ?? {}).length > 0;
-  return { own, engineForwarding, watch, list: listNames, nameServer, bridge, hasHostNetworks };
+  const records = parts.storage.statePath(CNI_RECORDS);
+  const cni = lazyCniNetworks(options.cni, { records, signal: parts.shutdown.signal, clock, logger });
+  return { own, engineForwarding, cni, watch, list: listNames, nameServer, bridge, hasHostNetworks };
 }
 
 /** @throws an `Error` if two hooks have the same name */
