@@ -27,7 +27,7 @@ type VolumeList<Stub> = { get: Omit<Documented['/v1/volumes']['get'], 'reply'> &
 
 /** The query decides what `/v1/volumes` lists, so CSI volumes have it in their path. */
 interface Paths extends Omit<Documented, '/v1/volumes'> {
-  '/v1/volumes': VolumeList<HostVolumeStub>;
+  '/v1/volumes': VolumeList<HostVolumeStub> & Omit<Documented['/v1/volumes'], 'get'>;
   '/v1/volumes?type=csi': VolumeList<CSIVolumeListStub>;
 }
 

@@ -2,11 +2,28 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DEPLOYMENT_WIRE, type GroupDeployment } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
 import { jobSpec } from '@steppe/testing';
-import { SAMPLE_GROUP, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
+import { SAMPLE_GROUP, SAMPLE_TASK, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const WRITER = 'namespace "*" { policy = "write" }';
-const TOKENS = { writer: WRITER, mounter: `${WRITER} host_volume "private" { policy = "write" }` };
+const HOST = 'host_volume "private" { policy = "write" }';
+const PLUGINS = 'plugin { policy = "read" }';
+const submitter = (...more: readonly string[]): string =>
+  `namespace "*" { capabilities = ${JSON.stringify(['submit-job', 'dispatch-job', ...more])} } ${HOST}`;
+const TOKENS = {
+  writer: WRITER,
+  mounter: `${WRITER} ${HOST}`,
+  csi: `${submitter('csi-mount-volume', 'csi-register-plugin')} ${PLUGINS}`,
+  'no-mount': `${submitter('csi-register-plugin')} ${PLUGINS}`,
+  'no-register': `${submitter('csi-mount-volume')} ${PLUGINS}`,
+  'no-plugins': submitter('csi-mount-volume', 'csi-register-plugin'),
+};
 const MOUNTING = { Volumes: { data: { Type: 'host', Source: 'private' } } };
+const WITH_CSI = {
+  Volumes: {
+    data: { Type: 'csi', Source: 'data', AccessMode: 'multi-node-multi-writer', AttachmentMode: 'file-system' },
+  },
+  Tasks: [{ ...SAMPLE_TASK, CSIPluginConfig: { ID: 'disks', Type: 'node' } }],
+};
 const HARMLESS = { Tasks: [{ Name: 'main', Driver: 'exec', Config: { command: 'true' } }] };
 const GROUP: GroupDeployment = {
   autoRevert: true,
@@ -33,6 +50,8 @@ class Stage {
   static #count = 0;
   readonly #number = (Stage.#count += 1);
   readonly namespace = `stage-${this.#number}`;
+
+  mounting: object = MOUNTING;
 
   put(path: string, body: object, token = 'root') {
     return agent.put(`${path}?namespace=${this.namespace}`, body, token);
@@ -85,19 +104,20 @@ const scaleTo = (Count: number): object => ({ Target: { Group: 'front' }, Count 
 
 /** Each prepares a request that would store a job with a host volume and the driver `raw_exec`. */
 const WRITES: Readonly<Record<string, (stage: Stage) => Promise<readonly [path: string, body: object]>>> = {
-  register: (stage) => stage.register().then(() => ['/v1/jobs', stage.job(MOUNTING)]),
+  register: (stage) => stage.register().then(() => ['/v1/jobs', stage.job(stage.mounting)]),
   'register without a change': (stage) =>
-    stage.register(stage.job(MOUNTING)).then(() => ['/v1/jobs', stage.job(MOUNTING)]),
+    stage.register(stage.job(stage.mounting)).then(() => ['/v1/jobs', stage.job(stage.mounting)]),
   revert: (stage) =>
     stage
-      .register(stage.job(MOUNTING), stage.job(HARMLESS))
+      .register(stage.job(stage.mounting), stage.job(HARMLESS))
       .then(() => ['/v1/job/web/revert', { JobID: 'web', JobVersion: 0 }]),
-  scale: (stage) => stage.register(stage.job(MOUNTING)).then(() => ['/v1/job/web/scale', scaleTo(3)]),
-  dispatch: (stage) => stage.register(stage.job(MOUNTING, PARAMETERIZED)).then(() => ['/v1/job/web/dispatch', {}]),
+  scale: (stage) => stage.register(stage.job(stage.mounting)).then(() => ['/v1/job/web/scale', scaleTo(3)]),
+  dispatch: (stage) =>
+    stage.register(stage.job(stage.mounting, PARAMETERIZED)).then(() => ['/v1/job/web/dispatch', {}]),
   'dispatch with a payload': (stage) =>
-    stage.register(stage.job(MOUNTING, PARAMETERIZED)).then(() => ['/v1/job/web/dispatch/payload', {}]),
+    stage.register(stage.job(stage.mounting, PARAMETERIZED)).then(() => ['/v1/job/web/dispatch/payload', {}]),
   'periodic force': (stage) =>
-    stage.register(stage.job(MOUNTING, PERIODIC)).then(() => ['/v1/job/web/periodic/force', {}]),
+    stage.register(stage.job(stage.mounting, PERIODIC)).then(() => ['/v1/job/web/periodic/force', {}]),
 };
 
 describe.each(Object.entries(WRITES))('%s', (_, prepare) => {
@@ -108,6 +128,16 @@ describe.each(Object.entries(WRITES))('%s', (_, prepare) => {
     expect((await stage.put(...request, 'writer')).status).toBe(403);
     expect(agent.jobsIndex()).toBe(index);
     expect((await stage.put(...request, 'mounter')).status).toBe(200);
+  });
+
+  test('requires the rights to the CSI volumes and plugins of the job', async () => {
+    const stage = new Stage();
+    stage.mounting = WITH_CSI;
+    const request = await prepare(stage);
+    for (const token of ['no-mount', 'no-register', 'no-plugins']) {
+      expect((await stage.put(...request, token)).status).toBe(403);
+    }
+    expect((await stage.put(...request, 'csi')).status).toBe(200);
   });
 
   test('obeys the current rules of the namespace', async () => {

@@ -7503,6 +7503,16 @@ export interface Paths {
       };
       reply: readonly HostVolumeStub[] | readonly CSIVolumeListStub[];
     };
+    /** Register CSI volumes, or update them. */
+    put: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: CSIVolumeRequest;
+      reply: CSIVolumeWriteResponse;
+    };
   };
   '/v1/volumes/claim/{id}': {
     /** Delete a claim, so that its group may use another volume. */

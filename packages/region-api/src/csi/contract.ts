@@ -78,6 +78,7 @@ export const CSI_API = defineResource({
       acl: inNamespace('csi-read-volume', 'csi-mount-volume', 'read-job'),
     }),
     register: writeContract(VOLUME, 'Register existing storage as CSI volumes, or update them.'),
+    registerWithoutId: writeContract('/v1/volumes', 'Register CSI volumes, or update them.'),
     create: writeContract(`${VOLUME}/create`, 'Create CSI volumes with their storage, or update them.'),
     deregister: defineContract({
       ...COMMON,

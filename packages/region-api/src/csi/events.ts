@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Node } from '@steppe/domain';
 import type { EventSource } from '@steppe/region';
 import { csiPluginStatus, csiVolumeViewer, lazyEvent, type StateEvent } from '@steppe/region/internal';
-import { NODES, type Mutation, type StateReader } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
+import { JOB_VERSIONS, NODES, type Mutation, type StateReader } from '@steppe/state';
+import { CSI_ATTACHMENTS, CSI_VOLUMES, csiPluginIdsOf, csiVolumeKey } from '@steppe/state/internal';
 import { encodePlugin, encodeVolume } from './schemas.js';
 
 type Topic = 'CSIVolume' | 'CSIPlugin';
@@ -32,7 +32,11 @@ function eventsOf(
   after: StateReader,
 ): readonly PendingEvent[] | undefined {
   if (table === CSI_VOLUMES.name) return volumeEvents('CSIVolumeRegistered', after, key);
-  if (table === NODES.name) return pluginEvents(after, before.get(NODES, key), after.get(NODES, key));
+  if (table === NODES.name) return nodeEvents(after, before.get(NODES, key), after.get(NODES, key));
+  if (table === JOB_VERSIONS.name) {
+    const job = after.get(JOB_VERSIONS, key);
+    return job && pluginEvents(job.stop ? 'JobDeregistered' : 'JobRegistered', after, csiPluginIdsOf(job));
+  }
   if (table !== CSI_ATTACHMENTS.name) return undefined;
   const attachment = after.get(CSI_ATTACHMENTS, key) ?? before.get(CSI_ATTACHMENTS, key);
   return attachment && volumeEvents('CSIVolumeClaim', after, csiVolumeKey(attachment.namespace, attachment.volumeId));
@@ -46,14 +50,17 @@ function volumeEvents(Type: string, reader: StateReader, key: string): readonly 
   return [(Index) => lazyEvent({ ...head, Index }, () => ({ Volume: encodeVolume(csiVolumeViewer(reader)(volume)) }))];
 }
 
-/** Nomad: these events have the type of the node's write. */
-function pluginEvents(reader: StateReader, before?: Node, after?: Node): readonly PendingEvent[] | undefined {
+function nodeEvents(reader: StateReader, before?: Node, after?: Node): readonly PendingEvent[] | undefined {
   const changed = [...new Set([...pluginIdsOf(before), ...pluginIdsOf(after)])].filter(
     (id) => !isDeepStrictEqual(instancesOf(before, id), instancesOf(after, id)),
   );
-  if (changed.length === 0) return undefined;
-  const Type = after === undefined ? 'NodeDeregistration' : 'NodeRegistration';
-  return changed.map(
+  return pluginEvents(after === undefined ? 'NodeDeregistration' : 'NodeRegistration', reader, changed);
+}
+
+/** Nomad: these events have the type of the write that changes the plugin. */
+function pluginEvents(Type: string, reader: StateReader, ids: readonly string[]): readonly PendingEvent[] | undefined {
+  if (ids.length === 0) return undefined;
+  return ids.map(
     (id) => (Index) =>
       lazyEvent({ Topic: 'CSIPlugin', Type, Key: id, Namespace: '', FilterKeys: [id], Index }, () => ({
         Plugin: encodePlugin({ plugin: csiPluginStatus(reader, id), mayReadJobs: () => false }),

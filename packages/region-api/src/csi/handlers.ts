@@ -40,6 +40,10 @@ export class CsiHandlers implements HandlersOf<typeof CSI_API> {
     return this.#write(request, 'register');
   }
 
+  registerWithoutId(request: ApiRequest): Promise<Reply> {
+    return this.register(request);
+  }
+
   create(request: ApiRequest): Promise<Reply> {
     return this.#write(request, 'create');
   }

@@ -28,7 +28,6 @@ export function requirePlugin(reader: StateReader, id: string): CsiPluginStatus 
   return plugin;
 }
 
-/** Nomad's command line recognizes the text `unimplemented for this plugin`. */
 const UNSUPPORTED = {
   CREATE_DELETE_VOLUME: 'plugin does not support creating or deleting volumes',
   CLONE_VOLUME: 'plugin does not support cloning volumes',
@@ -41,7 +40,9 @@ const UNSUPPORTED = {
 /** Requires a healthy controller with a capability. */
 export function requireController(reader: StateReader, id: string, capability: keyof typeof UNSUPPORTED): void {
   const { controllers, requiresController } = requirePlugin(reader, id);
-  if (!requiresController && controllers.healthy === 0) throw refused('plugin has no controller');
+  if (!requiresController && controllers.healthy === 0) {
+    throw refused(capability === 'LIST_VOLUMES' ? UNSUPPORTED[capability] : 'plugin has no controller');
+  }
   const capabilities = controllers.healthy === 0 ? undefined : controllerCapabilities(reader, id);
   if (capabilities === undefined) throw refused(`CSI plugin ${id} has no healthy controller`);
   if (!capabilities.includes(capability)) throw refused(UNSUPPORTED[capability]);

@@ -6,9 +6,11 @@ import {
   csiAttachmentKey,
   csiVolumeKey,
   type CsiAttachmentRow,
+  type CsiVolumeRow,
 } from '@steppe/state/internal';
 import { csiHoldProblem } from '../import/csi-holds.js';
 import { readJob } from '../scheduling/job-rows.js';
+import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { CsiOperationsDeps } from './operations-deps.js';
 import { refused, requireController, requireReply, requireSecrets, requireVolume } from './refusals.js';
 import { aliasesOf, describeOther } from './shared-storage.js';
@@ -87,6 +89,7 @@ export class VolumeRemovals {
       requireUnused(key, csiVolumeUsage(tx, key));
       const hold = csiHoldProblem(tx, volume);
       if (hold !== undefined) throw refused(`cannot delete volume ${key.id}: ${hold}`);
+      requireReadable(tx, volume);
       const [alias] = aliasesOf(tx, volume);
       if (alias !== undefined) {
         throw refused(
@@ -152,4 +155,12 @@ function requireUnused({ id }: CsiVolumeKey, { claims, attachments: [attachment]
   throw refused(
     `volume in use: ${id}: it is ${detaching(attachment)}. If its plugin is gone for good, deregister it with -force`,
   );
+}
+
+/** Rows that cannot be decoded are missing from the indexes, and may still use the storage. */
+function requireReadable(reader: StateReader, { namespace, id, externalId }: CsiVolumeRow): void {
+  const isInDoubt =
+    unreadableIn(reader, CSI_ATTACHMENTS).some(({ key }) => key.endsWith(`/${csiVolumeKey(namespace, id)}`)) ||
+    unreadableIn(reader, CSI_VOLUMES).some(({ value }) => value.includes(JSON.stringify(externalId)));
+  if (isInDoubt) throw refused(`cannot delete volume ${id}: an unreadable row of the state refers to its storage`);
 }

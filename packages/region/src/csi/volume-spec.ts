@@ -130,7 +130,7 @@ export function updateProblem(
       `max requested capacity (${max} bytes) less than or equal to current (${known.capacity} bytes)`,
   ].filter((problem) => problem !== false);
   if (problems.length === 0) return undefined;
-  return `unable to update volume: ${problemText([...new Set(problems)]).trimEnd()}`;
+  return `unable to update volume: ${problemText([...new Set(problems)])}`;
 }
 
 export const isEmpty = (value: object | string): boolean => Object.keys(value).length === 0;

@@ -78,8 +78,7 @@ export class VolumeWrites {
       await this.#validate(draft);
     }
     // The capacity of a registered volume is unknown.
-    const grows =
-      known !== undefined && volume.requestedCapacityMin > Math.max(known.capacity, known.requestedCapacityMin);
+    const grows = known !== undefined && volume.requestedCapacityMin > (known.capacity || known.requestedCapacityMin);
     const final = grows ? await this.#expand(draft) : draft;
     await this.#store(final);
     if (final.volume.needsNodeExpansion) await this.#expandOnNodes(final);
@@ -153,7 +152,8 @@ export class VolumeWrites {
     const { state, calls } = this.#deps;
     const { namespace, id: volumeId, pluginId } = volume;
     const attached = csiVolumeUsage(state.snapshot(), volume).attachments.filter(({ status }) => status === 'attached');
-    const request = { namespace, volumeId, secrets, ...capacityRange(volume) };
+    const capacityMax = volume.requestedCapacityMax && Math.max(volume.requestedCapacityMax, volume.capacity);
+    const request = { namespace, volumeId, secrets, capacityMin: volume.capacity, capacityMax };
     const results = await mapLimit(attached, CONCURRENT_NODES, async ({ nodeId, nodeName }) => ({
       nodeName,
       result: await calls.node<'NodeExpandVolume'>(nodeId, { pluginId, method: 'NodeExpandVolume', request }),
@@ -215,6 +215,7 @@ function prepare(reader: StateReader, operation: Operation, given: CsiVolumeSpec
   if (problem !== undefined) throw refused(problem);
   if (before === undefined) warn('its secrets and mount flags could not be decrypted, and were replaced');
   const volume = updatedSettings(known, spec);
+  if (volume.requestedCapacityMin < known.requestedCapacityMin) warn('a smaller capacity_min does not shrink it');
   // The context can name the server to which a plugin sends the secrets.
   if (!isSameJson(volume.context, known.context) && !isSameJson(secretsOf(spec), { secrets, mountFlags })) {
     throw refused('unable to update volume: a new context requires its secrets and mount flags to be sent again');
