@@ -47,7 +47,8 @@ skipUnless(
   });
 
   test('creates, shows, expands and deletes the volume of a job', async () => {
-    const create = (size: string) => nomad(`volume create ${writeVolumeFile('data', `capacity_min = "${size}"\n${HIDDEN}`)}`);
+    const create = (size: string) =>
+      nomad(`volume create ${writeVolumeFile('data', `capacity_min = "${size}"\n${HIDDEN}`)}`);
     expect(await create('1MiB')).toContain('Created external volume vol-data with ID data');
     await agent.put('/v1/jobs', { Job: csi.writerJob('data') });
     await eventually(async () => expect(csi.counts('data')).not.toEqual([]));

@@ -55,7 +55,7 @@ export function csiPluginStatus(reader: StateReader, id: string): CsiPluginStatu
     provider: described?.provider ?? '',
     version: described?.providerVersion ?? '',
     requiresController:
-      described === undefined ? controllers.expected > 0 : plugins.some((plugin) => plugin.requiresController),
+      described === undefined ? controllers.jobs.length > 0 : plugins.some((plugin) => plugin.requiresController),
     controllers,
     nodes,
     createIndex: (rows[0] ?? volume)?.createIndex ?? 0,

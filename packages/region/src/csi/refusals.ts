@@ -49,7 +49,11 @@ export function requireController(reader: StateReader, id: string, capability: k
 }
 
 /** @param action - such as `create volume` */
-export function requireReply<Method extends CsiMethod>(action: string, result: CsiResult<Method>): CsiReply<Method> {
+export function requireReply<Method extends CsiMethod>(
+  action: string,
+  result: CsiResult<Method>,
+  advice = '',
+): CsiReply<Method> {
   if ('reply' in result) return result.reply;
-  throw refused(`controller ${action}: ${result.failure.code}: ${result.failure.message}`);
+  throw refused(`controller ${action}: ${result.failure.code}: ${result.failure.message}${advice}`);
 }

@@ -71,9 +71,10 @@ test('only a forced deregistration gives up an attachment that cannot be removed
 test.each([
   ['FAILED_PRECONDITION', false],
   ['DEADLINE_EXCEEDED', true],
+  ['UNAVAILABLE', true],
 ])('a delete that fails with %s can be repeated', async (failure, mayGoOn) => {
   code = failure;
-  expect([await destroy(), isDeleting()]).toEqual([`controller delete volume: ${failure}: no luck`, mayGoOn]);
+  expect([await destroy(), isDeleting()]).toEqual([expect.stringContaining(`${failure}: no luck`), mayGoOn]);
   code = 'NOT_FOUND';
   expect([await destroy(), isDeleting()]).toEqual(['done', undefined]);
 });

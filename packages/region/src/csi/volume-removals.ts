@@ -21,7 +21,8 @@ import { csiVolumeTargets, csiVolumeUsage, type CsiVolumeKey, type CsiVolumeUsag
 /** How long a request waits for stopped tasks to end, and for their volume to be detached. */
 const RELEASE_WAIT_MS = 15_000;
 /** After these failures, the plugin may still be deleting the volume. */
-const UNFINISHED: ReadonlySet<string> = new Set(['DEADLINE_EXCEEDED', 'ABORTED', 'CANCELLED']);
+const UNFINISHED: ReadonlySet<string> = new Set(['DEADLINE_EXCEEDED', 'ABORTED', 'CANCELLED', 'UNAVAILABLE']);
+const UNKNOWN_OUTCOME = '. The plugin may still delete it, so jobs cannot use it for now: delete it again';
 
 /** Deletes, deregisters and detaches volumes, but never one that a task uses. */
 export class VolumeRemovals {
@@ -104,18 +105,19 @@ export class VolumeRemovals {
     const result = await calls.controller(pluginId, 'DeleteVolume', { externalId, secrets });
     const code = 'failure' in result ? result.failure.code : 'OK';
     const isGone = code === 'OK' || code === 'NOT_FOUND';
+    // An earlier attempt that is unfinished keeps its mark too.
+    const isDeleting = marked.isDeleting || UNFINISHED.has(code);
     const written = await state.transact((tx) => {
       const rowKey = csiVolumeKey(key.namespace, key.id);
       const current = tx.get(CSI_VOLUMES, rowKey);
       if (current?.createIndex !== marked.createIndex) return;
-      // An earlier attempt that is unfinished keeps its mark.
-      if (!isGone) tx.put(CSI_VOLUMES, { ...current, isDeleting: marked.isDeleting || UNFINISHED.has(code) });
+      if (!isGone) tx.put(CSI_VOLUMES, { ...current, isDeleting });
       else {
         requireUnused(key, csiVolumeUsage(tx, key));
         tx.delete(CSI_VOLUMES, rowKey);
       }
     });
-    if (!isGone) requireReply('delete volume', result);
+    if (!isGone) requireReply('delete volume', result, isDeleting ? UNKNOWN_OUTCOME : '');
     return written;
   }
 
