@@ -1,5 +1,11 @@
 import { posix } from 'node:path';
-import { claimsConflict, type CsiGrant, type CsiNodePlugin, type CsiRequests } from '@steppe/domain/csi/internal';
+import {
+  claimsConflict,
+  isPermanentCsiFailure,
+  type CsiGrant,
+  type CsiNodePlugin,
+  type CsiRequests,
+} from '@steppe/domain/csi/internal';
 import { SerialQueue } from '@steppe/runtime/internal';
 import type { CsiDirectory } from '../files/csi-directory.js';
 import { stagingPath, targetPath, volumeName } from '../files/paths.js';
@@ -217,12 +223,14 @@ export class NodeVolume {
   ): Promise<void> {
     const { directory } = this.#deps;
     const { pluginId, externalId } = record;
+    let refusal = '';
     await plugin.client[step](externalId, posix.join(plugin.baseDir, path), this.#lifetime).catch((error: unknown) => {
-      // The volume may never have existed. The mount table decides.
-      if (!(error instanceof CsiCallError) || error.failure.code !== 'NOT_FOUND') throw error;
+      // A plugin refuses every call for a wrong external ID, so the mount table decides.
+      if (!(error instanceof CsiCallError) || !isPermanentCsiFailure(error.failure)) throw error;
+      refusal = `: ${error.message}`;
     });
     if ((await directory.inspect(pluginId, path)).hasMounts) {
-      throw new Error(`the plugin has left ${posix.join(directory.base(pluginId), path)} mounted`);
+      throw new Error(`the plugin has left ${posix.join(directory.base(pluginId), path)} mounted${refusal}`);
     }
     directory.prune(pluginId, path);
   }
