@@ -136,7 +136,7 @@ async function stop(
 }
 
 function stopTasks(agent: Agent, config: AgentConfig, process: AgentProcess): Promise<boolean> {
-  // An upper bound: the client has a time limit of its own.
-  process.extendStopTimeout?.(STOP_WAVES * config.client.maxKillTimeoutMs + 2 * STOP_TIMEOUT_MS);
+  // An upper bound: the client has a time limit of its own. CSI plugins stop in a second round.
+  process.extendStopTimeout?.(2 * (STOP_WAVES * config.client.maxKillTimeoutMs + 2 * STOP_TIMEOUT_MS));
   return agent.stopTasks();
 }

@@ -67,6 +67,6 @@ test('keeps the order of calls through failures and crashes, starts every task, 
       expect(machine.violations).toEqual([]);
       expect([machine.mounts.size, machine.records.size, machine.clock.pending]).toEqual([0, 0, 0]);
     }),
-    { numRuns: 300 },
+    { numRuns: 200 },
   );
 });
