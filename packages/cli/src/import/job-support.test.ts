@@ -36,6 +36,11 @@ test.each([
   ['needs', 'a smaller job file', job({ User: 'a'.repeat(2_000) })],
   ['changed', 'disconnect.lost_after', job({}, { MaxClientDisconnect: 6e10 })],
   ['needs', 'vault.default_identity', job({ Vault: { Policies: ['db'] } })],
+  [
+    'needs',
+    'allow_privileged',
+    job({ Config: { image: 'a', privileged: true }, CSIPluginConfig: { ID: 'a', Type: 'node' } }),
+  ],
   ['needs', 'DNS', job({ Env: { DB: 'db.service.consul' } })],
   ['needs', 'host volume "db"', job({}, { Volumes: { a: { Name: 'a', Type: 'host', Source: 'db' } } })],
 ] as const)('the %s name %s', (field, text, json) => {

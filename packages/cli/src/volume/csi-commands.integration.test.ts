@@ -129,7 +129,7 @@ test('snapshots are created, listed and deleted', async () => {
 });
 
 test('secrets go into a header, and not into errors', () => {
-  expect(secretsHeader({ secret: ['a=b', 'c=d='] }).headers).toEqual({ 'X-Nomad-CSI-Secrets': 'a=b,c=d=' });
+  expect(secretsHeader({ secret: ['a=ë', 'c=d='] }).headers).toEqual({ 'X-Nomad-CSI-Secrets': 'a=\u00C3\u00AB,c=d=' });
   for (const secret of ['sesame', 'a=open,sesame', 'a=sesame\n']) {
     expect(() => secretsHeader({ secret: [secret] })).toThrow(/^-secret must(?!.*sesame)/);
   }

@@ -10,8 +10,10 @@ export const SECRET_FLAG = {
 /** @throws UsageError for a secret that the header cannot carry */
 export function secretsHeader({ secret }: FlagValues<typeof SECRET_FLAG>): RequestOptions {
   const pairs = Object.entries(flagPairs('secret', secret)).map((pair) => pair.join('='));
-  if (pairs.some((pair) => /,|[^ -~]/.test(pair))) {
-    throw new UsageError('-secret must be printable ASCII without commas, because it is sent in a header');
+  if (pairs.some((pair) => /[,\p{Cc}]/u.test(pair))) {
+    throw new UsageError('-secret must have no commas or control characters, because it is sent in a header');
   }
-  return pairs.length === 0 ? {} : { headers: { 'X-Nomad-CSI-Secrets': pairs.join(',') } };
+  // Node.js sends one byte for each character of a header.
+  const value = Buffer.from(pairs.join(',')).toString('latin1');
+  return pairs.length === 0 ? {} : { headers: { 'X-Nomad-CSI-Secrets': value } };
 }
