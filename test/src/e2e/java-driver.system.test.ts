@@ -48,7 +48,7 @@ skipUnless(
   });
   afterAll(() => cluster.stop('SIGTERM'));
 
-  test("runs a JAR in the node's default modes, with a heap that follows its memory", async () => {
+  test('runs a JAR in the default modes of the node, with a heap that follows its memory', async () => {
     const config = { ...JAR, jvm_options: ['-Dcolour=red', '-XX:+UseG1GC'], args: ['a b', 'c'] };
     const { output, status } = await runBatchTask(node, 'java', config, task);
     const [stub] = await node.json<{ ID: string }[]>('/v1/nodes');

@@ -61,7 +61,7 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
       ...below('java.task', 'jar_path jvm_options args'),
       ...below('java.plugin', 'default_pid_mode default_ipc_mode'),
     ],
-    effect: java("runs a JAR in the node's default modes, with a heap that follows its memory"),
+    effect: java('runs a JAR in the default modes of the node, with a heap that follows its memory'),
   },
   {
     keys: [

@@ -70,8 +70,8 @@ describe('clientModule', () => {
     await part?.start({ signal });
     await beat;
     const { drivers, attributes } = link.registrations[0]?.registration ?? {};
-    // Whether `exec` is healthy depends on the machine.
-    const { exec: _, ...others } = drivers ?? {};
+    // Whether `exec` and `java` are healthy depends on the machine.
+    const { exec: _, java: _java, ...others } = drivers ?? {};
     expect(Object.entries(others).map(([name, { healthy }]) => [name, healthy])).toEqual([
       ['raw_exec', false],
       ['node', true],

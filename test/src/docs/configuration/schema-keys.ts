@@ -34,6 +34,8 @@ function driverDefaults(): Readonly<Record<string, Values>> {
   return {
     raw_exec: { ...rawExecOptions() },
     exec: { allowCaps: exec.allowedCapabilities, defaultPidMode: exec.pidMode, defaultIpcMode: exec.ipcMode },
+    // They follow those of `exec`.
+    java: { defaultPidMode: '', defaultIpcMode: '' },
     node: { ...nodeDriverOptions() },
     docker: {
       ...docker,
