@@ -141,10 +141,6 @@ describe('search', () => {
     expect(await found('deployment', 'team', 'team')).toEqual([uuidOf(2)]);
   });
 
-  test('returns no matches for contexts that Steppe does not support', async () => {
-    expect((await search({ Prefix: 'a', Context: 'volumes' })).Matches).toEqual({});
-  });
-
   test.each([
     ['', 'Request body is empty'],
     ['{"Prefix": "a", "Context": "pods"}', 'got "pods"'],

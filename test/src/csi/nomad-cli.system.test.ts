@@ -26,10 +26,9 @@ skipUnless(
 
   async function nomad(line: string, expectedCode = 0): Promise<string> {
     const options = { runner: [], environment: { NOMAD_ADDR: agent.url } };
-    const result = await finished(runProgram(NOMAD, line.split(' '), options));
-    const output = result.stdout + result.stderr;
-    if (result.code !== expectedCode) throw new Error(`nomad ${line}: ${output}`);
-    return output;
+    const { code, text } = await finished(runProgram(NOMAD, line.split(' '), options));
+    if (code !== expectedCode) throw new Error(`nomad ${line}: ${text}`);
+    return text;
   }
 
   function writeVolumeFile(id: string, more: string): string {

@@ -7,15 +7,13 @@ import { hasCapability } from './volume-status.js';
 
 /** Nomad accepts these uses of CSI volumes, so they are not errors. */
 export const csiVolumeWarnings = (reader: StateReader, { namespace, type, taskGroups }: Job): readonly string[] =>
-  taskGroups.flatMap((group) =>
-    Object.values(group.volumes)
-      .filter((request) => request.type === 'csi')
-      .flatMap((request) => [
-        ...capabilityWarnings(reader, namespace, request),
-        ...(type === 'service' ? canaryWarnings(group, request) : []),
-      ])
-      .map((warning) => `group ${goQuote(group.name)} ${warning}`),
-  );
+  taskGroups.flatMap((group) => {
+    const requests = Object.values(group.volumes).filter((request) => request.type === 'csi');
+    return [
+      ...requests.flatMap((request) => capabilityWarnings(reader, namespace, request)),
+      ...(type === 'service' ? requests.flatMap((request) => canaryWarnings(group, request)) : []),
+    ].map((warning) => `group ${goQuote(group.name)} ${warning}`);
+  });
 
 function capabilityWarnings(reader: StateReader, namespace: string, request: VolumeRequest): readonly string[] {
   const { source, perAlloc, accessMode, attachmentMode } = request;

@@ -4,12 +4,10 @@ import { EXTRA_CONTEXTS } from './extra-contexts.js';
 import type { SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
 
-/** Kinds that clients request, and that are empty unless a context has their name. */
-const UNSUPPORTED: readonly string[] = ['host_volumes', 'plugins', 'volumes'];
 const EXTRA: readonly SearchContext[] = Object.values(EXTRA_CONTEXTS);
 
 /**
- * The contexts of a request that the caller may search; none for kinds that Steppe does not have.
+ * The contexts of a request that the caller may search.
  * @throws SEARCH_CONTEXT_UNKNOWN, PERMISSION_DENIED if the request names a context that the caller may not search
  */
 export function searchContexts(
@@ -19,8 +17,8 @@ export function searchContexts(
 ): readonly SearchContext[] {
   if (name === 'all' || name === '') return known.filter((each) => !EXTRA.includes(each) && each.isOpen(scope));
   const wanted = known.filter((each) => each.name === name);
-  if (wanted.length === 0 && !UNSUPPORTED.includes(name)) {
-    const names = new Set([...known.map((each) => each.name), ...UNSUPPORTED]);
+  if (wanted.length === 0) {
+    const names = new Set(known.map((each) => each.name));
     throw regionError('SEARCH_CONTEXT_UNKNOWN', [...names].toSorted(), name);
   }
   if (wanted.some(({ isOpen }) => !isOpen(scope))) throw regionError('PERMISSION_DENIED');

@@ -10,8 +10,7 @@ import {
   VARIABLES,
   type StateReader,
 } from '@steppe/state';
-import type { Exposure } from '@steppe/state/internal';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+import { CSI_VOLUMES, type Exposure } from '@steppe/state/internal';
 import { compareBytes } from '@steppe/values';
 import { jobOfAllocation, jobVersion, readJob } from '../../scheduling/job-rows.js';
 
