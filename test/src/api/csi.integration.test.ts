@@ -339,3 +339,11 @@ test('jobs are warned about a capability that their volume lacks, and about cana
   expect(await warnings('single-node-writer', 1)).toMatch(/^1 warning.*allows one writer/s);
   expect(await warnings('multi-node-multi-writer', 1)).toMatch(/^1 warning.*not among its capabilities/s);
 });
+
+test('the eviction of a controller names the volumes whose secrets it could get', async () => {
+  await create('exposed', HIDDEN);
+  await create('plain');
+  const { text } = await send(`PUT node/${NODE_ID}/evict`);
+  expect(text).toContain('CSI volume: exposed');
+  expect(text).not.toContain('CSI volume: plain');
+});

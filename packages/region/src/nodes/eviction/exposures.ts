@@ -10,7 +10,7 @@ import {
   VARIABLES,
   type StateReader,
 } from '@steppe/state';
-import { CSI_VOLUMES, type Exposure } from '@steppe/state/internal';
+import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow, type Exposure } from '@steppe/state/internal';
 import { compareBytes } from '@steppe/values';
 import { jobOfAllocation, jobVersion, readJob } from '../../scheduling/job-rows.js';
 
@@ -37,7 +37,9 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
   }
   for (const { namespace, name } of reader.find(HOST_VOLUMES, 'node', nodeId))
     yield { kind: 'volume', namespace, name };
-  yield* csiVolumes(reader, nodeId);
+  for (const { namespace, id, sealed } of csiVolumes(reader, nodeId)) {
+    if (sealed !== '') yield { kind: 'secret', namespace, name: `CSI volume: ${id}` };
+  }
   const acls = new Map<string, Acl>();
   for (const { id: allocationId, namespace, jobId: id, jobModifyIndex, taskGroup: group } of reader.find(
     ALLOCATIONS,
@@ -57,20 +59,17 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
 }
 
 /** A node gets the secrets of the volumes that it mounts, and of all volumes of a controller that it runs. */
-function* csiVolumes(reader: StateReader, nodeId: string): Generator<Exposure> {
+function* csiVolumes(reader: StateReader, nodeId: string): Generator<CsiVolumeRow> {
   const plugins = new Set<string>();
   for (const allocation of reader.find(ALLOCATIONS, 'node', nodeId)) {
     const { namespace, csiClaims = [], taskGroup } = allocation;
-    for (const { volumeId } of csiClaims) yield { kind: 'volume', namespace, name: volumeId };
+    yield* csiClaims.flatMap(({ volumeId }) => reader.get(CSI_VOLUMES, csiVolumeKey(namespace, volumeId)) ?? []);
     const group = jobOfAllocation(reader, allocation)?.taskGroups.find(({ name }) => name === taskGroup);
     for (const { csiPlugin } of group?.tasks ?? []) {
       if (csiPlugin !== undefined && csiPlugin.type !== 'node') plugins.add(csiPlugin.id);
     }
   }
-  for (const plugin of plugins) {
-    for (const { namespace, id } of reader.find(CSI_VOLUMES, 'plugin', plugin))
-      yield { kind: 'volume', namespace, name: id };
-  }
+  for (const plugin of plugins) yield* reader.find(CSI_VOLUMES, 'plugin', plugin);
 }
 
 function* declaredSecrets(namespace: string, jobId: string, task: Task): Generator<Exposure> {
