@@ -18,6 +18,7 @@ type VolumeFile =
 export async function readVolumeFile(path: string, io: CliIo, { isJson = false } = {}): Promise<VolumeFile> {
   const text = await readText(path, io);
   return withErrorPrefix(`Error reading volume from ${path}: `, async () => {
+    if (text.trim() === '') throw new Error('it is empty');
     const json = isJson || isJsonDocument(text) ? parseJsonFile(text) : undefined;
     const csi = parseCsiVolumeFile(text);
     if (csi !== undefined) {

@@ -81,3 +81,7 @@ test.each([
 ])('the error for %j has a position, and no value', (body) => {
   expect(() => parse(body)).toThrow(/^At \d+:\d+: (?!.*sesame)/);
 });
+
+test.each(['', 'type = "cis"'])('names the type as the cause in a file with %j', (type) => {
+  expect(() => parseCsiVolumeFile(`${type}\nsecrets {}`)).toThrow('needs the type "csi"');
+});

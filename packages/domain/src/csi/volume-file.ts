@@ -58,8 +58,7 @@ const RULE = {
  */
 export function parseCsiVolumeFile(source: string): CsiVolumeFile | undefined {
   const document = parseWithoutExcerpts(source);
-  const type = document.entries.find(({ key }) => key.toLowerCase() === 'type')?.value;
-  if (type?.kind !== 'string' || type.text.toLowerCase() !== 'csi') return undefined;
+  if (!isCsi(document)) return undefined;
   const warnings: string[] = [];
   const entries = document.entries.filter(({ key, value, at }) => {
     if (Object.hasOwn(RULE.keys, key) || Object.hasOwn(RULE.blocks, key)) return value.kind !== 'null';
@@ -68,6 +67,17 @@ export function parseCsiVolumeFile(source: string): CsiVolumeFile | undefined {
   });
   const { Type: _, ...block } = readBlock({ ...document, entries }, RULE, 'the file');
   return { volume: CSI_VOLUME_SPEC_WIRE.decode(block, 'Volume'), warnings };
+}
+
+const CSI_ONLY_KEYS: ReadonlySet<string> = new Set(['external_id', 'secrets', 'context', 'mount_options']);
+
+/** A file without a type is that of a host volume, whose parser would only call these keys unknown. */
+function isCsi({ entries }: Hcl1Object): boolean {
+  const type = entries.find(({ key }) => key.toLowerCase() === 'type')?.value;
+  if (type?.kind === 'string' && type.text.toLowerCase() === 'csi') return true;
+  const stray = entries.find(({ key }) => CSI_ONLY_KEYS.has(key));
+  if (stray !== undefined) throw syntaxError((type ?? stray).at, `a file with ${stray.key} needs the type "csi"`);
+  return false;
 }
 
 function parseWithoutExcerpts(source: string): Hcl1Object {
