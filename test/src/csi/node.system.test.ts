@@ -99,7 +99,8 @@ skipUnless(
     await csi.waitForPlugin(agent, 1);
   });
   afterEach(() => expect(csi.storage.violations()).toEqual([]));
-  afterAll(() => cluster.stop().finally(() => engine.stop()));
+  afterAll(() => cluster.stop());
+  afterAll(() => engine.stop());
 
   describe.each(['exec', 'docker'])('and %s', (driver) => {
     test('mounts a per_alloc volume for tasks of each lifecycle, and enforces read_only', async () => {

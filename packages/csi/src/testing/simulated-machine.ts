@@ -141,9 +141,12 @@ export class SimulatedMachine {
       await freezeIfKilled();
       this.#require(!awaited.has(volumeId), 'concurrent calls');
       awaited.add(volumeId);
-      await this.#call(method, volumeId, effect)
-        .finally(() => awaited.delete(volumeId))
-        .finally(freezeIfKilled);
+      try {
+        await this.#call(method, volumeId, effect);
+      } finally {
+        awaited.delete(volumeId);
+        await freezeIfKilled();
+      }
     });
     return {
       clock: this.clock,
