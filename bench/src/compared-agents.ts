@@ -1,3 +1,4 @@
+import type { ApiClient } from '@steppe/test/kit';
 import { eventually, killProcessesIn } from '@steppe/testing';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +9,7 @@ import { createComparedCluster, type Product } from './products.js';
 export interface ComparedAgent {
   readonly url: string;
   readonly pid: number;
-  /** Its only task driver. */
+  readonly api: ApiClient;
   readonly driver: string;
   /** CPU time of the agent and its helper processes so far, in milliseconds. */
   cpuMs(): number;
@@ -18,10 +19,11 @@ export interface ComparedAgent {
 export interface ComparedAgentOptions {
   /** Where the agent gets a directory of its own. */
   readonly directory: string;
-  /** The only task driver. */
   readonly driver: string;
   /** The `config` block of its plugin. */
   readonly driverConfig: string;
+  /** Further drivers, with their default settings. All others are disabled. */
+  readonly otherDrivers?: readonly string[];
   /** `main.mjs` of another build of Steppe; default: this one. */
   readonly main?: string;
   /** Further content of the `client` block. */
@@ -49,7 +51,7 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
     if (own?.Status !== 'ready' || own.Drivers[driver]?.Healthy !== true) throw new Error(program.output);
   });
   if (node !== undefined) cluster.onStop(() => killProcessesIn(node.allocations));
-  return { url, pid, driver, cpuMs: () => cpuMsOf(pid), stop: () => cluster.stop('SIGTERM') };
+  return { url, pid, api: agent, driver, cpuMs: () => cpuMsOf(pid), stop: () => cluster.stop('SIGTERM') };
 }
 
 interface NodeStub {
@@ -70,6 +72,7 @@ const vaultBlock = (address: string): string => `vault {
 /** Switches off everything that would look for programs and services outside of the benchmark. */
 export const comparedConfiguration = ({
   driver,
+  otherDrivers = [],
   driverConfig,
   node,
   vault,
@@ -86,7 +89,7 @@ export const comparedConfiguration = ({
     network_interface = "lo"
     ${client}
     options = {
-      "driver.allowlist" = "${driver}"
+      "driver.allowlist" = "${[driver, ...otherDrivers].join()}"
       "fingerprint.denylist" = "consul,${vault === undefined ? 'vault,' : ''}env_aws,env_azure,env_digitalocean,env_gce"
     }
   }

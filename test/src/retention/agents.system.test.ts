@@ -10,6 +10,7 @@ import { startJobs } from './jobs.js';
 import { ProbedRegion } from './probed-region.js';
 import { startRenewals, startVaultRenewals } from './renewals.js';
 import { reconnects, startRequests } from './requests.js';
+import { startVolumes } from './volumes.js';
 
 // A round takes about 20 seconds, and several times as long on an overloaded machine.
 jest.setTimeout(1_800_000);
@@ -89,4 +90,14 @@ skipUnless(
   const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2m" } }`;
   await region.start('', state);
   expect(await findActivityLeaks(await startRequests(region), region.agents.slice(0, 1))).toEqual([]);
+});
+
+skipUnless(
+  test,
+  process.getuid?.() === 0,
+  'not run as root',
+)('deleted CSI volumes retain nothing', async () => {
+  region.drivers = 'raw_exec,exec';
+  await region.start();
+  expect(await findActivityLeaks(await startVolumes(region, COPIES), region.agents)).toEqual([]);
 });

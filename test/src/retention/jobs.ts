@@ -59,6 +59,13 @@ const directoryOf = (region: ProbedRegion, allocId: string): string =>
 export const readAllocFile = (region: ProbedRegion, allocId: string, path: string): Promise<string> =>
   readFile(join(directoryOf(region, allocId), path), 'utf8');
 
+export const collectJob = (region: ProbedRegion, job: string, allocId: string): Promise<void> =>
+  eventually(async () => {
+    await region.server.json('PUT', '/v1/system/gc');
+    deepEqual(await region.server.json('GET', `/v1/jobs?prefix=${job}`), []);
+    ok(!existsSync(directoryOf(region, allocId)), `the client still has the allocation of ${job}`);
+  });
+
 /** Gives a task's hooks something to set up and release. */
 const equipment = (name: string): object => ({
   Services: [
@@ -71,12 +78,6 @@ const equipment = (name: string): object => ({
 /** Restarts of tasks, and jobs from their registration until both agents have collected them. */
 export async function startJobs(region: ProbedRegion, copies: number): Promise<Activities> {
   const { server } = region;
-  const collect = (job: string, allocId: string): Promise<void> =>
-    eventually(async () => {
-      await server.json('PUT', '/v1/system/gc');
-      deepEqual(await server.json('GET', `/v1/jobs?prefix=${job}`), []);
-      ok(!existsSync(directoryOf(region, allocId)), `the client still has the allocation of ${job}`);
-    });
   // A finished allocation may be collected before anyone sees it, so its task leaves a receipt.
   const script = 'printf %s "$NOMAD_ALLOC_ID" > "$NOMAD_META_receipt"';
   await register(
@@ -93,7 +94,7 @@ export async function startJobs(region: ProbedRegion, copies: number): Promise<A
         Meta: { receipt },
       });
       await eventually(async () => ok(await readFile(receipt, 'utf8')));
-      await collect(id, await readFile(receipt, 'utf8'));
+      await collectJob(region, id, await readFile(receipt, 'utf8'));
       await rm(receipt);
     }, copies),
     'deployed jobs': driven(async (serial) => {
@@ -104,7 +105,7 @@ export async function startJobs(region: ProbedRegion, copies: number): Promise<A
         equal((await server.json<{ Status: string }>('GET', `/v1/job/${id}/deployment`)).Status, 'successful');
       });
       await server.json('DELETE', `/v1/job/${id}`);
-      await collect(id, allocId);
+      await collectJob(region, id, allocId);
     }, copies),
   };
 }

@@ -21,6 +21,8 @@ export class ProbedRegion {
   readonly agents: ProbedProcess[] = [];
   readonly certificateFiles = { server: '', client: '' };
   nodeId = '';
+  /** The client's drivers, separated by commas. */
+  drivers = 'raw_exec';
 
   /**
    * @param shared - further configuration of both agents
@@ -52,7 +54,7 @@ export class ProbedRegion {
         enabled = true servers = ["${host}:${port}"] network_interface = "lo" cpu_total_compute = 4000
         gc_disk_usage_threshold = 100 gc_inode_usage_threshold = 100
         options {
-          "driver.allowlist" = "raw_exec"
+          "driver.allowlist" = "${this.drivers}"
           "alloc_dir.mounts" = "false"
           "fingerprint.denylist" = "env_aws,env_azure,env_digitalocean,env_gce"
         }
