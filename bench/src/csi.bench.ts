@@ -1,7 +1,7 @@
 // Measures how fast tasks with CSI volumes start: Steppe, and Nomad if it is installed, in turn with the same plugin. Each task
 // creates a file in its volumes, so the times do not depend on what the agents report.
 import { CsiFixture } from '@steppe/test/csi';
-import { ContainerEngine, eventually, jobSpec } from '@steppe/testing';
+import { ContainerEngine, createTempDirectory, eventually, jobSpec } from '@steppe/testing';
 import { ok } from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -91,9 +91,10 @@ async function measure({ agent: { api }, csi: { storage } }: Side, id: string, w
   return endedMs - begunMs;
 }
 
-async function startSide(product: Product, { directory: parent, endpoint }: ContainerEngine): Promise<Side> {
+async function startSide(product: Product, { endpoint }: ContainerEngine): Promise<Side> {
   const csi = await CsiFixture.create();
-  const directory = join(parent, product);
+  // Nomad cannot reach a plugin whose socket has a long path.
+  const directory = join(createTempDirectory(), 'd');
   csi.shareMounts(directory);
   const agent = await startComparedAgent(product, {
     directory,

@@ -110,6 +110,13 @@ skipUnless(
     await eventually(() => expect(program.output.split(`${after.host}:4647`).at(-1)).toContain('heartbeat accepted'));
   });
 
+  test('an unknown provider beside an address is a warning', async () => {
+    const first = await cluster.addServer({}).start();
+    const { program } = await cluster.addServer({ seeds: [`provider=azure tenant_id=${SECRET}`, first.host] }).start();
+    await program.waitFor('the provider is unknown');
+    expect(program.output).not.toContain(SECRET);
+  });
+
   test('an unknown provider stops the start', async () => {
     const result = await finished(cluster.addServer({ seeds: [`provider=azure tenant_id=${SECRET}`] }).spawn());
     expect(result).toEqual({

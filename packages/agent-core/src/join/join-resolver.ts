@@ -35,15 +35,15 @@ export class JoinResolver {
 
   /** Checks what depends on the contributions. @throws an `Error` for an unknown provider */
   check(config: AgentConfig): void {
-    for (const { place, provider, settings } of providerEntries(config)) {
+    for (const { place, provider, settings, hasFallback } of providerEntries(config)) {
       const found = this.#providers.get(provider);
-      if (found === undefined) {
+      if (found === undefined && !hasFallback) {
         const known = [...this.#providers.keys()].join(', ');
         throw new Error(
           `${place}: provider=${provider} is unknown; use ${known}, or exec= with a program that prints the addresses`,
         );
       }
-      if (found.keys === undefined) continue;
+      if (found?.keys === undefined) continue;
       for (const warning of unknownJoinKeys(settings, found.keys)) this.#warnings.push(`${place}: ${warning}`);
     }
   }

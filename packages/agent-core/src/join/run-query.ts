@@ -1,4 +1,4 @@
-import { joinSecrets, parseJoinQuery, type JoinQuery } from '@steppe/config/internal';
+import { joinQueryProblem, joinSecrets, parseJoinQuery, type JoinQuery } from '@steppe/config/internal';
 import type { JoinProvider } from '@steppe/extension';
 import { failureText } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
@@ -26,7 +26,8 @@ const MAX_ERROR_LENGTH = 1_000;
 /** Looks up one entry of `retry_join`. @returns at least one address. @throws an `Error` without the entry's secrets */
 export async function runQuery(entry: string, context: QueryContext): Promise<readonly string[]> {
   const query = parseJoinQuery(entry);
-  if (typeof query === 'string') throw new Error(query);
+  const problem = joinQueryProblem(query);
+  if (typeof query === 'string' || problem !== undefined) throw new Error(problem);
   const deadline = { clock: context.clock, timeoutMs: TIMEOUT_MS, signals: [context.signal] };
   const found = await raceDeadline(deadline, (signal) => discover(query, context, signal)).catch((error: unknown) => {
     const text = redactValues(failureText(error), joinSecrets(query));

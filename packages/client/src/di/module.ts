@@ -20,6 +20,7 @@ import {
   DefaultClientRuntime,
   DefaultGroupNetworks,
   DefaultHostMeter,
+  DefaultJavaDriver,
   Fingerprinter,
   GroupNetworks,
   HostMeter,
@@ -54,6 +55,7 @@ export const clientModule = new ContainerModule(({ bind }) => {
       storage: NodeStorage,
       fingerprinters: many(Fingerprinter),
       drivers: many(TaskDriver),
+      java: DefaultJavaDriver,
       hooks: many(AllocationHook),
       finders: many(ServerFinder),
       link: ServerLink,
@@ -66,8 +68,15 @@ export const clientModule = new ContainerModule(({ bind }) => {
       nameServer: optional(TaskNameServer),
       resolve: HostResolver,
     },
-    ({ options, finders, ...deps }) =>
-      createParts(options, { ...deps, finders: finders.filter((each) => each !== undefined) }),
+    ({ options, finders, drivers, java, ...deps }) => {
+      // Extensions could use this name before the driver was built in.
+      const others = drivers.filter((driver) => driver !== java);
+      return createParts(options, {
+        ...deps,
+        drivers: others.some(({ name }) => name === java.name) ? others : drivers,
+        finders: finders.filter((each) => each !== undefined),
+      });
+    },
   );
   provide(bind(DefaultClientRuntime), { parts: Parts }, ({ parts }) => new ClientRuntimeImpl(parts));
   bind(ClientRuntime).toService(DefaultClientRuntime);

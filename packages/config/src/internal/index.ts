@@ -15,7 +15,7 @@ export { parseRecursor } from '../validate/dns-block.js';
 export { loadForValidation } from '../load/load-agent-config.js';
 export { DEFAULT_MAX_LOGINS } from '../schema/agent-schema.js';
 export { ConfigEditor } from '../load/config-editor.js';
-export { providerEntries, unknownJoinKeys } from '../join/join-entries.js';
+export { joinQueryProblem, providerEntries, unknownJoinKeys } from '../join/join-entries.js';
 export { isJoinQuery, parseJoinQuery, type JoinQuery, type JoinSettings } from '../join/join-query.js';
 export { joinSecrets, redactIfJoinQuery, redactJoinEntry } from '../join/join-secrets.js';
 export { completeVault } from '../flags/integration-variables.js';

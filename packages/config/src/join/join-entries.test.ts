@@ -9,7 +9,7 @@ const AWS = 'provider=aws tag_key=a tag_value=b';
 const clientWith = (entry: string, servers: string[] = []) =>
   ({
     server: {},
-    client: { enabled: true, servers, serverJoin: { retryJoin: ['host', entry] } },
+    client: { enabled: true, servers, serverJoin: { retryJoin: [AWS, entry] } },
   }) as unknown as AgentConfig;
 
 test('reads quotes, escapes, padding and empty values', () => {
@@ -33,8 +33,13 @@ test.each([
   ['provider=gce', 'provider=gce needs tag_value'],
   ['provider=gce label_key=a', 'label_key and label_value'],
   ['provider=gce tag_value=a zone_pattern=(', 'zone_pattern is not'],
-])('refuses %s', (entry, problem) => {
+])('refuses %s, unless there is an address', (entry, problem) => {
   expect(joinProblem(clientWith(entry))?.[1]).toContain(`entry 2 of client.server_join.retry_join: ${problem}`);
+  const withAddress = clientWith(entry, ['host']);
+  expect([joinProblem(withAddress), joinWarnings(withAddress)[0]]).toEqual([
+    undefined,
+    expect.stringContaining(problem),
+  ]);
 });
 
 test('only retry_join takes a query', () => {

@@ -9,31 +9,42 @@ interface ConfiguredQuery {
   readonly place: string;
   /** The problem, if the entry is malformed. */
   readonly query: JoinQuery | string;
+  /** Whether the role also has a plain address. It can join without this entry then, and so must start. */
+  readonly hasFallback: boolean;
 }
 
 /** The entries of `retry_join` that name a provider, for the agent's roles. */
 export const providerEntries = (
   config: AgentConfig,
-): readonly { readonly place: string; readonly provider: string; readonly settings: JoinSettings }[] =>
-  queriesOf(config).flatMap(({ place, query }) =>
-    typeof query !== 'string' && query.kind === 'provider' ? [{ place, ...query }] : [],
+): readonly (Omit<ConfiguredQuery, 'query'> & { readonly provider: string; readonly settings: JoinSettings })[] =>
+  queriesOf(config).flatMap(({ query, ...entry }) =>
+    typeof query !== 'string' && query.kind === 'provider' ? [{ ...entry, ...query }] : [],
   );
 
 /** The key and the message of the first entry that cannot work. */
 export function joinProblem(config: AgentConfig): readonly [string, string] | undefined {
-  for (const { key, place, query } of queriesOf(config)) {
-    const problem = key.endsWith('.retry_join') ? problemOf(query) : 'only retry_join takes exec= and provider=';
+  for (const { key, place, query, hasFallback } of queriesOf(config)) {
+    if (!key.endsWith('.retry_join')) return [key, `${place}: only retry_join takes exec= and provider=`];
+    const problem = hasFallback ? undefined : joinQueryProblem(query);
     if (problem !== undefined) return [key, `${place}: ${problem}`];
   }
   return undefined;
 }
 
-/** An unknown provider is no error here, because only the agent knows what its modules contribute. */
 export function joinWarnings(config: AgentConfig): readonly string[] {
+  const malformed = queriesOf(config).flatMap(({ place, query, hasFallback }) => {
+    const problem = hasFallback ? joinQueryProblem(query) : undefined;
+    return problem === undefined ? [] : [`WARNING: ${place} finds no servers: ${problem}.`];
+  });
+  return [...malformed, ...providerWarnings(config)];
+}
+
+/** An unknown provider is no error here, because only the agent knows what its modules contribute. */
+function providerWarnings(config: AgentConfig): readonly string[] {
   return providerEntries(config).flatMap(({ place, provider, settings }) => {
     const schema = BUILT_IN_PROVIDERS.get(provider);
     if (schema === undefined) {
-      const advice = 'The agent starts only if an extension contributes it; otherwise use exec=PROGRAM';
+      const advice = 'Unless an extension contributes it, use exec=PROGRAM';
       return config.extension?.length ? [] : [`WARNING: ${place}: provider=${provider} is not built in. ${advice}.`];
     }
     const unknown = unknownJoinKeys(settings, [...schema.publicKeys, ...schema.secretKeys]);
@@ -50,7 +61,8 @@ export const unknownJoinKeys = (settings: JoinSettings, known: readonly string[]
       return `the unknown key ${key} is ignored${similar === undefined ? '' : ` (did you mean ${similar}?)`}`;
     });
 
-function problemOf(query: JoinQuery | string): string | undefined {
+/** Why an entry cannot be looked up. */
+export function joinQueryProblem(query: JoinQuery | string): string | undefined {
   if (typeof query === 'string') return query;
   return query.kind === 'exec' ? undefined : BUILT_IN_PROVIDERS.get(query.provider)?.problem(query.settings);
 }
@@ -68,9 +80,23 @@ function queriesOf({ server, client }: AgentConfig): readonly ConfiguredQuery[] 
       'client.server_join.retry_join': client.serverJoin.retryJoin,
     }),
   };
+  const rolesWithAddress = Object.entries(lists).flatMap(([key, entries]) =>
+    entries.every(isJoinQuery) ? [] : [roleOf(key)],
+  );
   return Object.entries(lists).flatMap(([key, entries]) =>
     entries.flatMap((entry, index) =>
-      isJoinQuery(entry) ? [{ key, place: `entry ${index + 1} of ${key}`, query: parseJoinQuery(entry) }] : [],
+      isJoinQuery(entry)
+        ? [
+            {
+              key,
+              place: `entry ${index + 1} of ${key}`,
+              query: parseJoinQuery(entry),
+              hasFallback: rolesWithAddress.includes(roleOf(key)),
+            },
+          ]
+        : [],
     ),
   );
 }
+
+const roleOf = (key: string): string => key.slice(0, key.indexOf('.'));

@@ -42,9 +42,10 @@ export const areDriverSettingsChecked = ({ taskGroups }: Job, schemas?: DriverSc
 
 function check(task: DriverUse, schemas: DriverSchemas | undefined): Finding {
   const known = BY_DRIVER.get(task.driver);
-  if (known !== undefined) return { problems: builtInProblems(task, known), isComplete: true };
-  const schema = schemas?.(task.driver);
-  if (schema === undefined) return UNCHECKED;
+  // An extension's `java` replaces the built-in one.
+  const schema = known === undefined || task.driver === 'java' ? schemas?.(task.driver) : undefined;
+  if (schema === undefined)
+    return known === undefined ? UNCHECKED : { problems: builtInProblems(task, known), isComplete: true };
   try {
     return checkWithSchema(task, schema);
   } catch (error) {

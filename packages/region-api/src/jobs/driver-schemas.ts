@@ -18,5 +18,5 @@ export function driverSchemas(createDrivers: () => readonly TaskDriver[], logger
     }
   };
   let drivers: readonly TaskDriver[] | undefined;
-  return (driver) => (drivers ??= load()).find(({ name }) => name === driver)?.configSchema;
+  return (driver) => (drivers ??= load()).findLast(({ name }) => name === driver)?.configSchema;
 }
