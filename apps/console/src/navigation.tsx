@@ -153,12 +153,15 @@ export const BUILT_IN: readonly Section[] = [
     icon: HardDrive,
     href: '/storage',
     key: 'r',
-    aliases: ['Storage'],
+    aliases: ['Storage', 'CSI', 'Plugins'],
     page: Volumes,
     more: {
       '/storage/volumes': Volumes,
       '/storage/volumes/new': later(async () => (await import('./pages/new-volume.js')).NewVolume),
       '/storage/volumes/dynamic/:id': later(async () => (await import('./pages/volume.js')).Volume),
+      '/storage/volumes/new-csi': later(async () => (await import('./pages/new-csi-volume.js')).NewCsiVolume),
+      '/storage/volumes/csi/:id': later(async () => (await import('./pages/csi-volume.js')).CsiVolume),
+      '/storage/plugins/:id': later(async () => (await import('./pages/csi-plugin.js')).CsiPlugin),
     },
   },
   {

@@ -14,6 +14,9 @@ test.each([
   ['/settings/tokens', '/access'],
   ['/administration/namespaces/apps', '/namespaces'],
   ['/administration/policies/readers', '/access'],
+  ['/csi/volumes/data@apps', '/storage/volumes/csi/data@apps'],
+  ['/storage/plugins', '/storage?tab=plugins'],
+  ['/storage/plugins/nfs/allocations', '/storage/plugins/nfs'],
   ['/optimize', undefined],
 ])('%s is shown at %s', (path, place) => {
   expect(consolePathOf(path)).toBe(place);

@@ -8,6 +8,10 @@ const MOVED: readonly (readonly [from: RegExp, to: string])[] = [
   [/^\/clients\/([^/]+)\/monitor$/, '/agent?of=node:$1'],
   [/^\/servers\/([^/]+)\/monitor$/, '/agent?of=server:$1'],
   [/^\/servers\/.+/, '/servers'],
+  [/^\/(?:csi|storage)\/plugins\/?$/, '/storage?tab=plugins'],
+  [/^\/(?:csi|storage)\/plugins\/([^/]+)(\/.*)?$/, '/storage/plugins/$1'],
+  [/^\/csi\/volumes\/([^/]+)$/, '/storage/volumes/csi/$1'],
+  [/^\/csi(\/volumes)?\/?$/, '/storage?tab=csi'],
   [/^\/administration\/namespaces(\/.*)?$/, '/namespaces'],
   [/^\/(settings|administration)(\/.*)?$/, '/access'],
 ];

@@ -29,6 +29,7 @@ import { Network } from './allocation/network.js';
 import { Problem } from './allocation/problem.js';
 import { RuntimeParts } from './allocation/runtime-part.js';
 import { TaskPart } from './allocation/task-part.js';
+import { GroupStorage } from './csi/group-storage.js';
 
 interface Props {
   readonly of: AllocationObject;
@@ -124,6 +125,11 @@ function Overview({ of: allocation }: Props) {
         </div>
         <div class="stack">
           <Network of={allocation} />
+          <GroupStorage
+            groups={(allocation.Job?.TaskGroups ?? []).filter(({ Name }) => Name === allocation.TaskGroup)}
+            namespace={namespace}
+            allocationName={allocation.Name}
+          />
           <Details of={allocation} />
         </div>
       </div>

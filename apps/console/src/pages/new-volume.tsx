@@ -8,6 +8,7 @@ import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
+import { AccessModes } from './volumes/access-modes.js';
 import { volumeLink } from './volumes/volume-address.js';
 import { ACCESS_MODES, volumeOf, type VolumeForm } from './volumes/volume-request.js';
 
@@ -102,23 +103,7 @@ export function NewVolume() {
                 />
               </label>
             ) : null}
-            <fieldset>
-              <legend>Access modes (each job chooses one)</legend>
-              {ACCESS_MODES.map((mode) => (
-                <label key={mode}>
-                  <input
-                    type="checkbox"
-                    checked={form.modes.includes(mode)}
-                    onChange={({ currentTarget: { checked } }) =>
-                      change({
-                        modes: ACCESS_MODES.filter((each) => (each === mode ? checked : form.modes.includes(each))),
-                      })
-                    }
-                  />{' '}
-                  {mode}
-                </label>
-              ))}
-            </fieldset>
+            <AccessModes options={ACCESS_MODES} chosen={form.modes} choose={(modes) => change({ modes })} />
             {isExisting ? null : (
               <details>
                 <summary>More settings</summary>

@@ -10,6 +10,7 @@ import { Tabs, useTab } from '../parts/tabs.js';
 import { UsageCharts } from '../parts/usage/usage-charts.js';
 import { AllocationsTab } from './node/allocations-tab.js';
 import { Clipped } from './node/clipped.js';
+import { CsiTab } from './node/csi-tab.js';
 import { DriversTab, EventsTab, PairsTab } from './node/detail-tabs.js';
 import { NodeLabel } from './node/node-label.js';
 import { NodeState } from './node/node-state.js';
@@ -66,10 +67,12 @@ interface DetailsProps {
 }
 
 function Details({ node, allocations }: DetailsProps) {
+  const hasCsi = Object.keys({ ...node.CSIControllerPlugins, ...node.CSINodePlugins }).length > 0;
   const tabs = [
     { name: 'allocations', title: 'Allocations', count: allocations.value?.length },
     { name: 'events', title: 'Events', count: node.Events.length },
     { name: 'drivers', title: 'Drivers' },
+    ...(hasCsi ? [{ name: 'csi', title: 'CSI' }] : []),
     { name: 'attributes', title: 'Attributes' },
     { name: 'metadata', title: 'Metadata' },
   ];
@@ -80,6 +83,7 @@ function Details({ node, allocations }: DetailsProps) {
       {tab === 'allocations' && <Shown live={allocations}>{(rows) => <AllocationsTab allocations={rows} />}</Shown>}
       {tab === 'events' && <EventsTab node={node} />}
       {tab === 'drivers' && <DriversTab node={node} />}
+      {tab === 'csi' && <CsiTab node={node} />}
       {tab === 'attributes' && <PairsTab title="Attributes" pairs={node.Attributes} />}
       {tab === 'metadata' && <PairsTab title="Metadata" pairs={node.Meta} />}
     </>

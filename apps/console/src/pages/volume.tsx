@@ -1,11 +1,10 @@
-import type { AllocationListStub, HostVolume, HostVolumeStub, TaskGroupHostVolumeClaim } from '@steppe/api';
+import type { HostVolume, HostVolumeStub, TaskGroupHostVolumeClaim } from '@steppe/api';
 import { HardDrive, Trash2 } from 'lucide-preact';
 import { Link, Redirect, useLocation, useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
 import { useNodeNames } from '../data/use-nodes-once.js';
 import { Action } from '../parts/action.js';
-import { ALLOCATION_COLUMNS } from '../parts/allocation-columns.js';
 import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';
 import { DataTable } from '../parts/data-table.js';
@@ -17,7 +16,9 @@ import { jobLink } from '../data/job-link.js';
 import { Shown } from '../parts/shown.js';
 import { formatBytes } from '../data/units.js';
 import { keyOf } from './job/job-key.js';
+import { lines, pairTexts } from './volumes/code-lines.js';
 import { volumeLink, volumePath } from './volumes/volume-address.js';
+import { VolumeUsers } from './volumes/volume-users.js';
 
 const PARENTS = [['Volumes', '/storage']] as const;
 
@@ -53,15 +54,6 @@ function DeleteButton({ of: volume }: { readonly of: HostVolume }) {
   );
 }
 
-const lines = (texts: readonly string[]) =>
-  texts.length === 0
-    ? undefined
-    : texts.map((text) => (
-        <code key={text} class="own-line">
-          {text}
-        </code>
-      ));
-
 /** How jobs may use a volume, and what its creator asked for. */
 function detailsOf(volume: HostVolume): readonly Fact[] {
   const { ID, PluginID, NodePool, RequestedCapabilities, Parameters, Constraints, CapacityBytes, HostPath } = volume;
@@ -72,7 +64,7 @@ function detailsOf(volume: HostVolume): readonly Fact[] {
     ['Node pool', NodePool],
     ['Capacity', CapacityBytes > 0 ? formatBytes(CapacityBytes) : 'no limit'],
     ['Capabilities', lines((RequestedCapabilities ?? []).map((each) => `${each.AccessMode}, ${each.AttachmentMode}`))],
-    ['Parameters', lines(Object.entries(Parameters ?? {}).map(([name, value]) => `${name} = ${value}`))],
+    ['Parameters', lines(pairTexts(Parameters))],
     ['Constraints', lines((Constraints ?? []).map((each) => `${each.LTarget} ${each.Operand} ${each.RTarget}`))],
   ];
 }
@@ -149,28 +141,7 @@ function VolumeAt({ id, namespace }: { readonly id: string; readonly namespace: 
                 <p>Allocations that need it cannot be placed until the node {node} reports it again.</p>
               </Callout>
             ) : null}
-            <Card
-              title="Allocations"
-              actions={
-                (volume.Allocations ?? []).length === 0 ? undefined : (
-                  <span class="quiet">A volume in use cannot be deleted.</span>
-                )
-              }
-            >
-              <DataTable<AllocationListStub>
-                caption="Allocations"
-                nothing="No allocation uses this volume."
-                hint={
-                  <p>
-                    A task group requests it with a <code>volume</code> block that has{' '}
-                    <code>source = "{volume.Name}"</code>.
-                  </p>
-                }
-                rows={volume.Allocations ?? []}
-                keyOf={({ ID }) => ID}
-                columns={ALLOCATION_COLUMNS}
-              />
-            </Card>
+            <VolumeUsers source={volume.Name} allocations={volume.Allocations ?? []} />
             <Claims of={volume} />
             <Card title="Details">
               <Facts of={detailsOf(volume)} />

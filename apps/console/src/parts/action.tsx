@@ -10,6 +10,8 @@ interface ActionProps {
   readonly children: string;
   /** What will happen, for actions that cannot be undone or that stop something. The user confirms it. */
   readonly consequence?: ComponentChildren;
+  /** Inputs below the consequence. */
+  readonly fields?: ComponentChildren;
   /** @returns what has happened, for the user */
   readonly run: () => Promise<string | undefined>;
   /** A page has at most one primary action. Destructive ones stop or delete something, and only they are red. */
@@ -21,7 +23,16 @@ interface ActionProps {
 }
 
 /** A button that performs a write and reports the result. */
-export function Action({ children, consequence, run, kind, icon: Icon, isDisabled = false, needs }: ActionProps) {
+export function Action({
+  children,
+  consequence,
+  fields,
+  run,
+  kind,
+  icon: Icon,
+  isDisabled = false,
+  needs,
+}: ActionProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [problem, setProblem] = useState<string>();
   const [isRunning, setRunning] = useState(false);
@@ -60,9 +71,10 @@ export function Action({ children, consequence, run, kind, icon: Icon, isDisable
         <dialog ref={dialog} aria-label={children}>
           <h2>{children}</h2>
           <p>{consequence}</p>
+          {fields === undefined ? null : <div class="stacked">{fields}</div>}
           <div class="actions">
             {/* A second press of Enter does no harm. */}
-            <button type="button" autofocus onClick={() => dialog.current?.close()}>
+            <button type="button" autofocus={fields === undefined} onClick={() => dialog.current?.close()}>
               Cancel
             </button>
             <button type="button" class={kind ?? 'primary'} onClick={() => void start()}>

@@ -6,15 +6,16 @@ export interface JobKey {
 
 /** The job that an address is about: `/ui/jobs/web@apps` is `web` in the namespace `apps`. */
 export function keyOf(path: string): JobKey {
-  const text = decoded(path.slice(path.lastIndexOf('/') + 1));
+  const text = lastSegment(path);
   const mark = text.lastIndexOf('@');
   return mark === -1
     ? { id: text, namespace: 'default' }
     : { id: text.slice(0, mark), namespace: text.slice(mark + 1) };
 }
 
-/** Addresses that somebody has typed may contain a `%` of their own. */
-function decoded(text: string): string {
+/** Decodes the end of a path. Addresses that somebody has typed may contain a `%` of their own. */
+export function lastSegment(path: string): string {
+  const text = path.slice(path.lastIndexOf('/') + 1);
   try {
     return decodeURIComponent(text);
   } catch {

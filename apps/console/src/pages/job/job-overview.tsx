@@ -1,4 +1,5 @@
 import { UsageCharts } from '../../parts/usage/usage-charts.js';
+import { GroupStorage } from '../csi/group-storage.js';
 import { CurrentAllocations } from './allocations.js';
 import { Description } from './description.js';
 import { isLauncher } from './job-kind.js';
@@ -27,6 +28,7 @@ export function JobOverview({ view }: { readonly view: JobView }) {
           <Services view={view} />
         </>
       )}
+      <GroupStorage groups={job.TaskGroups ?? []} namespace={of.namespace} />
     </div>
   );
 }

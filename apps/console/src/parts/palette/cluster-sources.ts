@@ -2,6 +2,7 @@ import type { HostVolumeStub } from '@steppe/api';
 import { client } from '../../data/client.js';
 import { shownRegion } from '../../data/use-regions.js';
 import { accessLink } from '../../pages/access/access-link.js';
+import { csiVolumeLink, pluginLink } from '../../pages/csi/csi-address.js';
 import { variableLink } from '../../pages/variables/variable-address.js';
 import { volumeLink } from '../../pages/volumes/volume-address.js';
 import { nodeItem, shortId } from './describe.js';
@@ -71,6 +72,30 @@ const searchVolumes: Source = async (query) => {
   ];
 };
 
+const searchCsiVolumes: Source = async ({ text, signal }) => {
+  const found = await narrow(text, { names: ['ID', 'Name'], ids: ['ExternalID'] }, (filter) =>
+    client.page('/v1/volumes?type=csi', { ...EVERYWHERE, ...PAGE, filter }, { signal }),
+  );
+  return found.map((volume) => ({
+    kind: 'Volumes',
+    title: volume.ID,
+    details: ['CSI', volume.PluginID, volume.Namespace],
+    aliases: [volume.Name],
+    ids: [volume.ExternalID],
+    href: csiVolumeLink(volume),
+  }));
+};
+
+const searchPlugins: Source = async ({ once }) =>
+  (await once('plugins', (signal) => client.get('/v1/plugins', { type: 'csi' }, { signal }))).map(
+    ({ ID, Provider }) => ({
+      kind: 'CSI plugins',
+      title: ID,
+      details: [Provider],
+      href: pluginLink(ID),
+    }),
+  );
+
 const searchNamespaces: Source = async ({ once }) =>
   (await once('namespaces', (signal) => client.get('/v1/namespaces', {}, { signal }))).map(({ Name, Description }) => ({
     kind: 'Namespaces',
@@ -132,6 +157,8 @@ export const CLUSTER_SOURCES: readonly Source[] = [
   searchServers,
   searchVariables,
   searchVolumes,
+  searchCsiVolumes,
+  searchPlugins,
   searchNamespaces,
   searchNodePools,
 ];

@@ -18,6 +18,7 @@ export const KINDS = [
   'Evaluations',
   'Variables',
   'Volumes',
+  'CSI plugins',
   'Namespaces',
   'Node pools',
   'Policies',

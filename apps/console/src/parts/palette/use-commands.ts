@@ -8,6 +8,7 @@ import { shownRegion, useRegions } from '../../data/use-regions.js';
 import { BUILT_IN, sectionOf, type Section } from '../../navigation.js';
 import { ACCESS_KINDS, accessListLink, KIND_NAMES, newAccessLink } from '../../pages/access/access-link.js';
 import { CHANGE_ACCESS } from '../../pages/access/change-access.js';
+import { useMayCreateCsiVolumes } from '../../pages/csi/csi-access.js';
 import { ASKED, SIGN_IN } from '../sign-in-link.js';
 import type { Item } from './item.js';
 import { openOverlay } from './open.js';
@@ -56,6 +57,7 @@ export function useCommands(): readonly Item[] {
   const regions = useRegions('').filter((name) => name !== shownRegion);
   const mayRun = useAllowed('NsOpAnyOf * submit-job register-job');
   const mayCreateVolume = useAllowed('NsOpAnyOf * host-volume-create host-volume-register');
+  const mayCreateCsiVolume = useMayCreateCsiVolumes();
   const mayManage = useAllowed(CHANGE_ACCESS);
   const isSignedIn = token() !== '';
   const kind = 'Actions';
@@ -66,6 +68,7 @@ export function useCommands(): readonly Item[] {
     // Permissions for variables depend on the path, which is not known yet.
     creation('variable', '/variables/new'),
     ...only(mayCreateVolume, creation('volume', '/storage/volumes/new')),
+    ...only(mayCreateCsiVolume, creation('CSI volume', '/storage/volumes/new-csi')),
     ...only(mayManage, creation('namespace', '/namespaces?new=namespace')),
     ...only(hasAcl && mayManage, ...ACCESS_KINDS.map((what) => creation(KIND_NAMES[what], newAccessLink(what)))),
     ...regions.map(
