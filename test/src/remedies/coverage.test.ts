@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { CHECKS } from '../../../packages/cli/src/doctor/checks/all-checks.js';
 
 /** The checks that must list their remedies. */
-const TESTED = /^(?:servers\.|nodes\.|jobs\.volumes)/;
+const TESTED = /^(?:servers\.|nodes\.|csi\.|jobs\.volumes)/;
 
 test('every remedy of doctor for servers, nodes and volumes is followed by a test', () => {
   const sources = readdirSync(new URL('.', import.meta.url))

@@ -121,6 +121,8 @@ const HEALTHY: Script = {
   ...selves(),
   ...diagnostics(),
   ...jobs(),
+  'GET /v1/plugins': [],
+  'GET /v1/volumes': [],
 };
 
 let agent: ScriptedAgent;
@@ -138,7 +140,9 @@ test('a healthy region passes every check, with reads that need no leader', asyn
   expect(await examine({})).toMatchObject({ code: 0, Findings: [], NotChecked: [] });
   expect(agent.seen().filter((request) => !request.startsWith('GET '))).toEqual([]);
   expect(
-    agent.seen().filter((request) => /nodes|jobs|leader/.test(request) && !request.includes('stale=true')),
+    agent
+      .seen()
+      .filter((request) => /nodes|jobs|leader|plugins|volumes/.test(request) && !request.includes('stale=true')),
   ).toEqual([]);
 });
 
@@ -288,8 +292,23 @@ describe('what was not seen has not passed', () => {
       'GET /v1/jobs/health': ({ query }: Query) => (query['namespace'] === '*' ? { body: [] } : DENIED()),
     });
     expect(report.code).toBe(3);
-    expect(report.NotChecked[0]).toMatchObject({ ID: 'jobs.volumes', Subjects: ['other namespaces'] });
+    expect(report.NotChecked.slice(0, 2)).toMatchObject(
+      ['csi.volumes', 'jobs.volumes'].map((ID) => ({ ID, Subjects: ['other namespaces'] })),
+    );
   });
+
+  test.each([
+    [0, [], []],
+    [3, [{ PluginID: 'nfs', NodesHealthy: 1 }], [{ ID: 'csi.plugins', Reason: 'the token lacks plugin:read' }]],
+  ])(
+    'if the token may not read plugins, which matters only with CSI volumes (%#)',
+    async (code, volumes, NotChecked) => {
+      const script = { 'GET /v1/plugins': DENIED, 'GET /v1/volumes': volumes, 'GET /v1/acl/token/self': {} };
+      const report = await examine(script, [...OPTIONS, '-token=the-secret']);
+      expect(report).toMatchObject({ code, Findings: [], NotChecked });
+      expect(report.Passed).not.toContain('csi.plugins');
+    },
+  );
 
   test('if the agents are older', async () => {
     const absent = (): object => ({ status: 404, body: '' });

@@ -1,6 +1,7 @@
 import { AGENT_CHECKS } from './agent-checks.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
+import { CSI_CHECKS } from './csi-checks.js';
 import { EXTENSION_CHECKS } from './extension-checks.js';
 import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
@@ -24,6 +25,7 @@ export const CHECKS: readonly Check[] = [
   UNHEARD_CHECK,
   ...NODE_CHECKS,
   VAULT_CHECK,
+  ...CSI_CHECKS,
   VOLUME_CHECK,
   ...JOB_CHECKS,
 ];

@@ -1,3 +1,4 @@
+import { shellWord } from '@steppe/command-line';
 import type { AgentFacts } from '../facts/agent-facts.js';
 import type { Fact } from '../facts/fact.js';
 import type { MachineFacts } from '../facts/machine-facts.js';
@@ -58,6 +59,9 @@ export const withRemedies = <Kind extends string>(
   kinds: Object.keys(remedies),
   judge: (facts) => judge(facts).map((each) => ('kind' in each ? { ...each, remedy: remedies[each.kind] } : each)),
 });
+
+/** The last argument of a command in a remedy, which must not read as a flag. */
+export const operand = (id: string): string => `${id.startsWith('-') ? '-- ' : ''}${shellWord(id)}`;
 
 /** Judges a fact, or reports that it is missing. */
 export const given = <T, const Found extends readonly object[]>(

@@ -1,7 +1,7 @@
 import { shellWord } from '@steppe/command-line';
 import { shorten } from '@steppe/values';
 import type { UnhealthyJob } from '../facts/region-reader.js';
-import { given, type Check, type Severity } from './check.js';
+import { given, operand, type Check, type Severity } from './check.js';
 
 const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
 /** Running an unchanged job again does not replace its failed allocations. */
@@ -12,7 +12,7 @@ export const jobSubject = ({ namespace, id }: UnhealthyJob): string => `job ${sh
 
 export const jobValues = ({ namespace, id }: UnhealthyJob): Readonly<Record<string, string>> => ({
   NAMESPACE: shellWord(namespace),
-  JOB: `${id.startsWith('-') ? '-- ' : ''}${shellWord(id)}`,
+  JOB: operand(id),
 });
 
 const ofStatus = (status: string, severity: Severity, remedy: string): Check => ({

@@ -1,4 +1,4 @@
-import type { AgentMember, NodeListStub, OperatorHealthReply } from '@steppe/api';
+import type { AgentMember, CSIPlugin, CSIVolumeListStub, NodeListStub, OperatorHealthReply } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
 import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
@@ -22,6 +22,9 @@ export interface RegionFacts {
   readonly jobs: Fact<readonly UnhealthyJob[]>;
   /** Missing if `jobs` may cover only some namespaces. */
   readonly seesAllJobs: Fact<unknown>;
+  /** Those with fewer healthy instances than expected. */
+  readonly csiPlugins: Fact<readonly CSIPlugin[]>;
+  readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
   /** The alive servers, and the nodes that were asked; each agent once. */
   readonly agents: readonly AgentFacts[];
   /** Connected nodes outside the sample. */
@@ -76,13 +79,15 @@ export async function collectRegionFacts(
     ask(nodeSubject(node), `-node-id=${shellWord(node.ID)}`, { node_id: node.ID });
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
-  const [voters, autopilot, jobs, seesAllJobs, first, servers, nodes] = await Promise.all([
+  const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
     reading.leader.then((leader) => (valueOf(leader)?.address === '' ? readVoters(reader) : undefined)),
     reading.leader.then((leader) =>
       valueOf(leader)?.address === '' ? { missing: 'the region has no leader' } : reader.autopilot(),
     ),
     reader.jobs(),
     reader.canSeeAllJobs(),
+    reader.degradedCsiPlugins(),
+    reader.csiVolumes(),
     ask(`the agent at ${address}`, '', {}),
     reading.servers.then((all) =>
       mapLimit(
@@ -103,6 +108,8 @@ export async function collectRegionFacts(
     voters,
     jobs,
     seesAllJobs,
+    csiPlugins,
+    csiVolumes,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
     unaskedNodes: (await connected).length - nodes.length,
   });
@@ -144,6 +151,8 @@ function unreachable(address: string, health: Missing): RegionFacts {
     nodes: missing,
     jobs: missing,
     seesAllJobs: missing,
+    csiPlugins: missing,
+    csiVolumes: missing,
   };
   return { address, health, ...facts, agents: [], unaskedNodes: 0 };
 }

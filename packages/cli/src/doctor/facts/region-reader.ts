@@ -3,6 +3,8 @@ import {
   UnexpectedResponse,
   type AgentMember,
   type ApiClient,
+  type CSIPlugin,
+  type CSIVolumeListStub,
   type NodeListStub,
   type OperatorHealthReply,
   type Page,
@@ -10,7 +12,7 @@ import {
   type RequestOptions,
 } from '@steppe/api';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
-import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
+import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
 import * as v from 'valibot';
 import { jsonField } from '../../shared/json-field.js';
@@ -46,6 +48,7 @@ export interface LeaderAnswer {
 export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
 export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
 const PAGE_SIZE = 1_000;
+const PLUGINS_AT_ONCE = 4;
 /** No region has it, so only a rule for all namespaces allows it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 
@@ -144,6 +147,28 @@ export class RegionReader {
       this.#client
         .download('/v1/jobs/health', { namespace: ANY_NAMESPACE, stale: true }, options)
         .then(({ body }) => json(body)),
+    );
+  }
+
+  degradedCsiPlugins(): Promise<Fact<readonly CSIPlugin[]>> {
+    return this.#read('plugin:read', async (options) => {
+      const degraded = (await this.#client.get('/v1/plugins', { type: 'csi', stale: true }, options)).filter(
+        (each) => each.NodesHealthy < each.NodesExpected || each.ControllersHealthy < each.ControllersExpected,
+      );
+      const plugins = await mapLimit(degraded, PLUGINS_AT_ONCE, ({ ID: id }) =>
+        this.#client.get('/v1/plugin/csi/{id}', { id, stale: true }, options).catch((error: unknown) => {
+          // Its last instance has stopped since it was listed.
+          if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
+          throw error;
+        }),
+      );
+      return plugins.filter((plugin) => plugin !== undefined);
+    });
+  }
+
+  csiVolumes(): Promise<Fact<readonly CSIVolumeListStub[]>> {
+    return this.#fetchPages('list-jobs', (page, options) =>
+      this.#client.page('/v1/volumes?type=csi', { ...page, namespace: '*' }, options),
     );
   }
 
