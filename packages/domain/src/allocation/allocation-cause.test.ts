@@ -18,6 +18,10 @@ const STARTED = event('Started');
 const RESTARTING = event('Restarting');
 const NO_TOKEN = event('Vault', 'Waiting for a Vault token: sealed');
 const TOKEN = event('Vault', 'Vault token acquired');
+const NO_VOLUME = event('Volume', 'Waiting for CSI volume "db": detaching from node a');
+const MOUNTED = event('Volume', 'CSI volumes mounted');
+const PROBE_FAILED = event('Plugin became unhealthy', 'Error: offline');
+const PROBE_PASSED = event('Plugin became healthy');
 const CHECK = checkDetails({ name: 'up', service: 'web', result: 'HTTP 503' }, 1);
 const CHECK_TEXT = 'Check "up" of service "web" is not passing: HTTP 503';
 const UNHEALTHY = { deploymentStatus: { healthy: false, timestampMs: NOW_MS } };
@@ -51,6 +55,15 @@ test.each<[string, string, boolean, readonly TaskEvent[]]>([
   ['missing', 'Waiting for secret', false, [event('Secret', 'Waiting for secret')]],
   ['missing', NO_TOKEN.displayMessage, false, [NO_TOKEN]],
   ['missing', NO_TOKEN.displayMessage, false, [NO_TOKEN, TOKEN, STARTED, NO_TOKEN]],
+  ['missing', NO_VOLUME.displayMessage, false, [NO_VOLUME, TOKEN]],
+  ['missing', NO_VOLUME.displayMessage, false, [NO_VOLUME, MOUNTED, STARTED, exit(1), RESTARTING, NO_VOLUME]],
+  ['unhealthy', 'The CSI plugin is unhealthy. Error: offline', true, [STARTED, PROBE_PASSED, PROBE_FAILED]],
+  [
+    'unhealthy',
+    'The CSI plugin is unhealthy. Error: offline',
+    true,
+    [STARTED, PROBE_FAILED, RESTARTING, exit(143), RESTARTING, STARTED],
+  ],
   ['setup', 'Vault: failed to derive', false, [NO_TOKEN, event('Killing', 'Vault: failed to derive')]],
   ['template', 'Template failed: x', false, [event('Killing', 'Template failed: x')]],
   ['artifact', '404', false, [event('Failed Artifact Download', '404'), RESTARTING]],
@@ -72,6 +85,8 @@ test.each<[string, readonly TaskEvent[]]>([
   ['has got its data', [event('Template', 'Missing: kv.block(a)'), STARTED]],
   ['has got its Vault token', [NO_TOKEN, TOKEN]],
   ['has got a new Vault token', [STARTED, NO_TOKEN, TOKEN]],
+  ['has got its volume', [NO_VOLUME, MOUNTED]],
+  ['passes the probe of a plugin again', [STARTED, PROBE_FAILED, PROBE_PASSED]],
   ['survives the failure of a hook', [STARTED, event('Task hook failed', 'api: no')]],
   ['passes its check again', [STARTED, event('Check Failing', '', CHECK), event('Check Passing', '', CHECK)]],
   ['had a failing check in another version', [STARTED, event('Check Failing', '', { ...CHECK, job_version: '0' })]],

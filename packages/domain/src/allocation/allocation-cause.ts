@@ -88,10 +88,22 @@ export const hasTimedOut = ({ clientDescription, taskStates }: CauseSource): boo
   clientDescription.includes(TIME_LIMIT) ||
   Object.values(taskStates).some(({ events }) => events.some((event) => kindByText(event) === 'timeout'));
 
-/** Drops the events about a wait for a Vault token that has arrived since. */
+const PLUGIN_UNHEALTHY = 'Plugin became unhealthy';
+/** The type of the events about a wait, and that of the event which ends it. */
+const WAITS = [
+  ['Vault', 'Vault'],
+  ['Volume', 'Volume'],
+  [PLUGIN_UNHEALTHY, 'Plugin became healthy'],
+] as const;
+
+/** Drops the events about waits that are over: for a Vault token, a CSI volume or the health of a plugin. */
 function withoutEndedWaits(state: TaskState): TaskState {
-  const end = state.events.findLastIndex((event) => event.type === 'Vault' && kindByText(event) === undefined);
-  return end < 0 ? state : { ...state, events: state.events.filter(({ type }, at) => type !== 'Vault' || at > end) };
+  let { events } = state;
+  for (const [wait, ending] of WAITS) {
+    const end = events.findLastIndex((event) => event.type === ending && kindByText(event) === undefined);
+    if (end >= 0) events = events.filter(({ type }, at) => type !== wait || at > end);
+  }
+  return events === state.events ? state : { ...state, events };
 }
 
 const ofAllocation = (kind: CauseKind, reason: string): AllocationCause => ({
@@ -173,7 +185,9 @@ function hasRecovered(state: TaskState, { deploymentStatus }: CauseSource, nowMs
   return (state.state === 'dead' ? state.finishedAtMs : nowMs) - state.startedAtMs >= RECOVERY_MS;
 }
 
+/** A plugin that misses its `health_timeout` is stopped after a `Restarting` event. */
 const wasRequested = (before: readonly TaskEvent[]): boolean =>
+  (before.at(-1)?.type === 'Restarting' && before.at(-2)?.type === PLUGIN_UNHEALTHY) ||
   STOP_REQUESTS.has(before.findLast(({ type }) => type === 'Started' || STOP_REQUESTS.has(type))?.type ?? '');
 
 /** Whether the event before this one has ended an attempt to run the task. */
@@ -192,6 +206,7 @@ function exitFinding({ details, displayMessage }: TaskEvent, next: TaskEvent | u
 
 function eventFinding(event: TaskEvent, next: TaskEvent | undefined): Finding | undefined {
   const { type, displayMessage: reason } = event;
+  if (type === PLUGIN_UNHEALTHY) return { kind: 'unhealthy', reason: `The CSI plugin is unhealthy. ${reason}` };
   const kind = START_FAILURES.get(type) ?? kindByText(event);
   if (kind === 'check') return checkFinding(event) ?? { kind, reason };
   if (kind !== undefined) return { kind, reason };
@@ -203,7 +218,7 @@ function eventFinding(event: TaskEvent, next: TaskEvent | undefined): Finding | 
 /** For events whose type has several meanings. */
 function kindByText({ type, displayMessage: text }: TaskEvent): CauseKind | undefined {
   if (type === 'Secret' || (type === 'Template' && text.startsWith('Missing: '))) return 'missing';
-  if (type === 'Vault') return text.startsWith('Waiting ') ? 'missing' : undefined;
+  if (type === 'Vault' || type === 'Volume') return text.startsWith('Waiting ') ? 'missing' : undefined;
   if (type === 'Restart Signaled') return text.startsWith('healthcheck: ') ? 'check' : undefined;
   if (type !== 'Killing') return undefined;
   if (text.startsWith('Template ')) return 'template';

@@ -24,6 +24,11 @@ export function remedies({ kind, reason }: AllocationCause, namespace: string): 
   }
   if (/^(?:Vault: |Waiting for a (?:new )?Vault token)/.test(reason)) return vaultRemedy(reason);
   if (kind !== 'missing') return [];
+  const volume = /^Waiting for CSI volume "(\w[^"\\]*)"/.exec(reason)?.[1];
+  if (volume !== undefined)
+    return [
+      `The node keeps trying. See claims and attachments with: steppe volume status -type=csi -namespace=${shellWord(namespace)} ${shellWord(volume)}`,
+    ];
   const failure = READ_FAILURE.exec(reason)?.[0];
   if (failure === undefined)
     return [...reason.matchAll(REQUEST)].flatMap(([, name = '', what = '']) => creation(name, what, namespace));
