@@ -12,6 +12,7 @@ import { CSI_VOLUMES_LINK, csiVolumeLink } from './csi/csi-address.js';
 import { CSI_ACCESS_MODES, csiVolumeOf, defaultName, EMPTY_TEXTS, type CsiVolumeForm } from './csi/csi-request.js';
 import { PluginList } from './csi/plugin-list.js';
 import { AccessModes } from './volumes/access-modes.js';
+import { CreationWarning, type Warning } from './volumes/creation-warning.js';
 
 const SOURCES = [
   ['empty', 'create an empty volume'],
@@ -42,6 +43,7 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
     modes: [CSI_ACCESS_MODES[0]],
     attachmentMode: 'file-system',
   });
+  const [warning, setWarning] = useState<Warning>();
   const [, go] = useLocation();
   const { id, namespace, source } = form;
   const isExisting = source === 'existing';
@@ -51,7 +53,7 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
     (value: CsiVolumeForm[Name]): void =>
       setForm((now) => ({ ...now, [name]: value }));
   const text = (name: keyof typeof EMPTY_TEXTS) => ({ value: form[name], onInput: set(name) });
-  const submit = async (): Promise<string | undefined> => {
+  const submit = async (): Promise<undefined> => {
     const body = { Volumes: [csiVolumeOf(form)] };
     // The API would update a volume that has this ID. A token may be allowed to write volumes, but not to list them.
     const similar = await client.get('/v1/volumes?type=csi', { namespace, prefix: id }).catch(() => []);
@@ -59,8 +61,10 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
     const { Warnings } = isExisting
       ? await client.put('/v1/volume/csi/{id}', { id, namespace }, body)
       : await client.put('/v1/volume/csi/{id}/create', { id, namespace }, body);
-    go(csiVolumeLink({ ID: id, Namespace: namespace }));
-    return Warnings || undefined;
+    const href = csiVolumeLink({ ID: id, Namespace: namespace });
+    if (Warnings) setWarning({ text: Warnings, href });
+    else go(href);
+    return undefined;
   };
   const isComplete = id !== '' && form.modes.length > 0 && (source === 'empty' || form.sourceId.trim() !== '');
   return (
@@ -99,8 +103,9 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
           </details>
         </div>
       </Card>
+      {warning && <CreationWarning {...warning} />}
       <div class="actions">
-        <Action kind="primary" run={submit} isDisabled={!isComplete}>
+        <Action kind="primary" run={submit} isDisabled={!isComplete || warning !== undefined}>
           {isExisting ? 'Register' : 'Create'}
         </Action>
         <Link class="button" href={CSI_VOLUMES_LINK}>

@@ -4,11 +4,11 @@ import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
 import { useNodesOnce } from '../data/use-nodes-once.js';
 import { Action } from '../parts/action.js';
-import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { AccessModes } from './volumes/access-modes.js';
+import { CreationWarning, type Warning } from './volumes/creation-warning.js';
 import { volumeLink } from './volumes/volume-address.js';
 import { ACCESS_MODES, volumeOf, type VolumeForm } from './volumes/volume-request.js';
 
@@ -31,7 +31,7 @@ const SETTINGS = [
 export function NewVolume() {
   const [form, setForm] = useState(EMPTY);
   const [isExisting, setExisting] = useState(false);
-  const [warning, setWarning] = useState<{ readonly text: string; readonly href: string }>();
+  const [warning, setWarning] = useState<Warning>();
   const nodes = useNodesOnce('').toSorted((a, b) => a.Name.localeCompare(b.Name));
   const pools = useLive('/v1/node/pools');
   const [, go] = useLocation();
@@ -136,12 +136,7 @@ export function NewVolume() {
             )}
           </div>
         </Card>
-        {warning === undefined ? null : (
-          <Callout tone="warning" isAlert title="Created, with a warning">
-            <p>{warning.text}</p>
-            <Link href={warning.href}>Show the new volume</Link>
-          </Callout>
-        )}
+        {warning && <CreationWarning {...warning} />}
         <div class="actions">
           <Action kind="primary" run={create} isDisabled={!isComplete || warning !== undefined}>
             Create

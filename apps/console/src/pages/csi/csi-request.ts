@@ -61,20 +61,19 @@ export function csiVolumeOf(form: CsiVolumeForm): CSIVolumeInput {
 export const defaultName = ({ id, namespace }: Pick<CsiVolumeForm, 'id' | 'namespace'>): string =>
   namespace === 'default' ? id : `${namespace}-${id}`;
 
-/** The request that expands a volume. It omits what the API redacts, which the servers then keep. */
+/** The request that expands a volume. The servers keep omitted secrets and redacted mount flags. */
 export function expansionOf(volume: CSIVolume, size: string): CSIVolumeInput {
-  const { ID, Namespace, Name, PluginID, ExternalID, RequestedCapabilities, RequestedTopologies, Parameters } = volume;
+  const { ID, Namespace, PluginID, RequestedCapabilities, MountOptions } = volume;
   const bytes = bytesIn(size);
-  if (bytes <= volume.Capacity) throw new Error('The new capacity must be larger than the current one.');
+  // The same size repeats an expansion that a node has not finished.
+  if (bytes < Math.max(1, volume.Capacity, volume.RequestedCapacityMin))
+    throw new Error('The new capacity must be at least the current one.');
   return {
     ID,
     Namespace,
-    Name,
     PluginID,
-    ExternalID,
     RequestedCapabilities,
-    RequestedTopologies,
-    Parameters,
+    MountOptions,
     RequestedCapacityMin: bytes,
     RequestedCapacityMax: volume.RequestedCapacityMax >= bytes ? volume.RequestedCapacityMax : 0,
   };

@@ -2,6 +2,7 @@ import type { CSISnapshot } from '@steppe/api';
 import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { formatBytes } from '../../data/units.js';
+import { useLive } from '../../data/use-live.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { DataTable } from '../../parts/data-table.js';
@@ -15,8 +16,12 @@ const PAGE_SIZE = 100;
 export function Snapshots({ pluginId }: { readonly pluginId: string }) {
   const [rows, setRows] = useState<readonly CSISnapshot[]>();
   const [next, setNext] = useState('');
+  // Snapshots belong to no namespace, but the token's permissions are checked in one.
+  const names = useLive('/v1/namespaces').value?.map(({ Name }) => Name) ?? [];
+  const namespace = names.includes('default') ? 'default' : (names[0] ?? 'default');
   const list = async (from: string): Promise<undefined> => {
     const page = await client.get('/v1/volumes/snapshot', {
+      namespace,
       plugin_id: pluginId,
       per_page: PAGE_SIZE,
       next_token: from,
@@ -26,7 +31,7 @@ export function Snapshots({ pluginId }: { readonly pluginId: string }) {
     return undefined;
   };
   const remove = async (id: string): Promise<string> => {
-    await client.delete('/v1/volumes/snapshot', { plugin_id: pluginId, snapshot_id: id });
+    await client.delete('/v1/volumes/snapshot', { namespace, plugin_id: pluginId, snapshot_id: id });
     setRows((before) => before?.filter(({ ID }) => ID !== id));
     return `Deleted the snapshot "${id}".`;
   };
@@ -70,7 +75,7 @@ export function Snapshots({ pluginId }: { readonly pluginId: string }) {
             show: ({ ID }) => (
               <Action
                 kind="destructive"
-                needs={writeVolumes('default')}
+                needs={writeVolumes(namespace)}
                 consequence={`The storage system will delete the snapshot "${ID}" with its data.`}
                 run={() => remove(ID)}
               >

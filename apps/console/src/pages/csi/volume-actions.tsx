@@ -86,7 +86,10 @@ function Expand({ of: volume }: Props) {
     const { Volumes, Warnings } = await client.put('/v1/volume/csi/{id}', key, {
       Volumes: [expansionOf(volume, size)],
     });
-    return `The capacity is now ${formatBytes(Volumes?.[0]?.Capacity ?? 0)}. ${Warnings}`.trim();
+    const outcome = `The capacity is now ${formatBytes(Volumes?.[0]?.Capacity ?? 0)}.`;
+    // A toast is green, and disappears.
+    if (Warnings) throw new Error(`${outcome} ${Warnings}`);
+    return outcome;
   };
   return (
     <Action

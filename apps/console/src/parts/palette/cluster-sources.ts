@@ -73,15 +73,14 @@ const searchVolumes: Source = async (query) => {
 };
 
 const searchCsiVolumes: Source = async ({ text, signal }) => {
-  const found = await narrow(text, { names: ['ID', 'Name'], ids: ['ExternalID'] }, (filter) =>
+  const found = await narrow(text, { names: ['ID', 'Name', 'ExternalID'] }, (filter) =>
     client.page('/v1/volumes?type=csi', { ...EVERYWHERE, ...PAGE, filter }, { signal }),
   );
   return found.map((volume) => ({
     kind: 'Volumes',
     title: volume.ID,
     details: ['CSI', volume.PluginID, volume.Namespace],
-    aliases: [volume.Name],
-    ids: [volume.ExternalID],
+    aliases: [volume.Name, volume.ExternalID],
     href: csiVolumeLink(volume),
   }));
 };
