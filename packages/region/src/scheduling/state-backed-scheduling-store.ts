@@ -4,9 +4,11 @@ import {
   type AllocationStop,
   type Evaluation,
   type JobKey,
+  type Node,
   type Plan,
   type PlanResult,
 } from '@steppe/domain';
+import { hasDiskPressure } from '@steppe/domain/internal';
 import { SystemRandom, type Clock, type Random, type TimeSlicer } from '@steppe/runtime';
 import {
   awaitIndex,
@@ -235,8 +237,10 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
 const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>
   'placed' in step &&
   step.placed.clientStatus === 'pending' &&
-  reader.get(NODES, step.nodeId)?.status !== 'ready' &&
+  !takesWork(reader.get(NODES, step.nodeId)) &&
   reader.get(ALLOCATIONS, step.placed.id) === undefined;
+
+const takesWork = (node: Node | undefined): boolean => node?.status === 'ready' && !hasDiskPressure(node);
 
 function stepsOf({ deployment, deploymentUpdates = [], ...changes }: PlanResult): readonly PlanStep[] {
   const { nodeUpdate, nodeAllocation, nodePreemptions } = changes;
