@@ -12,17 +12,10 @@ export interface KeyLimit {
 }
 
 const SYSBATCH = 'type = "sysbatch"\n';
-const CSI = ['type = "csi"', 'source = "a"', 'access_mode = "single-node-writer"', 'attachment_mode = "file-system"'];
 const HOST = ['type = "host"', 'source = "a"'];
 const LABELED_MOUNT = block('volume_mount', 'volume = "v"', 'destination = "/data"', 'selinux_label = "z"');
 
 export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
-  {
-    use: '`volume` with `type = "csi"`',
-    outcome: 'not placed',
-    example: { group: block('volume "v"', ...CSI) },
-    warning: 'uses CSI volume "a"',
-  },
   {
     use: '`cni` in a `network` without the mode `cni/NAME`',
     outcome: 'ignored',

@@ -70,6 +70,12 @@ const PLACEMENT: readonly SettingRow[] = [
     'a plan names the allocations that a more important job would evict',
     at(JOB, 'priority'),
   ),
+  testedIn('csi/faults.system')(
+    'with the mount options of the job and the directories of the plugin',
+    at(`${GROUP}.volume.mount_options`, 'fs_type mount_flags'),
+    at(`${TASK}.csi_plugin`, 'id type mount_dir stage_publish_base_dir'),
+  ),
+  testedIn('csi/node.system')('says why a %s plugin under exec does not work', at(TASK, 'csi_plugin.health_timeout')),
   testedIn('api/volumes.integration')(
     'begin with the first allocation of a group, and end on request or with the job',
     at(GROUP, 'volume.sticky'),
@@ -215,13 +221,11 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ),
   notPlaced('partitions of Consul', at([GROUP, TASK], 'consul.partition')),
   notPlaced('devices such as GPUs', at(TASK, 'resources.device.*')),
-  notPlaced('CSI plugins', at(TASK, 'csi_plugin.*')),
 
   refused('only in Nomad Enterprise, except for the cluster `default`', at(VAULT, 'cluster namespace')),
   refused('only in Nomad Enterprise, except for the value `default`', at([GROUP, TASK], 'consul.cluster')),
   refused('only in Nomad Enterprise', at(JOB, 'multiregion.region.*'), at(TASK, 'schedule.*')),
   refused('only in Nomad Enterprise, except for the affinity `none`', at(TASK, 'resources.numa.*')),
-  refused('only CSI volumes have them', at(GROUP, 'volume.mount_options.*')),
   refused('only in jobs and groups', at(`${TASK}.constraint`, 'distinct_hosts distinct_property')),
   refused('only in services of groups', at(TASK, 'service.connect.*')),
   refused('set by dispatching', at(JOB, 'Dispatched Payload')),

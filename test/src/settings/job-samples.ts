@@ -5,7 +5,6 @@ import { hasKeys, JOB_SHAPE } from './job-schema.js';
 /** Arguments that make a block valid, as lines of a job file. */
 const REQUIRED: Readonly<Record<string, readonly string[]>> = {
   check: ['type = "http"', 'path = "/"', 'interval = "5s"', 'timeout = "1s"'],
-  csi_plugin: ['id = "plugin"', 'type = "node"'],
   scaling: ['max = 2'],
   secret: ['provider = "nomad"', 'path = "path"'],
   service: ['name = "web"', 'port = "p"'],

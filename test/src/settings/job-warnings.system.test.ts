@@ -62,7 +62,7 @@ async function expectOutcome(Job: Job, outcome: KeyLimit['outcome'], warning: Re
   expect(await api.allocs(id)).toHaveLength(outcome === 'not placed' ? 0 : 1);
   if (outcome !== 'not placed') return;
   for (const failures of [plan.FailedTGAllocs, evaluation?.FailedTGAllocs]) {
-    expect(JSON.stringify(failures)).toMatch(/"ConstraintFiltered":\{"([\w ]+ is not supported|missing (devices|CSI))/);
+    expect(JSON.stringify(failures)).toMatch(/"ConstraintFiltered":\{"([\w ]+ is not supported|missing devices)/);
   }
 }
 

@@ -24,6 +24,8 @@ export type {
   RegionStamp,
 } from '../node/node-messages.js';
 export { cniNetworkName } from '../job/network-mode.js';
+// For the scheduler, which must not load the decoders of `csi/internal`.
+export { claimsConflict, isSingleNodeMode } from '../csi/claim.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';

@@ -116,6 +116,12 @@ describe('with a volume and two nodes', () => {
     expect([nodesOf(), reasons()]).toEqual([['n2'], ['CSI volume data is in use on another node']]);
   });
 
+  test('a node has a volume in only one mode', async () => {
+    await run({ ID: 'first', ...on('n2') }, usingVolume({ ...SHARED, AttachmentMode: 'block-device' }));
+    await run({ Type: 'system' }, usingVolume(SHARED));
+    expect([nodesOf(), reasons()]).toEqual([['n1'], ['CSI volume data is in use in another mode']]);
+  });
+
   test('a system job follows its plugin to other nodes, and does not miss those without it', async () => {
     await region.addNode('n2', { ...withCsiPlugin(), csiNodePlugins: {}, nodeClass: 'n2' });
     await run({ Type: 'system' }, usingVolume(SHARED));

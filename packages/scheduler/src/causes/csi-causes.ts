@@ -33,6 +33,7 @@ const CLOSEST_FIRST: readonly CsiObstacle['kind'][] = [
   'no volume',
   'deleting',
   'writer',
+  'mode',
   'limit',
   'unhealthy',
   'other node',
@@ -58,6 +59,8 @@ function describe(obstacle: CsiObstacle, user: VolumeUser, where: string): strin
       return `${volume} is accessible only from ${listed(obstacle.volume.topologies.map(segmentsText))}, which excludes ${where}`;
     case 'writer':
       return `${volume} allows one writer, which is ${quoted(obstacle.rival.name)}${aboutRival(obstacle.rival, user)}`;
+    case 'mode':
+      return `${volume} is used by ${quoted(obstacle.rival.name)} with another access_mode or attachment_mode, which excludes ${where}`;
     case 'other node':
       return `${volume} is limited to the node of ${quoted(obstacle.rival.name)} by a single-node access mode, which excludes ${where}`;
   }

@@ -1,13 +1,33 @@
 import { isTerminalAllocation, type Node } from '@steppe/domain';
-import { claimsConflict, type CsiClaim, type CsiNodePlugin } from '@steppe/domain/csi/internal';
+import type { CsiClaim, CsiNodePlugin } from '@steppe/domain/csi/internal';
+import { claimsConflict, isSingleNodeMode } from '@steppe/domain/internal';
 import type { CsiPlacement, CsiUser, SchedulingState } from '../state/scheduling-state.js';
 
 /** Why an allocation cannot claim a volume on a node. */
 export type CsiObstacle = { readonly claim: CsiClaim } & (
   | { readonly kind: 'no volume' }
   | { readonly kind: 'deleting' | 'no plugin' | 'unhealthy' | 'topology' | 'limit'; readonly volume: CsiPlacement }
-  | { readonly kind: 'writer' | 'other node'; readonly rival: CsiUser }
+  | { readonly kind: 'writer' | 'other node' | 'mode'; readonly rival: CsiUser }
 );
+
+interface Conflict {
+  readonly kind: Extract<CsiObstacle, { rival: unknown }>['kind'];
+  readonly applies: (a: CsiClaim, b: CsiClaim) => boolean;
+  /** Whether it concerns only the users on the same node, or only the others; by default, all. */
+  readonly isHere?: boolean;
+}
+
+const CONFLICTS: readonly Conflict[] = [
+  { kind: 'writer', applies: (a, b) => claimsConflict(a, b, true) },
+  { kind: 'other node', isHere: false, applies: (a, b) => claimsConflict(a, b, false) },
+  // A volume is attached to a node in one mode.
+  {
+    kind: 'mode',
+    isHere: true,
+    applies: (a, b) =>
+      a.attachmentMode !== b.attachmentMode || isSingleNodeMode(a.accessMode) !== isSingleNodeMode(b.accessMode),
+  },
+];
 
 /** The users of a volume, by how they access it. A thousand that share a volume then cost one comparison. */
 type UsersByAccess = Map<string, { readonly access: CsiClaim; readonly users: CsiUser[] }>;
@@ -76,16 +96,16 @@ export class ClaimLedger {
   }
 
   #conflict(node: Node, claim: CsiClaim): CsiObstacle | undefined {
-    let elsewhere: CsiUser | undefined;
-    for (const { access, users } of this.#usersOf(claim.volumeId).values()) {
-      if (claimsConflict(claim, access, true)) {
-        const rival = users.find((each) => this.#isLive(each));
-        if (rival !== undefined) return { kind: 'writer', claim, rival };
-      } else if (claimsConflict(claim, access, false)) {
-        elsewhere ??= users.find((each) => each.nodeId !== node.id && this.#isLive(each));
+    const all = [...this.#usersOf(claim.volumeId).values()];
+    for (const { kind, applies, isHere } of CONFLICTS) {
+      const isRival = (user: CsiUser): boolean =>
+        (isHere === undefined || isHere === (user.nodeId === node.id)) && this.#isLive(user);
+      for (const { access, users } of all) {
+        const rival = applies(claim, access) ? users.find(isRival) : undefined;
+        if (rival !== undefined) return { kind, claim, rival };
       }
     }
-    return elsewhere && { kind: 'other node', claim, rival: elsewhere };
+    return undefined;
   }
 
   #isLive(user: CsiUser): boolean {
@@ -107,7 +127,7 @@ export const nodePlugin = ({ csiNodePlugins = {} }: Node, pluginId: string): Csi
   Object.hasOwn(csiNodePlugins, pluginId) ? csiNodePlugins[pluginId] : undefined;
 
 function addUser(byAccess: UsersByAccess, access: CsiClaim, user: CsiUser): void {
-  const key = `${access.readOnly} ${access.accessMode}`;
+  const key = `${access.readOnly} ${access.accessMode} ${access.attachmentMode}`;
   const known = byAccess.get(key);
   if (known === undefined) byAccess.set(key, { access, users: [user] });
   else known.users.push(user);

@@ -18,6 +18,8 @@ export function obstacleReason(obstacle: CsiObstacle, where: () => string): stri
       return 'did not meet topology requirement';
     case 'writer':
       return `CSI volume ${volumeId} has exhausted its available writer claims`;
+    case 'mode':
+      return `CSI volume ${volumeId} is in use in another mode`;
     case 'other node':
       return `CSI volume ${volumeId} is in use on another node`;
   }
