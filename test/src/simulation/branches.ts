@@ -9,7 +9,7 @@ import {
   type Mutation,
   type StateSnapshot,
 } from '@steppe/state';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import { CSI_ATTACHMENTS, CSI_VOLUMES, RESTART_SLOTS, type CsiAttachmentRow } from '@steppe/state/internal';
 import { isCanary, jobIn } from './rows.js';
 
 type Signs<Row> = readonly (readonly [branch: string, shows: (row: Row, state: StateSnapshot) => boolean])[];
@@ -43,11 +43,21 @@ const OF_EVALUATIONS: Signs<Evaluation> = [
   ['periodic launch', ({ triggeredBy }) => triggeredBy === 'periodic-job'],
 ];
 
+const OF_ATTACHMENTS: Signs<CsiAttachmentRow> = [
+  ['controller call repeated', ({ problem }) => problem.startsWith('Controller')],
+  [
+    'CSI volume taken from a down node',
+    ({ status, nodeId }, state) => status === 'detaching' && state.get(NODES, nodeId)?.status === 'down',
+  ],
+];
+
 const OF_DELETIONS: Readonly<Record<string, string>> = {
   [JOBS.name]: 'job deleted',
   [NODES.name]: 'node deleted',
   [DEPLOYMENTS.name]: 'deployment deleted',
   [RESTART_SLOTS.name]: 'restart slot freed',
+  [CSI_ATTACHMENTS.name]: 'CSI volume detached',
+  [CSI_VOLUMES.name]: 'CSI volume deleted',
 };
 
 const VOLUME_CLAIMED = 'sticky volume claimed';
@@ -55,7 +65,7 @@ export const PLAN_REJECTED = 'plan rejected by a node';
 
 /** Rare paths through the servers. A batch of seeds that misses one says nothing about it. */
 export const BRANCHES: readonly string[] = [
-  ...[...OF_ALLOCATIONS, ...OF_DEPLOYMENTS, ...OF_EVALUATIONS].map(([branch]) => branch),
+  ...[...OF_ALLOCATIONS, ...OF_DEPLOYMENTS, ...OF_EVALUATIONS, ...OF_ATTACHMENTS].map(([branch]) => branch),
   ...Object.values(OF_DELETIONS),
   VOLUME_CLAIMED,
   PLAN_REJECTED,
@@ -69,5 +79,6 @@ export function branchesOf({ op, table, key }: Mutation, state: StateSnapshot): 
   if (table === VOLUME_CLAIMS.name) return [VOLUME_CLAIMED];
   if (table === ALLOCATIONS.name) return shown(OF_ALLOCATIONS, state.get(ALLOCATIONS, key));
   if (table === DEPLOYMENTS.name) return shown(OF_DEPLOYMENTS, state.get(DEPLOYMENTS, key));
+  if (table === CSI_ATTACHMENTS.name) return shown(OF_ATTACHMENTS, state.get(CSI_ATTACHMENTS, key));
   return table === EVALUATIONS.name ? shown(OF_EVALUATIONS, state.get(EVALUATIONS, key)) : [];
 }

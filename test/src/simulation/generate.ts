@@ -1,4 +1,5 @@
 import { SeededRandom } from '@steppe/runtime/simulation';
+import { CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import type { History, Machine, Step } from './history.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 
@@ -36,6 +37,7 @@ export const FEATURES = [
   'slow-commits',
   'forced-gc',
   'disk-pressure',
+  'csi',
 ] as const;
 
 type Feature = (typeof FEATURES)[number];
@@ -49,6 +51,7 @@ const THEMES: readonly (readonly Feature[])[] = [
   ['bad-releases', 'auto-revert', 'deployment-commands', 'drains', 'lost-nodes'],
   ['batch', 'sysbatch', 'disconnect', 'new-leaders', 'forced-gc'],
   ['ports', 'node-changes', 'scarcity', 'priorities'],
+  ['csi', 'lost-nodes', 'new-leaders', 'drains', 'stops'],
 ];
 
 /** From races, through heartbeats and deadlines, to the thresholds of garbage collection. */
@@ -64,6 +67,8 @@ class Generator {
   readonly features: readonly Feature[];
   readonly #random: SeededRandom;
   readonly #nodes: readonly string[];
+  /** The sources of the CSI volumes that jobs use. */
+  readonly #sources: readonly string[];
   readonly #jobs: readonly (readonly [string, JobFile])[];
   /** Steps that undo earlier ones, such as the return of a node. */
   readonly #later: Step[] = [];
@@ -75,6 +80,7 @@ class Generator {
     const theme = this.#pick(THEMES);
     this.features = FEATURES.filter((feature) => this.#chance(share) || theme.includes(feature));
     this.#nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, this.#pick([1, 2, 2, 3, 3, 4, 5]));
+    this.#sources = this.#pick([['disk'], ['log'], ['share'], ['own'], ['disk', 'log', 'share', 'own']]);
     this.#jobs = ['a', 'b', 'c', 'd'].slice(0, this.#pick([1, 1, 2, 2, 3, 4])).map((id) => [id, this.#file()]);
   }
 
@@ -83,6 +89,7 @@ class Generator {
       ...this.#nodes.map((node): Step => ({ do: 'configure', node, with: this.#machine() })),
       ...this.#with('priorities', { do: 'enable-preemption' }),
       ...this.#with('slow-commits', { do: 'slow-commits' }),
+      ...this.#with('csi', ...this.#storage()),
       ...this.#jobs.map(([job, file]): Step => ({ do: 'run', job, with: file })),
     ];
     for (let left = this.#pick([4, 8, 12, 20]); left > 0; left -= 1) {
@@ -96,6 +103,32 @@ class Generator {
       { do: 'wait', seconds: this.#pick([...WAITS, 100_000]) },
       ...this.#later.filter(() => this.#chance(0.8)),
     ];
+  }
+
+  get #volumes(): readonly string[] {
+    return this.#sources.flatMap((source) => (source === 'own' ? [0, 1, 2, 3].map((at) => `own[${at}]`) : source));
+  }
+
+  #storage(): readonly Step[] {
+    const plugin = this.#pick(['attaches', 'attaches', 'mounts']);
+    const volumes = this.#volumes.filter(() => this.#chance(0.9));
+    return [
+      { do: 'run', job: PLUGIN, with: { type: 'system', plugin, memory: 10, priority: 100, maxParallel: 0 } },
+      { do: 'storage-faults', seconds: this.#pick([0, 300, 3_000]) },
+      ...volumes.map((volume): Step => ({ do: 'create-volume', volume, ...(this.#chance(0.15) && { rack: 'r1' }) })),
+    ];
+  }
+
+  #storageStep(): Step {
+    const volume = this.#pick(this.#volumes);
+    return this.#pick<Step>([
+      { do: 'create-volume', volume },
+      { do: 'delete-volume', volume },
+      { do: 'storage-faults', seconds: this.#pick([60, 1_500]) },
+      this.#chance(0.5)
+        ? { do: 'crash', job: PLUGIN, nth: this.#pick([0, 1, 2]) }
+        : { do: 'run', job: PLUGIN, with: { release: this.#release } },
+    ]);
   }
 
   #step(): Step {
@@ -134,10 +167,14 @@ class Generator {
       ...this.#with('new-leaders', { do: 'new-leader', seconds: this.#pick([0, 5, 120, 900]) }),
       ...this.#with('forced-gc', { do: 'gc' }),
       ...this.#with('disk-pressure', fillDisk),
+      ...this.#with('csi', this.#storageStep(), this.#storageStep()),
     ]);
     if (step === fillDisk) this.#later.push({ do: 'configure', node, with: { hasDiskPressure: false } });
     if (step.do === 'disconnect') this.#later.push({ do: 'reconnect', node });
     if (step.do === 'drain' || step.do === 'disable') this.#later.push({ do: 'enable', node });
+    if (step.do === 'stop')
+      this.#later.push(...this.#with('csi', { do: 'delete-volume', volume: this.#pick(this.#volumes) }));
+    if (step.do === 'delete-volume') this.#later.push({ do: 'create-volume', volume: step.volume });
     if (step.do === 'stop' || step.do === 'purge') this.#later.push({ do: 'resubmit', job });
     if (step.do === 'crash') this.#later.push(...this.#with('scaling', { do: 'scale', job, count: 1 }));
     if (step.do === 'pause') this.#later.push({ do: 'resume', job });
@@ -192,7 +229,9 @@ class Generator {
   }
 
   #demands(chance?: number): JobFile {
+    const requests = CSI_REQUEST_NAMES.filter((name) => this.#sources.includes(CSI_REQUESTS[name].Source));
     return {
+      ...this.#maybe('csi', { csi: this.#pick(requests) }, chance),
       ...this.#maybe('groups', { twoGroups: this.#chance(0.7) }, chance),
       ...this.#maybe(
         'constraints',
@@ -232,6 +271,7 @@ class Generator {
       rack: this.#pick(['r1', 'r2']),
       ...this.#maybe('scarcity', { memory: this.#pick([600, 1_000, 1_500]) }, 1),
       ...this.#maybe('volumes', { hasVolume: true }, 0.9),
+      ...this.#maybe('csi', { maxVolumes: this.#pick([1, 2]) }, 0.3),
       ...this.#maybe('late-reports', { lag: this.#pick([3, 40]) }),
     };
   }

@@ -10,6 +10,8 @@ const MACHINE = v.strictObject({
   reservesPort: v.exactOptional(v.boolean()),
   hasDiskPressure: v.exactOptional(v.boolean()),
   hasVolume: v.exactOptional(v.boolean()),
+  /** The limit of its CSI plugin. */
+  maxVolumes: v.exactOptional(AMOUNT),
   /** Longest delay of its reports and of its view of the state, in seconds. */
   lag: v.exactOptional(AMOUNT),
 });
@@ -18,7 +20,7 @@ const NAME = v.pipe(v.string(), v.regex(/^[\w-]+$/));
 
 /** A step is valid in every state, so any subset of a history is a history. Durations are in seconds. */
 const STEP = v.variant('do', [
-  v.strictObject({ do: v.picklist(['wait', 'new-leader']), seconds: AMOUNT }),
+  v.strictObject({ do: v.picklist(['wait', 'new-leader', 'storage-faults']), seconds: AMOUNT }),
   // `settle` waits until the region is at rest, and checks the promises about that.
   v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
   // Edits the job's file, and submits it.
@@ -41,6 +43,8 @@ const STEP = v.variant('do', [
     ]),
     job: NAME,
   }),
+  v.strictObject({ do: v.literal('create-volume'), volume: v.string(), rack: v.exactOptional(v.string()) }),
+  v.strictObject({ do: v.literal('delete-volume'), volume: v.string() }),
   // Adds a machine, or changes its settings.
   v.strictObject({ do: v.literal('configure'), node: NAME, with: MACHINE }),
   v.strictObject({ do: v.literal('drain'), node: NAME, deadline: v.number() }),

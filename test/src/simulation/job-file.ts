@@ -1,5 +1,6 @@
 import { JOB_WIRE, type Job, type TaskGroup } from '@steppe/domain';
 import * as v from 'valibot';
+import { CSI_LABEL, CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 
 export const AMOUNT = v.pipe(v.number(), v.minValue(0), v.maxValue(1_000_000));
@@ -32,6 +33,9 @@ export const JOB_FILE = v.strictObject({
   spread: flag,
   port: v.exactOptional(v.picklist(['static', 'dynamic'])),
   volume: v.exactOptional(v.picklist(['sticky', 'single-writer'])),
+  csi: v.exactOptional(v.picklist(CSI_REQUEST_NAMES)),
+  /** Makes the task a CSI plugin: one for block storage, or one that only mounts, as for NFS. */
+  plugin: v.exactOptional(v.picklist(['attaches', 'mounts'])),
   stickyDisk: flag,
   disconnect: v.exactOptional(v.picklist(['replace', 'keep-original', 'keep-replacement', 'wait', 'stop-on-client'])),
   reschedule: v.exactOptional(v.picklist(['never', 'once', 'slowly'])),
@@ -83,10 +87,20 @@ export function jobOf(id: string, file: JobFile): Job {
     Type: type,
     Priority: file.priority,
     Datacenters: [file.datacenter ?? '*'],
-    TaskGroups: [groupOf('app', file), ...(file.twoGroups ? [groupOf('aux', auxiliary(file))] : [])],
+    TaskGroups: [
+      groupOf('app', withinVolumeLimits(file)),
+      ...(file.twoGroups ? [groupOf('aux', auxiliary(file))] : []),
+    ],
     ...(launch && (launch === 'dispatch' ? { ParameterizedJob: {} } : { Periodic: schedule })),
   };
   return JOB_WIRE.decode(wire, 'Job');
+}
+
+/** Drops the settings that validation refuses beside the file's CSI volume. */
+function withinVolumeLimits(file: JobFile): JobFile {
+  if (file.csi === undefined) return file;
+  if (file.csi === 'per-alloc') return isOnEveryNode(file) ? { ...file, csi: 'share-writer' } : { ...file, canary: 0 };
+  return CSI_REQUESTS[file.csi].AccessMode.includes('single') ? { ...file, count: 1 } : file;
 }
 
 /** A group without features, which every other release changes. */
@@ -97,8 +111,7 @@ const auxiliary = ({ type = 'service', release = 0, autoPromote = false }: JobFi
 });
 
 function groupOf(name: string, file: JobFile): object {
-  const { maxParallel = 1, canary = 0, autoPromote = false, port, volume } = file;
-  const AccessMode = volume === 'sticky' ? 'single-node-writer' : 'single-node-single-writer';
+  const { maxParallel = 1, canary = 0, autoPromote = false, port } = file;
   const ports =
     port === 'static'
       ? { ReservedPorts: [{ Label: 'http', Value: STATIC_PORT }] }
@@ -117,13 +130,21 @@ function groupOf(name: string, file: JobFile): object {
     Disconnect: file.disconnect && DISCONNECT[file.disconnect],
     ReschedulePolicy: file.reschedule && RESCHEDULE[file.reschedule],
     Networks: port && [ports],
-    Volumes: volume && {
-      [VOLUME]: { Name: VOLUME, Type: 'host', Source: VOLUME, Sticky: volume === 'sticky', AccessMode },
-    },
+    Volumes: volumesOf(file),
     ...(!isBatch(file) && { Update }),
     ...(!isBatch(file) && !isOnEveryNode(file) && { Migrate: { MaxParallel: Math.max(1, maxParallel) } }),
     ...(file.spread && { Spreads: [{ Attribute: '${node.datacenter}', Weight: 100 }] }),
     ...(file.stickyDisk && { EphemeralDisk: { Sticky: true, Migrate: true, SizeMB: 300 } }),
+  };
+}
+
+function volumesOf({ volume, csi }: JobFile): object {
+  const AccessMode = volume === 'sticky' ? 'single-node-writer' : 'single-node-single-writer';
+  return {
+    ...(volume && {
+      [VOLUME]: { Name: VOLUME, Type: 'host', Source: VOLUME, Sticky: volume === 'sticky', AccessMode },
+    }),
+    ...(csi && { [CSI_LABEL]: { Name: CSI_LABEL, Type: 'csi', AttachmentMode: 'file-system', ...CSI_REQUESTS[csi] } }),
   };
 }
 
@@ -133,11 +154,19 @@ const constraintsOf = ({ rack, distinct }: JobFile): readonly object[] => [
   ...(distinct === 'racks' ? [{ LTarget: RACK, Operand: 'distinct_property' }] : []),
 ];
 
-const taskOf = ({ release = 0, behavior = 'works', work = 30, memory = 200, killTimeout = 5 }: JobFile): object => ({
+const taskOf = ({
+  release = 0,
+  behavior = 'works',
+  work = 30,
+  memory = 200,
+  killTimeout = 5,
+  plugin,
+}: JobFile): object => ({
   Name: 'main',
   Driver: 'raw_exec',
   Config: { command: 'app' },
-  Env: { RELEASE: String(release), BEHAVIOR: behavior, WORK: String(work) },
+  Env: { RELEASE: String(release), BEHAVIOR: behavior, WORK: String(work), ...(plugin && { PLUGIN: plugin }) },
+  CSIPluginConfig: plugin && { ID: PLUGIN, Type: 'monolith' },
   Resources: { CPU: 100, MemoryMB: memory },
   KillTimeout: nanos(killTimeout * SECOND),
 });

@@ -1,10 +1,13 @@
 import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
+import type { CsiClaimReply } from '@steppe/domain/csi/internal';
 import { DISK_PRESSURE_ATTRIBUTE, DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { RestartSlots } from '@steppe/region/internal';
+import { CsiAttachments, RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
 import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
 import { isSteppeError, Secret } from '@steppe/values';
+import { ModelMounts } from './csi/model-mounts.js';
+import { CSI_LABEL } from './csi/volume-uses.js';
 import type { Machine } from './history.js';
 import { STATIC_PORT } from './job-file.js';
 import { ModelTask } from './model-task.js';
@@ -21,11 +24,13 @@ const DRIVER = { attributes: {}, detected: true, healthy: true, healthDescriptio
 export class ModelNode {
   readonly id: string;
   readonly tasks = new Map<string, ModelTask>();
+  readonly mounts: ModelMounts;
   isConnected = true;
   readonly #network: Network;
   readonly #credentials: NodeCredentials;
   readonly #unreported = new Set<ModelTask>();
   #machine: Machine = {};
+  #plugin: ModelTask | undefined;
   #mustRegister = true;
   #isSyncDue = false;
   #isReporting = false;
@@ -36,6 +41,7 @@ export class ModelNode {
     this.id = id;
     this.#network = network;
     this.#credentials = { id, secret: new Secret(id) };
+    this.mounts = new ModelMounts(this, network);
   }
 
   configure(settings: Machine): void {
@@ -87,6 +93,10 @@ export class ModelNode {
       task.restart = undefined;
       void this.#call((server) => server.get(RestartSlots).release(this.#credentials, id));
     });
+  }
+
+  claim(allocId: string): Promise<CsiClaimReply | undefined> {
+    return this.#call((server) => server.get(CsiAttachments).claim(this.#credentials, { allocId, volume: CSI_LABEL }));
   }
 
   get #server(): Server | undefined {
@@ -147,7 +157,7 @@ export class ModelNode {
       this.tasks.set(allocation.id, task);
       task.update(allocation, job);
       if (task.hasEnded) this.#taskChanged(task);
-      else if (!this.#awaitsPredecessor(allocation)) task.start();
+      else if (!this.#awaitsPredecessor(allocation)) this.mounts.start(task);
     }
     for (const { id, step } of state.find(HOST_VOLUMES, 'node', this.id)) {
       if (step !== 'create') continue;
@@ -170,6 +180,9 @@ export class ModelNode {
   }
 
   #taskChanged(task: ModelTask): void {
+    this.mounts.release();
+    if (this.#plugin !== this.mounts.plugin) this.configure({});
+    this.#plugin = this.mounts.plugin;
     this.#unreported.add(task);
     this.#scheduleReport();
   }
@@ -212,12 +225,14 @@ export class ModelNode {
       attributes: {
         'kernel.name': 'linux',
         'nomad.version': '2.0.6',
+        'nomad.csi_plugins': 'true',
         'plugins.host_volume.mkdir.version': '0.0.1',
         ...(this.#machine.hasDiskPressure && { [DISK_PRESSURE_ATTRIBUTE]: 'space' }),
       },
       meta: { rack },
       drivers: { raw_exec: DRIVER },
       hostVolumes: Object.fromEntries(volumes),
+      ...this.mounts.registration(this.#machine),
       resources: {
         cpuShares: 8_000,
         totalCores: 4,

@@ -51,6 +51,10 @@ export class ModelTask {
     return this.#finishedAtMs > 0;
   }
 
+  get canStart(): boolean {
+    return this.status === 'pending' && !this.#isStopping;
+  }
+
   get report(): AllocReport {
     const main = {
       ...TASK_STATE_WIRE.empty,
@@ -71,7 +75,7 @@ export class ModelTask {
   }
 
   start(): void {
-    if (this.status !== 'pending' || this.#isStopping) return;
+    if (!this.canStart) return;
     this.status = 'running';
     this.#startedAtMs = this.#clock.now();
     if (behaviorOf(this.group) === 'crashes') this.#exitTimer = this.#clock.setTimer(3 * SECOND, () => this.crash());
@@ -101,6 +105,12 @@ export class ModelTask {
   crash(): void {
     if (this.status !== 'running' || this.#isStopping) return;
     this.#addEvent({ type: 'Terminated', details: { exit_code: '1' } });
+    this.#end('failed');
+  }
+
+  failSetup(): void {
+    if (!this.canStart) return;
+    this.#addEvent({ type: 'Setup Failure' });
     this.#end('failed');
   }
 

@@ -1,4 +1,5 @@
 import type { StateSnapshot } from '@steppe/state';
+import type { StorageSystem } from './csi/storage-system.js';
 import type { Server } from './server.js';
 import type { RegionTime } from './time.js';
 
@@ -6,10 +7,13 @@ import type { RegionTime } from './time.js';
 export interface Network {
   readonly time: RegionTime;
   readonly state: StateSnapshot;
+  readonly storage: StorageSystem;
   /** `undefined` during an outage of the servers. */
   readonly leader: Server | undefined;
   /** Calls the leader. @returns `undefined` if it dies first */
   call<T>(call: (server: Server) => Promise<T>): Promise<T | undefined>;
+  /** Reports a change of mounts or of the storage system. */
+  didUseStorage(event: string): void;
   /** A random delay of up to `maxMs`. */
   delayMs(maxMs: number): number;
 }

@@ -13,6 +13,7 @@ import {
 } from '@steppe/region';
 import { NodeOperations } from '@steppe/region/internal';
 import { isSteppeError } from '@steppe/values';
+import { createVolume, startDeletion } from './csi/volume-steps.js';
 import type { Step } from './history.js';
 import { jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
@@ -65,6 +66,12 @@ export class Operator {
         return region.request((server) => server.get(ForcedGc).request());
       case 'slow-commits':
         return (region.maxCommitMs = 400);
+      case 'create-volume':
+        return createVolume(region, step);
+      case 'delete-volume':
+        return startDeletion(region, step.volume);
+      case 'storage-faults':
+        return (region.storage.faultyUntilMs = region.nowMs + step.seconds * SECOND);
       case 'enable-preemption': {
         const configuration = { ...DEFAULT_SCHEDULER_CONFIGURATION, preemption: PREEMPTION };
         return region.request((server) => server.get(SchedulerSettings).set(configuration, undefined));

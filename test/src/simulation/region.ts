@@ -1,3 +1,4 @@
+import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
 import { silentLogger, type LogFields, type Logger } from '@steppe/runtime';
 import { SeededRandom } from '@steppe/runtime/simulation';
 import {
@@ -10,6 +11,7 @@ import {
   type StateImage,
   type StateSnapshot,
 } from '@steppe/state';
+import { StorageSystem } from './csi/storage-system.js';
 import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
 import type { Network } from './network.js';
@@ -18,6 +20,7 @@ import { MINUTE, RegionTime } from './time.js';
 
 export interface RegionObserver {
   didCommit(commit: Commit, before: StateSnapshot): void;
+  didUseStorage(event: string): void;
   didLog(level: 'debug' | 'error', message: string, fields?: LogFields): void;
 }
 
@@ -25,6 +28,7 @@ export interface RegionObserver {
 export class Region implements Network {
   readonly time = new RegionTime();
   readonly nodes = new Map<string, ModelNode>();
+  readonly storage: StorageSystem = new StorageSystem(this);
   leader: Server | undefined;
   electedAtMs = 0;
   maxCommitMs = 4;
@@ -58,6 +62,10 @@ export class Region implements Network {
 
   delayMs(maxMs: number): number {
     return Math.ceil(this.#random.next() * maxMs);
+  }
+
+  didUseStorage(event: string): void {
+    this.#observe(() => this.#observer.didUseStorage(event));
   }
 
   wait(ms: number): Promise<void> {
@@ -118,7 +126,20 @@ export class Region implements Network {
       error: (...line) => this.#observe(() => this.#observer.didLog('error', ...line)),
     };
     const commitMs = (): number => this.delayMs(this.maxCommitMs);
-    return new Server(image, { time: this.time, random: this.#random, logger, commitMs });
+    return new Server(image, {
+      time: this.time,
+      random: this.#random,
+      logger,
+      commitMs,
+      send: this.#callNode.bind(this),
+    });
+  }
+
+  async #callNode(nodeId: string, call: CsiCall): Promise<CsiResult> {
+    const node = this.nodes.get(nodeId);
+    const result = node?.isConnected ? await node.mounts.answer(call) : undefined;
+    if (result === undefined || !node?.isConnected) throw new Error('no connection');
+    return result;
   }
 
   #didCommit(commit: Commit, before: StateSnapshot): void {

@@ -2,6 +2,7 @@
 import type { Allocation, Deployment, Job, TaskGroup } from '@steppe/domain';
 import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion, readJob } from '@steppe/region';
 import { ALLOCATIONS, JOBS, type StateReader } from '@steppe/state';
+import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow } from '@steppe/state/internal';
 
 export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
   namespace: 'default',
@@ -14,6 +15,9 @@ export const jobsIn = (state: StateReader): readonly Job[] => state.rows(JOBS).m
 
 export const versionOf = (state: StateReader, { jobId, jobModifyIndex }: Allocation): Job | undefined =>
   jobVersion(state, keyOf(jobId), jobModifyIndex);
+
+export const csiVolumeIn = (state: StateReader, id: string): CsiVolumeRow | undefined =>
+  state.get(CSI_VOLUMES, csiVolumeKey('default', id));
 
 export const groupIn = (job: Job | undefined, name: string): TaskGroup | undefined =>
   job?.taskGroups.find((group) => group.name === name);

@@ -1,6 +1,7 @@
 import { AgentAddresses, AgentHost, AgentIdentity, serverRoleModule } from '@steppe/agent/di';
 import { defaultAgentConfig } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
+import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
 import { Membership } from '@steppe/gossip/di';
 import {
   DeploymentService,
@@ -10,7 +11,13 @@ import {
   SchedulerSettings,
   SchedulingService,
 } from '@steppe/region';
-import { RestartSlots } from '@steppe/region/internal';
+import {
+  AbandonedDeletions,
+  CsiAttachments,
+  CsiPluginCalls,
+  loadCsiOperations,
+  RestartSlots,
+} from '@steppe/region/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { noMetrics } from '@steppe/runtime';
 import { Clock, Logger, Metrics, Random } from '@steppe/runtime/di';
@@ -26,6 +33,7 @@ interface ServerDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly commitMs: () => number;
+  readonly send: (nodeId: string, call: CsiCall) => Promise<CsiResult>;
 }
 
 const CONFIG = defaultAgentConfig();
@@ -56,6 +64,8 @@ const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSigna
   DeploymentService,
   PeriodicLauncher,
   RestartSlots,
+  CsiAttachments,
+  AbandonedDeletions,
 ];
 
 /** The process of a leader, wired by the production modules with the default configuration. */
@@ -64,8 +74,9 @@ export class Server {
   isAlive = true;
   readonly #container = new Container();
   readonly #services = new Map<ServiceIdentifier, unknown>();
+  #csiOperations: ReturnType<typeof loadCsiOperations> | undefined;
 
-  constructor(image: StateImage, { time, random, logger, commitMs }: ServerDeps) {
+  constructor(image: StateImage, { time, random, logger, commitMs, send }: ServerDeps) {
     const container = this.#container;
     const clock = time.createClock(this, time.clock);
     container.load(stateModule, schedulerModule, serverRoleModule);
@@ -82,6 +93,23 @@ export class Server {
       }),
     });
     container.onActivation(EvalSource, (_, source) => withLongPolls(source));
+    container.bind(AbandonedDeletions).toConstantValue(
+      new AbandonedDeletions({
+        state: this.get(EngineStateStore),
+        leadership: this.get(DefaultLeadership),
+        clock,
+        logger,
+      }),
+    );
+    const sendIfAlive: typeof send = (...call) => (this.isAlive ? send(...call) : new Promise(() => undefined));
+    container
+      .rebind(CsiPluginCalls)
+      .toConstantValue(new CsiPluginCalls({ state: this.get(EngineStateStore), clock, send: sendIfAlive }));
+  }
+
+  csiOperations(): ReturnType<typeof loadCsiOperations> {
+    const deps = { state: this.get(EngineStateStore), clock: this.get(Clock), calls: this.get(CsiPluginCalls) };
+    return (this.#csiOperations ??= loadCsiOperations(deps));
   }
 
   get<T>(token: ServiceIdentifier<T>): T {

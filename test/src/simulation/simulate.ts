@@ -1,10 +1,12 @@
 import type { LogFields } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
 import { branchesOf, PLAN_REJECTED } from './branches.js';
+import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
 import { Operator } from './operator.js';
 import { checkCommit } from './promises/commits.js';
+import { checkVolumeSafety } from './promises/csi-volumes.js';
 import { checkRestarts } from './promises/disruptions.js';
 import { Ledger, Violation, type View } from './promises/ledger.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
@@ -65,7 +67,8 @@ class Run implements RegionObserver {
     await this.#settle(RETENTION_MS);
     checkBounds(this.#view);
     await this.#probe([{ do: 'gc' }, { do: 'wait', seconds: 5 }, { do: 'new-leader', seconds: 0 }]);
-    for (const { id } of jobsIn(region.state)) await this.#step({ do: 'stop', job: id });
+    // The plugin stays, to release the volumes of the others.
+    for (const { id } of jobsIn(region.state)) if (id !== PLUGIN) await this.#step({ do: 'stop', job: id });
     await this.#settle(RETENTION_MS + HOUR);
     checkBounds(this.#view);
   }
@@ -82,6 +85,12 @@ class Run implements RegionObserver {
     if (this.#commits.count > MAX_COMMITS_PER_HOUR)
       throw new Violation('evaluations come to rest', 'the servers write in a loop');
     checkCommit(view, commit, before);
+    checkVolumeSafety(view);
+  }
+
+  didUseStorage(event: string): void {
+    this.#note(`  ${event}`);
+    checkVolumeSafety(this.#view);
   }
 
   didLog(level: 'debug' | 'error', message: string, fields: LogFields = {}): void {

@@ -1,5 +1,6 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Mutation, type StateSnapshot } from '@steppe/state';
+import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import { isCanary, label } from './rows.js';
 
 /** The effect of a mutation, in one line; `undefined` if it is of no interest. */
@@ -25,6 +26,16 @@ function describeRow({ table, key }: Mutation, state: StateSnapshot): string | u
     case EVALUATIONS.name:
       return describe(state.get(EVALUATIONS, key), ({ jobId, triggeredBy, status }) =>
         status === 'pending' ? undefined : `evaluation of ${jobId}: ${triggeredBy} ${status}`,
+      );
+    case CSI_VOLUMES.name:
+      return describe(
+        state.get(CSI_VOLUMES, key),
+        ({ id, isDeleting }) => `volume ${id}: ${isDeleting ? 'deleting' : 'usable'}`,
+      );
+    case CSI_ATTACHMENTS.name:
+      return describe(
+        state.get(CSI_ATTACHMENTS, key),
+        ({ volumeId, nodeId, status, problem }) => `attachment of ${volumeId} to ${nodeId}: ${status} ${problem}`,
       );
     default:
       return undefined;

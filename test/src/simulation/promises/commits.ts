@@ -41,7 +41,7 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
 }
 
 const settingsOf = (node: Node | undefined): string =>
-  JSON.stringify([node?.computedClass, node?.resources, node?.reserved]);
+  JSON.stringify([node?.computedClass, node?.resources, node?.reserved, node?.csiNodePlugins]);
 
 function nodeChanged({ state, ledger, region }: View, id: string, old: Node | undefined): void {
   const node = state.get(NODES, id);

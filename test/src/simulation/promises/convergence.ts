@@ -2,10 +2,20 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import type { JobHealth } from '@steppe/region/internal';
 import { NODES } from '@steppe/state';
+import { CSI_LABEL } from '../csi/volume-uses.js';
 import { behaviorOf, isBatch, isOnEveryNode } from '../job-file.js';
 import { allocationsOf, deploymentOf, groupIn, isCanary, isHealthy, isLive, isRunning, label } from '../rows.js';
 import { groupKey, versionKey, Violation, workKey, type View } from './ledger.js';
-import { hasStickyVolume, isAllowedOn, isOpen, isVolumeFor, nodesWithRoom, specOf, type Spec } from './room.js';
+import {
+  hasStickyVolume,
+  isAllowedOn,
+  isOpen,
+  isOutOfReach,
+  isVolumeFor,
+  nodesWithRoom,
+  specOf,
+  type Spec,
+} from './room.js';
 
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {
@@ -93,11 +103,9 @@ function hasRoom(subject: Group): boolean {
     (name) => !allocations.some((each) => each.name === name && isDone(subject, each)),
   );
   return candidates(subject).every((spec) => {
-    const nodes = nodesWithRoom(view, spec);
-    return (
-      nodes.length > 0 &&
-      (!hasStickyVolume(group) || names.every((name) => nodes.some(({ id }) => isVolumeFor(view, name, id))))
-    );
+    const fits = (name: string): boolean =>
+      nodesWithRoom(view, { ...spec, name }).some(({ id }) => !hasStickyVolume(group) || isVolumeFor(view, name, id));
+    return spec.group.volumes[CSI_LABEL]?.perAlloc || hasStickyVolume(group) ? names.every(fits) : fits('');
   });
 }
 
@@ -132,7 +140,7 @@ function nodeGaps(subject: Group): readonly Reason[] {
     const detail = `${groupKey(job, group)} on ${node.id}`;
     if (own.filter(isRunning).length > (group.count ?? 1)) throw new Violation('a group has no surplus', detail);
     if (!isOpen(node) || group.count === 0 || own.some((each) => isDone(subject, each))) return [];
-    if (!candidates(subject).every((spec) => isAllowedOn(node, spec))) return [];
+    if (!candidates(subject).every((spec) => isAllowedOn(node, spec) && !isOutOfReach(view, node, spec))) return [];
     // A sysbatch job does not wait for nodes.
     if (job.type === 'sysbatch' && node.modifyIndex > job.jobModifyIndex) return [];
     const excuses = own.flatMap((each) => excuseOf(subject, each) ?? []);
@@ -153,7 +161,7 @@ function versionGaps(subject: Group): readonly Reason[] {
     if (hold !== undefined) return hold;
     if (isOnEveryNode(job) && !isAllowedOn(node, subject))
       throw new Violation('a system job leaves excluded nodes', label(old));
-    const nodes = nodesWithRoom(view, subject, old);
+    const nodes = nodesWithRoom(view, { job, group, name: old.name }, old);
     if (isOnEveryNode(job) || hasStickyVolume(group) ? !nodes.includes(node) : nodes.length === 0) return 'no room';
     throw new Violation('an update reaches every allocation', label(old));
   });

@@ -2,6 +2,7 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
 import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isRunning, jobIn, label } from '../rows.js';
+import { checkPluginDrain } from './csi-volumes.js';
 import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, type View } from './ledger.js';
 import { hasStickyVolume, specOf } from './room.js';
 
@@ -10,7 +11,10 @@ export function checkDisruption(view: View, before: Allocation, after: Allocatio
   if (after.desiredStatus === 'evict') checkEviction(view, after);
   else if (after.desiredDescription === 'alloc is being updated due to job update') checkUpdate(view, after);
   else if (after.desiredDescription === 'alloc not needed due to job update') checkScaleIn(view, after);
-  else if (after.desiredTransition?.migrate && !before.desiredTransition?.migrate) checkDrain(view, after);
+  else if (after.desiredTransition?.migrate && !before.desiredTransition?.migrate) {
+    checkDrain(view, after);
+    checkPluginDrain(view, after);
+  }
 }
 
 function checkEviction(view: View, evicted: Allocation): void {

@@ -34,6 +34,8 @@ export class Ledger {
   readonly stoppedAtMs = new Map<string, number>();
   /** Ids of allocations for which an update has stopped a running one. */
   readonly updates = new Set<string>();
+  /** Ids of allocations that were lost, or ended while their node was down. */
+  readonly abandoned = new Set<string>();
   /** By the id of a node that has not been purged. */
   readonly eligibility = new Map<string, string>();
   /** By the id of a node or job. */

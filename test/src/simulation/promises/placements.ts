@@ -2,6 +2,7 @@
 import type { Allocation } from '@steppe/domain';
 import { hasDiskPressure } from '@steppe/domain/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state';
+import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
 import { allocationsOf, allocationsOn, deploymentOf, groupIn, isCanary, isLive, jobIn, label } from '../rows.js';
 import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, workKey, type View } from './ledger.js';
@@ -94,7 +95,7 @@ function checkSpread(view: View, placed: Allocation): void {
   const { state, region } = view;
   const spec = specOf(view, placed);
   const { spreads, count = 1, name } = spec.group;
-  if (spreads.length === 0 || count < 2 || hasStickyVolume(spec.group)) return;
+  if (spreads.length === 0 || count < 2 || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return;
   const batch = allocationsOf(state, placed.jobId, name).filter(
     (each) =>
       each.createIndex === placed.createIndex && each.previousAllocation === '' && isCanary(each) === isCanary(placed),

@@ -3,7 +3,7 @@ import type { Job } from '@steppe/domain';
 import { JobHealthCache, type JobHealth } from '@steppe/region/internal';
 import { runSync } from '@steppe/runtime/internal';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, NODES } from '@steppe/state';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import { CSI_ATTACHMENTS, RESTART_SLOTS } from '@steppe/state/internal';
 import { LAUNCH_PERIOD_MS } from '../job-file.js';
 import {
   allocationsOf,
@@ -20,13 +20,15 @@ import {
 import type { Server } from '../server.js';
 import { HOUR } from '../time.js';
 import { checkConvergence, type Reason } from './convergence.js';
+import { checkVolumesAtRest, isOutOfOrder, lacksStorage } from './csi-volumes.js';
 import { Violation, type View } from './ledger.js';
 
 /** @returns the reasons for which jobs lack something */
-export function checkRest(view: View): readonly Reason[] {
-  for (const check of [checkEvaluations, checkTasks, checkNodes, checkLaunches]) check(view);
+export function checkRest(view: View): readonly (Reason | 'no storage')[] {
+  for (const check of [checkEvaluations, checkTasks, checkNodes, checkLaunches, checkVolumesAtRest]) check(view);
   const jobs = jobsIn(view.state).filter((job) => !job.stop && !isParent(job));
-  return jobs.flatMap((job) => checkConvergence(view, job, healthOf(view, job)));
+  const isExcused = ({ id }: Job): boolean => allocationsOf(view.state, id).some((each) => lacksStorage(view, each));
+  return jobs.flatMap((job) => (isExcused(job) ? 'no storage' : checkConvergence(view, job, healthOf(view, job))));
 }
 
 function healthOf({ region }: View, job: Job): JobHealth {
@@ -57,18 +59,22 @@ function checkTasks({ state, region }: View): void {
   }
 }
 
-function checkNodes({ state, region }: View): void {
+function checkNodes(view: View): void {
+  const { state, region } = view;
   for (const { id, isConnected } of region.nodes.values()) {
     const { status = 'gone', drain } = state.get(NODES, id) ?? {};
     const left = allocationsOn(state, id).filter((each) => !hasEnded(each));
     const stale = left.find((each) =>
-      isConnected ? !isRunning(each) : each.clientStatus !== 'unknown' || !isLive(each),
+      isConnected ? !isRunning(each) && !lacksStorage(view, each) : each.clientStatus !== 'unknown' || !isLive(each),
     );
     if (isConnected !== (status === 'ready'))
       throw new Violation('the servers know which nodes are up', `${id} is ${status}`);
     if (stale !== undefined)
       throw new Violation('the servers know what runs', `${label(stale)} is ${stale.clientStatus}`);
-    if (isConnected && drain !== undefined && (drain.deadlineMs !== 0 || left.length === 0))
+    const isHeld =
+      left.length > 0 ||
+      [...state.find(CSI_ATTACHMENTS, 'node', id)].some(({ volumeId }) => isOutOfOrder(view, volumeId));
+    if (isConnected && drain !== undefined && (drain.deadlineMs !== 0 || !isHeld))
       throw new Violation('a drain ends', id);
   }
 }

@@ -1,20 +1,23 @@
 // Where an allocation may run, by the manual's rules.
 import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
 import { hasDiskPressure } from '@steppe/domain/internal';
-import { NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { collide, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
 import { VOLUME } from '../job-file.js';
-import { allocationsOf, allocationsOn, groupIn, hasEnded, isLive } from '../rows.js';
+import { allocationsOf, allocationsOn, csiVolumeIn, groupIn, hasEnded, isLive } from '../rows.js';
 import { versionKey, type View } from './ledger.js';
 
 /** A group in one version of its job. */
 export interface Spec {
   readonly job: Job;
   readonly group: TaskGroup;
+  /** The name of the allocation, for `per_alloc`. */
+  readonly name?: string;
 }
 
 export function specOf({ ledger }: View, allocation: Allocation): Spec {
   const job = ledger.versions.get(versionKey(allocation)) as Job;
-  return { job, group: groupIn(job, allocation.taskGroup) as TaskGroup };
+  return { job, group: groupIn(job, allocation.taskGroup) as TaskGroup, name: allocation.name };
 }
 
 export const isOpen = (node: Node): boolean =>
@@ -41,9 +44,10 @@ const hasStaticPort = (group: TaskGroup): boolean =>
 export function shortage(
   view: View,
   node: Node,
-  { job, group }: Spec,
+  spec: Spec,
   counts: (other: Allocation) => boolean,
 ): string | undefined {
+  const { job, group } = spec;
   const others = allocationsOn(view.state, node.id)
     .filter(counts)
     .map((each) => specOf(view, each));
@@ -60,7 +64,36 @@ export function shortage(
     return 'distinct host';
   const sharesRack = ({ nodeId }: Allocation): boolean =>
     view.state.get(NODES, nodeId)?.meta['rack'] === node.meta['rack'];
-  return has('distinct_property') && siblings.some(sharesRack) ? 'distinct rack' : undefined;
+  return has('distinct_property') && siblings.some(sharesRack)
+    ? 'distinct rack'
+    : csiShortage(view, node, spec, counts);
+}
+
+export const volumeUses = (view: View, allocations: readonly Allocation[]): readonly VolumeUse[] =>
+  allocations.flatMap((each) => useOf(specOf(view, each).group, each) ?? []);
+
+/** Whether the group's CSI volume is usable, but the node lacks its plugin or is in another rack. */
+export function isOutOfReach({ state }: View, node: Node, { group, name = '' }: Spec): boolean {
+  const volume = csiVolumeIn(state, useOf(group, { name, nodeId: node.id })?.volumeId ?? '');
+  if (volume?.isDeleting !== false) return false;
+  return node.csiNodePlugins === undefined || volume.topologies.some(({ rack }) => rack !== node.meta['rack']);
+}
+
+function csiShortage(view: View, node: Node, spec: Spec, counts: (other: Allocation) => boolean): string | undefined {
+  const use = useOf(spec.group, { name: spec.name ?? '', nodeId: node.id });
+  if (use === undefined) return undefined;
+  if (csiVolumeIn(view.state, use.volumeId)?.isDeleting !== false || isOutOfReach(view, node, spec))
+    return 'absent CSI volume';
+  const others = volumeUses(
+    view,
+    view.state.rows(ALLOCATIONS).filter((each) => counts(each) && isLive(each)),
+  );
+  const isRival = (other: VolumeUse): boolean =>
+    collide(use, other) || (other.volumeId === use.volumeId && isSingleNode(other) !== isSingleNode(use));
+  if (others.some(isRival)) return 'CSI volume';
+  const present = new Set(others.flatMap(({ nodeId, volumeId }) => (nodeId === node.id ? volumeId : [])));
+  const isFull = present.size >= (node.csiNodePlugins?.[PLUGIN]?.maxVolumes || Infinity);
+  return isFull && !present.has(use.volumeId) ? 'CSI plugin' : undefined;
 }
 
 /** The nodes that could take another allocation now, or one in the place of `replaced`. */

@@ -1,0 +1,38 @@
+import { EngineStateStore } from '@steppe/state';
+import { CSI_VOLUMES } from '@steppe/state/internal';
+import { isSteppeError } from '@steppe/values';
+import type { Step } from '../history.js';
+import type { Region } from '../region.js';
+import { csiVolumeIn, keyOf } from '../rows.js';
+import { CSI_REQUESTS, PLUGIN } from './volume-uses.js';
+
+/** Makes a disk, and stores it as a volume. */
+export async function createVolume(
+  region: Region,
+  { volume: id, rack }: Extract<Step, { do: 'create-volume' }>,
+): Promise<void> {
+  if (csiVolumeIn(region.state, id) !== undefined) return;
+  const externalId = `${id}@${region.state.index}`;
+  region.storage.disks.set(externalId, new Map());
+  const requestedCapabilities = Object.values(CSI_REQUESTS)
+    .filter(({ Source }) => id.startsWith(Source))
+    .map(({ AccessMode }) => ({ accessMode: AccessMode, attachmentMode: 'file-system' }));
+  const fields = {
+    ...keyOf(id),
+    name: id,
+    pluginId: PLUGIN,
+    externalId,
+    requestedCapabilities,
+    topologies: rack ? [{ rack }] : [],
+  };
+  const row = CSI_VOLUMES.codec.decode(JSON.stringify(fields));
+  await region.request((server) => server.get(EngineStateStore).transact((tx) => tx.put(CSI_VOLUMES, row)));
+}
+
+/** Does not wait for the outcome, so that the next steps race with the deletion. */
+export async function startDeletion(region: Region, id: string): Promise<void> {
+  const operations = await region.leader?.csiOperations();
+  operations?.removals.delete(keyOf(id), {}, new AbortController().signal).catch((error: unknown) => {
+    if (!isSteppeError(error)) throw error;
+  });
+}

@@ -1,0 +1,116 @@
+// Promises about CSI volumes, judged by what the nodes and the storage system have.
+import type { Allocation } from '@steppe/domain';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
+import type { Mount } from '../csi/model-mounts.js';
+import { collide, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
+import { csiVolumeIn, hasEnded, isLive, label } from '../rows.js';
+import { MINUTE } from '../time.js';
+import { Violation, type View } from './ledger.js';
+import { volumeUses } from './room.js';
+
+/** Runs after each commit, mount and call to the storage system. */
+export function checkVolumeSafety(view: View): void {
+  const { state, region } = view;
+  if (state.tableIndex(CSI_VOLUMES) === 0) return;
+  recordAbandoned(view);
+  const mounts = trustedMounts(view);
+  for (const mount of mounts) {
+    const disk = region.storage.disks.get(mount.externalId);
+    const user = label(mount.task.allocation);
+    if (disk === undefined) throw new Violation('no volume is deleted in use', user);
+    if (mount.needsAttachment && !disk.has(mount.nodeId)) throw new Violation('a mounted volume is attached', user);
+    const rival = mounts.find((other) => other !== mount && collide(mount, other) && areActive([mount, other]));
+    if (rival !== undefined)
+      throw new Violation('no volume has conflicting users', `${user} and ${label(rival.task.allocation)}`);
+  }
+  for (const [id, disk] of region.storage.disks) {
+    if (disk.size > 1 && [...disk.values()].some((accessMode) => isSingleNode({ accessMode })))
+      throw new Violation('a single-node volume is attached once', id);
+  }
+  const uses = volumeUses(view, state.rows(ALLOCATIONS).filter(isLive));
+  for (const use of uses) {
+    if (csiVolumeIn(state, use.volumeId)?.isDeleting !== false)
+      throw new Violation('no volume is deleted in use', use.volumeId);
+    if (uses.some((other) => other !== use && collide(use, other)))
+      throw new Violation('no volume has conflicting claims', use.volumeId);
+  }
+}
+
+/** A file system that several nodes may mount is safe from a writer that has ended. */
+const areActive = (mounts: readonly Mount[]): boolean =>
+  mounts.some(isSingleNode) || mounts.every(({ task }) => !task.hasEnded);
+
+/** Only the storage system could fence a task that the servers have given up on. */
+function recordAbandoned({ state, region, ledger }: View): void {
+  for (const node of region.nodes.values()) {
+    const isDown = (state.get(NODES, node.id)?.status ?? 'down') === 'down';
+    for (const {
+      allocation: { id },
+    } of [...node.tasks.values(), ...node.mounts.all.keys()]) {
+      const stored = state.get(ALLOCATIONS, id);
+      if (stored?.clientStatus === 'lost' || (isDown && !(stored && isLive(stored)))) ledger.abandoned.add(id);
+    }
+  }
+}
+
+const trustedMounts = ({ region, ledger }: View): readonly Mount[] =>
+  [...region.nodes.values()]
+    .flatMap(({ mounts }) => [...mounts.all.values()])
+    .filter(({ task }) => !ledger.abandoned.has(task.allocation.id));
+
+/** Checks an allocation that a drain has just marked. */
+export function checkPluginDrain(view: View, { jobId, nodeId }: Allocation): void {
+  const drain = view.state.get(NODES, nodeId)?.drain;
+  if (jobId !== PLUGIN || drain === undefined) return;
+  const isOverdue = drain.deadlineMs !== 0 && view.region.nowMs >= drain.startedAtMs + drain.deadlineMs + 2 * MINUTE;
+  if (isOverdue || view.state.get(NODES, nodeId)?.status === 'down') return;
+  if (trustedMounts(view).some((mount) => mount.nodeId === nodeId))
+    throw new Violation('a drain stops plugins last', nodeId);
+}
+
+export function checkVolumesAtRest(view: View): void {
+  const { state, region } = view;
+  const uses = volumeUses(
+    view,
+    state.rows(ALLOCATIONS).filter((each) => !hasEnded(each)),
+  );
+  for (const { id, externalId } of state.rows(CSI_VOLUMES)) {
+    if (isOutOfOrder(view, id)) continue;
+    const rows = state.rows(CSI_ATTACHMENTS).filter(({ volumeId }) => volumeId === id);
+    const stray = rows.find(
+      ({ nodeId, status }) =>
+        status !== 'attached' || !uses.some((use) => use.volumeId === id && use.nodeId === nodeId),
+    );
+    if (stray !== undefined)
+      throw new Violation('every attachment has a claim', `${id} is ${stray.status} on ${stray.nodeId}`);
+    const stored = rows
+      .flatMap(({ usesController, nodeId }) => (usesController ? nodeId : []))
+      .toSorted()
+      .join();
+    const actual = [...(region.storage.disks.get(externalId)?.keys() ?? [])].toSorted().join();
+    if (stored !== actual)
+      throw new Violation('the servers know what is attached', `${id} is on [${actual}], not [${stored}]`);
+  }
+}
+
+/** Whether a volume lacks a plugin that it needs, or has lost its disk to a deletion that was reported as failed. */
+export function isOutOfOrder({ state, region }: View, id: string): boolean {
+  const volume = csiVolumeIn(state, id);
+  if (volume === undefined) return false;
+  const nodes = [...region.nodes.values()].filter(({ isConnected }) => isConnected);
+  const without = nodes.filter(({ mounts }) => mounts.plugin === undefined);
+  const isStuck = without.some(({ mounts }) =>
+    [...mounts.all.values()].some(({ volumeId, task }) => volumeId === id && task.hasEnded),
+  );
+  return isStuck || without.length === nodes.length || !region.storage.disks.has(volume.externalId);
+}
+
+/** Whether an allocation cannot get its volume, for a cause outside the servers. */
+export const lacksStorage = (view: View, allocation: Allocation): boolean =>
+  allocation.desiredStatus === 'run' &&
+  ['pending', 'failed'].includes(allocation.clientStatus) &&
+  volumeUses(view, [allocation]).some(
+    ({ volumeId, nodeId }) =>
+      isOutOfOrder(view, volumeId) || view.region.nodes.get(nodeId)?.mounts.plugin === undefined,
+  );
