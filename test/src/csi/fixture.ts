@@ -66,7 +66,13 @@ export class CsiFixture {
           image === undefined
             ? run
             : { ...run, image, volumes, network_mode: 'none', privileged: type !== 'controller' },
-        CSIPluginConfig: { ID: PLUGIN_ID, Type: type, HealthTimeout: 120e9 },
+        CSIPluginConfig: {
+          ID: PLUGIN_ID,
+          Type: type,
+          MountDir: '/socket',
+          StagePublishBaseDir: '/volumes',
+          HealthTimeout: 120e9,
+        },
         Resources: { CPU: 100, MemoryMB: 200 },
         ...task,
       },
@@ -90,13 +96,13 @@ export class CsiFixture {
     await api.put(`/v1/volume/csi/${id}/create`, { Volumes: [volume] });
   }
 
-  /** A service with the ID of its volume, in which it counts up. */
-  writerJob(volume: string, { image, job, group, task }: JobOptions = {}) {
+  /** A service with the ID of its volume, in which it counts up. `request` has fields of its `volume` block. */
+  writerJob(volume: string, { image, job, group, task, request }: JobOptions & { readonly request?: object } = {}) {
     const run = { command: '/bin/sh', args: ['-c', COUNTER] };
     return jobSpec(volume, {
       job,
       group: {
-        Volumes: { data: { Name: 'data', Type: 'csi', Source: volume, ...ACCESS } },
+        Volumes: { data: { Name: 'data', Type: 'csi', Source: volume, ...ACCESS, ...request } },
         Update: { MaxParallel: 1, MinHealthyTime: 1e8 },
         Migrate: { MinHealthyTime: 1e8 },
         ...group,
