@@ -1,14 +1,16 @@
 import { MessageCodec, type Field } from '@steppe/runtime/grpc/internal';
 
 /** A field whose decoded value has the type `T`. */
-interface TypedField<T> extends Field {
+export interface TypedField<T> extends Field {
   /** Only for type inference. */
   readonly value?: readonly [T];
 }
 
-export const message = <T extends object>(
-  fields: { readonly [Name in keyof T]: TypedField<T[Name]> },
-): MessageCodec<T> => new MessageCodec<T>(fields as { readonly [Name in keyof T]-?: Field });
+type Fields = Readonly<Record<string, TypedField<unknown>>>;
+type Message<F extends Fields> = { readonly [Name in keyof F]: NonNullable<F[Name]['value']>[0] };
+
+export const message = <F extends Fields>(fields: F): MessageCodec<Message<F>> =>
+  new MessageCodec<Message<F>>(fields as never);
 
 export const text = (number: number): TypedField<string> => ({ number, kind: 'text' });
 export const texts = (number: number): TypedField<readonly string[]> => ({ number, kind: 'text', repeated: true });

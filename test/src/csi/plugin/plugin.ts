@@ -4,7 +4,6 @@ import {
   NODE_CAPABILITIES,
   PLUGIN_SERVICES,
   type Method,
-  type ReplyOf,
   type RequestOf,
 } from '@steppe/csi/internal';
 import { errorMessage } from '@steppe/values';
@@ -68,7 +67,7 @@ export class Plugin {
     };
   }
 
-  readonly respond = async <M extends Method>(method: M, bytes: Buffer): Promise<Buffer> => {
+  readonly respond = async (method: Method, bytes: Buffer): Promise<Buffer> => {
     const { storage, node } = this.#instance;
     const request = METHODS[method].request.decode(bytes);
     const call = { node, method, request: request as LoggedCall['request'] };
@@ -80,7 +79,7 @@ export class Plugin {
         this.#busy.delete(volume),
       );
       storage.log({ ...call, outcome: 'OK' });
-      return METHODS[method].reply.encode(reply);
+      return reply;
     } catch (error) {
       storage.log({
         ...call,
@@ -91,16 +90,17 @@ export class Plugin {
     }
   };
 
-  async #run<M extends Method>(method: M, request: RequestOf<M>, onHeld: () => void): Promise<Partial<ReplyOf<M>>> {
+  async #run<M extends Method>(method: M, request: RequestOf<M>, onHeld: () => void): Promise<Buffer> {
     const { faults } = this.#instance.storage;
     const handler: Handlers[M] = this.#handlers[method];
     if (handler === undefined) refuse('UNIMPLEMENTED', `no method ${method}`);
+    const handle = (): Buffer => METHODS[method].reply.encode(handler(request, this.#instance));
     const fault = faults.get(method);
-    if (fault === undefined) return handler(request, this.#instance);
+    if (fault === undefined) return handle();
     if ('code' in fault) refuse(fault.code, fault.message);
-    const reply = fault.hold === 'after' ? handler(request, this.#instance) : undefined;
+    const reply = fault.hold === 'after' ? handle() : undefined;
     onHeld();
     while (faults.get(method) !== undefined) await pause(POLL_MS);
-    return reply ?? handler(request, this.#instance);
+    return reply ?? handle();
   }
 }
