@@ -19,6 +19,7 @@ interface JobOptions {
 }
 
 const PLUGIN_ID = 'dir';
+const QUICK_RESTARTS = { Attempts: 10, Delay: 1e8, Interval: 60e9, Mode: 'delay' };
 const ACCESS = { AccessMode: 'single-node-writer', AttachmentMode: 'file-system' };
 
 /** Continues from the last line, so a second writer repeats a number. */
@@ -59,7 +60,7 @@ export class CsiFixture {
     const volumes = [`${directory}:${directory}`, ...nodeFiles.map((path) => `${path}:${path}:ro`)];
     return jobSpec(`plugin-${type}`, {
       job: { Type: 'system', ...job },
-      group: { RestartPolicy: { Attempts: 10, Delay: 1e8, Interval: 60e9, Mode: 'delay' }, ...group },
+      group: { RestartPolicy: QUICK_RESTARTS, ...group },
       task: {
         Driver: image === undefined ? 'raw_exec' : 'docker',
         Config:
@@ -103,6 +104,7 @@ export class CsiFixture {
       job,
       group: {
         Volumes: { data: { Name: 'data', Type: 'csi', Source: volume, ...ACCESS, ...request } },
+        RestartPolicy: QUICK_RESTARTS,
         Update: { MaxParallel: 1, MinHealthyTime: 1e8 },
         Migrate: { MinHealthyTime: 1e8 },
         ...group,
