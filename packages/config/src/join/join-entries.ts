@@ -80,8 +80,8 @@ function queriesOf({ server, client }: AgentConfig): readonly ConfiguredQuery[] 
       'client.server_join.retry_join': client.serverJoin.retryJoin,
     }),
   };
-  const rolesWithAddress = Object.entries(lists).flatMap(([key, entries]) =>
-    entries.every(isJoinQuery) ? [] : [roleOf(key)],
+  const rolesWithAddress = new Set(
+    Object.entries(lists).flatMap(([key, entries]) => (entries.every(isJoinQuery) ? [] : [roleOf(key)])),
   );
   return Object.entries(lists).flatMap(([key, entries]) =>
     entries.flatMap((entry, index) =>
@@ -91,7 +91,7 @@ function queriesOf({ server, client }: AgentConfig): readonly ConfiguredQuery[] 
               key,
               place: `entry ${index + 1} of ${key}`,
               query: parseJoinQuery(entry),
-              hasFallback: rolesWithAddress.includes(roleOf(key)),
+              hasFallback: rolesWithAddress.has(roleOf(key)),
             },
           ]
         : [],

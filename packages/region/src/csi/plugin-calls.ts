@@ -114,7 +114,7 @@ const unavailable = (message: string): { readonly failure: CsiFailure } => ({
  * The controllers of a plugin, always in the same order, so that one of them sees all calls for a volume. Controllers
  * get the secrets of volumes, so a node's word is not enough: it must have an allocation with such a task.
  */
-export function* controllersOf(
+function* controllersOf(
   reader: StateReader,
   pluginId: string,
 ): Generator<{ readonly node: Node; readonly plugin: CsiControllerPlugin }> {
