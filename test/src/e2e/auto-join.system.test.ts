@@ -117,6 +117,18 @@ skipUnless(
     expect(program.output).not.toContain(SECRET);
   });
 
+  test('commands that take addresses refuse an entry, without repeating it', async () => {
+    const agent = await cluster.add({ isDev: true, config: 'log_level = "debug"' }).start();
+    const entry = `provider=other key=${SECRET}`;
+    const results = [
+      await agent.command('server join', entry),
+      await agent.command('node config', '-update-servers', entry),
+    ];
+    for (const result of results) expect(JSON.stringify(result)).toContain('only retry_join takes');
+    await agent.program.waitFor('/v1/agent/servers');
+    expect(JSON.stringify(results) + agent.program.output).not.toContain(SECRET);
+  });
+
   test('an unknown provider stops the start', async () => {
     const result = await finished(cluster.addServer({ seeds: [`provider=azure tenant_id=${SECRET}`] }).spawn());
     expect(result).toEqual({

@@ -49,3 +49,17 @@ test('a repeated failure is one warning, without the settings of a contributed p
   expect(logger.lines.filter(({ level }) => level === 'warn')).toHaveLength(1);
   expect(JSON.stringify(logger.lines)).not.toContain('hunter22');
 });
+
+test('a slow entry does not hold up the others, and serves the next search', async () => {
+  const replies: ((addresses: string[]) => void)[] = [];
+  const slow: JoinProvider = { name: 'slow', discover: () => new Promise((resolve) => void replies.push(resolve)) };
+  const clock = new SimClock();
+  const resolver = new JoinResolver({ clock, logger: new RecordingLogger(), providers: [slow], environment: {} });
+  const resolve = () => resolver.resolve(['provider=slow', 'a'], undefined);
+  const first = resolve();
+  await eventually(() => expect(replies).toHaveLength(1));
+  await clock.advance(2_000);
+  expect(await first).toEqual({ addresses: ['a'], errors: ['provider=slow: no answer yet'] });
+  replies[0]?.(['::1']);
+  expect(await resolve()).toEqual({ addresses: ['::1', 'a'], errors: [] });
+});

@@ -1,7 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import { isJoinQuery, providerEntries, redactJoinEntry, unknownJoinKeys } from '@steppe/config/internal';
 import type { JoinProvider } from '@steppe/extension';
-import { collectByKey, type Clock, type Logger } from '@steppe/runtime';
+import { collectByKey, Deferred, type Clock, type Logger } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { Environment } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 
@@ -19,12 +20,17 @@ interface Resolution {
   readonly errors: readonly string[];
 }
 
+/** How long addresses that have been found wait for slower entries. */
+const GRACE_MS = 2_000;
+
 /** Turns the entries of `retry_join` into addresses. Nothing else may pass an entry on, because it can hold secrets. */
 export class JoinResolver {
   readonly #deps: JoinResolverDeps;
   readonly #providers: ReadonlyMap<string, JoinProvider>;
   /** The last outcome of each entry, so that only changes are logged. */
   readonly #outcomes = new Map<string, string>();
+  /** By entry. A lookup that outlasts its search serves the next one. */
+  readonly #lookups = new Map<string, Promise<Resolution>>();
   /** Held until the first search, because the log has no sinks while the agent is composed. */
   readonly #warnings: string[] = [];
 
@@ -48,14 +54,34 @@ export class JoinResolver {
     }
   }
 
-  /** Looks all entries up again. Never rejects: one that fails does not affect the others. */
+  /** Looks all entries up again. Never rejects: one that fails or hangs does not affect the others. */
   async resolve(entries: readonly string[], signal: AbortSignal | undefined): Promise<Resolution> {
     for (const warning of this.#warnings.splice(0)) this.#deps.logger.warn(warning);
-    const all = await Promise.all(entries.map((entry) => this.#resolveOne(entry, signal)));
+    const all = await this.#collect(entries, signal);
     return {
       addresses: [...new Set(all.flatMap(({ addresses }) => addresses))],
       errors: all.flatMap(({ errors }) => errors),
     };
+  }
+
+  async #collect(entries: readonly string[], signal: AbortSignal | undefined): Promise<readonly Resolution[]> {
+    const finished = new Map<string, Resolution>();
+    const found = new Deferred<void>();
+    const all = Promise.all(
+      entries.map(async (entry) => {
+        const lookup = this.#lookups.get(entry) ?? this.#resolveOne(entry, signal);
+        this.#lookups.set(entry, lookup);
+        const resolution = await lookup;
+        finished.set(entry, resolution);
+        if (resolution.addresses.length > 0) found.resolve();
+      }),
+    );
+    await Promise.race([all, found.promise]);
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs: GRACE_MS }, () => all).catch(() => undefined);
+    for (const entry of finished.keys()) this.#lookups.delete(entry);
+    return entries.map(
+      (entry) => finished.get(entry) ?? { addresses: [], errors: [`${redactJoinEntry(entry)}: no answer yet`] },
+    );
   }
 
   async #resolveOne(secretEntry: string, signal: AbortSignal | undefined): Promise<Resolution> {

@@ -50,6 +50,7 @@ export const AGENT_ERRORS = {
   REMOTE_EXEC_DISABLED: { status: 403, text: 'Permission denied: this node has disable_remote_exec' },
   COMMAND_INVALID: { status: 400, text: (reason: string) => reason },
   SERVER_ADDRESS_MISSING: { status: 400, text: 'missing server address' },
+  SERVER_ADDRESS_IS_QUERY: { status: 400, text: 'invalid address: only retry_join takes exec= and provider=' },
   HEALTH_TYPE_UNKNOWN: {
     status: 400,
     text: (type: string) => `type must be "client" or "server", got ${JSON.stringify(type)}`,

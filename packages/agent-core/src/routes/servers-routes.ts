@@ -1,3 +1,4 @@
+import { isJoinQuery } from '@steppe/config/internal';
 import {
   AGENT_READ,
   AGENT_WRITE,
@@ -55,6 +56,7 @@ export class ServersRoutes implements HttpRouteContribution {
         parameters: (query) => {
           const addresses = query.all('address');
           if (addresses.length === 0) throw agentError('SERVER_ADDRESS_MISSING');
+          if (addresses.some(isJoinQuery)) throw agentError('SERVER_ADDRESS_IS_QUERY');
           return { ...NAMED_AGENT.parameters(query), addresses };
         },
         handle: async ({ parameters }) => {

@@ -35,7 +35,7 @@ test.each([
   ['create', 'PUT /v1/volume/csi/db/create', 'Created external volume disk-db with ID db\n'],
   ['register', 'PUT /v1/volume/csi/db', 'Volume "db" registered\n'],
 ])('%s reads standard input, whose namespace wins, and prints warnings', async (command, route, out) => {
-  const { run, requests } = await start({ [route]: { Volumes: [DB], Warnings: 'careful' } });
+  const { run, requests } = await start({ [route]: { Volumes: [DB], Warnings: '1 warning:\n\n* careful' } });
   const result = await run(`volume ${command}`, ['-namespace=a', '-'], csiFileOf('db', 'namespace = "b"\nsize = 1'));
   expect(result).toEqual({
     code: 0,

@@ -66,7 +66,7 @@ async function writeCsiVolume(volume: CsiVolumeSpec, { isCreate, client, io }: W
     ? `Created external volume ${Volumes?.[0]?.ExternalID} with ID ${id}`
     : `Volume ${goQuote(id)} registered`;
   io.writeOut(`${oneLine(done)}\n`);
-  if (Warnings) io.writeError(`Warning: ${oneLine(Warnings)}\n`);
+  printWarnings(Warnings, io);
 }
 
 async function writeHostVolume(given: NamedBody, { isCreate, client, flags, io }: Write): Promise<void> {
@@ -77,7 +77,7 @@ async function writeHostVolume(given: NamedBody, { isCreate, client, flags, io }
     { Volume: { ...given, ...known } },
   );
   io.writeOut(`${isCreate ? 'Created' : 'Registered'} host volume ${oneLine(volume.Name)} with ID ${volume.ID}\n`);
-  if (Warnings) io.writeError(`Warning: ${oneLine(Warnings)}\n`);
+  printWarnings(Warnings, io);
   if (flags.detach !== true) await untilReady(client, volume);
 }
 
@@ -92,4 +92,10 @@ async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Pro
     if (page.value.State !== 'pending') return;
     ({ index } = page);
   }
+}
+
+/** Servers send a count, followed by a list. */
+function printWarnings(text: string | undefined, io: CliIo): void {
+  const warnings = (text ?? '').replace(/^\d+ warnings?:\n/, '').split('\n* ');
+  for (const warning of warnings) if (warning !== '') io.writeError(`Warning: ${oneLine(warning.trim())}\n`);
 }

@@ -24,7 +24,8 @@ export function parseJoinQuery(entry: string): JoinQuery | string {
   for (PAIR.lastIndex = 0; PAIR.lastIndex < text.length; ) {
     const [, name = '', value = ''] = PAIR.exec(text) ?? [];
     const key = unquote(name);
-    if (!NAME.test(key)) return `pair ${pairs.size + 1} is not key=value; put a value with spaces in double quotes`;
+    if (!NAME.test(key))
+      return `pair ${pairs.size + 1} is not key=value with a key in lower case; put a value with spaces in double quotes`;
     if (pairs.has(key)) return `${key} is repeated`;
     pairs.set(key, unquote(value));
   }

@@ -1,3 +1,4 @@
+import { isJoinQuery } from '@steppe/config/internal';
 import type { Clock, Logger, MetricLabels, Metrics } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -166,7 +167,7 @@ export class ApiDispatcher {
     if (!logger.isEnabled('debug')) return;
     logger.debug('request complete', {
       method: incoming.method,
-      path: search === '' ? path : `${path}?${search}`,
+      path: search === '' || hasJoinQuery(search) ? path : `${path}?${search}`,
       duration: `${(seconds * 1_000).toFixed(3)}ms`,
     });
   }
@@ -190,3 +191,7 @@ function addVary(res: ServerResponse, names: string): void {
   const before = res.getHeader('Vary');
   res.setHeader('Vary', before === undefined ? names : `${before.toString()}, ${names}`);
 }
+
+/** People try their entries of `retry_join` as addresses, with the credentials in them. */
+const hasJoinQuery = (search: string): boolean =>
+  search.includes('address=') && new URLSearchParams(search).getAll('address').some(isJoinQuery);

@@ -1,4 +1,5 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
+import { isJoinQuery } from '@steppe/config/internal';
 import { AGENT_WRITE, apiError, defineContract, type AgentName, type Query, type RoleRule } from '@steppe/http';
 import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
@@ -66,6 +67,7 @@ export const MEMBERS_API = defineResource({
       parameters: (query) => {
         const addresses = query.all('address');
         if (addresses.length === 0) throw memberError('JOIN_ADDRESS_MISSING');
+        if (addresses.some(isJoinQuery)) throw memberError('JOIN_ADDRESS_IS_QUERY');
         // Without a permission, a request must not travel to another region.
         const target = server.allowAnonymousJoin ? { ...NAMED_AGENT.parameters(query), nodeId: '' } : serverOf(query);
         return { ...target, addresses };

@@ -1,6 +1,7 @@
 import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const MEMBER_ERRORS = {
+  JOIN_ADDRESS_IS_QUERY: { status: 400, text: 'invalid address: only retry_join takes exec= and provider=' },
   JOIN_ADDRESS_MISSING: { status: 400, text: 'missing address to join' },
   FORCE_LEAVE_NODE_MISSING: { status: 400, text: 'missing node to force leave' },
   PRUNE_INVALID: { status: 400, text: 'invalid prune value' },

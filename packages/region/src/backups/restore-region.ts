@@ -1,6 +1,7 @@
 import type { Random } from '@steppe/runtime';
 import { NODES, restoreState, type StateImage, type StateReader, type StateStore } from '@steppe/state';
 import { REGION_IDENTITY, REGION_IDENTITY_KEY, type RegionIdentity } from '@steppe/state/internal';
+import { withCurrentAttachments } from '../csi/restored-attachments.js';
 import { regionIdentity } from './region-identity.js';
 
 export interface RestoreRegionDeps {
@@ -26,7 +27,8 @@ export function restoreRegion(input: AsyncIterable<Uint8Array>, { state, random 
     };
     const value = REGION_IDENTITY.codec.encode({ id, epoch: random.uuid(), legacyIndex });
     const rows = [{ key: REGION_IDENTITY_KEY, value, createIndex: index, modifyIndex: index }];
-    return state.replace({ index, tables: new Map(image.tables).set(REGION_IDENTITY.name, { index, rows }) });
+    const { tables } = withCurrentAttachments(image, current);
+    return state.replace({ index, tables: new Map(tables).set(REGION_IDENTITY.name, { index, rows }) });
   };
   return restoreState({ replace }, input);
 }

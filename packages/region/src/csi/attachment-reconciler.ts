@@ -1,5 +1,5 @@
 import { volumeName, type Allocation, type Node } from '@steppe/domain';
-import { isPermanentCsiFailure, type CsiFailure, type CsiGrant } from '@steppe/domain/csi/internal';
+import { isPermanentCsiFailure, isSingleNodeMode, type CsiFailure, type CsiGrant } from '@steppe/domain/csi/internal';
 import { Backoff, type Clock, type Logger } from '@steppe/runtime';
 import {
   ALLOCATIONS,
@@ -9,11 +9,18 @@ import {
   type StateTransaction,
   type WatchTarget,
 } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES, csiVolumeKey, type CsiAttachmentRow } from '@steppe/state/internal';
+import {
+  CSI_ATTACHMENTS,
+  CSI_VOLUMES,
+  csiAttachmentKey,
+  csiVolumeKey,
+  type CsiAttachmentRow,
+} from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
-import { csiRequestsOf, grantOf, UNREADABLE_SECRETS, usersOf } from './attachment-rules.js';
+import { csiRequestsOf, describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf } from './attachment-rules.js';
 import { isNodeLost } from './claims.js';
 import { controllerCapabilities, type CsiPluginCalls } from './plugin-calls.js';
+import { aliasesOf } from './shared-storage.js';
 
 export interface AttachmentReconcilerDeps {
   readonly state: StateStore;
@@ -80,6 +87,11 @@ export class AttachmentReconciler {
   async #attach(reader: StateReader, row: CsiAttachmentRow): Promise<void> {
     const { calls, clock } = this.#deps;
     const { pluginId, externalNodeId, accessMode } = row;
+    // After a restore, the volume can still be on another node, from which some plugins would take it.
+    for (const other of reader.find(CSI_ATTACHMENTS, 'volume', csiVolumeKey(row.namespace, row.volumeId))) {
+      const isExclusive = isSingleNodeMode(accessMode) || isSingleNodeMode(other.accessMode);
+      if (other.nodeId !== row.nodeId && isExclusive) throw new Error(describeAttachment(other));
+    }
     const { externalId, secrets, capability, context } = argumentsOf(reader, row);
     const readOnly =
       accessMode.endsWith('reader-only') &&
@@ -110,7 +122,7 @@ export class AttachmentReconciler {
   async #detach(reader: StateReader, row: CsiAttachmentRow): Promise<void> {
     const { state, calls } = this.#deps;
     const { namespace, volumeId, nodeId, pluginId, externalNodeId } = row;
-    // A node that is marked as down is asked too, because it may have just returned.
+    // A lost node is asked too, because it may have just returned.
     const release = await calls.node(
       nodeId,
       { pluginId, method: 'ConfirmRelease', request: { namespace, volumeId } },
@@ -119,6 +131,12 @@ export class AttachmentReconciler {
     if ('reply' in release && !release.reply.isReleased)
       throw new Error(release.reply.problem || 'the volume is still mounted');
     if ('failure' in release && !isNodeLost(state.snapshot(), nodeId)) throw new Error(release.failure.message);
+    // The last volume of a disk detaches it.
+    if (sharesDisk(state.snapshot(), row)) {
+      return this.#update(row, (tx) => {
+        if (sharesDisk(tx, row)) tx.delete(CSI_ATTACHMENTS, this.#key);
+      });
+    }
     if (row.usesController) {
       const { externalId, secrets } = argumentsOf(reader, row);
       const request = { externalId, externalNodeId, secrets };
@@ -140,6 +158,15 @@ export class AttachmentReconciler {
 
 const callFailed = (method: string, { code, message }: CsiFailure): Error =>
   new Error(`${method}: ${code}: ${message}`);
+
+/** Whether another volume with the same external ID is attached to the node. */
+function sharesDisk(reader: StateReader, { namespace, volumeId, nodeId }: CsiAttachmentRow): boolean {
+  const volume = reader.get(CSI_VOLUMES, csiVolumeKey(namespace, volumeId));
+  const keys = (volume === undefined ? [] : aliasesOf(reader, volume)).map((alias) =>
+    csiAttachmentKey({ nodeId, namespace: alias.namespace, volumeId: alias.id }),
+  );
+  return keys.some((key) => reader.get(CSI_ATTACHMENTS, key) !== undefined);
+}
 
 /** The mount options are those of the attachment's first user. */
 function argumentsOf(reader: StateReader, attachment: CsiAttachmentRow): CsiGrant {

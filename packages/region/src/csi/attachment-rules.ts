@@ -53,11 +53,12 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
     return refused('the allocation has no claim');
   if (volume === undefined) return refused('the volume does not exist');
   if (volume.isDeleting) return refused('the volume is being deleted');
-  if (isNodeLost(reader, nodeId)) return waiting('the node is marked as down');
+  if (isNodeLost(reader, nodeId)) return waiting('the node has missed its heartbeats');
   const conflict = csiHoldProblem(reader, volume, held.claim) ?? findConflict(reader, held);
   if (conflict !== undefined) return waiting(conflict);
-  if (attachment === undefined) return newAttachment(reader, volume, held);
-  if (attachment.status !== 'attached' || !serves(attachment, held.claim)) return waiting(describe(attachment));
+  if (attachment === undefined) return newAttachment(reader, volume, allocation, held.claim);
+  if (attachment.status !== 'attached' || !serves(attachment, held.claim))
+    return waiting(describeAttachment(attachment));
   const grant = grantOf(reader, { volume, attachment, request });
   return grant === undefined ? refused(UNREADABLE_SECRETS) : { status: 'granted', grant };
 }
@@ -94,10 +95,10 @@ function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): st
     return 'a stored attachment of the volume cannot be read';
   for (const other of reader.find(CSI_ATTACHMENTS, 'volume', key)) {
     if (other.nodeId === nodeId) continue;
-    if (isSingleNodeMode(claim.accessMode) || isSingleNodeMode(other.accessMode)) return describe(other);
+    if (isSingleNodeMode(claim.accessMode) || isSingleNodeMode(other.accessMode)) return describeAttachment(other);
     if (!claimsConflict(claim, { accessMode: other.accessMode, readOnly: false }, false)) continue;
     // Its last user may have been the single writer, whose data is safe only once it is unmounted.
-    if (other.status === 'detaching' || !claims.some((held) => keeps(held, other))) return describe(other);
+    if (other.status === 'detaching' || !claims.some((held) => keeps(held, other))) return describeAttachment(other);
   }
   return undefined;
 }
@@ -105,14 +106,24 @@ function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): st
 const isOlder = (a: Allocation, b: Allocation): boolean =>
   a.createIndex === b.createIndex ? a.id < b.id : a.createIndex < b.createIndex;
 
-function describe({ status, nodeName, accessMode, attachmentMode, problem }: CsiAttachmentRow): string {
+export function describeAttachment({
+  status,
+  nodeName,
+  accessMode,
+  attachmentMode,
+  problem,
+}: CsiAttachmentRow): string {
   if (status === 'attached') return `attached to node ${nodeName} as ${accessMode}, ${attachmentMode}`;
   return `${status === 'attaching' ? 'attaching to' : 'detaching from'} node ${nodeName}${problem && `: ${problem}`}`;
 }
 
-function newAttachment(reader: StateReader, volume: CsiVolumeRow, { allocation, claim }: HeldClaim): ClaimDecision {
-  const { namespace, nodeId, nodeName } = allocation;
-  const { pluginId } = volume;
+export function newAttachment(
+  reader: StateReader,
+  volume: CsiVolumeRow,
+  { nodeId, nodeName }: Pick<Allocation, 'nodeId' | 'nodeName'>,
+  claim: CsiClaim,
+): ClaimDecision {
+  const { namespace, pluginId } = volume;
   const plugin = reader.get(NODES, nodeId)?.csiNodePlugins?.[pluginId];
   if (plugin === undefined) return waiting(`CSI plugin ${pluginId} is not running on this node`);
   if (!plugin.healthy) return waiting(`CSI plugin ${pluginId} is unhealthy on this node: ${plugin.healthDescription}`);

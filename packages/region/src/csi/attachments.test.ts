@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
 import type { CsiCall } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, imageOf, imagePieces, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { putCsiHold } from '../import/csi-holds.js';
@@ -9,6 +9,9 @@ import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import { CsiAttachments } from './attachments.js';
 import { CsiPluginCalls } from './plugin-calls.js';
+import { withCurrentAttachments } from './restored-attachments.js';
+import { VolumeLocks } from './volume-locks.js';
+import { VolumeRemovals } from './volume-removals.js';
 import { sealVolumeSecrets } from './volume-secrets.js';
 
 const PLUGIN = {
@@ -25,6 +28,7 @@ const PLUGIN = {
 
 let region: RegionFixture;
 let attachments: CsiAttachments;
+let calls: CsiPluginCalls;
 let sent: (CsiCall & { nodeId: string })[];
 let answers: Record<string, () => unknown>;
 let alive: Set<string>;
@@ -60,12 +64,13 @@ beforeEach(async () => {
     return answers[call.method]?.() ?? { reply: { publishContext: { device: 'sdb' }, isReleased: true, problem: '' } };
   };
   const { state, clock, leadership, logger } = region;
+  calls = new CsiPluginCalls({ state, clock, send });
   attachments = new CsiAttachments({
     state,
     clock,
     leadership,
     logger,
-    calls: new CsiPluginCalls({ state, clock, send }),
+    calls,
   });
   await attachments.start();
 });
@@ -204,17 +209,20 @@ test('an unreachable node keeps the volume until it is down', async () => {
   expect([region.node('n1')?.status, rows()]).toEqual(['down', []]);
 });
 
-test('an unknown allocation keeps the volume until it is stopped', async () => {
-  await place('a', 'n1');
-  alive.delete('n1');
-  await end('a', 'unknown');
-  await region.state.transact((tx) => tx.put(NODES, { ...(region.node('n1') as Node), status: 'down' }));
-  await region.settle(60_000);
-  expect(rows()).toEqual(['n1 attached']);
-  await put('a', { desiredStatus: 'stop' });
-  await region.settle();
-  expect(rows()).toEqual([]);
-});
+test.each(['down', 'disconnected'] as const)(
+  'an unknown allocation on a %s node keeps the volume until it is stopped',
+  async (status) => {
+    await place('a', 'n1');
+    alive.delete('n1');
+    await end('a', 'unknown');
+    await region.state.transact((tx) => tx.put(NODES, { ...(region.node('n1') as Node), status }));
+    await region.settle();
+    expect(rows()).toEqual(['n1 attached']);
+    await put('a', { desiredStatus: 'stop' });
+    await region.settle();
+    expect(rows()).toEqual([]);
+  },
+);
 
 test('a new leader undoes an attach of unknown outcome, without the allocation and the node', async () => {
   answers = { ControllerPublishVolume: () => new Promise(() => undefined) };
@@ -249,4 +257,44 @@ test.each([
 test('a malformed reply is a failure', async () => {
   answers = { ControllerPublishVolume: () => ({ reply: { publishContext: 7 } }) };
   expect(await place('a', 'n1')).toEqual({ status: 'waiting', reason: expect.stringContaining('malformed') });
+});
+
+test('a restore moves the volume back, after its current node has released it', async () => {
+  const { state } = region;
+  await place('a', 'n1');
+  const image = imageOf(state.index, imagePieces(state.snapshot()));
+  await end('a');
+  await place('b', 'n2');
+  sent = [];
+  await state.replace(withCurrentAttachments(image, state.snapshot()));
+  expect(await claim('a')).toMatchObject(GRANTED);
+  expect(sent).toMatchObject([
+    { method: 'ConfirmRelease', nodeId: 'n2' },
+    { method: 'ControllerUnpublishVolume', request: { externalNodeId: 'vm-n2' } },
+    { method: 'ControllerPublishVolume', request: { externalNodeId: 'vm-n1' } },
+  ]);
+});
+
+async function detach(id: string, nodeId: string) {
+  const removals = new VolumeRemovals({ state: region.state, clock: region.clock, calls }, new VolumeLocks());
+  await Promise.all([
+    removals.detach({ namespace: 'default', id }, nodeId, new AbortController().signal),
+    region.settle(),
+  ]);
+}
+
+test('an operator can detach what the state does not know of', async () => {
+  await detach('data', 'n2');
+  expect([methods(), rows()]).toEqual([['ConfirmRelease', 'ControllerUnpublishVolume'], []]);
+});
+
+test('a disk stays attached while the node uses it as another volume', async () => {
+  await region.state.transact((tx) => {
+    for (const volume of tx.rows(CSI_VOLUMES)) tx.put(CSI_VOLUMES, { ...volume, id: 'alias' });
+  });
+  await place('a', 'n1');
+  await detach('alias', 'n1');
+  expect(methods()).not.toContain('ControllerUnpublishVolume');
+  await end('a');
+  expect(methods()).toContain('ControllerUnpublishVolume');
 });

@@ -12,7 +12,7 @@ export interface HeldClaim {
 /** The claims of the allocations whose tasks may use a volume, now or later. */
 export const csiClaimsOf = (reader: StateReader, namespace: string, volumeId: string): readonly HeldClaim[] =>
   [...reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, volumeId))]
-    // A node that is down never reports the end of a stopped allocation.
+    // A lost node never reports the end of a stopped allocation.
     .filter((allocation) => !isServerTerminal(allocation) || !isNodeLost(reader, allocation.nodeId))
     .flatMap((allocation) =>
       (allocation.csiClaims ?? [])
@@ -20,6 +20,10 @@ export const csiClaimsOf = (reader: StateReader, namespace: string, volumeId: st
         .map((claim) => ({ allocation, claim })),
     );
 
-/** Whether a node is down, or has been collected. */
+/**
+ * Whether a node has missed its heartbeats, or has been collected. It is `disconnected` instead of `down` for the sake of
+ * some of its allocations, which keep their own claims.
+ */
 export const isNodeLost = (reader: StateReader, nodeId: string): boolean =>
-  (reader.get(NODES, nodeId)?.status ?? 'down') === 'down' && !isUnreadable(reader, NODES, nodeId);
+  ['down', 'disconnected'].includes(reader.get(NODES, nodeId)?.status ?? 'down') &&
+  !isUnreadable(reader, NODES, nodeId);

@@ -1,5 +1,5 @@
 import { isServerTerminal, type Allocation } from '@steppe/domain';
-import { NODES, type Indexed, type StateReader } from '@steppe/state';
+import { NODES, type Indexed, type StateReader, type StateTransaction } from '@steppe/state';
 import {
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
@@ -11,6 +11,7 @@ import {
 import { csiHoldProblem } from '../import/csi-holds.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
+import { newAttachment } from './attachment-rules.js';
 import type { CsiOperationsDeps } from './operations-deps.js';
 import { refused, requireController, requireReply, requireSecrets, requireVolume } from './refusals.js';
 import { aliasesOf, describeOther } from './shared-storage.js';
@@ -60,7 +61,7 @@ export class VolumeRemovals {
     );
   }
 
-  /** The leader detaches unused volumes by itself, so this only waits for that, or says what prevents it. */
+  /** Waits until the leader has detached the volume from a node, or says what prevents it. */
   async detach(key: CsiVolumeKey, nodeId: string, signal: AbortSignal): Promise<void> {
     const { state } = this.#deps;
     const onNode = (reader: StateReader): CsiVolumeUsage => {
@@ -70,9 +71,10 @@ export class VolumeRemovals {
         attachments: attachments.filter((attachment) => attachment.nodeId === nodeId),
       };
     };
-    const before = state.snapshot();
-    requireVolume(before, key);
-    if (before.get(NODES, nodeId) === undefined && isFree(onNode(before))) throw refused(`Unknown node: ${nodeId}`);
+    await state.transact((tx) => {
+      const volume = requireVolume(tx, key);
+      if (isFree(onNode(tx))) assumeAttached(tx, volume, nodeId);
+    });
     await this.#awaitRelease(key, signal, onNode);
     const { claims, attachments } = onNode(state.snapshot());
     const user = claims[0]?.allocation;
@@ -139,6 +141,28 @@ export class VolumeRemovals {
       await state.waitBeyond(csiVolumeTargets(key), snapshot.index, { timeoutMs, signal });
     }
   }
+}
+
+/** The storage system can have an attachment that the state lacks, from before an import or a restore. */
+function assumeAttached(tx: StateTransaction, volume: CsiVolumeRow, nodeId: string): void {
+  const nodeName = tx.get(NODES, nodeId)?.name;
+  if (nodeName === undefined) throw refused(`Unknown node: ${nodeId}`);
+  const claim = {
+    volumeId: volume.id,
+    readOnly: false,
+    accessMode: '',
+    attachmentMode: '',
+    ...volume.requestedCapabilities[0],
+  };
+  const decision = newAttachment(tx, volume, { nodeId, nodeName }, claim);
+  const problem = volume.isDeleting
+    ? 'it is being deleted'
+    : (csiHoldProblem(tx, volume) ?? ('reason' in decision ? decision.reason : undefined));
+  if (problem !== undefined)
+    throw refused(
+      `volume ${volume.id} has no known attachment to node ${nodeName}, and the plugin was not asked: ${problem}`,
+    );
+  if (decision.status === 'attach') tx.put(CSI_ATTACHMENTS, { ...decision.attachment, status: 'detaching' });
 }
 
 /** The scheduler may not have seen the stop of the job yet. */

@@ -44,7 +44,7 @@ const areActive = (mounts: readonly Mount[]): boolean =>
 /** Only the storage system could fence a task that the servers have given up on. */
 function recordAbandoned({ state, region, ledger }: View): void {
   for (const node of region.nodes.values()) {
-    const isDown = (state.get(NODES, node.id)?.status ?? 'down') === 'down';
+    const isDown = ['down', 'disconnected'].includes(state.get(NODES, node.id)?.status ?? 'down');
     for (const {
       allocation: { id },
     } of [...node.tasks.values(), ...node.mounts.all.keys()]) {

@@ -41,7 +41,7 @@ export const JOB_CHECKS: readonly Check[] = [
   ofStatus(
     'blocked',
     'warning',
-    `Add what it lacks, or change the job; it then starts by itself. ${STATUS} shows what is missing.`,
+    `Add or repair what it lacks, or change the job; it then starts by itself. ${STATUS} shows what is missing.`,
   ),
   ofStatus('degraded', 'warning', `${STATUS} shows which allocations are missing or unhealthy, and why. ${RETRY}`),
   ofStatus(

@@ -2,6 +2,7 @@ import type { AllocatedPort } from '@steppe/domain';
 import { isSameProcess, sleep, type ProcessId } from '@steppe/runtime';
 import { backoffMs, killGroup, retry, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';
+import { GROUP_INTERFACE } from '../../interpolation/port-variables.js';
 import { callPlugin, hasCheck } from './call-plugin.js';
 import { pluginDirs, readCniConfigs, type CniConfig, type CniPlugin } from './cni-config.js';
 import type { CniAddresses, CniNetworks, CniNetworksDeps, CniOptions, CniRequest } from './cni-port.js';
@@ -143,6 +144,8 @@ export class CniAttachments implements CniNetworks {
       record = withPlugins(record, config.plugins.slice(0, index + 1));
       const result = await callPlugin('ADD', { plugin, record, namespace: pinned.path, onStart, signal, clock });
       record = { ...record, result };
+      // Neighbours may have cached the MAC address of a predecessor with this IP address. That only expires after a while.
+      if (plugin.type === 'bridge') await pinned.announce(GROUP_INTERFACE).catch(() => undefined);
     }
     record = { ...record, state: 'attached' };
     await this.#records.save(record);

@@ -28,6 +28,13 @@ export class PinnedNamespace {
       await runProgram('ip', ['netns', 'delete', this.#name]);
   }
 
+  /** Sends a gratuitous ARP and its IPv6 equivalent, which the kernel does when the MAC address is set. */
+  async announce(link: string): Promise<void> {
+    const script = `for file in /proc/sys/net/ipv4/conf/"$0"/arp_notify /proc/sys/net/ipv6/conf/"$0"/ndisc_notify; do echo 1 >"$file"; done
+      set -- $(ip -brief link show dev "$0") && ip link set dev "$0" address "$3"`;
+    await runProgram('nsenter', [`--net=${this.path}`, '--', 'sh', '-c', script, link]);
+  }
+
   async hasInterface(name: string): Promise<boolean> {
     return (await readLinks(runProgram, this.#name)).some((link) => link.name === name);
   }
