@@ -113,6 +113,10 @@ export const TABLES = {
         'containers',
         'from registering a job until its container runs',
       ),
+      ...[10, 100].flatMap((count) => [
+        cost(`Until one \`exec\` task with ${count} CSI volumes runs`, 'csi', `one task with ${count} volumes`),
+        cost(`Until ${count} \`exec\` tasks with a CSI volume each run`, 'csi', `${count} tasks with a volume each`),
+      ]),
       TASKS_OF_ONE_JOB,
       TASKS_OF_MANY_JOBS,
       cost('CPU time to plan 1,000 allocations on one node', 'scheduler', 'binpack'),

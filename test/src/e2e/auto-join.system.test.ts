@@ -119,6 +119,7 @@ skipUnless(
 
   test('commands that take addresses refuse an entry, without repeating it', async () => {
     const agent = await cluster.add({ isDev: true, config: 'log_level = "debug"' }).start();
+    await agent.waitForNodes(1);
     const entry = `provider=other key=${SECRET}`;
     const results = [
       await agent.command('server join', entry),

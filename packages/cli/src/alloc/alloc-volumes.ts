@@ -12,7 +12,7 @@ export type CsiVolumes = ReadonlyMap<string, CSIVolume>;
 const groupOf = ({ Job, TaskGroup }: Allocation) => Job?.TaskGroups?.find(({ Name }) => Name === TaskGroup);
 
 /** The CSI volumes of an allocation, with their names in the group and their IDs. */
-export const csiRequestsOf = (alloc: Allocation) =>
+export const volumeRequestsOf = (alloc: Allocation) =>
   Object.entries(groupOf(alloc)?.Volumes ?? {})
     .filter(([, { Type }]) => Type === 'csi')
     .map(([name, request]) => {
@@ -22,7 +22,7 @@ export const csiRequestsOf = (alloc: Allocation) =>
 
 export async function fetchCsiVolumes(client: ApiClient, alloc: Allocation): Promise<CsiVolumes> {
   const volumes = new Map<string, CSIVolume>();
-  for (const { id } of csiRequestsOf(alloc)) {
+  for (const { id } of volumeRequestsOf(alloc)) {
     const volume = await unlessDenied(client.get('/v1/volume/csi/{id}', { id, ...inNamespace(alloc.Namespace) }));
     if (volume !== undefined) volumes.set(id, volume);
   }
@@ -33,7 +33,7 @@ export async function fetchCsiVolumes(client: ApiClient, alloc: Allocation): Pro
 export function csiVolumeSection(alloc: Allocation, task: string, volumes: CsiVolumes | undefined): readonly string[] {
   const mounts = groupOf(alloc)?.Tasks?.find(({ Name }) => Name === task)?.VolumeMounts ?? [];
   const rows = mounts.flatMap((mount) =>
-    csiRequestsOf(alloc)
+    volumeRequestsOf(alloc)
       .filter(({ name }) => name === mount.Volume)
       .map(({ name, id, request }) => {
         const readOnly = `${mount.ReadOnly || request.ReadOnly}`;

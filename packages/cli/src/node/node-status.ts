@@ -3,7 +3,7 @@ import { shellWord } from '@steppe/command-line';
 import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { fetchAllocUsage } from '../alloc/alloc-usage.js';
-import { csiRequestsOf } from '../alloc/alloc-volumes.js';
+import { volumeRequestsOf } from '../alloc/alloc-volumes.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { section } from '../format/section.js';
@@ -153,7 +153,7 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     const running = allocs.filter(isRunning);
     const uses = isShort ? [] : await fetchUsages(client, running, io);
     const usage = isShort ? undefined : await retrieveStats(client.get('/v1/client/stats', { node_id: stub.ID }), io);
-    const volumeIds = running.flatMap(csiRequestsOf).map((each) => each.id);
+    const volumeIds = running.flatMap(volumeRequestsOf).map((each) => each.id);
     const volumes = isVerbose && volumeIds.length > 0 ? await fetchVolumes(client, stub.ID) : [];
     const parts = [nodeDetails(node, { isVerbose, isShort, uptime: usage?.Uptime, volumeIds, volumes })];
     if (!isShort) parts.push(nodeResources(node, { running, uses }));

@@ -19,6 +19,8 @@ export interface MountInfo extends Pick<Mount, 'mountpoint' | 'type'> {
   readonly deviceId: string;
   /** The path in the file system that appears at the mountpoint. */
   readonly root: string;
+  /** Of the mount, not of its file system: such as `ro,nosuid`. */
+  readonly flags: string;
   /** Whether it receives mounts from a master, to which it sends none. */
   readonly isSlave: boolean;
   /** Whether mounts below it appear at its peers. */
@@ -29,10 +31,10 @@ export interface MountInfo extends Pick<Mount, 'mountpoint' | 'type'> {
 export const parseMountInfo = (table: string): readonly MountInfo[] =>
   table.split('\n').flatMap((line) => {
     const [fields = [], [type = ''] = []] = line.split(' - ', 2).map((part) => part.split(' '));
-    const [, , deviceId = '', root = '', mountpoint, , ...tags] = fields.map(unescapeMount);
+    const [, , deviceId = '', root = '', mountpoint, flags = '', ...tags] = fields.map(unescapeMount);
     const has = (tag: string): boolean => tags.some((each) => each.startsWith(`${tag}:`));
     if (mountpoint === undefined) return [];
-    return [{ mountpoint, type, deviceId, root, isSlave: has('master'), isShared: has('shared') }];
+    return [{ mountpoint, type, deviceId, root, flags, isSlave: has('master'), isShared: has('shared') }];
   });
 
 /** Finds the mount that contains a directory: the innermost one, and the latest of several at the same mountpoint. */
@@ -50,3 +52,7 @@ export function mountOf<T extends Pick<Mount, 'mountpoint'>>(directory: string, 
 /** The mount table escapes spaces, tabs, newlines and backslashes as octal numbers. */
 const unescapeMount = (text: string): string =>
   text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+
+/** For a field of an fstab file. */
+export const escapeMount = (text: string): string =>
+  text.replace(/[ \t-\r\\"']/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, '0')}`);

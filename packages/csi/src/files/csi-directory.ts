@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { Directory, openBelow, removeTree, using } from '@steppe/client/files';
 import { ifPresent, mountOf, type CsiHost } from '@steppe/client/internal';
 import { makePrivateFolder, type Clock } from '@steppe/runtime';
-import { FuseProbe, readMounts } from './mount-table.js';
+import { FuseProbe, MountReader, readMounts } from './mount-table.js';
 import { safeName } from './paths.js';
 
 export const SOCKET_NAME = 'csi.sock';
@@ -29,6 +29,7 @@ export class CsiDirectory {
   readonly #root: string;
   readonly #temporary: string;
   readonly #fuse: FuseProbe;
+  readonly #mounts: MountReader;
 
   constructor({ directory, nodeId }: Pick<CsiHost, 'directory' | 'nodeId'>, clock: Clock) {
     this.#temporary = join(realpathSync(tmpdir()), `steppe-csi-${nodeId.slice(0, 8)}`);
@@ -36,6 +37,7 @@ export class CsiDirectory {
     else using(Directory.open(directory, { createWithMode: 0o700 }), (root) => root.chmod(0o700));
     this.#root = realpathSync(directory ?? this.#temporary);
     this.#fuse = new FuseProbe(clock);
+    this.#mounts = new MountReader(clock);
   }
 
   resolve(path: string): string {
@@ -111,7 +113,7 @@ export class CsiDirectory {
 
   async inspect(pluginId: string, path: string): Promise<MountState> {
     const absolute = join(this.base(pluginId), path);
-    const mounts = readMounts(absolute);
+    const mounts = await this.#mounts.read(absolute);
     const dead = await Promise.all(mounts.map((mount) => this.#fuse.isDead(mount)));
     return {
       isMounted: mounts.some(({ mountpoint }) => mountpoint === absolute),

@@ -4,6 +4,7 @@ import type { Clock } from '@steppe/runtime';
 import { GrpcConnection, GrpcError, GrpcStatus, unavailable } from '@steppe/runtime/grpc/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import type { Socket } from 'node:net';
 import { wireCapability } from '../wire/capability.js';
 import { CONTROLLER_CAPABILITIES, NODE_CAPABILITIES, PLUGIN_SERVICES, STATUS_CODES } from '../wire/enums.js';
 import { METHODS, type Method, type ReplyOf, type RequestOf } from '../wire/methods.js';
@@ -25,6 +26,11 @@ interface Expansion extends Pick<CsiGrant, 'externalId' | 'secrets' | 'capabilit
 
 type Description = Pick<CsiNodePlugin, 'provider' | 'providerVersion' | 'requiresController' | 'requiresTopologies'>;
 
+interface Channel {
+  readonly opened: Promise<{ readonly socket: Socket; readonly connection: GrpcConnection }>;
+  calls: number;
+}
+
 /** For the calls with which a plugin describes itself. */
 const QUERY_TIMEOUT_MS = 10_000;
 /** The default of gRPC libraries. */
@@ -35,12 +41,14 @@ const PLUGIN_INFO = fields({ provider: name, providerVersion: name });
 const NODE_INFO = fields({ externalNodeId: name, maxVolumes: count, topology: record(name) });
 
 /**
- * Calls a CSI plugin. Calls are rare, so each has its own connection, and a restart of the plugin needs no handling.
+ * Calls a CSI plugin. A connection lasts only while calls overlap, so a restart of the plugin needs no handling.
  * Methods reject with a {@link CsiCallError}, or with the reason of their signal.
  */
 export class PluginClient {
   readonly #socketPath: string;
   readonly #clock: Clock;
+  /** By timeout, because a probe that times out closes a silent connection. */
+  readonly #channels = new Map<number, Channel>();
 
   constructor(socketPath: string, clock: Clock) {
     this.#socketPath = socketPath;
@@ -135,8 +143,12 @@ export class PluginClient {
 
   async #exchange(path: string, message: Buffer, timeoutMs: number, signal: AbortSignal | undefined): Promise<Buffer> {
     const clock = this.#clock;
-    const socket = await connectToPlugin(this.#socketPath);
-    const connection = new GrpcConnection(socket, { origin: 'http://localhost', lastStreamId: 1 }, clock);
+    const channel = this.#channels.get(timeoutMs) ?? { opened: this.#connect(), calls: 0 };
+    this.#channels.set(timeoutMs, channel);
+    channel.calls += 1;
+    const retire = (): void => {
+      if (this.#channels.get(timeoutMs) === channel) this.#channels.delete(timeoutMs);
+    };
     const reason = () =>
       new GrpcError(GrpcStatus.deadlineExceeded, `the plugin did not respond within ${timeoutMs / 1_000}s`);
     const request = {
@@ -146,17 +158,36 @@ export class PluginClient {
       maxMessageBytes: MAX_REPLY_BYTES,
     };
     try {
+      const { connection } = await channel.opened;
       return await raceDeadline({ clock, timeoutMs, reason, signals: [signal] }, () =>
         connection.ask(request, message, () => undefined),
       );
+    } catch (error) {
+      retire();
+      throw error;
     } finally {
-      // Not while Node.js is still receiving: see `GrpcCall.cancel`.
-      setImmediate(() => {
-        connection.close();
-        socket.destroy();
-      });
+      channel.calls -= 1;
+      if (channel.calls === 0) {
+        retire();
+        // Not while Node.js is still receiving: see `GrpcCall.cancel`.
+        setImmediate(() => void closeChannel(channel));
+      }
     }
   }
+
+  async #connect(): Channel['opened'] {
+    const socket = await connectToPlugin(this.#socketPath);
+    return {
+      socket,
+      connection: new GrpcConnection(socket, { origin: 'http://localhost', lastStreamId: 2 ** 30 }, this.#clock),
+    };
+  }
+}
+
+async function closeChannel({ opened }: Channel): Promise<void> {
+  const open = await opened.catch(() => undefined);
+  open?.connection.close();
+  open?.socket.destroy();
 }
 
 /** In a fixed order, and without those that Steppe does not know. */

@@ -17,7 +17,7 @@ import {
   type CsiAttachmentRow,
 } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
-import { csiRequestsOf, describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf } from './attachment-rules.js';
+import { volumeRequestsOf, describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf } from './attachment-rules.js';
 import { isNodeLost } from './claims.js';
 import { controllerCapabilities, type CsiPluginCalls } from './plugin-calls.js';
 import { aliasesOf } from './shared-storage.js';
@@ -174,7 +174,10 @@ function argumentsOf(reader: StateReader, attachment: CsiAttachmentRow): CsiGran
   if (volume === undefined) throw new Error('the volume is not registered');
   const user = usersOf(reader, attachment)[0]?.allocation;
   const request =
-    user && [...csiRequestsOf(reader, user).values()].find((each) => volumeName(each, user) === volume.id);
+    user &&
+    Object.values(volumeRequestsOf(reader, user)).find(
+      (each) => each.type === 'csi' && volumeName(each, user) === volume.id,
+    );
   const grant = grantOf(reader, { volume, attachment, request });
   if (grant === undefined) throw new Error(UNREADABLE_SECRETS);
   return grant;

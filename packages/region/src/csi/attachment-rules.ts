@@ -32,10 +32,10 @@ export const UNREADABLE_SECRETS = 'the secrets of the volume cannot be decrypted
 const waiting = (reason: string): CsiClaimReply => ({ status: 'waiting', reason });
 const refused = (reason: string): CsiClaimReply => ({ status: 'refused', reason });
 
-/** The CSI `volume` blocks of an allocation's group, by label. */
-export function csiRequestsOf(reader: StateReader, allocation: Allocation): ReadonlyMap<string, VolumeRequest> {
+/** The `volume` blocks of an allocation's group, by label. */
+export function volumeRequestsOf(reader: StateReader, allocation: Allocation): Readonly<Record<string, VolumeRequest>> {
   const group = jobOfAllocation(reader, allocation)?.taskGroups.find(({ name }) => name === allocation.taskGroup);
-  return new Map(Object.entries(group?.volumes ?? {}).filter(([, { type }]) => type === 'csi'));
+  return group?.volumes ?? {};
 }
 
 /** Decides whether an allocation may mount a volume now, and what has to happen first. */

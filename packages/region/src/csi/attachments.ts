@@ -6,7 +6,7 @@ import { CSI_ATTACHMENTS, csiAttachmentKey, csiVolumeKey } from '@steppe/state/i
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { AttachmentReconciler, type AttachmentReconcilerDeps } from './attachment-reconciler.js';
-import { csiRequestsOf, decideClaim, type ClaimDecision } from './attachment-rules.js';
+import { volumeRequestsOf, decideClaim, type ClaimDecision } from './attachment-rules.js';
 
 export interface CsiAttachmentsDeps extends AttachmentReconcilerDeps {
   readonly leadership: Leadership;
@@ -80,8 +80,8 @@ export class CsiAttachments implements Startable {
       const allocation = snapshot.get(ALLOCATIONS, allocId);
       // Does not reveal whether another node has the allocation.
       if (allocation?.nodeId !== node.id) return { status: 'refused', reason: 'the allocation is not on this node' };
-      const request = csiRequestsOf(snapshot, allocation).get(volume);
-      if (request === undefined) return { status: 'refused', reason: 'the job no longer has this volume' };
+      const request = volumeRequestsOf(snapshot, allocation)[volume];
+      if (request?.type !== 'csi') return { status: 'refused', reason: 'the job no longer has this volume' };
       const decision = this.#decide(snapshot, allocation, request);
       if (decision.status === 'attach') {
         await this.#storeAttachment(allocId, request);

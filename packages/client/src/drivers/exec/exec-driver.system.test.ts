@@ -275,6 +275,30 @@ if (detected) {
       }
     });
 
+    test.each([true, false])(
+      'keeps the flags of volumes that are mountpoints, at any path (read-only: %s)',
+      async (readOnly) => {
+        const source = join(allocation, 'volume');
+        const file = join(source, 'file');
+        const target = '/a b#\\040,"\n/data';
+        execFileSync('mount', ['-t', 'tmpfs', '-o', 'nosuid,noexec', 'tmpfs', source]);
+        try {
+          writeFileSync(file, 'x');
+          execFileSync('mount', ['--bind', file, file]);
+          const mounts = [
+            { source, target },
+            { source: file, target: '/new/file' },
+          ].map((mount) => ({ ...mount, readOnly, propagation: 'private' as const }));
+          const script = `cat /new/file '${target}/file'; grep '/data ' /proc/self/mountinfo | cut -d' ' -f6`;
+          expect((await run(script, { surroundings: { mounts } })).stdout).toBe(
+            `xx${readOnly ? 'ro' : 'rw'},nosuid,nodev,noexec,relatime\n`,
+          );
+        } finally {
+          execFileSync('umount', ['--recursive', source]);
+        }
+      },
+    );
+
     test('has limits for the paths that the agent looks up', async () => {
       await expect(run('', { config: { command: '/a'.repeat(2_000) } })).rejects.toThrow('too many links or levels');
       const mounts = Array(129).fill(volumeAt('/data').surroundings.mounts[0]);

@@ -1,5 +1,6 @@
 import { shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
+import { escapeMount } from '../../host/mount-table.js';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
 import { Submounts } from './submounts.js';
@@ -16,6 +17,7 @@ export interface TaskBind extends Bind {
   readonly readOnly?: boolean;
   readonly isShared?: boolean;
   readonly isDevice?: boolean;
+  readonly isVolume?: boolean;
 }
 
 export interface RootDirOptions {
@@ -41,6 +43,7 @@ export const volumeBinds = (mounts: readonly TaskMount[], system: SystemView): r
   mounts.map(({ source, target, readOnly, propagation, isDevice }) => ({
     source,
     target: system.resolve(posix.resolve('/', target)),
+    isVolume: true,
     readOnly,
     isShared: propagation === 'host-to-task',
     ...(isDevice === true && { isDevice }),
@@ -78,11 +81,12 @@ export function rootDirScript({ mountPoint, system, binds, hiddenPaths, resolver
   const submounts = new Submounts(hiddenPaths);
   const devices = binds.filter(({ isDevice }) => isDevice === true);
   const others = binds.filter(({ isDevice }) => isDevice !== true);
+  const isFileSystem = ({ isVolume, source }: TaskBind): boolean => isVolume === true && submounts.flags.has(source);
   return `
 set -e
 umask 022
 mkdir -p ${root}
-mount -t tmpfs -o mode=0755,nodev,size=64k tmpfs ${root}
+mount -t tmpfs -o mode=0755,nodev,size=256k tmpfs ${root}
 cd ${root}
 ${systemFiles(SystemView.ofPrograms(), submounts, 'task old proc/sys/kernel')}
 # umount and setpriv read these two.
@@ -95,7 +99,11 @@ ${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? 
 ${KERNEL_FILES}
 ${devices.map(device).join('\n')}
 mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev
-${others.map(bind).join('\n')}
+${others
+  .filter((each) => !isFileSystem(each))
+  .map(bind)
+  .join('\n')}
+${bindFileSystems(others.filter(isFileSystem), submounts)}
 cd ..
 mount -o remount,bind,nodev,ro ${root}
 pivot_root . old
@@ -169,6 +177,27 @@ function bind({ source, target, readOnly = false, isShared = false }: TaskBind):
     // A separate remount adds to the flags of the source, such as `ro`; options of the bind would replace them.
     `mount -o remount,bind,nodev${readOnly ? ',ro' : ''} ${to}`,
   ].join('\n');
+}
+
+/**
+ * Like {@link bind}, for volumes that are mountpoints, as those of CSI are. Their flags are known, so one `mount` binds them
+ * all. The agent does not look at them, because their storage server may be unreachable.
+ */
+function bindFileSystems(binds: readonly TaskBind[], { flags }: Submounts): string {
+  if (binds.length === 0) return '';
+  const entries = binds.map(({ source, target, readOnly = false, isShared = false }) => {
+    const options = [
+      readOnly && !isShared ? 'bind' : 'rbind',
+      ...(isShared ? [] : ['rprivate']),
+      ...(flags.get(source) ?? '').split(',').filter((flag) => flag === 'ro' || flag.startsWith('no')),
+      ...(readOnly ? ['ro'] : []),
+      'nodev,X-mount.mkdir',
+    ];
+    const to = inRoot(target);
+    return `[ -d ${shellQuote(source)} ] || [ -e ${to} ] || install -D /dev/null ${to}
+printf '%s\\n' ${shellQuote(`${escapeMount(source)} .${escapeMount(target)} none ${options.join()}`)}`;
+  });
+  return `{\n${entries.join('\n')}\n} >../fstab\nmount --all --fstab ../fstab`;
 }
 
 /** Creates a device file that the task's user may open. The read-only mount protects its mode, not its content. */

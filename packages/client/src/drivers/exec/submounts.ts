@@ -10,11 +10,16 @@ const KERNEL_TYPE = /^(proc|sysfs|devtmpfs|devpts|mqueue|nsfs|cgroup2?|bpf|debug
 export class Submounts {
   /** The paths that tasks must not see, and those at which other mounts show the same files. */
   readonly hiddenPaths: readonly string[];
+  /** By mountpoint. Those of an automount are unknown until it is triggered. */
+  readonly flags: ReadonlyMap<string, string>;
   /** Parents first. */
   readonly #mountpoints: readonly string[];
 
   constructor(hiddenPaths: readonly string[]) {
     const mounts = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
+    this.flags = new Map(
+      mounts.filter(({ type }) => type !== 'autofs').map(({ mountpoint, flags }) => [mountpoint, flags]),
+    );
     const hidden = resolveRealPaths(hiddenPaths);
     const outside = mounts.filter(({ mountpoint }) => !hidden.some((path) => isAtOrBelow(path, mountpoint)));
     const aliases = hidden.flatMap((path) => aliasesOf(path, mountOf(path, mounts), outside));
