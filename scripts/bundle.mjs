@@ -62,7 +62,7 @@ const tablesOnFirstUse = {
   },
 };
 /** V8 keeps the source of all loaded modules in memory. Line numbers in stack traces still lead to the place. */
-const compact = { minifyWhitespace: true, lineLimit: 120 };
+const compact = { minifySyntax: true, minifyWhitespace: true, lineLimit: 120 };
 // CommonJS dependencies call `require` for Node's own modules.
 const banner = {
   js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",
@@ -93,12 +93,18 @@ const { metafile } = await build({
   logLevel: 'warning',
   banner,
 });
-for (const file of Object.keys(metafile.outputs).filter((name) => name.endsWith('.mjs'))) {
+const chunks = Object.keys(metafile.outputs).filter((name) => name.endsWith('.mjs'));
+for (const file of chunks) {
   if (/[\u0100-\uffff]/.test(readFileSync(file, 'utf8'))) {
     throw new Error(`${file} has characters outside Latin-1. V8 would keep its whole source with two bytes for each.`);
   }
 }
 if (isServer) await writeCommandPack({ outputs: metafile.outputs, entry: `${OUT}/commands.mjs`, banner: banner.js });
+// An agent loads hundreds of chunks, and few need a `require`. The empty line keeps their source maps valid.
+for (const file of chunks) {
+  const code = readFileSync(file, 'utf8').replace(banner.js, '');
+  if (!/\brequire\b/.test(code)) writeFileSync(file, code);
+}
 const alone = {
   nodePaths,
   outdir: OUT,

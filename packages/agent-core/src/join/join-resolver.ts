@@ -2,8 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { isJoinQuery, providerEntries, redactJoinEntry, unknownJoinKeys } from '@steppe/config/internal';
 import type { JoinProvider } from '@steppe/extension';
 import { collectByKey, Deferred, type Clock, type Logger } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
-import type { Environment } from '@steppe/runtime/internal';
+import { raceDeadline, type Environment } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 
 interface JoinResolverDeps {
