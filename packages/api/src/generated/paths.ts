@@ -7378,7 +7378,7 @@ export interface Paths {
     };
   };
   '/v1/volume/csi/{id}/detach': {
-    /** Wait until a CSI volume is detached from a node that no longer uses it. */
+    /** Detach a CSI volume from a node that no longer uses it. */
     delete: {
       parameters: {
         id: string;

@@ -80,7 +80,7 @@ export const volumeDeregister = defineCommand({
 export const volumeDetach = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<volume id> <node id or prefix>',
-  help: 'Waits until an unused CSI volume is detached from a node, which the servers do by themselves, or says what prevents that. Needs the whole ID of the volume.',
+  help: 'Detaches a CSI volume from a node that no longer uses it, or says what prevents that. Servers do this by themselves for the attachments that they know of. Needs the whole ID of the volume.',
   run: async ({ flags, args: [id = '', given = ''], io }) => {
     if (id === '' || given === '') throw new UsageError('This command takes two arguments: <vol id> <node id>');
     const client = createCommandClient({ flags, io });

@@ -101,7 +101,7 @@ export const CSI_API = defineResource({
       ...COMMON,
       path: `${VOLUME}/detach`,
       methods: ['DELETE'],
-      summary: 'Wait until a CSI volume is detached from a node that no longer uses it.',
+      summary: 'Detach a CSI volume from a node that no longer uses it.',
       describes: { query: { ...NAMESPACE, node: REQUIRED } },
       acl: withPluginRead(inNamespace('csi-mount-volume')),
       parameters: (query) => {
