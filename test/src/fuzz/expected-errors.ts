@@ -19,6 +19,10 @@ const EXPECTED = [
   /^(volume validation failed|cannot register volume|no such volume): /,
   /^volume .* is in nonexistent namespace /,
   /^could not place volume /,
+  /^(volume not found|validation|no CSI plugin named): /,
+  /^missing volume definition$/,
+  // Nomad has the same status for these, with `no such plugin`.
+  /^missing (plugin|snapshot) id$/,
   /^can't evaluate \w+ job$/,
   /^cannot update job from type /,
   /^field 'Dispatched' is read-only$/,

@@ -45,7 +45,6 @@ export class ExternalStorage {
     requests: readonly SnapshotRequest[],
     signal: AbortSignal,
   ): Promise<readonly CsiReply<'CreateSnapshot'>[]> {
-    if (requests.length === 0) throw refused('missing snapshot definition');
     if (requests.length > MAX_SNAPSHOTS) {
       throw refused(`a request has at most ${MAX_SNAPSHOTS} snapshots, got ${requests.length}`);
     }
