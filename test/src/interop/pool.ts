@@ -11,7 +11,17 @@ const SPREAD_MS = 120_000;
 /** A member of either kind. */
 export type AnyMember = SerfAgent | SteppeMember;
 
-const readStatuses = async (member: AnyMember) => member.statuses();
+/**
+ * Waits for one member at a time. Each query of a real agent starts a process, which blocks the event loop of the Steppe members,
+ * and many at once make them miss probes.
+ */
+async function waitForEach(
+  members: readonly AnyMember[],
+  withinMs: number,
+  check: (member: AnyMember) => Promise<void>,
+): Promise<void> {
+  for (const member of members) await eventually(withinMs, () => check(member));
+}
 
 /** Waits until every given member sees exactly these statuses. */
 export async function allSee(
@@ -19,9 +29,7 @@ export async function allSee(
   statuses: Readonly<Record<string, string>>,
   withinMs = SPREAD_MS,
 ): Promise<void> {
-  await Promise.all(
-    members.map((member) => eventually(withinMs, async () => expect(await readStatuses(member)).toEqual(statuses))),
-  );
+  await waitForEach(members, withinMs, async (member) => expect(await member.statuses()).toEqual(statuses));
 }
 
 /** Waits until every given member sees this status of one member. */
@@ -31,12 +39,8 @@ export async function allSeeOne(
   status: string | undefined,
   withinMs = SPREAD_MS,
 ): Promise<void> {
-  await Promise.all(
-    members.map((member) =>
-      eventually(withinMs, async () =>
-        expect([member.name, (await readStatuses(member))[name]]).toEqual([member.name, status]),
-      ),
-    ),
+  await waitForEach(members, withinMs, async (member) =>
+    expect([member.name, (await member.statuses())[name]]).toEqual([member.name, status]),
   );
 }
 

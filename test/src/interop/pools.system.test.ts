@@ -25,7 +25,7 @@ describeWithSerf('mixed pools', () => {
     const real = await Promise.all(Array.from({ length: realCount }, (_, i) => serf(`r${i}`)));
     const ours = await Promise.all(Array.from({ length: ourCount }, (_, i) => steppe(`s${i}`)));
     const [seed] = real;
-    await Promise.all(real.slice(1).map((agent) => agent.run('join', seed?.address ?? '')));
+    for (const agent of real.slice(1)) await agent.run('join', seed?.address ?? '');
     await Promise.all(ours.map((member) => member.join(seed?.host ?? '')));
     const everybody = [...real, ...ours];
     const names = everybody.map(({ name }) => name);
