@@ -85,10 +85,13 @@ export function summarize(entries) {
   const sum = (count) => entries.reduce((total, entry) => total + count(entry), 0);
   const failed = sum((entry) => entry.failed);
   const skipped = sum((entry) => entry.skipReasons.length);
+  const failures = entries.filter((entry) => entry.failed > 0);
   const sections = [
     table('Slowest files:', slowest(entries)),
     table('Skipped:', skipCounts(entries)),
-    ...entries.filter((entry) => entry.failed > 0).map(({ name, message }) => `failed: ${name}\n${message}`.trim()),
+    ...failures.map(({ name, message }) => `failed: ${name}\n${message}`.trim()),
+    // One long message could push the others out of such a log.
+    table('Failed:', failures.length > 1 ? failures.map((entry) => [String(entry.failed), entry.name]) : []),
     `${sum((entry) => entry.passed)} passed, ${failed} failed, ${skipped} skipped`,
   ];
   return { text: `\n${sections.filter(Boolean).join('\n\n')}\n`, ok: failed === 0 };

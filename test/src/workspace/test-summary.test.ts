@@ -74,7 +74,7 @@ test('failed tests, files that do not load and files that did not run are failur
   );
   const { text, ok } = summarize(entries);
   expect(text).toContain('failed: p/a.ts\nexpected 1\n\nfailed: p/b.ts\nsyntax error\n\nfailed: p/c.ts\ndid not run\n');
-  expect(text).toMatch(/\n0 passed, 4 failed, 0 skipped\n$/);
+  expect(text).toMatch(/\nFailed:\n +\d +p\/a\.ts\n +1 +p\/b\.ts\n +1 +p\/c\.ts\n\n0 passed, 4 failed, 0 skipped\n$/);
   expect(ok).toBe(false);
 });
 
