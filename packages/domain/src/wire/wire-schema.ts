@@ -1,5 +1,4 @@
 import {
-  compareBytes,
   encodeJson,
   encodeNumber,
   msToNanoseconds,
@@ -10,6 +9,7 @@ import {
 } from '@steppe/values';
 import type { DomainErrorDetail } from '../errors/errors.js';
 import { isBase64 } from './base64.js';
+import { indexForReading, indexForWriting, type ReadIndex, type WriteIndex } from './field-indexes.js';
 import type { WrittenForm } from './job-file-form.js';
 import { encodeTimestamp, GO_ZERO_TIME_MS } from './timestamp.js';
 
@@ -126,22 +126,13 @@ function createSchema<F extends AnyFields>(
   fields: F,
   { unsupported = {} }: WireSchemaOptions = {},
 ): WireSchema<Values<F>> {
-  const entries = Object.entries(fields);
-  const known = entries.map(([key, field]) => ({ key, field }));
-  const byExactName = new Map(known.map((each) => [each.field.name, each]));
-  const byName = new Map(known.map((each) => [each.field.name.toLowerCase(), each]));
-  const refused = new Map(Object.entries(unsupported).map(([name, what]) => [name.toLowerCase(), { name, what }]));
   // Not frozen, because V8 copies frozen objects ten times slower.
-  const template = Object.fromEntries(entries.map(([key, { absent }]) => [key, absent]));
+  const template = Object.fromEntries(Object.entries(fields).map(([key, { absent }]) => [key, absent]));
   const empty = Object.freeze({ ...template }) as Values<F>;
-  // In the order used in replies, so that it is not computed for each one.
-  const writers = [
-    ...entries.map(([key, field]) => [field.name, key, field] as const),
-    ...Object.keys(unsupported).map((name) => [name, '', undefined] as const),
-  ]
-    .toSorted(([a], [b]) => compareBytes(a, b))
-    .map(([name, key, field]) => ({ name, key, field, first: `{${quote(name)}:`, next: `,${quote(name)}:` }));
-  const writerByName = new Map(writers.map((writer) => [writer.name, writer]));
+  // Built on first use, because a process loads hundreds of schemas and uses few.
+  let reading: ReadIndex<AnyWireField> | undefined;
+  let writing: WriteIndex<AnyWireField> | undefined;
+  const writers = (): WriteIndex<AnyWireField> => (writing ??= indexForWriting(fields, unsupported));
   return {
     fields,
     unsupported: Object.keys(unsupported),
@@ -150,6 +141,7 @@ function createSchema<F extends AnyFields>(
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
         throw fieldInvalid(path, 'an object', value);
       }
+      const { byExactName, byName, refused } = (reading ??= indexForReading(fields, unsupported));
       const result: Record<string, unknown> = { ...template };
       // Several times faster than iterating over entries; there are only own properties.
       for (const name in value) {
@@ -170,14 +162,14 @@ function createSchema<F extends AnyFields>(
     },
     encode: (value) => {
       const result: Record<string, unknown> = {};
-      for (const { name, key, field } of writers)
+      for (const { name, key, field } of writers().sorted)
         result[name] = field === undefined ? null : field.encode(valueIn(value, key, field));
       return result;
     },
     encodeFields: (value, names) => {
       const result: Record<string, unknown> = {};
       for (const name of names) {
-        const writer = writerByName.get(name);
+        const writer = writers().byName.get(name);
         if (writer === undefined) continue;
         const { key, field } = writer;
         result[name] = field === undefined ? null : field.encode(valueIn(value, key, field));
@@ -186,7 +178,7 @@ function createSchema<F extends AnyFields>(
     },
     encodeSparse: (value) => {
       const result: Record<string, unknown> = {};
-      for (const { name, key, field } of writers) {
+      for (const { name, key, field } of writers().sorted) {
         if (field !== undefined && !field.isZero(valueIn(value, key, field)))
           result[name] = field.encode(valueIn(value, key, field));
       }
@@ -195,14 +187,14 @@ function createSchema<F extends AnyFields>(
     // Concatenation copies the text once, when it is used. Joining would copy it at every level.
     write: (value) => {
       let text = '';
-      for (const { key, field, first, next } of writers) {
+      for (const { key, field, first, next } of writers().sorted) {
         text += (text === '' ? first : next) + (field === undefined ? 'null' : field.write(valueIn(value, key, field)));
       }
       return text === '' ? '{}' : `${text}}`;
     },
     writeSparse: (value) => {
       let text = '';
-      for (const { key, field, first, next } of writers) {
+      for (const { key, field, first, next } of writers().sorted) {
         if (field === undefined) continue;
         const part = valueIn(value, key, field);
         if (!field.isZero(part)) text += (text === '' ? first : next) + field.write(part);
