@@ -45,6 +45,13 @@ test.each([
   expect(requests).toMatchObject([{ query: { namespace: 'b' }, body: { Volumes: [{ Secrets: { key: 'sesame' } }] } }]);
 });
 
+test('create says if the volume already existed', async () => {
+  const { run } = await start({
+    'PUT /v1/volume/csi/db/create': { Volumes: [{ ...DB, CreateIndex: 7, ModifyIndex: 9 }] },
+  });
+  expect((await run('volume create', ['-'], csiFileOf('db'))).out).toBe('Updated external volume disk-db with ID db\n');
+});
+
 test.each(['-type=csi', '-type=csi -json', '-json', '-json=false'])(
   'create accepts the example of init %s',
   async (flags) => {

@@ -62,8 +62,11 @@ async function writeCsiVolume(volume: CsiVolumeSpec, { isCreate, client, io }: W
     { id, ...inNamespace(namespace || undefined) },
     { Volumes: [CSI_VOLUME_SPEC_WIRE.encode(volume)] },
   );
+  const [stored] = Volumes ?? [];
+  // A volume that already existed is not empty.
+  const verb = stored?.CreateIndex === stored?.ModifyIndex ? 'Created' : 'Updated';
   const done = isCreate
-    ? `Created external volume ${Volumes?.[0]?.ExternalID} with ID ${id}`
+    ? `${verb} external volume ${stored?.ExternalID} with ID ${id}`
     : `Volume ${goQuote(id)} registered`;
   io.writeOut(`${oneLine(done)}\n`);
   printWarnings(Warnings, io);
