@@ -5,6 +5,7 @@ import { OtlpReceiver } from '../otlp/otlp-receiver.js';
 import { SecretsProxy } from '../vault/secrets-proxy.js';
 import { repeatAll, type Activities } from './activity.js';
 import { startChecks, startConsulChecks } from './checks.js';
+import { startDiscovery } from './discovery.js';
 import { findLeaks } from './find-leaks.js';
 import { startJobs } from './jobs.js';
 import { ProbedRegion } from './probed-region.js';
@@ -100,4 +101,12 @@ skipUnless(
   region.drivers = 'raw_exec,exec';
   await region.start();
   expect(await findActivityLeaks(await startVolumes(region, COPIES), region.agents)).toEqual([]);
+});
+
+skipUnless(
+  test,
+  process.getuid?.() === 0,
+  'not run as root',
+)('lookups of servers and CNI networks retain nothing', async () => {
+  expect(await findActivityLeaks(await startDiscovery(region), region.agents)).toEqual([]);
 });
