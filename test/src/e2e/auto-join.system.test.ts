@@ -119,15 +119,15 @@ skipUnless(
 
   test('commands that take addresses refuse an entry, without repeating it', async () => {
     const agent = await cluster.add({ isDev: true, config: 'log_level = "debug"' }).start();
-    await agent.waitForNodes(1);
+    await agent.program.waitFor('node registration complete');
     const entry = `provider=other key=${SECRET}`;
     const results = [
-      await agent.command('server join', entry),
-      await agent.command('node config', '-update-servers', entry),
+      await run('server', 'join', `-address=${agent.url}`, entry),
+      await run('node', 'config', `-address=${agent.url}`, '-update-servers', entry),
     ];
-    for (const result of results) expect(JSON.stringify(result)).toContain('only retry_join takes');
+    for (const result of results) expect(result).toContain('only retry_join takes');
     await agent.program.waitFor('/v1/agent/servers');
-    expect(JSON.stringify(results) + agent.program.output).not.toContain(SECRET);
+    expect(results.join() + agent.program.output).not.toContain(SECRET);
   });
 
   test('an unknown provider stops the start', async () => {
