@@ -67,7 +67,8 @@ function describe(obstacle: CsiObstacle, user: VolumeUser, where: string): strin
 }
 
 function aboutRival({ clientStatus, name }: CsiUser, user: VolumeUser): string {
-  if (clientStatus === 'unknown') return '. Its node is disconnected, and it keeps the volume until it is lost';
+  if (clientStatus === 'unknown')
+    return '. Its node is disconnected, and it keeps the volume until it is lost or stopped';
   return name === user.name ? '. A canary cannot share the volume: set canary = 0 in the update block' : '';
 }
 
