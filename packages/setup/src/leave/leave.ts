@@ -17,7 +17,7 @@ import { readAgentData } from '../steps/agent-data.js';
 import type { Installation } from '../steps/installation.js';
 import { findInstallations, findRunner, requireInstallations, stopAgent } from '../steps/local-agents.js';
 import { askAgent, isEvicted, recordLastServer } from './ask-agent.js';
-import { deleteData, listData, uninstall, type NodeCleanup } from './uninstall.js';
+import { deleteData, findCsiMounts, listData, uninstall, type NodeCleanup } from './uninstall.js';
 
 export const LEAVE_COMMAND = {
   flags: {
@@ -40,7 +40,8 @@ type LeaveFlags = FlagValues<typeof LEAVE_COMMAND.flags>;
 
 const AFTER_FORCE = {
   server: 'The region may still count its vote. Run `steppe server force-leave` with its name on another server.',
-  client: 'Its tasks are stopped without a drain. The region replaces them when the node is down.',
+  client:
+    'Its tasks are stopped without a drain. The region replaces them when the node is down, unless their disconnect block says otherwise.',
 };
 
 /** `steppe leave`. @throws SETUP_REFUSED, SETUP_FAILED */
@@ -68,7 +69,7 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
     const kept: string[] = [];
     for (const agent of agents) {
       if (flags.uninstall === true || deletes) kept.push(...(await uninstall(agent, host)));
-      kept.push(...(deletes ? await deleteData(agent, host) : listData(agent, host)));
+      kept.push(...(deletes ? await deleteData(agent, host) : await listData(agent, host)));
     }
     if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
     if (!deletes) host.print(`\n${describeNextSteps(outcomes, invocationOf(layout, host))}`);
@@ -84,7 +85,7 @@ function describeNextSteps(outcomes: readonly LeaveOutcome[], invocation: Invoca
     invocation,
     `leave${isForced ? ' -force' : ''}${isLast ? ' -last-server' : ''} -delete-data`,
   );
-  return `\`${start}\` brings this machine back${isForced ? ', if its region still admits it' : ''}. \`${erase}\` deletes its state and volumes.`;
+  return `\`${start}\` brings this machine back${isForced ? ', if its region still admits it' : ''}. \`${erase}\` deletes its state and dynamic host volumes.`;
 }
 
 /** Refuses before a client beside it is drained. @returns whether it is the last server */
@@ -97,7 +98,7 @@ async function checkServer(server: Installation, flags: LeaveFlags, host: SetupH
 async function leave(
   agent: Installation,
   flags: LeaveFlags & { readonly deadline: string },
-  host: SetupHost,
+  host: SetupHost & NodeCleanup,
 ): Promise<LeaveOutcome> {
   const { layout, settings } = agent;
   const { role } = layout;
@@ -115,7 +116,10 @@ async function leave(
   if (outcome.status === 'last') recordLastServer(agent, host);
   await disableUnits(layout, host);
   await stopAgent(agent, host);
-  if (role === 'client') await stopTasks(agent, flags, host);
+  if (role === 'client') {
+    await stopTasks(agent, flags, host);
+    await checkCsiMounts(agent, flags, host);
+  }
   host.print(`The ${role} ${settings.name} ${outcome.status === 'left' ? 'has left, and stays' : 'stays'} stopped.`);
   return outcome;
 }
@@ -154,4 +158,20 @@ async function stopTasks({ layout }: Installation, { force }: LeaveFlags, host: 
     if (!isOk) host.warn(problem);
   }
   await stopClientHelpers(layout, host);
+}
+
+async function checkCsiMounts(
+  agent: Installation,
+  { force }: LeaveFlags,
+  host: SetupHost & NodeCleanup,
+): Promise<void> {
+  const mounts = await findCsiMounts(agent, host);
+  if (mounts.length === 0) return;
+  const problem = [
+    'The client has stopped, but CSI volumes are still mounted:',
+    ...mounts.map((path) => `  ${path}`),
+    'Unmount them with `umount` now: other nodes can get these volumes, and deleting these directories would delete their data.',
+  ].join('\n');
+  if (force !== true) throw failure(`${problem}\nThen repeat this command, or add -force.`);
+  host.warn(problem);
 }

@@ -33,6 +33,16 @@ const readConfig = ({ layout }: Installation, host: SetupHost): AgentConfig | un
 const realPaths = (paths: readonly string[]): readonly string[] =>
   paths.filter((path) => existsSync(path)).map((path) => realpathSync(path));
 
+/** The volumes that CSI plugins have left mounted. Only a plugin knows what else unmounting one involves. */
+export async function findCsiMounts(
+  { layout }: Installation,
+  host: SetupHost & NodeCleanup,
+): Promise<readonly string[]> {
+  const [root] = realPaths([join(readAgentData(layout, host).directory, 'csi')]);
+  if (root === undefined) return [];
+  return [...new Set(await host.readMountpoints())].filter((path) => path.startsWith(`${root}/`));
+}
+
 /** Removes what a stopped agent has added to the system, except its files. @returns what was kept */
 export async function uninstall(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
   const { layout } = agent;
@@ -51,12 +61,15 @@ export async function uninstall(agent: Installation, host: SetupHost & NodeClean
     },
     host.clock,
   );
-  host.print('Removed the mounts, networks, firewall rules and cgroups of its tasks.');
+  const isComplete = kept.length === 0 && (await findCsiMounts(agent, host)).length === 0;
+  host.print(
+    `Removed the mounts, networks, firewall rules and cgroups of its tasks${isComplete ? '' : ', except those listed below'}.`,
+  );
   return [...units, ...kept];
 }
 
 /** Describes the files of an agent. */
-export function listData(agent: Installation, host: SetupHost): readonly string[] {
+export async function listData(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
   const { layout } = agent;
   const config = readConfig(agent, host);
   const volumes = join(layout.dataDir, 'host_volumes');
@@ -64,6 +77,7 @@ export function listData(agent: Installation, host: SetupHost): readonly string[
     `${layout.config}, ${layout.keysDir}: the configuration and the keys`,
     `${layout.dataDir}: the state of the ${layout.role}`,
     ...(existsSync(volumes) ? readdirSync(volumes).map((name) => `${join(volumes, name)}: a volume`) : []),
+    ...(await findCsiMounts(agent, host)).map(describeMount),
     ...describeConfigured(agent, config),
   ];
 }
@@ -73,6 +87,7 @@ export async function deleteData(agent: Installation, host: SetupHost & NodeClea
   const { layout } = agent;
   const config = readConfig(agent, host);
   const mounts = await host.readMountpoints();
+  const csiMounts = await findCsiMounts(agent, host);
   const connections = forgetConnection(`https://${formatEndpoint(ownApi(agent))}`, host);
   const remove = (directory: string, ...except: readonly string[]): readonly string[] =>
     realPaths([directory]).flatMap((root) => deleteTree(root, [...mounts, ...realPaths(except)]));
@@ -83,11 +98,13 @@ export async function deleteData(agent: Installation, host: SetupHost & NodeClea
   const mounted = [...remove(layout.keysDir), ...remove(layout.dataDir)];
   host.print(`Deleted ${layout.config}, the keys in ${layout.keysDir} and the data in ${layout.dataDir}.`);
   return [
-    ...mounted.map((path) => `${path}: a mount, with all its files`),
+    ...[...new Set([...mounted, ...csiMounts])].map(describeMount),
     ...describeConfigured(agent, config),
     ...connections.map((file) => `${file}: the saved connection, with its token`),
   ];
 }
+
+const describeMount = (path: string): string => `${path}: a mount, with all its files`;
 
 function describeConfigured({ layout }: Installation, config: AgentConfig | undefined): readonly string[] {
   if (config === undefined) return [];

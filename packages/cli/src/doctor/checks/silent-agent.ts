@@ -40,7 +40,7 @@ export function silenceFinding(
     return finding(
       'left',
       'It has left its region, and stays stopped',
-      `Bring it back ${start}, or delete its state and volumes with \`${commandLine(invocation, 'leave -delete-data')}\`.`,
+      `Bring it back ${start}, or delete its state and dynamic host volumes with \`${commandLine(invocation, 'leave -delete-data')}\`.`,
     );
   }
   if (setup?.hasLostData === true) {
