@@ -83,17 +83,17 @@ skipUnless(
 
   test('a client drains without a token, stays stopped, and returns eligible', async () => {
     await until('job allocs web', /run +running/);
-    const staged = `${DATA}/client/csi/node/disks/staging/default/db`;
     expect(await steppe('client', 'leave')).toContain('has left');
+    expect(await steppe('desk', 'job allocs web')).not.toContain('running');
+    await reader.on('client', 'systemctl boot; steppe leave -uninstall');
+    expect(await reader.on('client', TRACES)).toBe('');
+    const staged = `${DATA}/client/csi/node/disks/staging/default/db`;
     await reader.on('client', `mkdir -p ${staged}; mount -t tmpfs none ${staged}`);
     expect(await refused('client', 'leave')).toMatch(/CSI volumes are still mounted:\n.*staging\/default\/db/);
     expect(await steppe('client', 'leave -force -uninstall')).toMatch(
       /except those listed below[^]*default\/db: a mount/,
     );
     await reader.on('client', `umount ${staged}`);
-    expect(await steppe('desk', 'job allocs web')).not.toContain('running');
-    await reader.on('client', 'systemctl boot; steppe leave -uninstall');
-    expect(await reader.on('client', TRACES)).toBe('');
     await steppe('client', 'join -systemd 10.0.0.11 CLIENT_TOKEN');
     expect(await steppe('desk', 'node status')).toContain(' eligible');
     await until('job allocs web', /run +running/);
