@@ -347,3 +347,8 @@ test('the eviction of a controller names the volumes whose secrets it could get'
   expect(text).toContain('CSI volume: exposed');
   expect(text).not.toContain('CSI volume: plain');
 });
+
+test('an empty list of snapshots succeeds', async () => {
+  const reply = await send('PUT volumes/snapshot', {});
+  expect([reply.status, reply.json()]).toMatchObject([200, { Snapshots: [] }]);
+});
