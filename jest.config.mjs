@@ -1,9 +1,11 @@
 // The configuration of all tests. Each package names this file in the `jest` field of its manifest.
 import { basename, join, resolve, sep } from 'node:path';
-import { resultsFile, testPattern, workspaceDirectories } from './tooling/jest/tiers.mjs';
+import { patternOfFiles, resultsFile, testPattern, workspaceDirectories } from './tooling/jest/tiers.mjs';
 import { ensureVmModules, VM_MODULES_FLAGS } from './tooling/jest/vm-modules.mjs';
 
 const tier = process.env.STEPPE_TEST_TIER;
+/** The part of the system tier that `scripts/test.mjs` has selected. */
+const selected = tier === 'system' ? process.env.STEPPE_SYSTEM_FILES?.split(' ') : undefined;
 /** Only turbo guarantees that the prebundled packages are up to date. */
 const isTurboTask = tier !== undefined && process.env.TURBO_HASH !== undefined;
 
@@ -26,8 +28,10 @@ const directories = current === undefined ? workspace : [current];
 const sourceProject = {
   rootDir,
   roots: directories.map((directory) => `<rootDir>/${directory}/src`),
-  testRegex: testPattern(tier),
+  testRegex: selected === undefined ? testPattern(tier) : patternOfFiles(selected),
   cacheDirectory: '<rootDir>/.cache/jest',
+  runner: '<rootDir>/tooling/jest/runner.mjs',
+  testRunner: '<rootDir>/tooling/jest/timed-circus.mjs',
   testEnvironment: '<rootDir>/tooling/jest/environment.mjs',
   testEnvironmentOptions: { customExportConditions: ['@steppe/source', 'node', 'node-addons'] },
   setupFilesAfterEnv: ['<rootDir>/tooling/jest/setup.mjs'],
@@ -76,6 +80,4 @@ export default {
   // In a package, the report leaves out the packages that it imports.
   collectCoverageFrom: current === undefined ? [] : [`${current}/src/**/*.ts`],
   testSequencer: '<rootDir>/tooling/jest/sequencer.mjs',
-  // Well above what any test takes, so that a busy machine fails none.
-  testTimeout: tier === 'unit' || tier === 'integration' ? 300_000 : 900_000,
 };

@@ -1843,9 +1843,18 @@ importers:
       jest:
         specifier: 30.5.2
         version: 30.5.2(@types/node@20.19.43)(supports-color@8.1.1)
+      jest-circus:
+        specifier: 30.5.2
+        version: 30.5.2(supports-color@8.1.1)
       jest-environment-node:
         specifier: 30.5.2
         version: 30.5.2
+      jest-runner:
+        specifier: 30.5.2
+        version: 30.5.2(supports-color@8.1.1)
+      jest-worker:
+        specifier: 30.5.1
+        version: 30.5.1
       jscpd:
         specifier: 5.4.3
         version: 5.4.3

@@ -8,8 +8,8 @@ export function clearResults(root, suites) {
 }
 
 /**
- * Returns `{ name, passed, failed, skipReasons, seconds, message }` for each file of the suites. A file that Jest did not run has
- * failed.
+ * Returns `{ name, passed, failed, skipReasons, seconds, cpuSeconds, message, firstFailure }` for each file of the suites. A file
+ * that Jest did not run has failed, and `isMissing`.
  */
 export function readResults(root, suites) {
   return suites.flatMap(({ resultsFile, files }) => {
@@ -17,7 +17,7 @@ export function readResults(root, suites) {
     return files.map((file) => {
       // Turbo shares its cache between worktrees, so the path may have another root.
       const result = results.find(({ name }) => name.replaceAll(sep, '/').endsWith(`/${file}`));
-      return result === undefined ? checkEntry(file, false, 'did not run') : fileEntry(file, result);
+      return result ? fileEntry(file, result) : { ...checkEntry(file, false, 'did not run'), isMissing: true };
     });
   });
 }
@@ -31,7 +31,7 @@ export const checkEntry = (name, ok, message = '') => ({
   message,
 });
 
-function fileEntry(name, { status, message, startTime, endTime, assertionResults }) {
+function fileEntry(name, { status, message, firstFailure, seconds, cpuSeconds, assertionResults }) {
   const withStatus = (...wanted) => assertionResults.filter((test) => wanted.includes(test.status));
   return {
     name,
@@ -39,8 +39,10 @@ function fileEntry(name, { status, message, startTime, endTime, assertionResults
     // A file can fail without a failed test, such as when it does not load.
     failed: withStatus('failed').length || (status === 'failed' ? 1 : 0),
     skipReasons: withStatus('pending', 'todo').map((test) => skipReason(test) ?? `no reason given in ${name}`),
-    seconds: (endTime - startTime) / 1_000,
+    seconds,
+    cpuSeconds,
     message,
+    firstFailure,
   };
 }
 
@@ -74,11 +76,11 @@ export function missingPeers(entries, { STEPPE_REQUIRED_PEERS = '', PATH = '' })
     .map((peer) => checkEntry(`peer ${peer}`, false, 'is in STEPPE_REQUIRED_PEERS, but is not installed'));
 }
 
-const SLOWEST_FILES = 20;
+const DEAREST_FILES = 20;
 
 /**
- * Formats the entries of reports: the slowest files, the reasons for skipped tests, the failures and the totals. Failures come
- * late, where a truncated log still has them.
+ * Formats the entries of reports: the dearest files, the reasons for skipped tests, flaky and failed files, and the totals.
+ * Failures come late, where a truncated log still has them.
  * @returns `{ text, ok }`
  */
 export function summarize(entries) {
@@ -86,23 +88,30 @@ export function summarize(entries) {
   const failed = sum((entry) => entry.failed);
   const skipped = sum((entry) => entry.skipReasons.length);
   const failures = entries.filter((entry) => entry.failed > 0);
+  const flaky = entries.filter((entry) => entry.failed === 0 && entry.firstFailure !== undefined);
+  const cpuSeconds = Math.round(sum((entry) => entry.cpuSeconds ?? 0));
   const sections = [
-    table('Slowest files:', slowest(entries)),
+    table(`Dearest files by CPU time, of ${cpuSeconds} s in all:`, dearest(entries)),
     table('Skipped:', skipCounts(entries)),
+    ...flaky.map(({ name, firstFailure }) => `flaky: ${name}\n${firstFailure}`.trim()),
     ...failures.map(({ name, message }) => `failed: ${name}\n${message}`.trim()),
     // One long message could push the others out of such a log.
+    table(
+      'Flaky, which is a fault in the test or a race in Steppe:',
+      flaky.map((entry) => ['', entry.name]),
+    ),
     table('Failed:', failures.length > 1 ? failures.map((entry) => [String(entry.failed), entry.name]) : []),
     `${sum((entry) => entry.passed)} passed, ${failed} failed, ${skipped} skipped`,
   ];
   return { text: `\n${sections.filter(Boolean).join('\n\n')}\n`, ok: failed === 0 };
 }
 
-function slowest(entries) {
+function dearest(entries) {
   return entries
-    .filter(({ seconds }) => seconds !== undefined)
-    .toSorted((a, b) => b.seconds - a.seconds)
-    .slice(0, SLOWEST_FILES)
-    .map(({ name, seconds }) => [`${seconds.toFixed(1)} s`, name]);
+    .filter(({ cpuSeconds }) => cpuSeconds !== undefined)
+    .toSorted((a, b) => b.cpuSeconds - a.cpuSeconds)
+    .slice(0, DEAREST_FILES)
+    .map(({ name, cpuSeconds, seconds }) => [`${cpuSeconds.toFixed(1)} s`, `${name} (took ${seconds.toFixed(0)} s)`]);
 }
 
 function skipCounts(entries) {

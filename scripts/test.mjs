@@ -1,10 +1,12 @@
-// `test.mjs PART... [FLAGS OF turbo run]` runs the static checks and test tiers in one turbo process, and prints their totals.
-// With `--summary`, it prints the totals of their last runs instead. `--label=NAME` stores a run as `NAME-PART`.
+// `test.mjs PART... [FLAGS OF turbo run]` runs the static checks and tests, one part after the other, and prints their totals. The
+// first failure ends the run, unless `--continue` is given. With `--summary`, it prints the totals of the parts' last runs instead.
+// `--label=NAME` stores a run as `NAME-PART`. The part `changed` takes a commit as its next argument.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suitesOf } from '../tooling/jest/tiers.mjs';
+import { listChanges, selectSystemTests } from './changed-tests.mjs';
 import {
   checkEntry,
   clearResults,
@@ -20,60 +22,112 @@ const TURBO_TASKS = {
   unit: 'test:unit',
   integration: 'jest:integration',
   system: 'jest:system',
+  gate: 'jest:system',
+  changed: 'jest:system',
   smoke: 'jest:smoke',
 };
 const root = join(import.meta.dirname, '..');
 const runs = join(root, '.turbo/runs');
 const args = process.argv.slice(2);
 const parts = args.filter((arg) => !arg.startsWith('-'));
+const [since] = parts.includes('changed') ? parts.splice(parts.indexOf('changed') + 1, 1) : [];
 const label = args.find((arg) => arg.startsWith('--label='))?.split('=')[1];
-const flags = args.filter((arg) => arg.startsWith('-') && !arg.startsWith('--label='));
+const flags = args.filter((arg) => arg.startsWith('-') && !arg.startsWith('--label=') && arg !== '--list');
+const continues = flags.includes('--continue');
 const reportName = (part) => (label === undefined ? part : `${label}-${part}`);
 
-if (!flags.includes('--summary')) await runParts();
-const entries = parts.flatMap((part) => loadReport(root, reportName(part)));
-const { text, ok } = summarize([...entries, ...missingPeers(entries, process.env)]);
-process.stdout.write(text);
-process.exitCode = ok ? 0 : 1;
-
-async function runParts() {
-  const unknown = parts.find((part) => !Object.hasOwn(TURBO_TASKS, part));
-  if (unknown !== undefined) {
-    process.stderr.write(`"${unknown}" is not a tier. To run single files, use: npx jest ${unknown}\n`);
-    process.exit(1);
+try {
+  if (args.includes('--list')) process.stdout.write(parts.flatMap(listFiles).join(''));
+  else {
+    const entries = flags.includes('--summary')
+      ? parts.flatMap((part) => loadReport(root, reportName(part)))
+      : await runParts();
+    const { text, ok } = summarize([...entries, ...missingPeers(entries, process.env)]);
+    process.stdout.write(text);
+    process.exitCode = ok ? 0 : 1;
   }
-  const suites = parts.map((part) => (part === 'checks' ? [] : suitesOf(root, part)));
-  clearResults(root, suites.flat());
-  const { code, tasks } = await runTurbo();
-  const reports = suites.map((some) => readResults(root, some));
-  // A lint check counts as one test, and so does a failed build.
-  for (const { taskId, task, execution } of tasks) {
-    if (!execution || Object.values(TURBO_TASKS).includes(task)) continue;
-    const passed = execution.exitCode === 0;
-    if (!passed || task.startsWith('lint:')) reports[0].push(checkEntry(taskId, passed));
-  }
-  if (code !== 0 && reports.flat().every(({ failed }) => failed === 0)) {
-    reports[0].push(checkEntry('turbo', false, 'exited with an error although all tests passed'));
-  }
-  if (label !== undefined) for (const entry of reports.flat()) entry.name += ` (${label})`;
-  for (const [index, part] of parts.entries()) saveReport(root, reportName(part), reports[index]);
+} catch (error) {
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 1;
 }
 
-/** Continues after a failure, so that one run shows every problem. Returns the exit code and the tasks of turbo's run summary. */
-async function runTurbo() {
+function listFiles(part) {
+  return selectSuites(part).flatMap(({ files }) => files.map((file) => `${file}\n`));
+}
+
+function selectSuites(part) {
+  if (!Object.hasOwn(TURBO_TASKS, part)) {
+    throw new Error(`"${part}" is not a tier. To run single files, use: npx jest ${part}`);
+  }
+  if (part === 'checks') return [];
+  if (part !== 'changed') return suitesOf(root, part);
+  if (since === undefined) throw new Error('Name the commit to compare with: npm run test:changed -- COMMIT');
+  const selected = selectSystemTests(root, listChanges(root, since));
+  return suitesOf(root, 'system').map((suite) => ({
+    ...suite,
+    files: suite.files.filter((file) => selected.includes(file)),
+  }));
+}
+
+async function runParts() {
+  const plan = parts.map((part) => ({ part, suites: selectSuites(part) }));
+  // No later summary may count an earlier run of a part that this one does not reach.
+  for (const part of parts) saveReport(root, reportName(part), []);
+  const entries = [];
+  for (const { part, suites } of plan) {
+    const report = await runPart(part, suites);
+    if (label !== undefined) for (const entry of report) entry.name += ` (${label})`;
+    saveReport(root, reportName(part), report);
+    entries.push(...report);
+    if (!continues && report.some(({ failed }) => failed > 0)) {
+      process.stdout.write('\nA failure has ended the run. To run the remaining tests too, add: -- --continue\n');
+      break;
+    }
+  }
+  return entries;
+}
+
+async function runPart(part, suites) {
+  const files = suites.flatMap((suite) => suite.files);
+  if (part === 'changed' && files.length === 0) {
+    process.stdout.write(`No system test concerns the changes since ${since}.\n`);
+    return [];
+  }
+  clearResults(root, suites);
+  const selection = part === 'gate' || part === 'changed' ? { STEPPE_SYSTEM_FILES: files.join(' ') } : {};
+  const { code, tasks } = await runTurbo(TURBO_TASKS[part], selection);
+  const report = [];
+  // A lint check counts as one test, and so does a failed build. A task that turbo has cancelled has no exit code.
+  for (const { taskId, task, execution } of tasks) {
+    if (typeof execution?.exitCode !== 'number' || Object.values(TURBO_TASKS).includes(task)) continue;
+    const passed = execution.exitCode === 0;
+    if (!passed || task.startsWith('lint:')) report.push(checkEntry(taskId, passed));
+  }
+  report.push(...readResults(root, suites));
+  const hasCause = report.some(({ failed, isMissing }) => failed > 0 && !isMissing);
+  if (code !== 0 && !hasCause) report.push(checkEntry('turbo', false, 'exited with an error although no test failed'));
+  // Files that the failure has kept from running would only hide it.
+  return hasCause && !continues ? report.filter(({ isMissing }) => !isMissing) : report;
+}
+
+/** Returns the exit code and the tasks of turbo's run summary. */
+async function runTurbo(task, variables) {
   rmSync(runs, { recursive: true, force: true });
-  const turbo = spawn(
-    'turbo',
-    ['run', ...parts.map((part) => TURBO_TASKS[part]), '--continue', '--summarize', ...flags],
-    {
-      cwd: root,
+  const turbo = spawn('turbo', ['run', task, '--summarize', ...flags], {
+    cwd: root,
+    env: {
+      ...process.env,
+      ...variables,
+      STEPPE_ON_FAILURE: continues ? 'continue' : 'stop',
       // Turbo hashes this variable, so it never replays the results of another Node.js.
-      env: { ...process.env, STEPPE_TEST_RUNTIME: `${process.version} ${process.platform} ${process.arch}` },
-      stdio: ['ignore', 'inherit', 'inherit'],
+      STEPPE_TEST_RUNTIME: `${process.version} ${process.platform} ${process.arch}`,
     },
-  );
-  for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => turbo.kill(signal));
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
+  const forward = (signal) => turbo.kill(signal);
+  for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, forward);
   const [code] = await once(turbo, 'exit');
+  for (const signal of ['SIGTERM', 'SIGHUP']) process.off(signal, forward);
   const summaries = existsSync(runs) ? readdirSync(runs) : [];
   return { code, tasks: summaries.flatMap((name) => JSON.parse(readFileSync(join(runs, name), 'utf8')).tasks) };
 }

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 30
     # .ci/run installs its peers from Debian, as root. The tests create mounts, cgroups, networks and containers.
     container:
       image: node:20-bookworm
@@ -28,7 +28,7 @@ jobs:
         run: git config --system --add safe.directory '*'
       - run: .ci/run
 
-  # .ci/run tests this version only where micromamba is installed.
+  # .ci/run tests this version only where micromamba is installed, and then only with the smoke tests.
   node-lts:
     runs-on: ubuntu-latest
     timeout-minutes: 20

@@ -1,4 +1,4 @@
-// Jest's environment for Node.js, with the guard of unit tests and the search for leaked processes.
+// Jest's environment for Node.js, with the time limits of each tier, the guard of unit tests and the search for leaked processes.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import vm from 'node:vm';
@@ -8,10 +8,21 @@ import { reuseTestKeys } from './test-keys.mjs';
 import { tierOf } from './tiers.mjs';
 import { guardUnitTest } from './unit-guard.mjs';
 
+/**
+ * The limits for a test and for `eventually`, well above what any takes on a busy machine. That of `eventually` is the shorter
+ * one, because Jest's timeout would hide its last error.
+ */
+const LIMITS = {
+  unit: { testMs: 30_000, waitMs: 10_000 },
+  integration: { testMs: 300_000, waitMs: 120_000 },
+  system: { testMs: 900_000, waitMs: 120_000 },
+};
+
 reuseTestKeys();
 
 export default class SteppeEnvironment extends TestEnvironment {
   #testPath;
+  #testTimeoutMs;
   #stopGuard;
   #mark;
   #previousDirectory = process.cwd();
@@ -29,13 +40,17 @@ export default class SteppeEnvironment extends TestEnvironment {
     }
     this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
     this.#testPath = context.testPath;
+    const tier = tierOf(context.testPath);
+    this.#testTimeoutMs = config.globalConfig.testTimeout ?? LIMITS[tier].testMs;
+    this.global[Symbol.for('steppe.waitMs')] = LIMITS[tier].waitMs;
     // A test runs in the directory of its package, wherever Jest was started.
     process.chdir(packageDirectory(dirname(context.testPath)));
-    if (tierOf(context.testPath) === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
+    if (tier === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
     else this.#mark = markDescendants();
   }
 
   handleTestEvent({ name }, state) {
+    if (name === 'setup') state.testTimeout = this.#testTimeoutMs;
     const violation = name === 'run_finish' ? this.#stopGuard?.() : undefined;
     if (violation !== undefined) state.unhandledErrors.push(violation);
   }

@@ -14,8 +14,9 @@ export default class ResultsReporter {
       name: result.testFilePath,
       status: result.failureMessage ? 'failed' : 'passed',
       message: result.failureMessage ?? '',
-      startTime: result.perfStats.start,
-      endTime: result.perfStats.end,
+      firstFailure: result.firstFailure,
+      cpuSeconds: result.cpuSeconds,
+      seconds: (result.perfStats.end - result.perfStats.start) / 1_000,
       assertionResults: result.testResults.map(({ status, title, ancestorTitles }) => ({
         status,
         title,

@@ -3,13 +3,10 @@ import Sequencer from '@jest/test-sequencer';
 /** The order of files, which keeps Jest's own order within each group. Files that match nothing take the place of `undefined`. */
 const GROUPS = [
   // They profile the worker that runs them, which takes longer the more code it has loaded.
-  /\/packages\/profiling\/|\/src\/(api\/(pprof|permission-matrix|canary|forwarding)|fuzz\/requests)\./,
-  // They change the networks of the machine, which makes Chromium abort its requests.
-  /\/src\/(e2e\/(container|group-networks)|networks\/)/,
+  /\/packages\/profiling\//,
   // The longest files, so that none of them runs alone at the end.
-  /\/src\/(lifecycle\/|remedies\/|install\/|retention\/agents|upgrade\/stored-data|simulation\/simulation|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
+  /\/src\/(lifecycle\/|remedies\/|install\/|deploy\/|retention\/agents|upgrade\/stored-data|simulation\/simulation|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
   undefined,
-  /\/test\/src\/console\//,
 ];
 
 const rank = ({ path }) => GROUPS.indexOf(GROUPS.find((group) => group?.test(path)));

@@ -1,27 +1,28 @@
 // The tier of a test file is in its name: `name.test.ts`, `name.integration.test.ts` or `name.system.test.ts`. Property tests and
 // simulations have `prop` and `sim` in place of `test`.
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
 export const TIERS = ['unit', 'integration', 'system'];
 
-/** Files of these tiers that CI runs again on a second version of Node.js. They start the built programs and load extensions. */
-export const SMOKE_TESTS = [
-  'certificates/trust-anchors',
-  'e2e/lifecycle',
-  'e2e/job-files',
-  'e2e/template-renderer',
-  'e2e/typescript-jobs',
-  'extensions/loading',
-  'extensions/provided-modules',
-];
-
 /** Where a run of a tier leaves its results, relative to the directory in which Jest started. */
-export const resultsFile = (tier) => `.cache/${tier}-results.json`;
+export const resultsFile = (tier) => `.cache/${tier === 'gate' ? 'system' : tier}-results.json`;
 
-/** Matches the test files of a tier, of `smoke`, or of all tiers. */
+/**
+ * Reads the files that CI runs on every change: `gate`, or `smoke` for its second version of Node.js.
+ * @returns {string[]}
+ */
+export function readSelection(name) {
+  const selections = JSON.parse(readFileSync(new URL('../../test/gate.json', import.meta.url), 'utf8'));
+  return Object.values(selections[name]).flat();
+}
+
+/** Matches exactly these files, which are relative to the root. */
+export const patternOfFiles = (files) => `(^|/)(${files.join('|').replaceAll('.', '\\.')})$`;
+
+/** Matches the test files of a tier, of `gate` or `smoke`, or of all tiers. */
 export function testPattern(tier) {
-  if (tier === 'smoke') return `test/src/(${SMOKE_TESTS.join('|')})\\.\\w+\\.test\\.ts$`;
+  if (tier === 'gate' || tier === 'smoke') return patternOfFiles(readSelection(tier));
   if (tier !== undefined && !TIERS.includes(tier)) throw new Error(`unknown tier "${tier}"; use ${TIERS.join(', ')}`);
   const infix = tier === 'unit' ? '(?<!\\.integration|\\.system)' : `\\.${tier}`;
   return `${tier === undefined ? '' : infix}\\.(test|prop|sim)\\.ts$`;
@@ -29,6 +30,21 @@ export function testPattern(tier) {
 
 /** The tier of a file; `undefined` if it is not a test. */
 export const tierOf = (path) => TIERS.find((tier) => new RegExp(testPattern(tier)).test(path));
+
+const NEEDS = ['real-time', 'registry'];
+
+/**
+ * Reads the lines `// @needs NAME` of a system test file. With `real-time`, it depends on short leases, heartbeats or probes. With
+ * `registry`, it downloads packages, and so keeps the network of the machine.
+ * @param {string} path
+ * @returns {ReadonlySet<string>}
+ */
+export function readNeeds(path) {
+  const needs = Array.from(readFileSync(path, 'utf8').matchAll(/^\/\/ @needs (.*)$/gm), ([, name]) => name);
+  const unknown = needs.find((name) => !NEEDS.includes(name));
+  if (unknown !== undefined) throw new Error(`${path} needs "${unknown}"; use ${NEEDS.join(' or ')}`);
+  return new Set(needs);
+}
 
 /** Directories that can hold a workspace package, relative to the root. */
 export function workspaceDirectories(root) {

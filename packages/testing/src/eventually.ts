@@ -2,8 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 /** Time between two checks, in milliseconds. */
 const PAUSE_MS = { min: 25, max: 250 } as const;
-/** The default timeout is long enough for an overloaded machine, and shorter than Jest's, which would hide the last error. */
-const TIMEOUT_MS = 120_000;
+/** Jest's environment provides the default timeout of the file's tier. */
+const TIMEOUT_OF_TIER = Symbol.for('steppe.waitMs');
+const TIMEOUT_OUTSIDE_OF_JEST_MS = 120_000;
 
 type Check<T> = () => T | Promise<T>;
 
@@ -12,10 +13,14 @@ type Check<T> = () => T | Promise<T>;
  * the other process gets most of the CPU time. After the timeout, fails with the last error of `check`.
  */
 export function eventually<T>(check: Check<T>): Promise<T>;
-/** @param withinMs - for waits of several minutes, and for benchmarks. A test never shortens the default. */
+/** @param withinMs - for waits of several minutes, and for benchmarks. In a test, a time below the default is an error. */
 export function eventually<T>(withinMs: number, check: Check<T>): Promise<T>;
 export async function eventually<T>(...args: [Check<T>] | [number, Check<T>]): Promise<T> {
-  const [withinMs, check] = args.length === 1 ? [TIMEOUT_MS, args[0]] : args;
+  const defaultMs = (globalThis as { [TIMEOUT_OF_TIER]?: number })[TIMEOUT_OF_TIER];
+  const [withinMs, check] = args.length === 1 ? [defaultMs ?? TIMEOUT_OUTSIDE_OF_JEST_MS, args[0]] : args;
+  if (defaultMs !== undefined && withinMs < defaultMs) {
+    throw new RangeError(`a wait of ${withinMs} ms fails on a busy machine; leave it out to wait ${defaultMs} ms`);
+  }
   const begunMs = performance.now();
   for (;;) {
     try {

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';

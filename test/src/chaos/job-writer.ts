@@ -7,7 +7,6 @@ const LOOPS = 8;
 const PAUSE_MS = 10;
 /** Timeout of a write; a paused server does not answer at all. */
 const WRITE_TIMEOUT_MS = 3_000;
-const READ_WITHIN_MS = 60_000;
 
 /**
  * Updates a few jobs repeatedly with increasing numbers, and records the highest acknowledged number of each. The jobs run
@@ -57,7 +56,7 @@ export class JobWriter {
   async lost(url: string): Promise<readonly string[]> {
     const lost: string[] = [];
     for (const [id, number] of this.#highest) {
-      const { status, text } = await eventually(READ_WITHIN_MS, async () => {
+      const { status, text } = await eventually(async () => {
         const reply = await get(`${url}/v1/job/${id}`);
         // A busy machine can cause an election, which says nothing about the write.
         if (reply.status >= 500) throw new Error(`${id}: ${reply.text}`);

@@ -17,7 +17,6 @@ export interface Observers {
   readonly watch: LeaderWatch;
 }
 
-const SETTLE_MS = 120_000;
 const DRAIN_DEADLINE_NS = 3_600e9;
 
 /** Routine work of an operator: drains, updates of a job with a migrating disk, and restores. */
@@ -54,7 +53,7 @@ export class Operations {
   /** Waits until all nodes are ready, both instances answer, and the newest allocation of the counter counts. */
   async settled(): Promise<void> {
     const counted = this.counter.entries().length;
-    await eventually(SETTLE_MS, async () => {
+    await eventually(async () => {
       const unready = (await this.#nodes()).filter(({ Status }) => Status !== 'ready');
       if (unready.length > 0) throw new Error(unready.map(({ Name, Status }) => `${Name} is ${Status}`).join(', '));
       const [web, answering] = [await this.#api.live(this.service.jobId), await this.service.answering()];
@@ -78,7 +77,7 @@ export class Operations {
     const [{ NodeID } = { NodeID: '' }] = await this.#api.live(jobId);
     const drain = async (): Promise<void> => {
       await this.#api.put(`/v1/node/${NodeID}/drain`, { DrainSpec: { Deadline: DRAIN_DEADLINE_NS } });
-      await eventually(SETTLE_MS, async () => {
+      await eventually(async () => {
         const node = (await this.#nodes()).find(({ ID }) => ID === NodeID);
         if (node?.Drain !== false) throw new Error(`${node?.Name} is still draining`);
       });
@@ -116,7 +115,7 @@ export class Operations {
     await region.storage.wipe?.(region);
     watch.forgetTerms();
     await Promise.all(region.servers.map((server) => region.launch(server)));
-    await eventually(SETTLE_MS, async () => {
+    await eventually(async () => {
       if ((await this.#nodes()).length < region.workers.length) throw new Error('not all nodes have registered');
     });
   }

@@ -62,7 +62,7 @@ export class RegionApi {
   }
 
   #retry<T>(send: (url: string) => Promise<T>): Promise<T> {
-    return eventually(WITHIN_MS, () => {
+    return eventually(() => {
       const { urls } = this.#region;
       this.#turn += 1;
       return send(urls[this.#turn % urls.length] ?? '');

@@ -55,8 +55,6 @@ export interface ChaosReport {
   readonly logs: ReadonlyMap<string, string>;
 }
 
-const SETTLE_MS = 90_000;
-const RECOVERY_MS = 60_000;
 const SCAN_MS = 500;
 /** Probability that a second fault follows at once. */
 const SECOND_FAULT = 0.25;
@@ -80,7 +78,7 @@ export async function runChaos(settings: ChaosSettings, tell: (line: string) => 
   try {
     await region.start();
     for (const Job of serviceJobs()) await new RegionApi(region).put('/v1/jobs', { Job });
-    await eventually(SETTLE_MS, () => expectServices(region));
+    await eventually(() => expectServices(region));
     const operations = new Operations(region, random);
     if (settings.only !== 'faults') await operations.start();
     return await new ChaosRun(settings, { region, random, operations, tell }).run();
@@ -159,7 +157,7 @@ class ChaosRun {
     const healedAt = performance.now();
     let missing = '';
     try {
-      await eventually(RECOVERY_MS, () => requireLeader(region.urls));
+      await eventually(() => requireLeader(region.urls));
       this.#recoveriesMs.push(performance.now() - healedAt);
       missing = await this.#whole();
     } catch (error) {
@@ -198,7 +196,7 @@ class ChaosRun {
     // Crashes are reported at the end; the agents are restarted.
     for (const member of region.members) if (member.agent === undefined) await region.launch(member);
     let missing = '';
-    await eventually(SETTLE_MS, () =>
+    await eventually(() =>
       region.storage.expectWhole(region).catch((error: unknown) => {
         missing = `, because ${errorMessage(error)}`;
         throw error;
@@ -217,8 +215,8 @@ class ChaosRun {
       return found.flat();
     }).catch((error: unknown) => [`not known: ${String(error)}`]);
     if (isUsable) {
-      await eventually(SETTLE_MS, () => expectServices(region)).catch((error: unknown) => twice.add(String(error)));
-      await eventually(SETTLE_MS, () => expectNoneLeft(region)).catch((error: unknown) => twice.add(String(error)));
+      await eventually(() => expectServices(region)).catch((error: unknown) => twice.add(String(error)));
+      await eventually(() => expectNoneLeft(region)).catch((error: unknown) => twice.add(String(error)));
     }
     await watch.stop();
     const { counter, service, done } = this.#operations;

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Method } from '@steppe/csi/internal';
 import { ContainerEngine, eventually, skipUnless } from '@steppe/testing';

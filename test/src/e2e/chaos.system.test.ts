@@ -1,3 +1,4 @@
+// @needs real-time
 import { expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { skipUnless } from '@steppe/testing';

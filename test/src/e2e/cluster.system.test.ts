@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { RPC_HOLD_MS } from '@steppe/region';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';

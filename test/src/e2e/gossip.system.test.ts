@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, SerfAgent, type Program } from '@steppe/testing';
 import { readFileSync } from 'node:fs';

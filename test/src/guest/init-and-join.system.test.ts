@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { eventually, programOnPath, skipUnless } from '@steppe/testing';
 import { copyFileSync } from 'node:fs';

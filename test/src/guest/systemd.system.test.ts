@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
 import { canRunGuest, Guest } from './guest.js';

@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs registry
 import { expect, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
 import { existsSync } from 'node:fs';

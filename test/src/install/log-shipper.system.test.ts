@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { TaskLogLine } from '@steppe/extension';
 import { eventually, jobSpec, MockServer } from '@steppe/testing';

@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ownLoopbackHost } from '@steppe/testing';
 import { cpSync, readFileSync } from 'node:fs';

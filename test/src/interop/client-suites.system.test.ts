@@ -1,3 +1,4 @@
+// @needs registry
 import { expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { LocalKeyring } from '@steppe/gossip';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, expect, test } from '@jest/globals';
 import { eventually, SerfAgent } from '@steppe/testing';
 import { allSee, alive, Started } from './pool.js';

@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';

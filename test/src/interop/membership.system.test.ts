@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, SerfAgent } from '@steppe/testing';
 import { allSee, allSeeOne, alive, Started } from './pool.js';
@@ -67,11 +68,12 @@ describeWithSerf('membership with real serf agents', () => {
     await Promise.all([allSeeOne(left, 's2', 'failed'), allSeeOne(left, 'r4', 'failed')]);
 
     // A small pool sends news only four times, even to dead members, so a member may miss it and the command is repeated.
-    await eventually(async () => {
+    const forceLeave = async () => {
       await real[0]?.run('force-leave', 's2');
       await s1.serf.forceLeave('r4', { prune: false });
-      await Promise.all([allSeeOne(left, 's2', 'left', 5_000), allSeeOne(left, 'r4', 'left', 5_000)]);
-    });
+    };
+    await forceLeave();
+    for (const name of ['s2', 'r4']) await allSeeOne(left, name, 'left', forceLeave);
 
     // The member returns with the same name and address but without a snapshot, so the join alone must be enough.
     const again = await steppe('s2', { host: s2.address.host });
@@ -90,15 +92,10 @@ describeWithSerf('membership with real serf agents', () => {
     await s1.serf.forceLeave('s2', { prune: true });
     await real[0]?.run('force-leave', '-prune', 's3');
     // Repeated for the same reason as above, by every member, because one that has forgotten the name ignores it.
-    await eventually(async () => {
-      try {
-        await allSee(left, alive('r1', 'r2', 's1'), 5_000);
-      } catch (error) {
-        for (const name of ['s2', 's3']) {
-          for (const agent of real) await agent.run('force-leave', '-prune', name);
-          await s1.serf.forceLeave(name, { prune: true });
-        }
-        throw error;
+    await allSee(left, alive('r1', 'r2', 's1'), async () => {
+      for (const name of ['s2', 's3']) {
+        for (const agent of real) await agent.run('force-leave', '-prune', name);
+        await s1.serf.forceLeave(name, { prune: true });
       }
     });
     // An exchange of the full state must not bring the member back.

@@ -2,34 +2,44 @@ import { expect } from '@jest/globals';
 import { eventually, type SerfAgent } from '@steppe/testing';
 import type { SteppeMember } from './steppe-member.js';
 
-/**
- * Maximum time for news to reach all members, in milliseconds. It usually takes less than a second. But gossip goes to
- * random peers a limited number of times, so a member may miss it until the next exchange of the full state 30 s later.
- */
-const SPREAD_MS = 120_000;
+/** News usually reaches all members within a second. */
+const REPEAT_AFTER_MS = 5_000;
 
 /** A member of either kind. */
 export type AnyMember = SerfAgent | SteppeMember;
 
+/** Sends the news that the members are expected to see. */
+type Announce = () => Promise<void>;
+
 /**
  * Waits for one member at a time. Each query of a real agent starts a process, which blocks the event loop of the Steppe members,
  * and many at once make them miss probes.
+ * @param announce - is repeated while the wait lasts, because gossip goes to random peers a limited number of times
  */
 async function waitForEach(
   members: readonly AnyMember[],
-  withinMs: number,
   check: (member: AnyMember) => Promise<void>,
+  announce?: Announce,
 ): Promise<void> {
-  for (const member of members) await eventually(withinMs, () => check(member));
+  let announcedMs = performance.now();
+  for (const member of members) {
+    await eventually(async () => {
+      if (performance.now() - announcedMs > REPEAT_AFTER_MS) {
+        announcedMs = performance.now();
+        await announce?.();
+      }
+      await check(member);
+    });
+  }
 }
 
 /** Waits until every given member sees exactly these statuses. */
 export async function allSee(
   members: readonly AnyMember[],
   statuses: Readonly<Record<string, string>>,
-  withinMs = SPREAD_MS,
+  announceAgain?: Announce,
 ): Promise<void> {
-  await waitForEach(members, withinMs, async (member) => expect(await member.statuses()).toEqual(statuses));
+  await waitForEach(members, async (member) => expect(await member.statuses()).toEqual(statuses), announceAgain);
 }
 
 /** Waits until every given member sees this status of one member. */
@@ -37,10 +47,12 @@ export async function allSeeOne(
   members: readonly AnyMember[],
   name: string,
   status: string | undefined,
-  withinMs = SPREAD_MS,
+  announceAgain?: Announce,
 ): Promise<void> {
-  await waitForEach(members, withinMs, async (member) =>
-    expect([member.name, (await member.statuses())[name]]).toEqual([member.name, status]),
+  await waitForEach(
+    members,
+    async (member) => expect([member.name, (await member.statuses())[name]]).toEqual([member.name, status]),
+    announceAgain,
   );
 }
 

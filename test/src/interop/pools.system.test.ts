@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { FileSnapshotStore, NetTransport, type Transport } from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { encodePacketMessage, LocalKeyring, NOMAD_VERSIONS, PacketCodec, type PacketMessage } from '@steppe/gossip';
 import { eventually, ownLoopbackHost, SeededRandom, SerfAgent } from '@steppe/testing';

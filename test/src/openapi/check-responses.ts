@@ -2,12 +2,24 @@ import { DescribedResponses, type DescribedApi } from './described-responses.js'
 
 /** Loaded before each test file: compares every response that a test reads with the description of the API. */
 const plainFetch = globalThis.fetch;
-/** By origin; absent for servers that are no agents. */
+/** By origin; `undefined` for servers that are no agents. */
 const descriptions = new Map<string, Promise<DescribedResponses | undefined>>();
 
-async function descriptionAt(origin: string): Promise<DescribedResponses | undefined> {
+async function fetchDescription(origin: string): Promise<DescribedResponses | undefined> {
   const response = await plainFetch(`${origin}/v1/openapi.json`);
   return response.ok ? new DescribedResponses((await response.json()) as DescribedApi) : undefined;
+}
+
+/** If the agent stops meanwhile, its response stays unchecked, and the next one asks again. */
+function descriptionAt(origin: string): Promise<DescribedResponses | undefined> {
+  const description =
+    descriptions.get(origin) ??
+    fetchDescription(origin).catch(() => {
+      descriptions.delete(origin);
+      return undefined;
+    });
+  descriptions.set(origin, description);
+  return description;
 }
 
 globalThis.fetch = async (input, init) => {
@@ -16,8 +28,7 @@ globalThis.fetch = async (input, init) => {
   const type = response.headers.get('content-type')?.replace(/;.*/, '') ?? '';
   // Other content has no form that could be compared. Streams may never end.
   if (type !== 'application/json' || !response.headers.has('content-length') || !isOfApi(pathname)) return response;
-  const description = descriptions.get(origin) ?? descriptionAt(origin);
-  descriptions.set(origin, description);
+  const description = descriptionAt(origin);
   const method = init?.method ?? 'GET';
   const text = await response.clone().text();
   const problem = (await description)?.problem({ method, path: pathname, status: response.status, type, text });

@@ -18,6 +18,8 @@ const BODIES = {
   'spawn-sync.test.ts': SPAWN_SYNC,
   'listen.integration.test.ts': LISTEN,
   'spawn-sync.system.test.ts': SPAWN_SYNC,
+  'wait.test.ts': `expect(globalThis[Symbol.for('steppe.waitMs')]).toBe(10_000);`,
+  'wait.system.test.ts': `expect(globalThis[Symbol.for('steppe.waitMs')]).toBe(120_000);`,
   'leak.integration.test.ts': `require('node:child_process').execSync('env -i setsid sleep 601 &', { stdio: 'ignore' });`,
 };
 
@@ -56,6 +58,10 @@ test.each([
 });
 
 test.each(['files.test.ts', 'listen.integration.test.ts', 'spawn-sync.system.test.ts'])('%s passes', (name) => {
+  expect(messages[name]).toBe('');
+});
+
+test.each(['wait.test.ts', 'wait.system.test.ts'])('%s gets the timeout of its tier for waits', (name) => {
   expect(messages[name]).toBe('');
 });
 

@@ -27,12 +27,12 @@ const outcome = (status: string, title = 'a test', ...ancestorTitles: readonly s
   title,
   ancestorTitles,
 });
-const file = (name: string, seconds: number, ...assertionResults: readonly object[]) => ({
+const file = (name: string, cpuSeconds: number, ...assertionResults: readonly object[]) => ({
   name: `/another/worktree/p/${name}`,
   status: 'passed',
   message: '',
-  startTime: 5_000,
-  endTime: 5_000 + seconds * 1_000,
+  cpuSeconds,
+  seconds: 20 - cpuSeconds,
   assertionResults,
 });
 
@@ -44,7 +44,7 @@ function collectEntries(names: readonly string[], ...testResults: readonly objec
   ]);
 }
 
-test('the summary has the slowest files, one line for each reason to skip, and the totals', () => {
+test('the summary has the dearest files by CPU time, one line for each reason to skip, and the totals', () => {
   const entries = collectEntries(
     ['a.ts', 'b.ts'],
     file('a.ts', 1, outcome('passed'), outcome('pending'), outcome('pending', 'x (skipped: needs root (uid 0))')),
@@ -53,9 +53,9 @@ test('the summary has the slowest files, one line for each reason to skip, and t
   expect(summarize(entries)).toEqual({
     ok: true,
     text: `
-Slowest files:
-   12.5 s  p/b.ts
-    1.0 s  p/a.ts
+Dearest files by CPU time, of 14 s in all:
+   12.5 s  p/b.ts (took 8 s)
+    1.0 s  p/a.ts (took 19 s)
 
 Skipped:
         2  needs root (uid 0)
@@ -76,6 +76,17 @@ test('failed tests, files that do not load and files that did not run are failur
   expect(text).toContain('failed: p/a.ts\nexpected 1\n\nfailed: p/b.ts\nsyntax error\n\nfailed: p/c.ts\ndid not run\n');
   expect(text).toMatch(/\nFailed:\n +\d +p\/a\.ts\n +1 +p\/b\.ts\n +1 +p\/c\.ts\n\n0 passed, 4 failed, 0 skipped\n$/);
   expect(ok).toBe(false);
+});
+
+test('a file that passed at its second run is named as flaky, with its first output', () => {
+  const entries = collectEntries(
+    ['a.ts', 'b.ts'],
+    { ...file('a.ts', 1, outcome('passed')), firstFailure: 'expected 1' },
+    file('b.ts', 1, outcome('passed')),
+  );
+  const { text, ok } = summarize(entries);
+  expect(text).toMatch(/\nflaky: p\/a\.ts\nexpected 1\n\nFlaky.*\n +p\/a\.ts\n\n2 passed, 0 failed, 0 skipped\n$/);
+  expect(ok).toBe(true);
 });
 
 test('stored reports add up, and a tier without one has failed', () => {

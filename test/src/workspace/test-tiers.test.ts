@@ -3,9 +3,12 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { root, workspaceDirs } from './workspace-dirs.js';
 
-const { SMOKE_TESTS, TIERS, suitesOf, testPattern } = (await import(join(root, 'tooling/jest/tiers.mjs'))) as {
-  SMOKE_TESTS: readonly string[];
+const { TIERS, readNeeds, readSelection, suitesOf, testPattern } = (await import(
+  join(root, 'tooling/jest/tiers.mjs')
+)) as {
   TIERS: readonly string[];
+  readNeeds: (path: string) => ReadonlySet<string>;
+  readSelection: (name: string) => readonly string[];
   suitesOf: (root: string, tier: string) => readonly { directory: string; files: readonly string[] }[];
   testPattern: (tier?: string) => string;
 };
@@ -51,8 +54,22 @@ test('no name has an unknown tier, which would make the file a unit test', () =>
   expect(scheduled.filter((path) => !/\/[\w-]+(\.integration|\.system)?\.\w+\.ts$/.test(path))).toEqual([]);
 });
 
-test('every smoke test exists', () => {
-  expect(suitesOf(root, 'smoke').flatMap(({ files }) => files)).toHaveLength(SMOKE_TESTS.length);
+test.each(['gate', 'smoke'])('every file of %s exists', (name) => {
+  const found = suitesOf(root, name).flatMap(({ files }) => files);
+  expect(found.toSorted()).toEqual(readSelection(name).toSorted());
+});
+
+test('the gate has only system tests, which `npm test` does not run', () => {
+  expect(readSelection('gate').filter((file) => !file.includes('.system.'))).toEqual([]);
+});
+
+test('a system test with a lease of a few seconds has the line "// @needs real-time"', () => {
+  const hasShortLease = /lease_ttl = "\ds"|LEASE_SECONDS = \d;/;
+  const unmarked = suitesOf(root, 'system')
+    .flatMap(({ files }) => files)
+    .filter((file) => !readNeeds(join(root, file)).has('real-time'))
+    .filter((file) => hasShortLease.test(readFileSync(join(root, file), 'utf8')));
+  expect(unmarked).toEqual([]);
 });
 
 test('every package with tests has a script that runs them', () => {

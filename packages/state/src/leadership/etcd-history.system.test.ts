@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, RegisterHistory, SeededRandom, skipUnless, TcpProxy, type NetworkFault } from '@steppe/testing';
 import { isSteppeError } from '@steppe/values';

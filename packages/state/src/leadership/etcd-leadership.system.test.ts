@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { noMetrics, silentLogger, SystemClock, SystemRandom, type Clock } from '@steppe/runtime';
 import { RecordingLogger, TcpProxy, skipUnless } from '@steppe/testing';

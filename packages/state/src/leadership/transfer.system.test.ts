@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { TcpProxy, skipUnless } from '@steppe/testing';
 import { EtcdCluster, HAS_ETCD } from '../testing/etcd-cluster.js';

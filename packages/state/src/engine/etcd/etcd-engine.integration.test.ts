@@ -83,7 +83,7 @@ suite('EtcdEngine', () => {
     expect(await client.failBack('k')).toBe(false);
     const watch = jest.spyOn(client, 'watch');
     addresses = [up, up];
-    await eventually(30_000, async () => {
+    await eventually(async () => {
       await leader.engine.append([put('a')]);
       expect(watch).toHaveBeenCalled();
     });

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { RecordingLogger, skipUnless } from '@steppe/testing';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
