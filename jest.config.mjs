@@ -16,6 +16,8 @@ else await ensureVmModules();
 // Agents under test must not find the container engine of this machine. Tests of containers start their own.
 process.env.DOCKER_HOST = 'unix:///nonexistent/docker.sock';
 process.env.CONTAINER_HOST = 'unix:///nonexistent/podman.sock';
+// Test files share some data, which must not outlast an edit of the sources.
+process.env.JEST_RUN_ID = crypto.randomUUID();
 // pnpm's launcher sets this, which would let programs under test load packages that they have not installed.
 delete process.env.NODE_PATH;
 

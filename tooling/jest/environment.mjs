@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+import { useCodeCache } from './code-cache.mjs';
 import { markDescendants, reapDescendants } from './leaked-processes.mjs';
 import { reuseTestKeys } from './test-keys.mjs';
 import { tierOf } from './tiers.mjs';
@@ -19,6 +20,7 @@ const LIMITS = {
 };
 
 reuseTestKeys();
+useCodeCache();
 
 export default class SteppeEnvironment extends TestEnvironment {
   #testPath;

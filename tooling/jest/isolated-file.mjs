@@ -8,7 +8,7 @@ import { FileCgroups } from './file-cgroups.mjs';
 const ISOLATE = join(import.meta.dirname, 'isolate.sh');
 const TEST_WORKER = join(createRequire(import.meta.url).resolve('jest-runner'), '../testWorker.js');
 /** A file that races the clock gets the CPU before others, and before whatever else runs on the machine. */
-const REAL_TIME_WEIGHT = 8;
+const REAL_TIME_WEIGHT = 3;
 
 /** @returns {Promise<string | undefined>} why this machine cannot isolate files */
 export async function findObstacle() {

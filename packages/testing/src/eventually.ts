@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 /** Time between two checks, in milliseconds. */
 const PAUSE_MS = { min: 25, max: 250 } as const;
+/** A check that starts a program costs far more than a request, so it is followed by a pause of twice its duration, up to this. */
+const MAX_PAUSE_AFTER_SLOW_CHECK_MS = 2_000;
 /** Jest's environment provides the default timeout of the file's tier. */
 const TIMEOUT_OF_TIER = Symbol.for('steppe.waitMs');
 const TIMEOUT_OUTSIDE_OF_JEST_MS = 120_000;
@@ -23,12 +25,14 @@ export async function eventually<T>(...args: [Check<T>] | [number, Check<T>]): P
   }
   const begunMs = performance.now();
   for (;;) {
+    const checkedMs = performance.now();
     try {
       return await check();
     } catch (error) {
       const waitedMs = performance.now() - begunMs;
       if (waitedMs > withinMs) throw error;
-      await pause(Math.min(Math.max(waitedMs / 10, PAUSE_MS.min), PAUSE_MS.max));
+      const restMs = Math.min(2 * (performance.now() - checkedMs), MAX_PAUSE_AFTER_SLOW_CHECK_MS);
+      await pause(Math.max(Math.min(waitedMs / 10, PAUSE_MS.max), PAUSE_MS.min, restMs));
     }
   }
 }

@@ -1,4 +1,5 @@
 import { DescribedResponses, type DescribedApi } from './described-responses.js';
+import { readSharedDescription, shareDescription } from './shared-description.js';
 
 /** Loaded before each test file: compares every response that a test reads with the description of the API. */
 const plainFetch = globalThis.fetch;
@@ -7,7 +8,10 @@ const descriptions = new Map<string, Promise<DescribedResponses | undefined>>();
 
 async function fetchDescription(origin: string): Promise<DescribedResponses | undefined> {
   const response = await plainFetch(`${origin}/v1/openapi.json`);
-  return response.ok ? new DescribedResponses((await response.json()) as DescribedApi) : undefined;
+  if (!response.ok) return undefined;
+  const api = (await response.json()) as DescribedApi;
+  shareDescription(api);
+  return new DescribedResponses(api);
 }
 
 /** If the agent stops meanwhile, its response stays unchecked, and the next one asks again. */
@@ -28,10 +32,10 @@ globalThis.fetch = async (input, init) => {
   const type = response.headers.get('content-type')?.replace(/;.*/, '') ?? '';
   // Other content has no form that could be compared. Streams may never end.
   if (type !== 'application/json' || !response.headers.has('content-length') || !isOfApi(pathname)) return response;
-  const description = descriptionAt(origin);
   const method = init?.method ?? 'GET';
-  const text = await response.clone().text();
-  const problem = (await description)?.problem({ method, path: pathname, status: response.status, type, text });
+  const read = { method, path: pathname, status: response.status, type, text: await response.clone().text() };
+  if (readSharedDescription()?.accepts(read) === true) return response;
+  const problem = (await descriptionAt(origin))?.problem(read);
   if (problem !== undefined) throw new Error(`the response to ${method} ${pathname} is not as described: ${problem}`);
   return response;
 };

@@ -23,6 +23,7 @@ type Schemas = Readonly<Record<string, Schema>>;
 
 /** The part of an OpenAPI document that describes responses. */
 export interface DescribedApi {
+  readonly info?: { readonly version: string };
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
   readonly components: { readonly schemas: Schemas };
 }
@@ -50,10 +51,14 @@ export class DescribedResponses {
       .map((template) => ({ template, pattern: patternOf(template) }));
   }
 
+  /** Whether the document has the route of a response, and describes the response. */
+  accepts(response: ReadResponse): boolean {
+    return this.#findOperation(response.method, response.path) !== undefined && this.problem(response) === undefined;
+  }
+
   /** What a response lacks or has too much; `undefined` if the document describes it. */
   problem({ method, path, status, type, text }: ReadResponse): string | undefined {
-    const template = this.#templates.find(({ pattern }) => pattern.test(path))?.template;
-    const operation = template === undefined ? undefined : this.#api.paths[template]?.[method.toLowerCase()];
+    const operation = this.#findOperation(method, path);
     if (operation === undefined) return status === 200 && method !== 'HEAD' ? 'is not described' : undefined;
     const described = operation.responses[status];
     if (described === undefined) {
@@ -65,6 +70,11 @@ export class DescribedResponses {
     if (media === undefined) return `has the type ${type || 'none'}, not ${Object.keys(content).join(' or ')}`;
     if (type !== 'application/json' || media.schema === undefined) return undefined;
     return mismatch(JSON.parse(text), media.schema, this.#api.components.schemas);
+  }
+
+  #findOperation(method: string, path: string): Operation | undefined {
+    const template = this.#templates.find(({ pattern }) => pattern.test(path))?.template;
+    return template === undefined ? undefined : this.#api.paths[template]?.[method.toLowerCase()];
   }
 }
 
