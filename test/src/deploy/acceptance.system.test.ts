@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory, eventually, skipUnless, writeFiles } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';

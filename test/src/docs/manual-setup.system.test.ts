@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
 import { ADDRESSES, PageReader } from './page-reader.js';

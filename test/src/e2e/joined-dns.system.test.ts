@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
 import { PageReader } from '../docs/page-reader.js';

@@ -1,3 +1,4 @@
+// @needs real-time
 import { expect, test } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';

@@ -1,3 +1,4 @@
+// @needs real-time
 import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { holdDefaultCgroupParent } from '../e2e/cgroup-parent.js';

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { FILL_DISK, FREE_DISK, initImpatient, reconfigure, startDrain, submit, WORKER_DATA } from './node-steps.js';
