@@ -20,7 +20,7 @@ export class FileCgroups {
    * @param {number} weight - the share of the CPU, as a multiple of the default
    */
   constructor(weight) {
-    const name = `steppe-test-${randomUUID()}`;
+    const name = `steppe-test-${process.pid}-${randomUUID()}`;
     try {
       for (const parent of findParents()) this.#create(parent, join(parent, name), weight);
     } catch {
@@ -48,6 +48,7 @@ export class FileCgroups {
       const controllers = read(join(ROOT, 'cgroup.controllers')).replaceAll(/\w+/g, '+$&');
       writeFileSync(join(ROOT, 'cgroup.subtree_control'), controllers);
     }
+    removeAbandoned(parent);
     mkdirSync(directory);
     this.directories.push(directory);
     const write = (name, value) => writeFileSync(join(directory, name), String(value));
@@ -82,6 +83,14 @@ function findParents() {
       // In a container, the mount's root may already be that cgroup.
       return existsSync(join(path, cgroup)) ? join(path, cgroup) : path;
     });
+}
+
+/** An interrupted run cannot remove its cgroups. */
+function removeAbandoned(parent) {
+  for (const name of readdirSync(parent)) {
+    const [, pid] = /^steppe-test-(\d+)-/.exec(name) ?? [];
+    if (pid !== undefined && !existsSync(`/proc/${pid}`)) removeTree(join(parent, name));
+  }
 }
 
 /** @returns {boolean} whether the cgroup is gone */
