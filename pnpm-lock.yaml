@@ -445,6 +445,9 @@ importers:
         specifier: workspace:*
         version: link:../values
     devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)

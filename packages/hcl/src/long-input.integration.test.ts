@@ -1,5 +1,5 @@
-// Quadratic code would need many minutes for the long inputs.
 import { expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import fc from 'fast-check';
 import { characters, countCharacters, SourceText } from './source/source-text.js';
 import { parseBody } from './syntax/body-parser.js';
@@ -7,13 +7,14 @@ import { parseBody } from './syntax/body-parser.js';
 test.each([
   ['strings', '""', 'Missing newline after argument'],
   ['unclosed comments', '/* ', 'Invalid expression'],
-])('skips a line of a million %s', (_, unit, summary) => {
-  const { diagnostics } = parseBody(new SourceText('', `x = ${unit.repeat(1_000_000)}\n`));
+])('skips a line of many %s in linear time', (_, unit, summary) => {
+  const { diagnostics } = inLinearTime(500_000, (size) => parseBody(new SourceText('', `x = ${unit.repeat(size)}\n`)));
   expect(diagnostics.map((each) => each.summary)).toEqual([summary]);
 });
 
-test('counts many characters after a very long one', () => {
-  expect(countCharacters(`e${'\u0301'.repeat(600_000)}${'é'.repeat(300_000)}`)).toBe(300_001);
+test('counts many characters after a very long one in linear time', () => {
+  const count = (size: number): number => countCharacters(`e${'\u0301'.repeat(2 * size)}${'é'.repeat(size)}`);
+  expect(inLinearTime(100_000, count)).toBe(100_001);
 });
 
 test('finds the same characters in pieces as in the whole text', () => {

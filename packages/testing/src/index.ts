@@ -4,6 +4,7 @@
  */
 export { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
 export type { RecordedLine } from '@steppe/runtime/simulation';
+export { inBoundedTime, inLinearTime } from './cost/cost-bounds.js';
 export { eventually } from './eventually.js';
 export { FakeCloud, type CloudCall } from './fake-cloud.js';
 export { FakeConsul } from './fake-consul.js';

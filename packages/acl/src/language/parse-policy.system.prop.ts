@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import { isSteppeError } from '@steppe/values';
 import fc from 'fast-check';
 import { parsePolicy } from './parse-policy.js';
@@ -103,38 +104,36 @@ test('any mutation of a valid policy gives rules or an ACL_POLICY_INVALID error'
   );
 });
 
-describe('parses half a megabyte of one construct in linear time', () => {
-  const SIZE = 512 * 1024;
-  const fill = (piece: string): string => piece.repeat(Math.floor(SIZE / piece.length));
-  test.each([
-    ['opening braces', fill('a {')],
-    ['opening brackets', `a = ${fill('[')}`],
-    ['opening JSON braces', fill('{"a":')],
-    ['keys', fill('a ')],
-    ['labels', `namespace ${fill('"a" ')} {}`],
-    ['words', `namespace "a" { capabilities = [${fill('"host-volume-delete",')} "host-volume-write"] }`],
-    ['words that imply others', `namespace "a" { capabilities = [${fill('"host-volume-write",')}] }`],
-    ['numbers', `a = [${fill('1,')}]`],
-    ['commas', `a = [${fill(',')}]`],
-    ['one long number', `a = ${fill('1')}`],
-    ['one long word', fill('a')],
-    ['one long text', `"${fill('a')}`],
-    ['escapes', `a = "${fill('\\n')}"`],
-    ['templates', `a = "${fill('${a}')}"`],
-    ['an unending template', `a = "${fill('${')}`],
-    ['heredocs', fill('a = <<E\nE\n')],
-    ['an unending heredoc', `a = <<E\n${fill('x\n')}`],
-    ['a heredoc indented deeper and deeper', `a = <<-E\n${fill(' x\n')} E\n`],
-    ['an unending comment', `/*${fill('*')}`],
-    ['comments', fill('# x\n')],
-    ['blanks', fill(' ')],
-    ['blocks of one kind', fill('agent { policy = "read" }\n')],
-    ['namespaces', fill('namespace "abc" { policy = "read" }\n')],
-    ['unknown blocks', fill('b "c" {}\n')],
-    ['paths', `namespace "a" { variables { ${fill('path "x" {}\n')} } }`],
-    ['JSON members', `{"namespace":{${fill('"a":{},')}"b":{}}}`],
-  ])('%s', (_, text) => {
-    // A quadratic parser would need minutes, and exceed the time limit of the test.
-    expect(outcome(text)).toMatch(/^(ok$|Failed to parse ACL Policy: |Invalid )/);
+describe('parses 256 KiB of one construct in linear time', () => {
+  test.each<[string, (fill: (piece: string) => string) => string]>([
+    ['opening braces', (fill) => fill('a {')],
+    ['opening brackets', (fill) => `a = ${fill('[')}`],
+    ['opening JSON braces', (fill) => fill('{"a":')],
+    ['keys', (fill) => fill('a ')],
+    ['labels', (fill) => `namespace ${fill('"a" ')} {}`],
+    ['words', (fill) => `namespace "a" { capabilities = [${fill('"host-volume-delete",')} "host-volume-write"] }`],
+    ['words that imply others', (fill) => `namespace "a" { capabilities = [${fill('"host-volume-write",')}] }`],
+    ['numbers', (fill) => `a = [${fill('1,')}]`],
+    ['commas', (fill) => `a = [${fill(',')}]`],
+    ['one long number', (fill) => `a = ${fill('1')}`],
+    ['one long word', (fill) => fill('a')],
+    ['one long text', (fill) => `"${fill('a')}`],
+    ['escapes', (fill) => `a = "${fill('\\n')}"`],
+    ['templates', (fill) => `a = "${fill('${a}')}"`],
+    ['an unending template', (fill) => `a = "${fill('${')}`],
+    ['heredocs', (fill) => fill('a = <<E\nE\n')],
+    ['an unending heredoc', (fill) => `a = <<E\n${fill('x\n')}`],
+    ['a heredoc indented deeper and deeper', (fill) => `a = <<-E\n${fill(' x\n')} E\n`],
+    ['an unending comment', (fill) => `/*${fill('*')}`],
+    ['comments', (fill) => fill('# x\n')],
+    ['blanks', (fill) => fill(' ')],
+    ['blocks of one kind', (fill) => fill('agent { policy = "read" }\n')],
+    ['namespaces', (fill) => fill('namespace "abc" { policy = "read" }\n')],
+    ['unknown blocks', (fill) => fill('b "c" {}\n')],
+    ['paths', (fill) => `namespace "a" { variables { ${fill('path "x" {}\n')} } }`],
+    ['JSON members', (fill) => `{"namespace":{${fill('"a":{},')}"b":{}}}`],
+  ])('%s', (_, textOf) => {
+    const parse = (size: number): string => outcome(textOf((piece) => piece.repeat(size / piece.length)));
+    expect(inLinearTime(256 * 1_024, parse)).toMatch(/^(ok$|Failed to parse ACL Policy: |Invalid )/);
   });
 });

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import fc from 'fast-check';
 import { isCredentialVariable, isSecretName, redactUrlCredentials } from './redaction.js';
 
@@ -42,8 +43,11 @@ test('redacts passwords with any characters', () => {
 });
 
 test('redacts in linear time, and after a scheme of any length', () => {
-  const long = 'a.'.repeat(1_000_000);
-  expect(redactUrlCredentials(`${long} ${long}a://user:pw@host`).slice(-19)).toBe('a://<redacted>@host');
+  const text = inLinearTime(500_000, (size) => {
+    const long = 'a.'.repeat(size);
+    return redactUrlCredentials(`${long} ${long}a://user:pw@host`);
+  });
+  expect(text.slice(-19)).toBe('a://<redacted>@host');
 });
 
 test('credential variables are told from those with similar names', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import { LocalKeyring } from '../keyring/local-keyring.js';
 import { compressIfSmaller } from './compression.js';
 import type { PushPullMessage, StreamMessage } from './memberlist-message.js';
@@ -215,11 +216,13 @@ describe('rejects', () => {
 
   test('an endless header, without reading it repeatedly', () => {
     const endless = Buffer.concat([hex('09df00100000'), Buffer.alloc(2_200_000, hex('a161'))]);
-    expect(read(codec(), endless, { chunkBytes: 1400 })).toEqual({ type: 'rejected', reason: 'too-large' });
-    expect(read(codec(), endless.fill(6, 0, 1), { chunkBytes: 1400 })).toEqual({
-      type: 'rejected',
-      reason: 'too-large',
-    });
+    for (const type of [9, 6]) {
+      endless.fill(type, 0, 1);
+      const result = inLinearTime(endless.length, (size) =>
+        read(codec(), endless.subarray(0, size), { chunkBytes: 1400 }),
+      );
+      expect(result).toEqual({ type: 'rejected', reason: 'too-large' });
+    }
   });
 });
 

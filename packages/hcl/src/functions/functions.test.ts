@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import { evaluateText } from '../testing/evaluate-text.js';
 
 const table = (title: string, rows: readonly (readonly [string, unknown])[]): void =>
@@ -185,8 +186,9 @@ describe('functions reject invalid arguments', () => {
 });
 
 test('checks the length of a pattern replacement in advance', () => {
-  const long = 'ab'.repeat(50_000);
-  expect(evaluateText('regex_replace(long, "(a)b", "[$1]")', { names: { long } })).toBe('[a]'.repeat(50_000));
+  const replace = (size: number) =>
+    evaluateText('regex_replace(long, "(a)b", "[$1]")', { names: { long: 'ab'.repeat(size) } });
+  expect(inLinearTime(50_000, replace)).toBe('[a]'.repeat(50_000));
 });
 
 describe('limits the memory that a short call can use', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import { compileFilter } from './filter.js';
 
 const row = {
@@ -177,8 +178,8 @@ describe('a filter', () => {
     expect(compileFilter('all Tags as a { all Tags as b { a is not empty } }').matches({ Tags })).toBe(true);
   });
 
-  test('matches a pattern designed for excessive backtracking as fast as any other', () => {
+  test('matches a pattern designed for excessive backtracking in linear time', () => {
     const hostile = compileFilter('Name matches "^(a+)+$"');
-    expect(hostile.matches({ Name: `${'a'.repeat(50_000)}b` })).toBe(false);
+    expect(inLinearTime(50_000, (size) => hostile.matches({ Name: `${'a'.repeat(size)}b` }))).toBe(false);
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import { bytesFromText } from '../values/bytes.js';
 import { renderExpression, renderTemplate } from '../testing/render.js';
 
@@ -127,10 +128,15 @@ describe('a template cannot fill the memory', () => {
   });
 });
 
-// Superlinear time would take minutes here.
-test('long texts take little time', () => {
+test('long texts take linear time', () => {
   const render = (expression: string, text: string): string => renderExpression(expression, { env: { T: text } });
-  expect(render('sprig_camelcase (env "T") | len', `a${'-'.repeat(100_000)}`)).toBe('100001');
-  expect(() => render('parseFloat (env "T")', '1_'.repeat(50_000))).toThrow('invalid syntax');
-  expect(() => render('sprig_semverCompare (env "T") "1"', 'a'.repeat(100_000))).toThrow('improper constraint');
+  expect(inLinearTime(100_000, (size) => render('sprig_camelcase (env "T") | len', `a${'-'.repeat(size)}`))).toBe(
+    '100001',
+  );
+  inLinearTime(50_000, (size) =>
+    expect(() => render('parseFloat (env "T")', '1_'.repeat(size))).toThrow('invalid syntax'),
+  );
+  inLinearTime(100_000, (size) =>
+    expect(() => render('sprig_semverCompare (env "T") "1"', 'a'.repeat(size))).toThrow('improper constraint'),
+  );
 });

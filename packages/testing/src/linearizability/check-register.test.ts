@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inBoundedTime } from '../cost/cost-bounds.js';
 import { isLinearizable, type RegisterAction, type RegisterOperation } from './check-register.js';
 import { RegisterHistory } from './register-history.js';
 import { SeededRandom } from '@steppe/runtime/simulation';
@@ -130,9 +131,10 @@ test('checks a long history, and finds one stale read at its end', () => {
 
 test('hundreds of unseen writes with an unknown outcome do not slow down the check', () => {
   const writes = Array.from({ length: 300 }, (_, i) => write(10 * i, i % 2 === 0 ? undefined : 10 * i + 5, i));
-  expect(isLinearizable([...writes, read(4_000, 4_001, 299)], 0)).toBe(true);
-  expect(isLinearizable([...writes, read(4_000, 4_001, 297)], 0)).toBe(false);
-  expect(isLinearizable([...writes, read(4_000, 4_001, 298), read(4_002, 4_003, 299)], 0)).toBe(false);
+  const canBeFollowedBy = (...reads: Operation[]) => inBoundedTime(() => isLinearizable([...writes, ...reads], 0));
+  expect(canBeFollowedBy(read(4_000, 4_001, 299))).toBe(true);
+  expect(canBeFollowedBy(read(4_000, 4_001, 297))).toBe(false);
+  expect(canBeFollowedBy(read(4_000, 4_001, 298), read(4_002, 4_003, 299))).toBe(false);
 });
 
 describe('a recorded history', () => {

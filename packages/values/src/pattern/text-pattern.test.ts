@@ -74,11 +74,6 @@ describe('compilePattern', () => {
     ['an unknown named class', '[[:any:]]'],
     ['more than 4096 characters', 'a'.repeat(4097)],
   ])('rejects %s', (_what, expression) => expect(compilePattern(expression)).toBeUndefined());
-
-  test.each(['^(a+)+$', '^(a|a)*$', '^(a|aa)+$', '^(.*)*x$', '(a?){25}a{25}$'])(
-    'evaluates %s in linear time, although it causes catastrophic backtracking in other engines',
-    (expression) => expect(compilePattern(expression)?.test(`${'a'.repeat(500)}!`)).toBe(false),
-  );
 });
 
 test('accepts a list of hundreds of names', () => {

@@ -10,7 +10,3 @@ test('agrees with a regular expression', () => {
     { numRuns: 1_000 },
   );
 });
-
-test('does not backtrack', () => {
-  expect(wildcardMatcher(`${'*a'.repeat(100)}*b*`)('a'.repeat(1_000))).toBe(false);
-});

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { inLinearTime } from '@steppe/testing';
 import { gzipSync } from 'node:zlib';
 import { Redactor } from './redactor.js';
 
@@ -44,9 +45,8 @@ describe('Redactor', () => {
     expect(new Redactor([TOKEN]).text('monitor.log', text)).toBe(clean);
   });
 
-  test('leaves a long text without names as it is', () => {
-    const text = 'x'.repeat(1_000_000);
-    expect(new Redactor([]).text('f', text)).toBe(text);
+  test('leaves a long text without names as it is, in linear time', () => {
+    expect(inLinearTime(200_000, (size) => new Redactor([]).text('f', 'x'.repeat(size)))).toBe('x'.repeat(200_000));
   });
 
   test('finds known secrets in gzip data and ignores short ones', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { groupSpec, jobSpec, taskSpec } from '@steppe/testing';
+import { groupSpec, inBoundedTime, inLinearTime, jobSpec, taskSpec } from '@steppe/testing';
 import { NAMESPACE_WIRE } from '../../namespace/namespace.js';
 import { canonicalJob } from '../canonical-job.js';
 import { JOB_WIRE, type Job } from '../job.js';
@@ -145,7 +145,9 @@ test('checks quickly whether any number of reschedule attempts fits into its int
   ] as const) {
     expect(withAttempts(fitting, delays)).toBe('');
     expect(withAttempts(fitting + 1, delays)).toContain(`Nomad can only make ${fitting} attempts in 12m0s`);
-    expect(withAttempts(2 ** 40, delays)).toContain(`Nomad can only make ${fitting} attempts in 12m0s`);
+    expect(inBoundedTime(() => withAttempts(2 ** 40, delays))).toContain(
+      `Nomad can only make ${fitting} attempts in 12m0s`,
+    );
   }
 });
 
@@ -209,12 +211,15 @@ test.each<[object, object, string | undefined]>([
 });
 
 test('checks long lists in linear time', () => {
-  const many = Array.from({ length: 20_000 }, (_, index) => index);
-  const group = {
-    Constraints: many.map(() => ({ LTarget: '$a', Operand: 'x' })),
-    Networks: [{ DynamicPorts: many.map((index) => ({ Label: `p${index % 10_000}` })) }],
-    Services: many.map((index) => ({ Name: `s${index % 10_000}`, PortLabel: '1' })),
-    Tasks: many.map((index) => ({ Name: `t${index % 10_000}` })),
-  };
-  expect(problems(withGroup(group)).join('').length).toBeGreaterThan(many.length);
+  const text = inLinearTime(10_000, (length) => {
+    const many = Array.from({ length }, (_, index) => index);
+    const group = {
+      Constraints: many.map(() => ({ LTarget: '$a', Operand: 'x' })),
+      Networks: [{ DynamicPorts: many.map((index) => ({ Label: `p${index % Math.ceil(length / 2)}` })) }],
+      Services: many.map((index) => ({ Name: `s${index % Math.ceil(length / 2)}`, PortLabel: '1' })),
+      Tasks: many.map((index) => ({ Name: `t${index % Math.ceil(length / 2)}` })),
+    };
+    return problems(withGroup(group)).join('');
+  });
+  expect(text.length).toBeGreaterThan(10_000);
 });
