@@ -96,7 +96,7 @@ const fileAccess = ban({
     !file.startsWith(`packages/${FILE_ACCESS.module}`),
   selectors: [
     ...anyImport('fs|fs.promises'),
-    named('@steppe.runtime.internal', '(replaceFile|createFile|renameDurably|syncDirectory).*'),
+    named('@steppe.runtime.internal', '(replaceFile|createFile|makeDirectoryDurably|renameDurably|syncDirectory).*'),
   ],
   exceptions: { list: 'file-access.json', files: FILE_USERS },
   message:

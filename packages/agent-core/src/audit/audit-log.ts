@@ -7,6 +7,7 @@ import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { SteppeError } from '@steppe/values';
 import { AuditQuota, type RequestOrigin } from './audit-quota.js';
 import { CHAIN_START, chainRecord, verifyRecord, type AuditEntry, type ChainEnd } from './audit-record.js';
+import { FileFlusher } from './file-flusher.js';
 
 export interface AuditLogOptions {
   /** `undefined` if the audit log is disabled. */
@@ -41,12 +42,14 @@ interface RecoveredChain {
 
 /**
  * Records writes and reads of secrets with their caller and decision, as lines of JSON. The hash of each line covers
- * the previous one, so that changed or removed records are detected. Requests do not wait for the disk.
+ * the previous one, so that changed or removed records are detected. Each record is flushed at once, but requests do
+ * not wait for that.
  */
 export class AuditLog implements Startable {
   readonly name = 'audit-log';
   readonly phase: Phase = 'storage';
   readonly #file: RotatingLogFile | undefined;
+  readonly #flusher: FileFlusher | undefined;
   readonly #clock: Clock;
   readonly #quota: AuditQuota;
   #end = CHAIN_START;
@@ -61,9 +64,15 @@ export class AuditLog implements Startable {
     this.#quota = new AuditQuota(clock);
     if (path === undefined) return;
     const { end, discardedBytes } = recoverChain(logFilePath(path));
-    const onStatus = (isWorking: boolean): void =>
+    const onStatus = (isWorking: boolean): void => {
       logger?.faults?.set(this, isWorking ? undefined : 'the audit log cannot be written to audit_log.path');
+      if (isWorking) this.#flusher?.request();
+    };
     this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock, onStatus });
+    const flusher = new FileFlusher(this.#file.currentPath, (hasSucceeded) =>
+      logger?.faults?.set(flusher, hasSucceeded ? undefined : 'the audit log cannot be flushed to the disk'),
+    );
+    this.#flusher = flusher;
     this.#end = end;
     if (discardedBytes > 0) this.#writeGap({ discardedBytes });
   }
@@ -75,6 +84,7 @@ export class AuditLog implements Startable {
   async stop(): Promise<void> {
     this.#summarize();
     await this.#file?.close();
+    await this.#flusher?.close();
   }
 
   /** Starts the record of a request; `undefined` for reads without secrets, and if the log is disabled. */

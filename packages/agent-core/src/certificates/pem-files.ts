@@ -1,9 +1,9 @@
 import { fileInEffect, replacementOf } from '@steppe/certificates/internal';
-import { replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { constants, fchownSync } from 'node:fs';
-import { access, mkdir, readFile, realpath, stat } from 'node:fs/promises';
+import { access, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** @param setting - such as `tls.ca_file` @throws TLS_FILE_UNREADABLE */
@@ -41,7 +41,7 @@ export async function replaceCaFile(setting: string, path: string, dataDir: stri
     await overwrite(setting, fileInEffect(path, dataDir), text);
   } catch {
     const replacement = replacementOf(path, dataDir);
-    await mkdir(dirname(replacement), { recursive: true, mode: 0o700 });
+    makeDirectoryDurably(dirname(replacement), 0o700);
     await replaceFile(replacement, text);
   }
 }

@@ -1,8 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import type { Random } from '@steppe/runtime';
-import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFileSync } from '@steppe/runtime/internal';
 import { decodeAsciiText, SteppeError } from '@steppe/values';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AgentIdentity } from './agent-identity.js';
 
@@ -61,10 +61,9 @@ function ensureServerId(directory: string | undefined, random: Random): string {
   }
   const id = random.uuid();
   // The parent directory is shared: it also contains the directories of tasks that run as other users.
-  mkdirSync(dirname(directory), { recursive: true });
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  makeDirectoryDurably(dirname(directory));
+  makeDirectoryDurably(directory, 0o700);
   replaceFileSync(file, `${id}\n`);
-  syncDirectorySync(dirname(directory));
   return id;
 }
 

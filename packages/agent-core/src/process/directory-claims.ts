@@ -1,5 +1,6 @@
 import { processId, statOf } from '@steppe/runtime';
-import { mkdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
+import { makeDirectoryDurably } from '@steppe/runtime/internal';
+import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
@@ -33,7 +34,7 @@ function claim(directory: string, self: string): boolean {
   const link = claimOf(directory);
   for (let attempt = 0; attempt < 2; attempt += 1) {
     try {
-      mkdirSync(dirname(link), { recursive: true });
+      makeDirectoryDurably(dirname(link));
       symlinkSync(self, link);
       return true;
     } catch (error) {

@@ -1,7 +1,9 @@
 import { createKey } from '@steppe/certificates';
+import { syncDirectorySync } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { UsageError } from '../shared/command.js';
 
 const DAY_MS = 86_400_000;
@@ -38,6 +40,7 @@ export const writeKey = (file: string, key: KeyObject): void =>
 function write(file: string, text: string, mode: number): void {
   try {
     writeFileSync(file, text, { flag: 'wx', mode, flush: true });
+    syncDirectorySync(dirname(file));
   } catch (error) {
     throw new Error(`Failed to write '${file}': ${errorMessage(error)}`, { cause: error });
   }

@@ -1,8 +1,8 @@
 import { isUuid } from '@steppe/domain';
 import type { Logger, Metrics } from '@steppe/runtime';
-import { replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { encodeJson, errorMessage, JsonSnapshot } from '@steppe/values';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 import { CLIENT_METRICS } from '../metrics.js';
@@ -32,7 +32,7 @@ export class FileAllocStore implements AllocStore {
   }
 
   async load(): Promise<readonly AllocRecord[]> {
-    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+    makeDirectoryDurably(this.#directory, 0o700);
     this.#unreadable.clear();
     const names = await readdir(this.#directory);
     // After a crash, an allocation may never be saved again, which would leave its temporary file forever.

@@ -1,6 +1,6 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import { renameDurably } from '@steppe/runtime/internal';
-import { link, mkdir, readFile, stat } from 'node:fs/promises';
+import { makeDirectoryDurably, renameDurably } from '@steppe/runtime/internal';
+import { link, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import * as v from 'valibot';
 
@@ -19,7 +19,7 @@ export async function readRecordFile(file: string): Promise<unknown> {
 export async function keepUnreadable(file: string): Promise<string> {
   const { mtimeMs } = await stat(file);
   const copy = join(dirname(file), 'unreadable', `${basename(file)}.${Math.floor(mtimeMs)}`);
-  await mkdir(dirname(copy), { recursive: true, mode: 0o700 });
+  makeDirectoryDurably(dirname(copy), 0o700);
   // A hard link needs neither disk space nor a readable file. Directories and some file systems do not support it.
   await link(file, copy).catch(async (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EEXIST') await renameDurably(file, copy);

@@ -1,8 +1,8 @@
 import type { Random } from '@steppe/runtime';
-import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFileSync } from '@steppe/runtime/internal';
 import { decodeAsciiText, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { clientError } from '../errors.js';
 
@@ -37,9 +37,8 @@ export function loadNodeIdentity(stateDir: string | undefined, { random }: { rea
 /** Creates the directory, private to the agent's user, unless it exists. */
 export function createStateDirectory(path: string): void {
   // Its parents may be shared with other users, who need to traverse them.
-  mkdirSync(dirname(path), { recursive: true });
-  const created = mkdirSync(path, { recursive: true, mode: 0o700 });
-  if (created !== undefined) syncDirectorySync(dirname(path));
+  makeDirectoryDurably(dirname(path));
+  makeDirectoryDurably(path, 0o700);
 }
 
 function uuidIn(file: string, create: () => string): string {

@@ -1,9 +1,9 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
-import { rateLimitedLogger, replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, rateLimitedLogger, replaceFile } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
-import { mkdir, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
@@ -171,7 +171,7 @@ export class HostVolumeManager {
     const { file } = this.#deps;
     if (file === undefined) return;
     const kept = volumes.filter(({ name }) => Object.hasOwn(this.#volumes, name));
-    await mkdir(dirname(file), { recursive: true });
+    makeDirectoryDurably(dirname(file));
     await replaceFile(file, JSON.stringify(kept));
   }
 }

@@ -1,7 +1,7 @@
 import type { StoredVolume } from '@steppe/domain';
-import { syncDirectory } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, syncDirectory } from '@steppe/runtime/internal';
 import { chmod, chown, mkdir, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { VolumePlugin } from './volume-plugin.js';
 
 const PARAMETERS: ReadonlySet<string> = new Set(['mode', 'uid', 'gid']);
@@ -21,11 +21,11 @@ export class MkdirPlugin implements VolumePlugin {
   async create({ id, parameters }: StoredVolume) {
     const path = join(this.#directory, id);
     const { mode, uid, gid } = settingsOf(parameters);
-    await mkdir(path, { recursive: true });
+    makeDirectoryDurably(path);
     await chmod(path, mode);
     if (uid !== undefined || gid !== undefined) await chown(path, uid ?? -1, gid ?? -1);
-    // The parent of all volumes may be new too.
-    await Promise.all([path, this.#directory, dirname(this.#directory)].map(syncDirectory));
+    // This flushes its mode and owner.
+    await syncDirectory(path);
     return { hostPath: path, capacityBytes: 0 };
   }
 

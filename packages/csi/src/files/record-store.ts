@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { ifPresent, keepUnreadable, readRecordFile } from '@steppe/client/internal';
 import type { Schema } from '@steppe/domain/schema/internal';
 import type { Logger } from '@steppe/runtime';
-import { replaceFile, syncDirectory, syncDirectorySync } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile, syncDirectory } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 
@@ -45,8 +45,7 @@ export class FileRecordStore<T> implements RecordStore<T> {
   }
 
   async save(name: string, record: T): Promise<void> {
-    const isNew = mkdirSync(this.#directory, { recursive: true, mode: 0o700 }) !== undefined;
-    if (isNew) syncDirectorySync(dirname(this.#directory));
+    makeDirectoryDurably(this.#directory, 0o700);
     await replaceFile(join(this.#directory, `${name}.json`), JSON.stringify(record));
   }
 

@@ -1,6 +1,6 @@
-import { replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFileSync } from '@steppe/runtime/internal';
 import { decodeAsciiText, errorMessage } from '@steppe/values';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gossipError } from '../errors.js';
 
@@ -42,11 +42,8 @@ export class KeyringFile implements KeyStorage {
   }
 
   save(keys: readonly string[]): void {
-    const directory = dirname(this.#path);
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    makeDirectoryDurably(dirname(this.#path), 0o700);
     replaceFileSync(this.#path, JSON.stringify(keys));
-    // The directory may be new as well.
-    syncDirectorySync(dirname(directory));
   }
 
   /** The message never includes the content of the file. */

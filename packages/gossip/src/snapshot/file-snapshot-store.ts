@@ -1,6 +1,6 @@
-import { replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { createReadStream } from 'node:fs';
-import { mkdir, open, type FileHandle } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import type { SnapshotStore } from './snapshot-store.js';
@@ -30,7 +30,7 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async append(text: string): Promise<void> {
     if (this.#file === undefined) {
-      await mkdir(dirname(this.#path), { recursive: true });
+      makeDirectoryDurably(dirname(this.#path));
       this.#file = await open(this.#path, 'a', 0o600);
     }
     await this.#file.appendFile(text);
@@ -38,7 +38,7 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async replace(text: string): Promise<void> {
     await this.close();
-    await mkdir(dirname(this.#path), { recursive: true });
+    makeDirectoryDurably(dirname(this.#path));
     await replaceFile(this.#path, text, { temporary: `${this.#path}.compact` });
   }
 

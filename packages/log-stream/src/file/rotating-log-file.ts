@@ -1,16 +1,7 @@
+import { makeDirectoryDurably } from '@steppe/runtime/internal';
 import { errorMessage, msToNanoseconds } from '@steppe/values';
 import { noMetrics, type Clock, type Metrics } from '@steppe/runtime';
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  unlinkSync,
-} from 'node:fs';
+import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, renameSync, unlinkSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import sonic, { type SonicBoom } from 'sonic-boom';
 import { logStreamError } from '../errors.js';
@@ -83,7 +74,7 @@ export class RotatingLogFile implements LogSink {
     this.#metrics = metrics;
     this.#onStatus = onStatus;
     try {
-      mkdirSync(dirname(this.currentPath), { recursive: true });
+      makeDirectoryDurably(dirname(this.currentPath));
       this.#file = this.#open();
       if (endsMidLine(this.currentPath, this.#written)) this.#append('\n');
     } catch (error) {

@@ -1,6 +1,7 @@
+import { makeDirectoryDurably } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { noMetrics, TimeSlicer, type Clock, type LogLevel, type Metrics, type Timer } from '@steppe/runtime';
-import { mkdirSync, readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { logStreamError } from '../errors.js';
@@ -89,7 +90,8 @@ export class LogRing implements RecordSink, LogHistory {
     if (options.level !== undefined) this.level = options.level;
     this.#segmentBytes = Math.max(MIN_SEGMENT_BYTES, Math.floor(options.maxBytes / SEGMENTS));
     try {
-      mkdirSync(options.path, { recursive: true, mode: DIRECTORY_MODE });
+      // This can create the data directory, on which stored files rely.
+      makeDirectoryDurably(options.path, DIRECTORY_MODE);
       this.#takeOver();
       // A crash may have lost records whose numbers were already seen. Starting from the current time avoids reusing them.
       const last = this.#segments.at(-1);

@@ -13,10 +13,10 @@ import { caPin, certificatesIn, crossSign, issuerIn, openCa, pinnedCa } from '@s
 import type { AgentConfig } from '@steppe/config';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger, Startable } from '@steppe/runtime';
-import { replaceFile, syncDirectory } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import { compareStages, STAGES, type Stage } from './stages.js';
@@ -143,9 +143,7 @@ export class ServerCa implements Startable, Reloadable {
   }
 
   async #store(rotation: Rotation): Promise<void> {
-    const directory = dirname(this.#file);
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-    await syncDirectory(dirname(directory));
+    makeDirectoryDurably(dirname(this.#file), 0o700);
     await replaceFile(this.#file, JSON.stringify(rotation));
     // No reload follows a stage that fails.
     this.#deps.logger.faults?.set(this, UNFINISHED);

@@ -1,10 +1,10 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { replaceFile, syncDirectory, WakeableSleep } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile, WakeableSleep } from '@steppe/runtime/internal';
 import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { REGION_METRICS } from '../metrics.js';
 
 export interface StateBackupsOptions {
@@ -124,8 +124,7 @@ export class StateBackups implements Startable, MetricSource {
     const { folder, keep } = this.#options;
     const snapshot = state.snapshot();
     if (snapshot.index === this.#index) return;
-    const created = await mkdir(folder, { recursive: true, mode: 0o700 });
-    if (created !== undefined) await syncDirectory(dirname(folder));
+    makeDirectoryDurably(folder, 0o700);
     // Each crash during a backup leaves one, as large as the state.
     for (const name of await this.#list(`${EXTENSION}${UNFINISHED}`)) await rm(join(folder, name), { force: true });
     const createdMs = Math.floor(clock.now());

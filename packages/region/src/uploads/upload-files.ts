@@ -1,8 +1,8 @@
 import { UPLOAD_DIGEST } from '@steppe/domain/internal';
-import { replaceFile, syncDirectory, verifyDigest } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile, verifyDigest } from '@steppe/runtime/internal';
 import { isSteppeError } from '@steppe/values';
 import { createReadStream, existsSync, mkdtempSync } from 'node:fs';
-import { mkdir, readdir, rm, statfs } from 'node:fs/promises';
+import { readdir, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { regionError } from '../errors.js';
@@ -53,8 +53,7 @@ export class UploadFiles {
   /** @throws UPLOAD_INVALID, UPLOAD_NO_SPACE, and what `chunks` throws; nothing is left then */
   async write(content: UploadContent, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const path = this.#resolve(content.digest);
-    const created = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    if (created !== undefined) await syncDirectory(dirname(created));
+    makeDirectoryDurably(dirname(path), 0o700);
     const { bavail, bsize } = await statfs(dirname(path));
     if (bavail * bsize - this.#incomingBytes - content.size < RESERVED_BYTES)
       throw regionError('UPLOAD_NO_SPACE', "the server's disk is nearly full");

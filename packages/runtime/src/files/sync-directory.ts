@@ -1,6 +1,6 @@
-import { closeSync, fsync, fsyncSync, openSync, renameSync } from 'node:fs';
+import { closeSync, fsync, fsyncSync, mkdirSync, openSync, renameSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
 /** Windows and some network file systems cannot flush a directory, nor can a user who may only write to it. */
@@ -30,6 +30,22 @@ export function syncDirectorySync(path: string): void {
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
+}
+
+/**
+ * Creates a directory and its missing parents, and flushes their names. It blocks, so that no other caller finds a
+ * directory that a power cut could still remove.
+ * @param mode - of each new directory, before the umask
+ * @returns whether the directory is new
+ */
+export function makeDirectoryDurably(path: string, mode: number = 0o777): boolean {
+  const directory = resolve(path);
+  const outermost = mkdirSync(directory, { recursive: true, mode });
+  if (outermost === undefined) return false;
+  const existing = dirname(outermost);
+  for (let created = directory; created.length > existing.length; created = dirname(created))
+    syncDirectorySync(dirname(created));
+  return true;
 }
 
 /** Renames a file or directory whose content has been flushed, and flushes the new name. */

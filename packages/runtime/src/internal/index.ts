@@ -37,7 +37,13 @@ export { rateLimitedLogger } from '../logger/rate-limited-logger.js';
 export { findExposure, isRootOwner, type Exposure } from '../files/exposure.js';
 export { userDirectory, type Environment } from '../files/user-directories.js';
 export { createFileSync, replaceFile, replaceFileSync } from '../files/replace-file.js';
-export { renameDurably, renameDurablySync, syncDirectory, syncDirectorySync } from '../files/sync-directory.js';
+export {
+  makeDirectoryDurably,
+  renameDurably,
+  renameDurablySync,
+  syncDirectory,
+  syncDirectorySync,
+} from '../files/sync-directory.js';
 export { shellQuote } from '../program/shell-quote.js';
 export { FairQuota } from '../waiting/fair-quota.js';
 export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';

@@ -1,5 +1,6 @@
+import { makeDirectoryDurably } from '@steppe/runtime/internal';
 import type { Environment } from '@steppe/runtime/internal';
-import { mkdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
 import { readFields, requireConnectionFile, writeFields } from './connection-file.js';
@@ -44,7 +45,7 @@ export function saveLogin(login: Login, environment: Environment): Replacement {
 export function importConnection({ ca, ...connection }: PortableConnection, environment: Environment): Replacement {
   const file = requireConnectionFile(environment);
   const directory = dirname(file);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  makeDirectoryDurably(directory, 0o700);
   let caCert = '';
   if (ca !== '') {
     const path = findName(join(directory, 'connection-ca'), 'pem', ca);
@@ -66,7 +67,7 @@ function hasCredentials(file: string, connection: SavedConnection): boolean {
 
 function replace(file: string, fields: object, isKept: boolean): Replacement {
   const directory = dirname(file);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  makeDirectoryDurably(directory, 0o700);
   let backup: string | undefined;
   if (isKept) {
     const text = readFileSync(file, 'utf8');

@@ -1,8 +1,9 @@
+import { makeDirectoryDurably } from '@steppe/runtime/internal';
 import { caPin, certificatesIn, issuerIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
 import type { X509Certificate } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { replaceFile } from '../machine/files.js';
@@ -123,7 +124,7 @@ function saveForUser(environment: Environment, { ca, layout, ...connection }: Co
     if (serversFile !== undefined && fields['serversFile'] === undefined) writeFields(file, { ...fields, serversFile });
     return true;
   }
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  makeDirectoryDurably(dirname(file), 0o700);
   replaceFile(join(dirname(file), CA_FILE), ca, 0o644);
   writeFields(file, { ...connection, caCert: CA_FILE, serversFile });
   host.print(`Saved the connection for the command line in ${file}.`);

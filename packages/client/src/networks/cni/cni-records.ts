@@ -1,9 +1,9 @@
 import { isUuid } from '@steppe/domain';
 import { decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { Logger } from '@steppe/runtime';
-import { replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { mkdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import * as v from 'valibot';
 import { keepUnreadable, readRecordFile } from '../../host/record-file.js';
@@ -66,7 +66,7 @@ export class CniRecords {
   async save(record: CniRecord): Promise<void> {
     this.#known.set(record.allocId, record);
     if (this.#directory === undefined) return;
-    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+    makeDirectoryDurably(this.#directory, 0o700);
     await replaceFile(join(this.#directory, `${record.allocId}.json`), JSON.stringify(record), { mode: 0o600 });
   }
 

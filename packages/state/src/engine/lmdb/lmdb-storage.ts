@@ -1,9 +1,9 @@
 import type { Database, RootDatabase } from '#lmdb';
-import { renameDurably, syncDirectory } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, renameDurably, syncDirectory } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { statfsSync } from 'node:fs';
-import { mkdir, open as openFile, rm, stat, type FileHandle } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { open as openFile, rm, stat, type FileHandle } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { stateError } from '../../errors.js';
 import { loadLmdb } from './load-lmdb.js';
@@ -41,7 +41,7 @@ export interface LmdbStorage {
 export async function openLmdb(directory: string): Promise<LmdbStorage> {
   const file = join(directory, FILE);
   const { open } = await loadLmdb();
-  await mkdir(directory, { recursive: true, mode: 0o700 });
+  makeDirectoryDurably(directory, 0o700);
   await rm(compactedFile(directory), { force: true });
   await requireLmdbFile(file);
   let root: RootDatabase<string, string>;
@@ -66,8 +66,8 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
     const rows = root.openDB<string, string>({ name: 'rows', encoding: 'string' });
     const log = root.openDB<string, number>({ name: 'log', encoding: 'string' });
     if (format === undefined) {
-      // LMDB flushes its file, but not the names that lead to it.
-      await Promise.all([directory, dirname(directory)].map(syncDirectory));
+      // LMDB flushes its file, but not its name.
+      await syncDirectory(directory);
       await meta.put('format', FORMAT);
       await root.flushed;
     }
