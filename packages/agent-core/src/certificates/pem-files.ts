@@ -41,7 +41,7 @@ export async function replaceCaFile(setting: string, path: string, dataDir: stri
     await overwrite(setting, fileInEffect(path, dataDir), text);
   } catch {
     const replacement = replacementOf(path, dataDir);
-    makeDirectoryDurably(dirname(replacement), 0o700);
+    await makeDirectoryDurably(dirname(replacement), 0o700);
     await replaceFile(replacement, text);
   }
 }

@@ -1,6 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
 import type { Random } from '@steppe/runtime';
-import { makeDirectoryDurably, replaceFileSync } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
 import { decodeAsciiText, SteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -61,8 +61,8 @@ function ensureServerId(directory: string | undefined, random: Random): string {
   }
   const id = random.uuid();
   // The parent directory is shared: it also contains the directories of tasks that run as other users.
-  makeDirectoryDurably(dirname(directory));
-  makeDirectoryDurably(directory, 0o700);
+  makeDirectoryDurablySync(dirname(directory));
+  makeDirectoryDurablySync(directory, 0o700);
   replaceFileSync(file, `${id}\n`);
   return id;
 }

@@ -1,5 +1,5 @@
 import { processId, statOf } from '@steppe/runtime';
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 
@@ -34,7 +34,7 @@ function claim(directory: string, self: string): boolean {
   const link = claimOf(directory);
   for (let attempt = 0; attempt < 2; attempt += 1) {
     try {
-      makeDirectoryDurably(dirname(link));
+      makeDirectoryDurablySync(dirname(link));
       symlinkSync(self, link);
       return true;
     } catch (error) {

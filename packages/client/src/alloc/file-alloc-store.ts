@@ -32,7 +32,7 @@ export class FileAllocStore implements AllocStore {
   }
 
   async load(): Promise<readonly AllocRecord[]> {
-    makeDirectoryDurably(this.#directory, 0o700);
+    await makeDirectoryDurably(this.#directory, 0o700);
     this.#unreadable.clear();
     const names = await readdir(this.#directory);
     // After a crash, an allocation may never be saved again, which would leave its temporary file forever.

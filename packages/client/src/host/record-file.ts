@@ -19,7 +19,7 @@ export async function readRecordFile(file: string): Promise<unknown> {
 export async function keepUnreadable(file: string): Promise<string> {
   const { mtimeMs } = await stat(file);
   const copy = join(dirname(file), 'unreadable', `${basename(file)}.${Math.floor(mtimeMs)}`);
-  makeDirectoryDurably(dirname(copy), 0o700);
+  await makeDirectoryDurably(dirname(copy), 0o700);
   // A hard link needs neither disk space nor a readable file. Directories and some file systems do not support it.
   await link(file, copy).catch(async (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EEXIST') await renameDurably(file, copy);

@@ -1,5 +1,5 @@
 import type { Random } from '@steppe/runtime';
-import { makeDirectoryDurably, replaceFileSync } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
 import { decodeAsciiText, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -37,8 +37,8 @@ export function loadNodeIdentity(stateDir: string | undefined, { random }: { rea
 /** Creates the directory, private to the agent's user, unless it exists. */
 export function createStateDirectory(path: string): void {
   // Its parents may be shared with other users, who need to traverse them.
-  makeDirectoryDurably(dirname(path));
-  makeDirectoryDurably(path, 0o700);
+  makeDirectoryDurablySync(dirname(path));
+  makeDirectoryDurablySync(path, 0o700);
 }
 
 function uuidIn(file: string, create: () => string): string {

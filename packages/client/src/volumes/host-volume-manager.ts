@@ -171,7 +171,7 @@ export class HostVolumeManager {
     const { file } = this.#deps;
     if (file === undefined) return;
     const kept = volumes.filter(({ name }) => Object.hasOwn(this.#volumes, name));
-    makeDirectoryDurably(dirname(file));
+    await makeDirectoryDurably(dirname(file));
     await replaceFile(file, JSON.stringify(kept));
   }
 }

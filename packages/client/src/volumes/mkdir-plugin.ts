@@ -21,7 +21,7 @@ export class MkdirPlugin implements VolumePlugin {
   async create({ id, parameters }: StoredVolume) {
     const path = join(this.#directory, id);
     const { mode, uid, gid } = settingsOf(parameters);
-    makeDirectoryDurably(path);
+    await makeDirectoryDurably(path);
     await chmod(path, mode);
     if (uid !== undefined || gid !== undefined) await chown(path, uid ?? -1, gid ?? -1);
     // This flushes its mode and owner.

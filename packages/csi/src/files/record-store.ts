@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ifPresent, keepUnreadable, readRecordFile } from '@steppe/client/internal';
 import type { Schema } from '@steppe/domain/schema/internal';
 import type { Logger } from '@steppe/runtime';
-import { makeDirectoryDurably, replaceFile, syncDirectory } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, replaceFile, syncDirectory } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 
@@ -45,7 +45,7 @@ export class FileRecordStore<T> implements RecordStore<T> {
   }
 
   async save(name: string, record: T): Promise<void> {
-    makeDirectoryDurably(this.#directory, 0o700);
+    makeDirectoryDurablySync(this.#directory, 0o700);
     await replaceFile(join(this.#directory, `${name}.json`), JSON.stringify(record));
   }
 

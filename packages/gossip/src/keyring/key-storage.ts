@@ -1,4 +1,4 @@
-import { makeDirectoryDurably, replaceFileSync } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
 import { decodeAsciiText, errorMessage } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -42,7 +42,7 @@ export class KeyringFile implements KeyStorage {
   }
 
   save(keys: readonly string[]): void {
-    makeDirectoryDurably(dirname(this.#path), 0o700);
+    makeDirectoryDurablySync(dirname(this.#path), 0o700);
     replaceFileSync(this.#path, JSON.stringify(keys));
   }
 

@@ -30,7 +30,7 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async append(text: string): Promise<void> {
     if (this.#file === undefined) {
-      makeDirectoryDurably(dirname(this.#path));
+      await makeDirectoryDurably(dirname(this.#path));
       this.#file = await open(this.#path, 'a', 0o600);
     }
     await this.#file.appendFile(text);
@@ -38,7 +38,7 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async replace(text: string): Promise<void> {
     await this.close();
-    makeDirectoryDurably(dirname(this.#path));
+    await makeDirectoryDurably(dirname(this.#path));
     await replaceFile(this.#path, text, { temporary: `${this.#path}.compact` });
   }
 

@@ -1,4 +1,4 @@
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
 import { errorMessage, msToNanoseconds } from '@steppe/values';
 import { noMetrics, type Clock, type Metrics } from '@steppe/runtime';
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, renameSync, unlinkSync } from 'node:fs';
@@ -74,7 +74,7 @@ export class RotatingLogFile implements LogSink {
     this.#metrics = metrics;
     this.#onStatus = onStatus;
     try {
-      makeDirectoryDurably(dirname(this.currentPath));
+      makeDirectoryDurablySync(dirname(this.currentPath));
       this.#file = this.#open();
       if (endsMidLine(this.currentPath, this.#written)) this.#append('\n');
     } catch (error) {

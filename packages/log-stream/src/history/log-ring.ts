@@ -1,4 +1,4 @@
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { noMetrics, TimeSlicer, type Clock, type LogLevel, type Metrics, type Timer } from '@steppe/runtime';
 import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
@@ -91,7 +91,7 @@ export class LogRing implements RecordSink, LogHistory {
     this.#segmentBytes = Math.max(MIN_SEGMENT_BYTES, Math.floor(options.maxBytes / SEGMENTS));
     try {
       // This can create the data directory, on which stored files rely.
-      makeDirectoryDurably(options.path, DIRECTORY_MODE);
+      makeDirectoryDurablySync(options.path, DIRECTORY_MODE);
       this.#takeOver();
       // A crash may have lost records whose numbers were already seen. Starting from the current time avoids reusing them.
       const last = this.#segments.at(-1);

@@ -143,7 +143,7 @@ export class ServerCa implements Startable, Reloadable {
   }
 
   async #store(rotation: Rotation): Promise<void> {
-    makeDirectoryDurably(dirname(this.#file), 0o700);
+    await makeDirectoryDurably(dirname(this.#file), 0o700);
     await replaceFile(this.#file, JSON.stringify(rotation));
     // No reload follows a stage that fails.
     this.#deps.logger.faults?.set(this, UNFINISHED);

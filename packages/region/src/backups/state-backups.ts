@@ -124,7 +124,7 @@ export class StateBackups implements Startable, MetricSource {
     const { folder, keep } = this.#options;
     const snapshot = state.snapshot();
     if (snapshot.index === this.#index) return;
-    makeDirectoryDurably(folder, 0o700);
+    await makeDirectoryDurably(folder, 0o700);
     // Each crash during a backup leaves one, as large as the state.
     for (const name of await this.#list(`${EXTENSION}${UNFINISHED}`)) await rm(join(folder, name), { force: true });
     const createdMs = Math.floor(clock.now());

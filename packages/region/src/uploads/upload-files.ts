@@ -53,7 +53,7 @@ export class UploadFiles {
   /** @throws UPLOAD_INVALID, UPLOAD_NO_SPACE, and what `chunks` throws; nothing is left then */
   async write(content: UploadContent, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const path = this.#resolve(content.digest);
-    makeDirectoryDurably(dirname(path), 0o700);
+    await makeDirectoryDurably(dirname(path), 0o700);
     const { bavail, bsize } = await statfs(dirname(path));
     if (bavail * bsize - this.#incomingBytes - content.size < RESERVED_BYTES)
       throw regionError('UPLOAD_NO_SPACE', "the server's disk is nearly full");

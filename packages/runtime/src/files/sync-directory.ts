@@ -1,5 +1,5 @@
 import { closeSync, fsync, fsyncSync, mkdirSync, openSync, renameSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
+import { mkdir, rename } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -33,19 +33,29 @@ export function syncDirectorySync(path: string): void {
 }
 
 /**
- * Creates a directory and its missing parents, and flushes their names. It blocks, so that no other caller finds a
- * directory that a power cut could still remove.
+ * Creates a directory and its missing parents, and flushes their names. It also flushes the name of a directory that
+ * exists, because a concurrent call may just have created it.
  * @param mode - of each new directory, before the umask
- * @returns whether the directory is new
  */
-export function makeDirectoryDurably(path: string, mode: number = 0o777): boolean {
+export async function makeDirectoryDurably(path: string, mode: number = 0o777): Promise<void> {
+  const directory = resolve(path);
+  const outermost = await mkdir(directory, { recursive: true, mode });
+  for (const parent of listParents(directory, outermost ?? directory)) await syncDirectory(parent);
+}
+
+/** The blocking form of {@link makeDirectoryDurably}. @returns whether the directory is new */
+export function makeDirectoryDurablySync(path: string, mode: number = 0o777): boolean {
   const directory = resolve(path);
   const outermost = mkdirSync(directory, { recursive: true, mode });
   if (outermost === undefined) return false;
-  const existing = dirname(outermost);
-  for (let created = directory; created.length > existing.length; created = dirname(created))
-    syncDirectorySync(dirname(created));
+  for (const parent of listParents(directory, outermost)) syncDirectorySync(parent);
   return true;
+}
+
+/** The directories that hold the names from `directory` up to `outermost`. */
+function listParents(directory: string, outermost: string): readonly string[] {
+  const parent = dirname(directory);
+  return directory.length <= outermost.length ? [parent] : [parent, ...listParents(parent, outermost)];
 }
 
 /** Renames a file or directory whose content has been flushed, and flushes the new name. */

@@ -39,6 +39,7 @@ export { userDirectory, type Environment } from '../files/user-directories.js';
 export { createFileSync, replaceFile, replaceFileSync } from '../files/replace-file.js';
 export {
   makeDirectoryDurably,
+  makeDirectoryDurablySync,
   renameDurably,
   renameDurablySync,
   syncDirectory,

@@ -1,4 +1,4 @@
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
 import type { Environment } from '@steppe/runtime/internal';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -45,7 +45,7 @@ export function saveLogin(login: Login, environment: Environment): Replacement {
 export function importConnection({ ca, ...connection }: PortableConnection, environment: Environment): Replacement {
   const file = requireConnectionFile(environment);
   const directory = dirname(file);
-  makeDirectoryDurably(directory, 0o700);
+  makeDirectoryDurablySync(directory, 0o700);
   let caCert = '';
   if (ca !== '') {
     const path = findName(join(directory, 'connection-ca'), 'pem', ca);
@@ -67,7 +67,7 @@ function hasCredentials(file: string, connection: SavedConnection): boolean {
 
 function replace(file: string, fields: object, isKept: boolean): Replacement {
   const directory = dirname(file);
-  makeDirectoryDurably(directory, 0o700);
+  makeDirectoryDurablySync(directory, 0o700);
   let backup: string | undefined;
   if (isKept) {
     const text = readFileSync(file, 'utf8');

@@ -1,4 +1,4 @@
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
 import { caPin, certificatesIn, issuerIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
@@ -124,7 +124,7 @@ function saveForUser(environment: Environment, { ca, layout, ...connection }: Co
     if (serversFile !== undefined && fields['serversFile'] === undefined) writeFields(file, { ...fields, serversFile });
     return true;
   }
-  makeDirectoryDurably(dirname(file), 0o700);
+  makeDirectoryDurablySync(dirname(file), 0o700);
   replaceFile(join(dirname(file), CA_FILE), ca, 0o644);
   writeFields(file, { ...connection, caCert: CA_FILE, serversFile });
   host.print(`Saved the connection for the command line in ${file}.`);

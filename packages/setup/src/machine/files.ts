@@ -1,4 +1,4 @@
-import { createFileSync, makeDirectoryDurably, renameDurablySync, replaceFileSync } from '@steppe/runtime/internal';
+import { createFileSync, makeDirectoryDurablySync, renameDurablySync, replaceFileSync } from '@steppe/runtime/internal';
 import {
   accessSync,
   chmodSync,
@@ -80,8 +80,8 @@ export function moveAside(path: string, nowMs: number): string {
 
 /** Creates a directory unless it exists. Only the last one of the path gets the mode. */
 export function ensureDirectory(path: string, mode: number): void {
-  makeDirectoryDurably(dirname(path));
-  if (makeDirectoryDurably(path, mode)) chmodSync(path, mode);
+  makeDirectoryDurablySync(dirname(path));
+  if (makeDirectoryDurablySync(path, mode)) chmodSync(path, mode);
 }
 
 /** Whether this process can write to a directory, or create it. */

@@ -66,7 +66,7 @@ export class CniRecords {
   async save(record: CniRecord): Promise<void> {
     this.#known.set(record.allocId, record);
     if (this.#directory === undefined) return;
-    makeDirectoryDurably(this.#directory, 0o700);
+    await makeDirectoryDurably(this.#directory, 0o700);
     await replaceFile(join(this.#directory, `${record.allocId}.json`), JSON.stringify(record), { mode: 0o600 });
   }
 

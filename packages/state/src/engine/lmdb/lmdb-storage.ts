@@ -41,7 +41,7 @@ export interface LmdbStorage {
 export async function openLmdb(directory: string): Promise<LmdbStorage> {
   const file = join(directory, FILE);
   const { open } = await loadLmdb();
-  makeDirectoryDurably(directory, 0o700);
+  await makeDirectoryDurably(directory, 0o700);
   await rm(compactedFile(directory), { force: true });
   await requireLmdbFile(file);
   let root: RootDatabase<string, string>;
