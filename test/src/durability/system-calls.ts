@@ -20,14 +20,11 @@ export interface SystemCall {
   readonly end: number;
 }
 
+/** The strings are long enough for a page of LMDB. strace could not see what libuv submits to io_uring. */
+const OPTIONS = `-D -f --seccomp-bpf -qq -yy -s 4096 -E UV_USE_IO_URING=0 -e trace=${TRACED.join()}`.split(' ');
+
 /** The command that runs a program, and traces it and its descendants into a file. The program keeps the process ID. */
-export const straceCommand = (file: string): readonly string[] => [
-  ...['strace', '-D', '-f', '--seccomp-bpf', '-qq', '-yy', '-o', file, '-e', `trace=${TRACED.join()}`],
-  // Enough for a page of LMDB.
-  ...['-s', '4096'],
-  // strace cannot see what libuv submits to io_uring.
-  ...['-E', 'UV_USE_IO_URING=0'],
-];
+export const straceCommand = (file: string): readonly string[] => ['strace', ...OPTIONS, '-o', file];
 
 const UNFINISHED = ' <unfinished ...>';
 const LINE = /^(\d+) +(?:<\.\.\. \w+ resumed>(.*)|(\w+\(.*))$/;

@@ -1,6 +1,6 @@
 import type { StoredVolume } from '@steppe/domain';
 import { makeDirectoryDurably, syncDirectory } from '@steppe/runtime/internal';
-import { chmod, chown, mkdir, rm } from 'node:fs/promises';
+import { chmod, chown, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { VolumePlugin } from './volume-plugin.js';
 

@@ -1,5 +1,4 @@
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
-import type { Environment } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, type Environment } from '@steppe/runtime/internal';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';

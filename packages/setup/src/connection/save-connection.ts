@@ -1,7 +1,6 @@
-import { makeDirectoryDurably } from '@steppe/runtime/internal';
 import { caPin, certificatesIn, issuerIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
-import type { Environment } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, type Environment } from '@steppe/runtime/internal';
 import type { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';

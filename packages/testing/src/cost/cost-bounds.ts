@@ -64,7 +64,7 @@ function runWithin<T>(limitMs: number, work: () => T, subject: string): Measured
     if (outcome.cpuMs > limitMs) excessive.push(Math.round(outcome.cpuMs));
     else if ('result' in outcome) return outcome;
     // The timeout is in real time, of which a busy machine gives this thread only a part.
-    else timeoutMs *= 4;
+    else timeoutMs *= Math.min(4, (1.5 * limitMs) / outcome.cpuMs);
   }
   throw new Error(
     `${subject} may take ${Math.round(limitMs)} ms of CPU, but took at least ${excessive.join(', ')} ms.`,
