@@ -40,7 +40,7 @@ skipUnless(
     runner: [...straceCommand(trace.path), process.execPath],
     config: `
       log_level = "debug"
-      audit_log { enabled = true path = "${auditLog}" }
+      audit_log { enabled = true path = "${auditLog}" wait_for_disk = true }
       client { enabled = true }
       plugin "raw_exec" { config { enabled = true } }`,
   });
@@ -120,21 +120,30 @@ skipUnless(
       expect(lossesAt(reply, 'client/volumes.json')).toEqual([]);
     });
 
-    test('the content of the record of an allocation before its task starts', async () => {
+    test('the record of an allocation before its task starts', async () => {
       const task = { Config: { command: '/bin/sleep', args: ['3601'] } };
       await agent.put('/v1/jobs', { Job: jobSpec('web', { task }) });
       const start = await trace.waitFor(({ name, strings }) => name === 'execve' && strings.includes('3601'));
       const [allocation] = await agent.json<readonly { readonly ID: string }[]>('/v1/job/web/allocations');
-      const losses = lossesAt(start, `client/allocs/${allocation?.ID}.json`);
-      // By design, a power cut may bring back an earlier record.
-      expect(losses.filter((loss) => loss !== 'its name is not flushed')).toEqual([]);
+      expect(lossesAt(start, `client/allocs/${allocation?.ID}.json`)).toEqual([]);
     });
 
-    test('the name of its audit log before it reports its start, and each record without another request', async () => {
+    test('the name of its audit log before it reports its start', async () => {
       const started = await trace.waitFor(writes('agent started!'));
       expect(findLosses(trace.read(), auditLog, started)).toEqual(['it has not been written']);
-      await agent.put('/v1/namespace/audited', { Name: 'audited' });
+    });
+
+    test('with wait_for_disk, an audit record before the reply', async () => {
+      const reply = await replyTo(() => agent.put('/v1/namespace/audited', { Name: 'audited' }));
       const record = await trace.waitFor((call) => call.target === auditLog && writes('/namespace/audited')(call));
+      expect(record.end).toBeLessThan(reply.start);
+      expect(findLosses(trace.read(), auditLog, reply)).toEqual([]);
+    });
+
+    test('an audit record for which no reply waits, without another request', async () => {
+      // A request from another origin is rejected before it reaches its route.
+      await fetch(`${agent.url}/v1/namespace/rejected`, { method: 'PUT', headers: { Origin: 'http://example.com' } });
+      const record = await trace.waitFor((call) => call.target === auditLog && writes('/namespace/rejected')(call));
       await trace.waitFor((call) => call.target === auditLog && isSync(call) && call.start > record.end);
     });
   });

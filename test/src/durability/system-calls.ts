@@ -22,13 +22,15 @@ export interface SystemCall {
 
 /** The strings are long enough for a page of LMDB. strace could not see what libuv submits to io_uring. */
 const OPTIONS = `-D -f --seccomp-bpf -qq -yy -s 4096 -E UV_USE_IO_URING=0 -e trace=${TRACED.join()}`.split(' ');
+/** On a fast disk, a flush for which nobody waits would often still end before the reply. */
+const SLOW_DISK = '--inject=fsync,fdatasync:delay_enter=30ms';
 
 /** The command that runs a program, and traces it and its descendants into a file. The program keeps the process ID. */
-export const straceCommand = (file: string): readonly string[] => ['strace', ...OPTIONS, '-o', file];
+export const straceCommand = (file: string): readonly string[] => ['strace', ...OPTIONS, SLOW_DISK, '-o', file];
 
 const UNFINISHED = ' <unfinished ...>';
 const LINE = /^(\d+) +(?:<\.\.\. \w+ resumed>(.*)|(\w+\(.*))$/;
-const SUCCESS = /^(\w+)\((.*)\) += (\d+(?:<.*>)?)$/;
+const SUCCESS = /^(\w+)\((.*)\) += (\d+(?:<.*>)?)(?: \(DELAYED\))?$/;
 const DESCRIPTOR = /^(\d+)<(.*?)>(?:, |$)/;
 const STRING = /"((?:[^"\\]|\\.)*)"/g;
 

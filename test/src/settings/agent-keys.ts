@@ -23,6 +23,7 @@ const e2e = (suite: string) => testedIn(`test/src/e2e/${suite}.test.ts`);
 const introduction = api('node-introduction.system');
 const output = own('output.system');
 const otlp = testedIn('test/src/otlp/otlp.system.test.ts');
+const durability = testedIn('test/src/durability/flushes.system.test.ts');
 const network = own('network.system');
 const server = own('server.system');
 const etcd = own('etcd.system');
@@ -144,6 +145,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'tasks in bridge networks and containers resolve services and other names, also after a restart of the agent',
   ),
   output('audit_log', 'enabled path', 'audit_log records a change in its file'),
+  durability('audit_log', 'wait_for_disk', 'with wait_for_disk, an audit record before the reply'),
   output('telemetry', 'disable_hostname use_node_name', 'telemetry { %s } chooses the label of the host'),
   otlp('otlp', 'endpoint header.value', 'sends the logs of tasks and of the agent to the endpoint, with the headers'),
   otlp('otlp', 'task_logs agent_log_level', 'task_logs and agent_log_level choose what is sent'),

@@ -12,6 +12,8 @@ import { FileFlusher } from './file-flusher.js';
 export interface AuditLogOptions {
   /** `undefined` if the audit log is disabled. */
   readonly path: string | undefined;
+  /** Whether a reply waits until its record has been flushed. Default: no. */
+  readonly waitForDisk?: boolean | undefined;
 }
 
 const READING: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
@@ -42,8 +44,8 @@ interface RecoveredChain {
 
 /**
  * Records writes and reads of secrets with their caller and decision, as lines of JSON. The hash of each line covers
- * the previous one, so that changed or removed records are detected. Each record is flushed at once, but requests do
- * not wait for that.
+ * the previous one, so that changed or removed records are detected. Each record is flushed at once, but requests
+ * wait for that only with `waitForDisk`.
  */
 export class AuditLog implements Startable {
   readonly name = 'audit-log';
@@ -52,6 +54,11 @@ export class AuditLog implements Startable {
   readonly #flusher: FileFlusher | undefined;
   readonly #clock: Clock;
   readonly #quota: AuditQuota;
+  readonly #waitsForDisk: boolean;
+  /** Releases the replies whose records are not written yet. */
+  readonly #waiting: (() => void)[] = [];
+  #isWriting = false;
+  #isStopped = false;
   #end = CHAIN_START;
   #summary: Timer | undefined;
 
@@ -59,16 +66,19 @@ export class AuditLog implements Startable {
    * Continues the hash chain of an existing file.
    * @throws LOG_FILE_UNWRITABLE; AUDIT_LOG_INVALID if the last complete line is not a record
    */
-  constructor({ path }: AuditLogOptions, { clock, logger }: { readonly clock: Clock; readonly logger?: Logger }) {
+  constructor({ path, waitForDisk = false }: AuditLogOptions, { clock, logger }: { readonly clock: Clock; readonly logger?: Logger }) {
     this.#clock = clock;
     this.#quota = new AuditQuota(clock);
+    this.#waitsForDisk = waitForDisk;
     if (path === undefined) return;
     const { end, discardedBytes } = recoverChain(logFilePath(path));
     const onStatus = (isWorking: boolean): void => {
       logger?.faults?.set(this, isWorking ? undefined : 'the audit log cannot be written to audit_log.path');
-      if (isWorking) this.#flusher?.request();
+      if (isWorking) void this.#flusher?.flush();
+      // The request has already taken effect, so its reply must not wait for a disk that may stay full.
+      else this.#release();
     };
-    this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock, onStatus });
+    this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock, onStatus, onDrained: () => this.#release() });
     const flusher = new FileFlusher(this.#file.currentPath, (hasSucceeded) =>
       logger?.faults?.set(flusher, hasSucceeded ? undefined : 'the audit log cannot be flushed to the disk'),
     );
@@ -83,7 +93,9 @@ export class AuditLog implements Startable {
 
   async stop(): Promise<void> {
     this.#summarize();
+    this.#isStopped = true;
     await this.#file?.close();
+    this.#release();
     await this.#flusher?.close();
   }
 
@@ -123,6 +135,7 @@ export class AuditLog implements Startable {
       },
       end: (status) =>
         this.#write(call, { caller, address, namespace, status, login, machine }, { isAuthenticated, isRead, route }),
+      ...(this.#waitsForDisk && { stored: () => this.#waitUntilStored() }),
     };
   }
 
@@ -162,7 +175,18 @@ export class AuditLog implements Startable {
 
   #append({ line, end }: { readonly line: string; readonly end: ChainEnd }): void {
     this.#end = end;
+    this.#isWriting = true;
     this.#file?.write(line);
+  }
+
+  async #waitUntilStored(): Promise<void> {
+    if (this.#isWriting && !this.#isStopped) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    await this.#flusher?.flush();
+  }
+
+  #release(): void {
+    this.#isWriting = false;
+    for (const resolve of this.#waiting.splice(0)) resolve();
   }
 }
 

@@ -25,9 +25,9 @@ export class FileFlusher {
     this.#descriptor = openSync(path, 'a');
   }
 
-  /** Starts to flush all that has been written so far. */
-  request(): void {
-    void this.#runner.request();
+  /** Flushes all that has been written so far. Never rejects. */
+  flush(): Promise<void> {
+    return this.#runner.request();
   }
 
   /** Waits for the requested flushes. Idempotent. */

@@ -62,7 +62,8 @@ export const httpModule = new ContainerModule(({ bind }) => {
   provide(
     bind(AuditLog),
     { config: AgentConfig, clock: Clock, logger: namedLogger('agent') },
-    ({ config: { auditLog }, ...deps }) => new AuditLog({ path: auditLog.enabled ? auditLog.path : undefined }, deps),
+    ({ config: { auditLog }, ...deps }) =>
+      new AuditLog({ path: auditLog.enabled ? auditLog.path : undefined, waitForDisk: auditLog.waitForDisk }, deps),
   );
   bind(Startable).toService(AuditLog);
   provide(

@@ -53,8 +53,7 @@ export class FileAllocStore implements AllocStore {
     if (this.#uncopied.has(record.allocation.id)) await this.#keepCopy(record.allocation.id);
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
-    // Each start of a task waits for this, so the directory is not flushed: a power cut may bring back an earlier record.
-    await replaceFile(file, text, { flush: 'file' });
+    await replaceFile(file, text);
   }
 
   async remove(allocId: string): Promise<void> {

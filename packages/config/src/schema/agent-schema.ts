@@ -478,7 +478,7 @@ export const AGENT_SCHEMA = {
   ),
   audit: noEffect(free({ shown: { Enabled: null, Filters: null, Sinks: null } })),
   /** Steppe only: an audit log of writes and of reads of secrets. */
-  audit_log: block({ enabled: bool(), path: string() }, { wire: false }),
+  audit_log: block({ enabled: bool(), path: string(), wait_for_disk: bool() }, { wire: false }),
   /** Steppe only: which instances the API returns for a service. */
   service_discovery: block(SERVICE_DISCOVERY_SETTINGS, { wire: false, isOptional: true }),
   /** Steppe only: a DNS server for services. */
@@ -509,9 +509,10 @@ type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>
 /** The complete configuration of an agent with every default filled in. */
 export type AgentConfig = Omit<
   Settings,
-  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'client' | 'server' | 'telemetry'
+  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'auditLog' | 'client' | 'server' | 'telemetry'
 > & {
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
+  readonly auditLog: WithOptional<Settings['auditLog'], 'waitForDisk'>;
   readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
   readonly server: WithOptional<Settings['server'], 'uploads'>;
   readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;

@@ -1,8 +1,8 @@
 import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
 import { lenient, tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';
-import { replaceFileSync } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
 import { isObject } from '@steppe/values/internal';
-import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import * as v from 'valibot';
 import type { LogPositions } from '../logs/container-logs.js';
@@ -126,12 +126,12 @@ export class ContainerStateFile {
     const path = this.#path(name);
     this.#create();
     // Log positions change with all output, and losing them only repeats some of it.
-    replaceFileSync(path, JSON.stringify(value), { flush: name === 'logs' ? 'none' : 'file' });
+    replaceFileSync(path, JSON.stringify(value), { flush: name === 'logs' ? 'none' : 'directory' });
   }
 
   #create(): string {
     // The records of an allocation that has been removed must not come back.
-    if (existsSync(this.#taskDir)) mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    if (existsSync(this.#taskDir)) makeDirectoryDurablySync(this.#directory, 0o700);
     return this.#directory;
   }
 

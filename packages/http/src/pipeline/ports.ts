@@ -14,6 +14,8 @@ export interface AuditedRequest {
   /** The last call applies. */
   readonly noteNamespace?: (namespace: string) => void;
   end(status: number): void;
+  /** Called after `end`. If it exists, the reply waits for it. Never rejects. */
+  readonly stored?: () => Promise<void>;
 }
 
 export type AuditedCall = Pick<

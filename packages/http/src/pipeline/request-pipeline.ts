@@ -114,13 +114,13 @@ export class RequestPipeline {
     try {
       call.checkUrl();
       const reply = this.#process(call, match, query, accounts);
-      if (!('then' in reply)) return finish(accounts, reply);
+      if (!('then' in reply)) return finishDurably(accounts, reply);
       return reply.then(
-        (settled) => finish(accounts, settled),
-        (error: unknown) => finish(accounts, this.fail(error, call, route)),
+        (settled) => finishDurably(accounts, settled),
+        (error: unknown) => finishDurably(accounts, this.fail(error, call, route)),
       );
     } catch (error) {
-      return finish(accounts, this.fail(error, call, route));
+      return finishDurably(accounts, this.fail(error, call, route));
     }
   }
 
@@ -409,6 +409,12 @@ function withParameter(url: string, name: string, value: string): readonly [path
 const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
+
+/** Also waits for the record, if the audit log asks for that. */
+function finishDurably(accounts: Accounts, reply: Reply): Reply | Promise<Reply> {
+  finish(accounts, reply);
+  return accounts.audited?.stored?.().then(() => reply) ?? reply;
+}
 
 function finish({ audited, bounded }: Accounts, reply: Reply): Reply {
   bounded?.release();

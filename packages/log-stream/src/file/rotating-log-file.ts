@@ -33,6 +33,8 @@ export interface LogFileDeps {
   readonly metrics?: Metrics;
   /** Called after each write attempt, with whether lines can be written. */
   readonly onStatus?: (isWorking: boolean) => void;
+  /** Called whenever all lines so far have been written. */
+  readonly onDrained?: () => void;
 }
 
 /** The actual path of a configured `log_file`. */
@@ -53,6 +55,7 @@ export class RotatingLogFile implements LogSink {
   readonly #clock: Clock;
   readonly #metrics: Metrics;
   readonly #onStatus: LogFileDeps['onStatus'];
+  readonly #onDrained: LogFileDeps['onDrained'];
   readonly #closing = new Set<Promise<void>>();
   #file: SonicBoom;
   #fd = -1;
@@ -65,7 +68,7 @@ export class RotatingLogFile implements LogSink {
    * Opens the file for appending and creates missing directories.
    * @throws LOG_FILE_UNWRITABLE
    */
-  constructor(options: LogFileOptions, { clock, metrics = noMetrics, onStatus }: LogFileDeps) {
+  constructor(options: LogFileOptions, { clock, metrics = noMetrics, onStatus, onDrained }: LogFileDeps) {
     this.currentPath = logFilePath(options.path);
     this.#rotateBytes = options.rotateBytes ?? 0;
     this.#rotateDurationMs = options.rotateDurationMs ?? 24 * 3_600_000;
@@ -73,6 +76,7 @@ export class RotatingLogFile implements LogSink {
     this.#clock = clock;
     this.#metrics = metrics;
     this.#onStatus = onStatus;
+    this.#onDrained = onDrained;
     try {
       makeDirectoryDurablySync(dirname(this.currentPath));
       this.#file = this.#open();
@@ -161,6 +165,7 @@ export class RotatingLogFile implements LogSink {
     };
     // A rotation fails if the directory is gone, and then nobody can read what is written.
     file.on('write', () => this.#onStatus?.(!this.#hasRotationFailed));
+    file.on('drain', () => this.#onDrained?.());
     // Lines that could not be written stay buffered and are retried with the next line.
     file.on('error', count);
     file.on('drop', count);
