@@ -53,7 +53,7 @@ const TOKEN_ORIGIN = v.object({ Login: v.nullish(v.object({ method: v.string(), 
 interface AclTokenRow extends AclToken {
   /**
    * The login that created the token, or `null` if there was none. It is unknown for imported and replicated tokens,
-   * and for those of 0.3.0 and earlier.
+   * and for those of 0.2.0 and earlier.
    */
   readonly login?: { readonly method: string; readonly subject: string } | null | undefined;
 }
