@@ -1,18 +1,36 @@
 import { createTempDirectory, Program } from '@steppe/testing';
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { userProgram, type UserProgram } from './user-program.js';
+
+/** The programs of the manual, which the build compiles. */
+export const EXAMPLE_DIRECTORIES = ['docs/extending/src', 'docs/alone/src'];
 
 /** The compiler writes such destructuring into declarations, but rejects it in other files. */
 const RENAMED_PARAMETER = 'error TS2842';
 
-/** A program for each API report and each example that is recorded in a directory. */
-export const programsIn = (directory: string): readonly UserProgram[] =>
-  readdirSync(directory).map((file) => {
-    const source = readFileSync(join(directory, file), 'utf8');
-    if (file.endsWith('.example.txt')) return { source, subjects: source.split('\n').map(() => file) };
-    return userProgram(`@steppe/${file.replace('.api.txt', '').replaceAll('.', '/')}`, source);
+/** Where a checkout has today's form of a recorded file. */
+const currentPaths = (file: string): readonly string[] =>
+  file.endsWith('.example.txt')
+    ? EXAMPLE_DIRECTORIES.map((directory) => join(directory, file.replace('.example.txt', '.ts')))
+    : [join('test/api-report', file)];
+
+/**
+ * A program for each API report and each example of a release. Its subjects begin with the release.
+ * Files that the checkout has unchanged are left out: the build compiles its examples, and a test checks its reports.
+ */
+export function programsOf(root: string, release: string): readonly UserProgram[] {
+  const directory = join(root, 'test/compatibility', release);
+  return readdirSync(directory).flatMap((file) => {
+    const text = readFileSync(join(directory, file), 'utf8');
+    const current = currentPaths(file).map((path) => join(root, path));
+    if (current.some((path) => existsSync(path) && readFileSync(path, 'utf8') === text)) return [];
+    const { source, subjects } = file.endsWith('.example.txt')
+      ? { source: text, subjects: text.split('\n').map(() => file) }
+      : userProgram(`@steppe/${file.replace('.api.txt', '').replaceAll('.', '/')}`, text);
+    return [{ source, subjects: subjects.map((subject) => `${release} ${subject}`) }];
   });
+}
 
 /**
  * Compiles programs against the declarations of a built checkout.
@@ -34,6 +52,8 @@ export async function brokenUses(root: string, programs: readonly UserProgram[])
     declarationMap: false,
     noUnusedLocals: false,
     noUnusedParameters: false,
+    // As for the examples in the manual.
+    experimentalDecorators: true,
   };
   const project = { extends: join(root, 'tsconfig.base.json'), compilerOptions, include: ['src/*.ts'] };
   writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(project));

@@ -2,13 +2,14 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { EXAMPLE_DIRECTORIES } from './broken-uses.js';
 import { entryReports, isPrivate } from './entry-reports.js';
 import { collectSurface, type Surface } from './surface.js';
 
 const output = fileURLToPath(new URL('../../compatibility', import.meta.url));
 
 function readExamples(root: string): readonly (readonly [file: string, text: string])[] {
-  return ['docs/extending/src', 'docs/alone/src'].flatMap((directory) =>
+  return EXAMPLE_DIRECTORIES.flatMap((directory) =>
     readdirSync(join(root, directory))
       .filter((name) => !name.endsWith('.test.ts'))
       .map(

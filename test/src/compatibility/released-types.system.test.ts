@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { brokenUses, programsIn } from './broken-uses.js';
+import { brokenUses, programsOf } from './broken-uses.js';
 import { userProgram } from './user-program.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -12,9 +12,15 @@ const exceptions = JSON.parse(readFileSync(join(recorded, 'exceptions.json'), 'u
   Record<string, Readonly<Record<string, readonly string[]>>>
 >;
 
-test.each(Object.keys(exceptions))('programs written for %s still compile', async (release) => {
-  const allowed = new Set(Object.values(exceptions[release] ?? {}).flat());
-  const broken = await brokenUses(root, programsIn(join(recorded, release)));
+// One run of the compiler serves all releases, because each would load and compare today's declarations again.
+test('programs written for each release still compile', async () => {
+  const allowed = new Set(
+    Object.entries(exceptions).flatMap(([release, byReason]) =>
+      Object.values(byReason).flatMap((subjects) => subjects.map((subject) => `${release} ${subject}`)),
+    ),
+  );
+  const programs = Object.keys(exceptions).flatMap((release) => programsOf(root, release));
+  const broken = await brokenUses(root, programs);
   expect(Object.entries(broken).filter(([subject]) => !allowed.has(subject))).toEqual([]);
 });
 
