@@ -67,7 +67,9 @@ const compact = { minifySyntax: true, minifyWhitespace: true, lineLimit: 120 };
 const banner = {
   js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",
 };
-const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBinary] };
+// See `packaging/revision.mjs`.
+const define = { STEPPE_REVISION: JSON.stringify(process.env.STEPPE_REVISION ?? '') };
+const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBinary], define };
 // The apps do not import all packages with programs themselves.
 const nodePaths = ['../../packages/server-role/node_modules'];
 const provided = await providedModules({ isServer });
@@ -139,6 +141,7 @@ const commonJs = await build({
   banner: { js: "const urlOfThisFile = require('node:url').pathToFileURL(__dirname + '/index.mjs').href;" },
   metafile: true,
   ...inputs,
+  define: { ...COMMONJS.define, ...define },
 });
 const metafiles = [metafile, commonJs.metafile, await provided.write(OUT)];
 for (const [name, directory] of later) {

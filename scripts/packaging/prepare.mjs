@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readRevision } from './revision.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const apps = ['server', 'worker'];
@@ -18,6 +19,7 @@ const pnpm = join(root, 'node_modules/.bin/pnpm');
 // pnpm also runs this script, when it installs the workspace. `npm start` and others build the programs on demand.
 const isPackage = !packageManager.startsWith('pnpm/');
 if (isPackage && apps.some((app) => !existsSync(join(root, 'apps', app, 'dist/bundle/index.cjs')))) {
+  process.env.STEPPE_REVISION = readRevision(root);
   const only = apps.flatMap((app) => ['--filter', `@steppe/${app}...`]);
   run(root, pnpm, 'install', '--frozen-lockfile', '--prefer-offline', ...only);
   for (const app of apps) run(join(root, 'apps', app), process.execPath, join(root, 'scripts/bundle.mjs'));

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
  * Publishes tarballs in their order, so that each package finds its dependencies. Those whose version is already in the
  * registry are left out: after a failure, run it again.
  * @param tarballs - see `packedIn`
- * @param flags - for `npm publish`, such as `--dry-run`, `--registry=URL` and `--tag=next`
+ * @param flags - for `npm publish`, such as `--dry-run`, `--registry=URL` and `--tag=beta`
  */
 export function release(tarballs, flags) {
   const registry = flags.filter((flag) => flag.includes('registry='));
@@ -15,7 +15,9 @@ export function release(tarballs, flags) {
       continue;
     }
     if (known.status !== 0 && !known.stderr.includes('E404')) throw new Error(`npm view failed:\n${known.stderr}`);
-    const { status } = npm(['publish', file, '--access=public', ...flags], 'inherit');
+    // npm 10 would make a prerelease the `latest` version, and npm 11 refuses one without a tag. A later flag wins.
+    const tag = /^[\d.]+-/.test(version) ? ['--tag=next'] : [];
+    const { status } = npm(['publish', file, '--access=public', ...tag, ...flags], 'inherit');
     if (status !== 0) throw new Error(`${name} ${version} could not be published; nothing after it was`);
     process.stdout.write(`published ${name} ${version}\n`);
   }

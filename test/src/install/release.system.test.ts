@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { version } from '../workspace/version.js';
+import { isPrerelease, version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { LocalRegistry } from './local-registry.js';
 import { INSTALL_TIMEOUT_MS, Project, TARBALLS, tarballs } from './project.js';
@@ -37,6 +37,9 @@ test(
       [...first, '@steppe/acl', '@steppe/domain', '@steppe/runtime'].toSorted(),
     );
     expect(registry.published.at(-1)).toBe('@steppe/acl');
+    expect(await (await fetch(`${url}/@steppe/acl`)).json()).toHaveProperty('dist-tags', {
+      [isPrerelease ? 'next' : 'latest']: version,
+    });
   },
   INSTALL_TIMEOUT_MS,
 );
@@ -45,7 +48,14 @@ test(
   'pnpm installs packages from the registry, and they work together',
   async () => {
     const pnpm = join(root, 'node_modules/.bin/pnpm');
-    await project.run(pnpm, 'add', '@steppe/acl', '@steppe/runtime', 'inversify', 'reflect-metadata');
+    await project.run(
+      pnpm,
+      'add',
+      `@steppe/acl@${version}`,
+      `@steppe/runtime@${version}`,
+      'inversify',
+      'reflect-metadata',
+    );
     const program = "import('@steppe/acl/di').then(({ aclModule }) => console.log(typeof aclModule.id))";
     expect(await project.run(process.execPath, '-e', program)).toBe('number\n');
   },

@@ -3,6 +3,7 @@ import { Cpu } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
+import { versionOrder } from '../parts/cell-order.js';
 import { DataTable, type Column } from '../parts/data-table.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
@@ -72,7 +73,7 @@ export function Nodes() {
     textColumn('Datacenter', ({ Datacenter }) => Datacenter),
     textColumn('Pool', ({ NodePool }) => NodePool),
     textColumn('Address', ({ Address }) => Address),
-    textColumn('Version', ({ Version }) => Version),
+    { ...textColumn('Version', ({ Version }) => Version), by: ({ Version }) => versionOrder(Version) },
   ];
   const isFiltered = filter !== '' || from !== '';
   return (

@@ -4,6 +4,7 @@ import { useLive } from '../data/use-live.js';
 import { useMembers } from '../data/use-members.js';
 import { useOutage } from '../data/use-outage.js';
 import { Card } from '../parts/card.js';
+import { versionOrder } from '../parts/cell-order.js';
 import { DataTable, type Column } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
 import { Page } from '../parts/page.js';
@@ -61,7 +62,7 @@ function ServerTable({ rows, hasLeader }: { readonly rows: readonly ServerRow[];
           ),
         },
         tag('Datacenter', 'dc'),
-        tag('Version', 'build'),
+        { ...tag('Version', 'build'), by: ({ member }) => versionOrder(member?.Tags?.['build'] ?? '') },
         ...ifAny(({ lastContact }) => lastContact !== undefined, {
           name: 'Last contact',
           isNumber: true,

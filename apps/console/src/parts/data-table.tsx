@@ -1,6 +1,7 @@
 import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { compareCells } from './cell-order.js';
 import { Empty } from './empty.js';
 
 export interface Column<T> {
@@ -47,7 +48,7 @@ export function DataTable<T>({ caption, columns, rows, keyOf, nothing, icon, hin
   }
   const by = columns.find(({ name }) => name === order?.name)?.by;
   const sorted =
-    by === undefined ? rows : rows.toSorted((a, b) => compare(by(a), by(b)) * (order?.isReversed ? -1 : 1));
+    by === undefined ? rows : rows.toSorted((a, b) => compareCells(by(a), by(b)) * (order?.isReversed ? -1 : 1));
   const isLong = rows.length > MAX_PLAIN;
   const from = isLong ? Math.min(first, Math.max(0, rows.length - VISIBLE)) : 0;
   const shown = isLong ? sorted.slice(from, from + VISIBLE) : sorted;
@@ -112,6 +113,3 @@ export function DataTable<T>({ caption, columns, rows, keyOf, nothing, icon, hin
 
 const classOf = <T,>({ isNumber, isProse, isMinor }: Column<T>): string =>
   [isNumber && 'number', isProse && 'prose', isMinor && 'minor'].filter(Boolean).join(' ');
-
-const compare = (a: string | number, b: string | number): number =>
-  typeof a === 'number' && typeof b === 'number' ? a - b : String(a).localeCompare(String(b), 'en', { numeric: true });

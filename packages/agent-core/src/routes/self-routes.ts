@@ -4,7 +4,7 @@ import type { LoadedExtension } from '@steppe/extension';
 import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { collectByKey } from '@steppe/runtime';
 import { JsonSnapshot } from '@steppe/values';
-import { BUILD } from '../identity/build.js';
+import { BUILD, REVISION } from '../identity/build.js';
 import type { StatsSection } from '../stats/stats-section.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 import { AGENT_SELF } from './schemas/agent.js';
@@ -74,7 +74,7 @@ export class SelfRoutes implements HttpRouteContribution {
     const config = this.#deps.config();
     if (this.#encoded?.config === config) return this.#encoded.snapshot;
     const snapshot = new JsonSnapshot(
-      encodeAgentConfig(config, { version: BUILD.apiVersion, metadata: BUILD.metadata }),
+      encodeAgentConfig(config, { version: BUILD.apiVersion, metadata: BUILD.metadata, revision: REVISION }),
     );
     this.#encoded = { config, snapshot };
     return snapshot;

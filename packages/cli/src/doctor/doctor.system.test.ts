@@ -179,6 +179,12 @@ test.each<[string, string, string, Script]>([
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_error: 'ENOSPC' } } })],
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_age: '3h0m0s' } } })],
   ['agents.versions', 'warning', N1, nodes(node('n1', { Version: '2.0.6+steppe.0.2.0' }))],
+  [
+    'agents.versions',
+    'warning',
+    B,
+    members(member('a.global'), member('b.global', 'alive', { build: `${BUILD}-dev` }), member('c.global')),
+  ],
   ['agents.clock', 'critical', 'server a.global', diagnostics({}, { 'a.global': DAY })],
   ['agents.clock', 'critical', N1, diagnostics({}, { n1: -2 * DAY })],
   ['agents.certificates', 'warning', B, expiring(20)],

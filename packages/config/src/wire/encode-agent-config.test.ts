@@ -8,7 +8,7 @@ import type { Layer } from '../schema/layer.js';
 import { loadText } from '../testing/load.js';
 import { encodeAgentConfig } from './encode-agent-config.js';
 
-const VERSION = { version: '2.0.6', metadata: 'steppe' };
+const VERSION = { version: '2.0.6', metadata: 'steppe', revision: 'abc' };
 const encode = (text: string) => encodeAgentConfig(loadText(text).config, VERSION) as Record<string, never>;
 
 /** A layer that sets every secret of the schema to a string naming its location. */
@@ -43,7 +43,7 @@ describe('the configuration shown by /v1/agent/self', () => {
       Server: { Enabled: true, NumSchedulers: null, EnabledSchedulers: null, JobMaxSourceSize: '1M', LogFile: '' },
       Client: { Enabled: true, GCInterval: 600_000_000_000n, MaxKillTimeout: '30s', Servers: null },
       Telemetry: { CollectionInterval: '1s', PrometheusMetrics: true },
-      Version: { Version: '2.0.6', VersionMetadata: 'steppe', VersionPrerelease: '' },
+      Version: { Revision: 'abc', Version: '2.0.6', VersionMetadata: 'steppe', VersionPrerelease: '' },
     });
   });
 

@@ -39,13 +39,16 @@ type Settings = Readonly<Record<string, unknown>>;
 export interface VersionWire {
   readonly version: string;
   readonly metadata: string;
+  /** The commit of the build; default `''`. */
+  readonly revision?: string;
 }
 
 /**
  * Encodes the configuration for `GET /v1/agent/self`: Go field names, and secrets that are set redacted, including those in
  * free-form settings (by name) and in URLs.
  */
-export function encodeAgentConfig(config: AgentConfig, { version, metadata }: VersionWire): Wire {
+export function encodeAgentConfig(config: AgentConfig, build: VersionWire): Wire {
+  const { version, metadata, revision = '' } = build;
   const encoded = encodeBlock(config, AGENT_SCHEMA) as Record<string, unknown>;
   const logFile = config.logFile;
   return {
@@ -73,7 +76,13 @@ export function encodeAgentConfig(config: AgentConfig, { version, metadata }: Ve
     RPC: { ...(encoded['RPC'] as object), ...durationTexts(AGENT_SCHEMA.rpc.block, config.rpc) },
     Server: { ...(encoded['Server'] as object), LogFile: logFile },
     TLSConfig: { ...(encoded['TLSConfig'] as object), Checksum: '', KeyLoader: {} },
-    Version: { BuildDate: null, Revision: '', Version: version, VersionMetadata: metadata, VersionPrerelease: '' },
+    Version: {
+      BuildDate: null,
+      Revision: revision,
+      Version: version,
+      VersionMetadata: metadata,
+      VersionPrerelease: '',
+    },
   };
 }
 

@@ -134,3 +134,4 @@ export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
 export { EVICTION_REFUSAL } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
+export { compareVersionTexts } from '../values/version.js';

@@ -21,6 +21,13 @@ export function parseVersion(text: string, { strict }: { readonly strict: boolea
   return { segments, prerelease: (dashed ?? attached)?.split('.') ?? [] };
 }
 
+/** Orders versions from the oldest to the newest, after all texts that are not versions. */
+export function compareVersionTexts(a: string, b: string): number {
+  const [left, right] = [parseVersion(a, { strict: false }), parseVersion(b, { strict: false })];
+  if (left !== undefined && right !== undefined) return compareVersions(left, right);
+  return Number(left !== undefined) - Number(right !== undefined);
+}
+
 /** Negative if `a` is older. A release is newer than its prereleases. */
 function compareVersions(a: Version, b: Version): number {
   return compareSegments(a, b) || comparePrereleases(a.prerelease, b.prerelease);

@@ -1,3 +1,4 @@
+import { compareVersionTexts } from '@steppe/domain/internal';
 import { offsetBetween } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
@@ -38,7 +39,7 @@ function versionFindings({ region }: Facts): readonly Outcome[] {
     .map((node) => ({ subject: nodeSubject(node), version: versionName(node.Version) }));
   const newest = servers
     .map(({ version }) => version)
-    .toSorted(byVersion)
+    .toSorted(compareVersionTexts)
     .at(-1);
   const differing = newest === undefined ? [] : [...servers, ...nodes].filter(({ version }) => version !== newest);
   return [
@@ -54,8 +55,6 @@ function versionFindings({ region }: Facts): readonly Outcome[] {
     ),
   ];
 }
-
-const byVersion = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
 
 const clockWarning = (subject: string, cause: string): Finding => ({
   severity: 'warning',
