@@ -29,12 +29,18 @@ while n=$((n + 1)); echo $n $NOMAD_ALLOC_ID >>/data/counter; do sleep 0.2 & wait
 
 /** The test plugin, with jobs and volumes for it. They work with Steppe and with Nomad. */
 export class CsiFixture {
-  readonly storage = new Storage(createTempDirectory());
+  readonly storage: Storage;
   /** The plugin as a single file. */
-  readonly program = join(this.storage.directory, 'plugin.mjs');
+  readonly program: string;
 
-  static async create(): Promise<CsiFixture> {
-    const fixture = new CsiFixture();
+  private constructor(directory: string) {
+    this.storage = new Storage(directory);
+    this.program = join(directory, 'plugin.mjs');
+  }
+
+  /** @param directory - of the storage system */
+  static async create(directory: string = createTempDirectory()): Promise<CsiFixture> {
+    const fixture = new CsiFixture(directory);
     const main = fileURLToPath(new URL('../../src/csi/plugin/main.ts', import.meta.url));
     await build({
       entryPoints: [main],

@@ -22,7 +22,7 @@ async function deploy(version: number): Promise<string> {
     TaskGroups: [{ Name: 'g', Update: { MaxParallel: 0 }, EphemeralDisk: { Sticky: true }, Tasks }],
   };
   await request(`${node.url}/v1/jobs`, { method: 'PUT', body: { Job } });
-  return eventually(60_000, async () => {
+  return eventually(async () => {
     const all = await getJson<{ ID: string; JobVersion: number; ClientStatus: string }[]>(
       `${node.url}/v1/job/web/allocations`,
     );
@@ -42,11 +42,11 @@ test('an allocation in the directory of earlier releases keeps running, hands ov
   const pids = async (): Promise<readonly string[]> =>
     (await request(`${node.url}/v1/client/fs/cat/${old}?path=alloc/logs/main.stdout.0`)).text.match(/^\d+\n/gm) ?? [];
   const { length } = await pids();
-  await eventually(60_000, async () => expect((await pids()).length).toBeGreaterThan(length + 1));
+  await eventually(async () => expect((await pids()).length).toBeGreaterThan(length + 1));
   expect(new Set(await pids()).size).toBe(1);
 
   const successor = await deploy(1);
-  await eventually(60_000, async () => {
+  await eventually(async () => {
     expect(readFileSync(join(current, successor, 'main/local/versions'), 'utf8')).toBe('0\n1\n');
     await request(`${node.url}/v1/client/allocation/${old}/gc`, { method: 'PUT' });
     expect(existsSync(join(legacy, old))).toBe(false);

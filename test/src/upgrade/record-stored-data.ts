@@ -1,6 +1,6 @@
 // `node record-stored-data.js RELEASE`: writes its files in `test/stored-data`. Needs root on Linux, etcd 3.4, Vault and GNU tar.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MANAGEMENT_TOKEN, RegionOperator } from './region-operator.js';
@@ -8,6 +8,7 @@ import { startEtcd, startRelease } from './release-agents.js';
 import { buildRelease, RELEASES, SECURE_RELEASES, type Release } from './releases.js';
 import { RECORDED_MS, SecureRegion } from './secure-region.js';
 import { populateSecure } from './secure-workload.js';
+import { registerLongJob, templateFor } from './storage-format.js';
 import {
   archiveOf,
   NEUTRAL,
@@ -34,6 +35,11 @@ async function record(stored: StoredRegion): Promise<void> {
     await startRelease(region.cluster, checkout, i === 0 ? agent : { ...agent, server: agent.server + joining });
   }
   await populate(region, release, checkout, 1);
+  if (stored.hasFormat2) {
+    await registerLongJob(region, templateFor(engine));
+    await region.settle();
+    run('grep', '-rq', 'steppe-state 2', region.cluster.directory);
+  }
   if (engine === 'lmdb') {
     const reply = await fetch(`${region.url}/v1/operator/snapshot`, { headers: { 'X-Nomad-Token': MANAGEMENT_TOKEN } });
     if (!reply.ok) throw new Error(await reply.text());
@@ -48,6 +54,9 @@ async function record(stored: StoredRegion): Promise<void> {
 async function recordSecure(release: Release): Promise<void> {
   const directory = join(NEUTRAL, `${release}-secure`);
   await populateSecure(new SecureRegion(release, { directory, checkout: join(NEUTRAL, release), nowMs: RECORDED_MS }));
+  // As after a reboot, no volume is mounted.
+  const mounts = readFileSync('/proc/self/mounts', 'utf8').split(/\s/);
+  for (const path of mounts.filter((word) => word.startsWith(`${directory}/`)).toReversed()) run('umount', path);
   pack(directory, secureArchiveOf(release));
 }
 

@@ -9,6 +9,7 @@ import { root } from '../workspace/workspace-dirs.js';
 import { MANAGEMENT_TOKEN, type AllocationStub, type RegionOperator } from './region-operator.js';
 import { startRelease, type AgentPlan } from './release-agents.js';
 import { buildRelease, LAST_RELEASE } from './releases.js';
+import { fetchTemplate, registerLongJob, templateFor } from './storage-format.js';
 import { emptyRegion } from './stored-regions.js';
 import { jobFiles, populate, READER_TOKEN } from './workload.js';
 
@@ -18,7 +19,7 @@ const LASTING = new Set(['web', 'everywhere', 'rich']);
 
 /** Each lasting allocation with the pids that its task has printed, read from its node. */
 async function fetchTasks(region: RegionOperator): Promise<readonly unknown[]> {
-  return eventually(120_000, async () => {
+  return eventually(async () => {
     const all = await region.json<readonly AllocationStub[]>('/v1/allocations');
     return Promise.all(
       all
@@ -38,7 +39,7 @@ async function fetchTasks(region: RegionOperator): Promise<readonly unknown[]> {
 async function probe(region: RegionOperator, id: string, nodes: number): Promise<void> {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
   const Job = { ID: id, Type: 'sysbatch', TaskGroups: [{ Name: 'g', Tasks: [task] }] };
-  await eventually(120_000, () => region.put('/v1/jobs', { Job }));
+  await eventually(() => region.put('/v1/jobs', { Job }));
   await region.allocations(id, 'complete', nodes);
 }
 
@@ -58,6 +59,7 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
     region = own;
     await Promise.all([...servers, ...nodes].map((agent) => startRelease(own.cluster, old, agent)));
     await populate(own, LAST_RELEASE, old, nodes.length);
+    await registerLongJob(own, templateFor('own-etcd'));
     const tasks = await fetchTasks(own);
     expect(tasks).toMatchObject(
       Array.from({ length: 5 }, () => ({ ClientStatus: 'running', restarts: 0, isRunning: true })),
@@ -73,11 +75,12 @@ describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last
       );
       await probe(own, `after-${agent.name}`, nodes.length);
       for (const { host } of [...servers, ...nodes]) {
-        await eventually(120_000, async () => {
+        await eventually(async () => {
           const reply = await new ApiClient(`http://${host}:4646`).request('/v1/jobs', { token: READER_TOKEN });
           expect(reply.status).toBe(200);
         });
       }
+      expect((await fetchTemplate(own)) === templateFor('own-etcd')).toBe(true);
       expect([agent.name, await fetchTasks(own)]).toEqual([agent.name, tasks]);
     }
 

@@ -1,23 +1,32 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { EngineStateStore, LmdbEngine, type StateSnapshot } from '@steppe/state';
 import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
-import { eventually, MockServer, removeDirectory } from '@steppe/testing';
+import { createTempDirectory, eventually, MockServer, removeDirectory, skipUnless } from '@steppe/testing';
 import { X509Certificate } from 'node:crypto';
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { dirname, join } from 'node:path';
+import { CsiFixture } from '../csi/fixture.js';
+import { OtlpReceiver } from '../otlp/otlp-receiver.js';
 import { root } from '../workspace/workspace-dirs.js';
+import { CNI_ADDRESS, CSI_SECRETS, OTLP_PORT, UPLOADED } from './node-workload.js';
+import type { Evicted } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
-import { SECURE_RELEASES } from './releases.js';
-import { RECORDED_MS, SecureRegion, type Issued } from './secure-region.js';
+import { isSince, SECURE_RELEASES } from './releases.js';
+import { CENTURY_HOURS, NO_CONSUL, RECORDED_MS, SecureRegion, type Issued } from './secure-region.js';
 import { NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 
 /** Later than the end of any recording, and before anything is collected. */
 const NOW_MS = RECORDED_MS + 20 * 60_000;
 const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
+/** The files that name the directory of the recording. */
+const HAS_PATHS = /^(server\/server|worker\/worker)\.hcl$|\/(cni|plugins)\/[\w-]+\.json$/;
 const ADDED_FIELDS = new Set(['regionId', 'dnsNamespaces', 'serversFile']);
+
+const asRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
 
 // The tests of a release are the steps of one story.
 describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
@@ -28,12 +37,18 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
   let stored: StateSnapshot;
   let files: readonly string[];
   let auditLog: string;
+  let csi: CsiFixture;
+  const receiver = new OtlpReceiver();
+  const isOf030 = isSince(release, '4397b76a');
 
   function fileNamed(end: string): string {
     const found = files.find((name) => name.endsWith(end));
     if (found === undefined) throw new Error(`the archive has no ${end}`);
     return found;
   }
+
+  const readOutput = (allocation: AllocationStub | undefined): string =>
+    region.read(`worker/worker-data/alloc/${allocation?.ID}/alloc/logs/main.stdout.0`);
 
   /** Reads the tables that no route shows, while the server is stopped. */
   async function readState(): Promise<StateSnapshot> {
@@ -57,13 +72,15 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     const directory = extract(secureArchiveOf(release));
     region = new SecureRegion(release, { directory, checkout: root, nowMs: NOW_MS });
     files = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+    for (const file of files.filter((name) => HAS_PATHS.test(name))) {
+      writeFileSync(region.path(file), region.read(file).replaceAll(join(NEUTRAL, `${release}-secure`), directory));
+    }
     for (const file of ['server/server.hcl', 'worker/worker.hcl']) {
-      const moved = region.read(file).replaceAll(join(NEUTRAL, `${release}-secure`), directory);
       // The mock also stands in for Consul, so that the agents leave one on this machine alone.
       const mock = `${region.hosts.vault}:8200`;
       writeFileSync(
         region.path(file),
-        `${moved.replace(/(?<=http:\/\/)[\d.]+:8200/, mock)}consul { address = "${mock}" }\n`,
+        `${region.read(file).replace(/(?<=http:\/\/)[\d.]+:8200/, mock)}consul { address = "${mock}" }\n`,
       );
     }
     for (const end of ['secrets/vault_token', 'local/passwords']) rmSync(region.path(fileNamed(end)));
@@ -71,6 +88,12 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     auditLog = region.read('server/audit.log');
     stored = await readState();
     await MockServer.start(sealedVault, { host: region.hosts.vault, port: 8200 });
+    if (!isOf030) return;
+    await receiver.start({ host: region.hosts.vault, port: OTLP_PORT });
+    rmSync(region.path('storage/calls'));
+    csi = await CsiFixture.create(region.path('storage'));
+    csi.storage.forgetMounts('worker');
+    csi.storage.faults.delete('NodeUnpublishVolume');
   });
 
   afterAll(async () => {
@@ -91,9 +114,10 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     expect(await region.init()).toContain('The server server is ready.');
     expect(await region.join('worker', issued.joinToken)).toContain('The client worker is ready.');
     expect(read()).toEqual(before);
-    // The release left out the client's address, because its route to the server has another source.
+    // 0.2.0 left out the client's address, because its route to the server has another source.
     const renewed = new X509Certificate(region.read(certificate));
-    expect(renewed.subjectAltName).toBe(`${released.subjectAltName}, IP Address:${region.hosts.worker}`);
+    const added = isOf030 ? '' : `, IP Address:${region.hosts.worker}`;
+    expect(renewed.subjectAltName).toBe(`${released.subjectAltName}${added}`);
     expect(renewed.publicKey.equals(released.publicKey)).toBe(true);
   });
 
@@ -116,6 +140,80 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
       expect(region.read(output)).toMatch(/^pid \d+\npid \d+\n/);
     });
   });
+
+  if (isOf030) {
+    test('the output that the receiver had refused is shipped, and the rest is not repeated', async () => {
+      const [allocation] = await region.waitForJob('files');
+      await eventually(() => {
+        const lines = readOutput(allocation).trimEnd().split('\n');
+        expect(lines).toHaveLength(3);
+        expect(receiver.bodiesOf('files')).toEqual(lines.slice(1));
+      });
+    });
+
+    test('a new allocation gets the upload of its job', async () => {
+      await region.request('/v1/job/files/scale', { Target: { Group: 'g' }, Count: 2 });
+      for (const { ID } of await region.waitForJob('files', 2)) {
+        expect(region.read(`worker/worker-data/alloc/${ID}/main/local/uploaded`)).toBe(UPLOADED);
+      }
+    });
+
+    asRoot('the CNI attachment is released with its recorded result, and made again', async () => {
+      const calls = (): readonly string[] => region.read('cni/bin/calls').trimEnd().split('\n');
+      const release = expect.stringMatching(new RegExp(`^DEL .*TEAM=stored.*"prevResult":.*${CNI_ADDRESS}`));
+      await eventually(() => expect(calls()).toEqual([release, expect.stringMatching(/^ADD /)]));
+      const record = fileNamed(`cni/${(await region.waitForJob('networked'))[0]?.ID}.json`);
+      await region.api.json('/v1/job/networked', { method: 'DELETE' });
+      await eventually(() => expect(existsSync(region.path(record))).toBe(false));
+      expect(calls().slice(2)).toEqual([release]);
+    });
+
+    asRoot('a CSI volume is mounted again, one that was left is detached, and both can be deleted', async () => {
+      const { storage } = csi;
+      const [allocation] = await region.waitForJob('used');
+      const callsFor = (externalId: string) =>
+        storage.calls().filter(({ request }) => request['externalId'] === externalId);
+      await eventually(() => {
+        expect(readOutput(allocation)).toBe('stored\nstored\n');
+        expect(storage.attachments.keys()).toEqual(['vol-used@worker']);
+      });
+      // Only the node's record tells that this volume was still mounted.
+      expect(callsFor('vol-left')).toMatchObject([
+        { method: 'NodeUnpublishVolume' },
+        { method: 'NodeUnstageVolume' },
+        { method: 'ControllerUnpublishVolume', request: { secrets: CSI_SECRETS } },
+      ]);
+      await region.api.json('/v1/job/used', { method: 'DELETE' });
+      for (const volume of ['left', 'used']) {
+        await eventually(() => region.api.json(`/v1/volume/csi/${volume}/delete`, { method: 'DELETE' }));
+      }
+      expect([storage.volumes.keys(), storage.mounts.keys(), storage.violations()]).toEqual([[], [], []]);
+    });
+
+    test('an evicted machine stays out, with its key and with its join token', async () => {
+      const { key, joinToken, report } = JSON.parse(region.read('evicted.json')) as Evicted;
+      const enroll = async (Token: string, withKey: string): Promise<string> => {
+        const body = { Token, Role: 'client', Name: 'renamed', CSR: await createCertificateRequest(withKey) };
+        return (await region.api.request('/v1/join/enroll', { method: 'PUT', body, token: '' })).text;
+      };
+      expect(await enroll(issued.joinToken, key)).toContain('evicted');
+      expect(await enroll(joinToken, createKey())).toContain('revoked');
+      expect(await region.request('/v1/node/evicted/evict', {})).toMatchObject(report);
+    });
+
+    test('the server still has the recent events, and the time of the last backup', async () => {
+      const events = JSON.parse(region.read('events.json')) as readonly object[];
+      expect(events).not.toEqual([]);
+      expect(await region.request('/v1/event/recent')).toEqual(
+        expect.arrayContaining(events.map((event) => expect.objectContaining({ ...event }))),
+      );
+      await eventually(async () => {
+        const { Gauges } = await region.request<{ Gauges: { Name: string; Value: number }[] }>('/v1/metrics');
+        // Without a backup, its age is counted from 1970.
+        expect(Gauges.find(({ Name }) => Name.endsWith('nomad.backup.age_seconds'))?.Value).toBeLessThan(86_400);
+      });
+    });
+  }
 
   test('the restart slot names its group and one of its allocations', async () => {
     const slots = stored.rows(RESTART_SLOTS);
@@ -185,4 +283,42 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     await region.run('server', ['operator', 'snapshot', 'restore', region.path('state.snap')]);
     await eventually(expectReplies);
   });
+
+  if (isOf030) {
+    test('the interrupted rotation of the CA is finished with the CA that it began with', async () => {
+      const { certificate } = JSON.parse(region.read(fileNamed('tls/rotation.json'))) as { certificate: string };
+      // The snapshot has brought back the node, whose agent is stopped.
+      await region.request('/v1/node/worker/evict', {});
+      expect(await region.run('server', ['tls', 'ca', 'rotate'])).toContain('Resuming the rotation');
+      expect(await region.request('/v1/join/ca')).toMatchObject({ CA: certificate });
+    });
+
+    test.each([
+      [1, []],
+      [2, [UPLOADED]],
+    ])('the backup of format %i is restored on a new machine', async (format, uploads) => {
+      await region.stop();
+      const restored = new SecureRegion(release, { directory: createTempDirectory(), checkout: root, nowMs: NOW_MS });
+      const flags = [
+        `-restore=${region.path(`format-${format}.backup`)}`,
+        `-passphrase-file=${region.path('passphrase')}`,
+        `-address=${region.hosts.server}`,
+        `-certificate-ttl=${CENTURY_HOURS}h`,
+      ];
+      try {
+        await restored.init(...flags, '-no-start');
+        appendFileSync(restored.path('server/server.hcl'), `${NO_CONSUL}\n`);
+        expect(await restored.init(...flags)).toContain('Restored the region');
+        expect(restored.api.token).toBe(region.api.token);
+        for (const path of ['/v1/var/before-rotation', '/v1/var/nomad/jobs/slow', '/v1/agent/keyring/list']) {
+          expect(await restored.request(path)).toMatchObject(issued.replies[path] as Record<string, unknown>);
+        }
+        const listed = await restored.request<readonly { Digest: string }[]>('/v1/uploads');
+        const replies = await Promise.all(listed.map(({ Digest }) => restored.api.request(`/v1/upload/${Digest}`)));
+        expect(replies.map(({ text }) => text)).toEqual(uploads);
+      } finally {
+        await restored.stop();
+      }
+    });
+  }
 });

@@ -1,13 +1,19 @@
-import { isAlive, SystemClock } from '@steppe/runtime';
-import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
+import { isAlive } from '@steppe/runtime';
 import { deferCleanup, eventually, killProcessesIn } from '@steppe/testing';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ApiClient } from '../kit/api-client.js';
+import type { AllocationStub } from './region-operator.js';
 import { startProgram, type Release } from './releases.js';
 import { storedHost } from './stored-regions.js';
 
 /** The date on the programs' clocks when a recording begins. It is in the past, so that the certificates are valid everywhere. */
 export const RECORDED_MS = Date.UTC(2026, 0, 2);
+
+/** OpenSSL checks certificates against the real clock, so they must last. */
+export const CENTURY_HOURS = 876_000;
+
+export const NO_CONSUL = 'consul { auto_advertise = false server_auto_join = false client_auto_join = false }';
 
 /** The server runs `steppe init`, and the worker `steppe-worker join`. */
 type Machine = 'server' | 'worker';
@@ -27,6 +33,7 @@ export interface Issued {
  * because join tokens, logins and leases cannot be made to last.
  */
 export class SecureRegion {
+  readonly release: Release;
   readonly directory: string;
   readonly hosts: Readonly<Record<Machine | 'vault', string>>;
   readonly #checkout: string;
@@ -40,6 +47,7 @@ export class SecureRegion {
     const shiftClock = `const { now } = Date; Date.now = () => now() + ${nowMs - Date.now()};`;
     // The commands leave agents in the background.
     deferCleanup(() => killProcessesIn(directory));
+    this.release = release;
     this.directory = directory;
     this.hosts = { server: host(1), worker: host(2), vault: host(3) };
     this.#checkout = checkout;
@@ -71,35 +79,45 @@ export class SecureRegion {
     return this.run(machine, ['join', ...own, ...flags, this.hosts.server, token], 'worker');
   }
 
+  /** The server's API, with the management token. */
+  get api(): ApiClient {
+    const token = this.read('server/server-keys/management.token').trim();
+    return new ApiClient(`https://${this.hosts.server}:4646`, token, this.read('server/server-keys/ca.pem'));
+  }
+
   /** Sends a request that must succeed, by default with the management token. With a body, its method is `PUT`. */
-  async request<T>(path: string, body?: object, token?: string): Promise<T> {
-    const reply = await httpRequest(
-      {
-        url: new URL(`https://${this.hosts.server}:4646${path}`),
-        tls: clientTls({ ca: this.read('server/server-keys/ca.pem') }),
-        agent: false,
-        headers: { 'X-Nomad-Token': token ?? this.read('server/server-keys/management.token').trim() },
-        ...(body && { method: 'PUT', body: JSON.stringify(body) }),
-      },
-      { clock: new SystemClock(), timeoutMs: 120_000, maxBytes: 2 ** 24 },
-    );
-    const text = reply.body.toString();
-    if (reply.status !== 200) throw new Error(`${path}: ${reply.status} ${text}`);
-    return JSON.parse(text || 'null') as T;
+  request<T>(path: string, body?: object, token?: string): Promise<T> {
+    return this.api.json(path, { ...(body && { method: 'PUT', body }), ...(token !== undefined && { token }) });
+  }
+
+  async createJoinToken(): Promise<string> {
+    return /steppe1-\S+/.exec(await this.run('server', ['join-token', 'create', '-role=client']))?.[0] ?? '';
+  }
+
+  /** Waits until a job has this many allocations, all of which run. */
+  waitForJob(id: string, count = 1): Promise<readonly AllocationStub[]> {
+    return eventually(async () => {
+      const all = await this.request<readonly AllocationStub[]>(`/v1/job/${id}/allocations`);
+      if (all.length === count && all.every(({ ClientStatus }) => ClientStatus === 'running')) return all;
+      throw new Error(`${id} does not run: ${JSON.stringify(all)}`);
+    });
+  }
+
+  async stopAgent(pidFile: string): Promise<void> {
+    if (!existsSync(this.path(pidFile))) return;
+    const pid = Number(this.read(pidFile));
+    if (isAlive(pid)) process.kill(pid, 'SIGTERM');
+    await eventually(() => {
+      if (isAlive(pid)) throw new Error(`the agent of ${pidFile} does not stop`);
+    });
+    // On another machine, the ID would be that of an unrelated process.
+    rmSync(this.path(pidFile));
   }
 
   /** Stops the agents, and kills their tasks. The server is first, so that the worker cannot free its restart slot. */
   async stop(): Promise<void> {
-    for (const file of ['server/server-data/agent.pid', 'worker/worker-data/agent.pid']) {
-      if (!existsSync(this.path(file))) continue;
-      const pid = Number(this.read(file));
-      if (isAlive(pid)) process.kill(pid, 'SIGTERM');
-      await eventually(() => {
-        if (isAlive(pid)) throw new Error(`the agent of ${file} does not stop`);
-      });
-      // On another machine, the ID would be that of an unrelated process.
-      rmSync(this.path(file));
-    }
+    await this.stopAgent('server/server-data/agent.pid');
+    await this.stopAgent('worker/worker-data/agent.pid');
     killProcessesIn(this.directory);
   }
 }

@@ -2,12 +2,12 @@ import { createCa } from '@steppe/certificates';
 import { eventually, MockServer, trustWorkloads, VaultServer } from '@steppe/testing';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { prepareNode, populateNode } from './node-workload.js';
+import { backUp, beginCaRotation, evictMachine, rotateKeys } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
-import { RECORDED_MS, type Issued, type SecureRegion } from './secure-region.js';
+import { isSince } from './releases.js';
+import { CENTURY_HOURS, NO_CONSUL, RECORDED_MS, type Issued, type SecureRegion } from './secure-region.js';
 import { job, lasting } from './workload.js';
-
-/** OpenSSL checks certificates against the real clock, so they must last. */
-const CENTURY_HOURS = 876_000;
 
 /** Has a table, an ACL resource, and an event subscriber that adds a row for each node pool. */
 const EXTENSION = `import { defineRoute, json } from '@steppe/agent';
@@ -41,8 +41,6 @@ export default () => new ContainerModule(({ bind }) => {
 });
 `;
 
-const NO_CONSUL = 'consul { auto_advertise = false server_auto_join = false client_auto_join = false }';
-
 const serverSettings = (region: SecureRegion): string => `${NO_CONSUL}
 server { heartbeat_grace = "1h" }
 audit_log { enabled = true path = "${region.path('server/audit.log')}" }
@@ -51,11 +49,11 @@ vault { enabled = true default_identity { aud = ["vault.io"] ttl = "${CENTURY_HO
 `;
 
 /** Without mounts, the keys of the Vault records are on disk, and stay with them as in a restart of the agent. */
-const workerSettings = (vault: VaultServer): string => `${NO_CONSUL}
+const workerSettings = (vault: VaultServer, drivers: string): string => `${NO_CONSUL}
 client {
   network_interface = "lo"
   cpu_total_compute = 4000
-  options { "alloc_dir.mounts" = "false" "driver.allowlist" = "raw_exec" "fingerprint.denylist" = "consul" }
+  options { "alloc_dir.mounts" = "false" "driver.allowlist" = "${drivers}" "fingerprint.denylist" = "consul" }
 }
 plugin "raw_exec" { config { enabled = true } }
 vault { enabled = true address = "${vault.address}" }
@@ -103,15 +101,27 @@ const STABLE_PATHS = [
   '/v1/operator/import?kind=namespaces',
   '/v1/var/nomad/jobs/slow',
 ];
+const STABLE_PATHS_OF_030 = [
+  '/v1/operator/ca/rotation',
+  '/v1/operator/keyring/keys',
+  '/v1/uploads',
+  '/v1/var/before-rotation',
+];
 
 /** Sets up both machines, uses each feature that stores something, and stops the agents. */
 export async function populateSecure(region: SecureRegion): Promise<void> {
   const vault = await VaultServer.start();
+  const isOf030 = isSince(region.release, '4397b76a');
   await initServer(region);
-  const [joinToken, revokedJoinToken] = [await createJoinToken(region), await createJoinToken(region)];
+  // A change of the CA ends all join tokens.
+  if (isOf030) await rotateKeys(region);
+  const [joinToken, revokedJoinToken] = [await region.createJoinToken(), await region.createJoinToken()];
   await region.run('server', ['join-token', 'revoke', revokedJoinToken.split('-')[2] ?? '']);
   await region.join('worker', joinToken, '-no-start');
-  appendFileSync(region.path('worker/worker.hcl'), workerSettings(vault));
+  appendFileSync(
+    region.path('worker/worker.hcl'),
+    isOf030 ? workerSettings(vault, 'raw_exec,exec') + prepareNode(region) : workerSettings(vault, 'raw_exec'),
+  );
   await region.join('worker', joinToken);
   await region.run('server', ['operator', 'gossip', 'keyring', 'rotate', randomBytes(32).toString('base64')]);
   await region.request('/v1/node/pool/stored', { Name: 'stored' });
@@ -120,8 +130,17 @@ export async function populateSecure(region: SecureRegion): Promise<void> {
   const vaultToken = await runWithVault(region, vault);
   await importObjects(region);
   await takeRestartSlot(region);
+  if (isOf030) {
+    await evictMachine(region);
+    await backUp(region, 1);
+    await populateNode(region);
+    await backUp(region, 2);
+    await beginCaRotation(region);
+    writeFileSync(region.path('events.json'), JSON.stringify(await region.request('/v1/event/recent')));
+  }
   const replies: Record<string, unknown> = {};
-  for (const path of STABLE_PATHS) replies[path] = await region.request(path);
+  for (const path of [...STABLE_PATHS, ...(isOf030 ? STABLE_PATHS_OF_030 : [])])
+    replies[path] = await region.request(path);
   const issued: Issued = { joinToken, revokedJoinToken, loginJwt, vaultToken, replies };
   writeFileSync(region.path('issued.json'), JSON.stringify(issued, undefined, 2));
   await region.run('server', ['operator', 'snapshot', 'save', region.path('state.snap')]);
@@ -141,9 +160,6 @@ async function initServer(region: SecureRegion): Promise<void> {
   appendFileSync(region.path('server/server.hcl'), serverSettings(region));
   await region.init();
 }
-
-const createJoinToken = async (region: SecureRegion): Promise<string> =>
-  /steppe1-\S+/.exec(await region.run('server', ['join-token', 'create', '-role=client']))?.[0] ?? '';
 
 /** Saves the token of a login in the worker's connection. @returns the JWT */
 async function logIn(region: SecureRegion): Promise<string> {
@@ -205,19 +221,15 @@ async function importObjects(region: SecureRegion): Promise<void> {
 
 async function takeRestartSlot(region: SecureRegion): Promise<void> {
   await region.request('/v1/var/nomad/jobs/slow', { Items: { setting: 'first' } });
-  await runJob(region, 'slow', SLOW_GROUP);
+  await runJob(region, 'slow', SLOW_GROUP, 2);
   await region.request('/v1/var/nomad/jobs/slow', { Items: { setting: 'second' } });
   await untilContains(region, '/v1/job/slow/allocations', 'Waiting to restart');
   await untilContains(region, '/v1/job/slow/allocations', '"Restarts":1');
 }
 
-async function runJob(region: SecureRegion, id: string, group: string): Promise<readonly AllocationStub[]> {
+async function runJob(region: SecureRegion, id: string, group: string, count = 1): Promise<readonly AllocationStub[]> {
   await region.request('/v1/jobs', { Job: await region.request('/v1/jobs/parse', { JobHCL: job(id, '', group) }) });
-  return eventually(async () => {
-    const all = await region.request<readonly AllocationStub[]>(`/v1/job/${id}/allocations`);
-    if (all.length > 0 && all.every(({ ClientStatus }) => ClientStatus === 'running')) return all;
-    throw new Error(`${id} does not run: ${JSON.stringify(all)}`);
-  });
+  return region.waitForJob(id, count);
 }
 
 const untilContains = (region: SecureRegion, path: string, text: string): Promise<void> =>

@@ -1,11 +1,11 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, removeDirectory, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { root } from '../workspace/workspace-dirs.js';
 import { MANAGEMENT_TOKEN, type AllocationStub, type RegionOperator } from './region-operator.js';
 import { startEtcd, startRelease } from './release-agents.js';
-import { RELEASES, type Release } from './releases.js';
+import { fetchTemplate, LONG_ID, registerLongJob, templateFor } from './storage-format.js';
 import { emptyRegion, snapshotOf, STORED_REGIONS, unpack, type StoredRegion } from './stored-regions.js';
 import { jobFiles, READER_TOKEN, webJob } from './workload.js';
 
@@ -13,17 +13,18 @@ import { jobFiles, READER_TOKEN, webJob } from './workload.js';
 const OPENS_ETCD_DATA = /Version: 3\.[45]\./.test(spawnSync('etcd', ['--version'], { encoding: 'utf8' }).stdout ?? '');
 
 let region: RegionOperator;
-afterEach(async () => {
+
+async function removeRegion(): Promise<void> {
   await region.cluster.stop();
   removeDirectory(region.cluster.directory);
-});
+}
 
 const steppe = (...args: readonly string[]): Promise<string> => region.cli(root, args);
 const ids = async (path: string): Promise<readonly string[]> =>
   (await region.json<readonly { ID?: string; Name?: string }[]>(path)).map(({ ID, Name }) => ID ?? Name ?? '');
 
 /** Checks the objects that `populate` has written, and reads each of them. */
-async function expectContent(release: Release): Promise<void> {
+async function expectContent({ release, agents }: StoredRegion): Promise<void> {
   await region.until('/v1/operator/state/unreadable', () => true);
   expect(await region.json('/v1/operator/state/unreadable')).toEqual([]);
   expect(await ids('/v1/jobs')).toEqual(expect.arrayContaining(Object.keys(jobFiles(release))));
@@ -42,6 +43,7 @@ async function expectContent(release: Release): Promise<void> {
     for (const id of found)
       await Promise.all(parts.map((part) => region.json(`/v1/${one}/${encodeURIComponent(id)}${part}`)));
   }
+  expect(await region.json('/v1/nodes')).toMatchObject([{ Address: agents[0].host }]);
   expect(await region.json('/v1/job/web/submission?version=0')).toMatchObject({ Source: webJob('1') });
   expect(await region.json('/v1/job/web/scale')).toMatchObject({
     TaskGroups: { g: { Events: [{ Message: 'stored' }] } },
@@ -60,6 +62,20 @@ async function expectContent(release: Release): Promise<void> {
   expect(await region.json('/v1/var/locked')).toMatchObject({ Lock: { TTL: '1h0m0s' } });
   expect(await region.json('/v1/volumes?type=host')).toMatchObject([{ Name: 'data' }]);
   expect(await region.json('/v1/job/rich/deployment')).toMatchObject({ Status: 'successful' });
+}
+
+/** Reads, replaces and deletes the rows that need storage format 2, if the region has them. */
+async function useFormat2({ hasFormat2, engine }: StoredRegion): Promise<void> {
+  if (!hasFormat2) return;
+  // A failed comparison would print megabytes.
+  const isIntact = async (): Promise<boolean> => (await fetchTemplate(region)) === templateFor(engine);
+  expect(await isIntact()).toBe(true);
+  await registerLongJob(region, 'replaced');
+  expect(await fetchTemplate(region)).toBe('replaced');
+  await region.put(`/v1/job/${LONG_ID}/revert`, { JobID: LONG_ID, JobVersion: 0 });
+  expect(await isIntact()).toBe(true);
+  await region.json(`/v1/job/${LONG_ID}?purge=true`, { method: 'DELETE' });
+  expect(await ids('/v1/jobs')).not.toContain(LONG_ID);
 }
 
 async function open(stored: StoredRegion): Promise<void> {
@@ -86,11 +102,16 @@ async function restarted(sinceMs: number): Promise<readonly unknown[]> {
   return wanted(all).map(({ ID, DesiredStatus, TaskStates }) => [ID, DesiredStatus, TaskStates?.['main']?.StartedAt]);
 }
 
-describe.each(STORED_REGIONS.filter(({ engine }) => engine === 'lmdb'))('the data directory of $release', (stored) => {
+const SINGLE_SERVERS = STORED_REGIONS.filter(({ engine }) => engine === 'lmdb');
+
+describe.each(SINGLE_SERVERS)('the data directory of $release', (stored) => {
+  afterEach(removeRegion);
+
   test('opens, and its jobs, allocations and node can be used', async () => {
     const startedMs = Date.now();
     await open(stored);
-    await expectContent(stored.release);
+    await expectContent(stored);
+    await useFormat2(stored);
     const running = await restarted(startedMs);
 
     const [finished] = await region.allocations('once', 'complete', 1);
@@ -143,6 +164,8 @@ describe.each(STORED_REGIONS.filter(({ engine }) => engine === 'lmdb'))('the dat
 const describeWithEtcd = skipUnless(describe, OPENS_ETCD_DATA, 'needs etcd 3.4 or 3.5');
 
 describeWithEtcd('with etcd', () => {
+  afterEach(removeRegion);
+
   test.each(STORED_REGIONS.filter(({ engine }) => engine !== 'lmdb'))(
     'the $engine data of $release opens, and the servers find each other by their gossip snapshots',
     async (stored) => {
@@ -151,23 +174,32 @@ describeWithEtcd('with etcd', () => {
         '/v1/agent/members',
         ({ Members }) => Members.filter(({ Status }) => Status === 'alive').length === stored.agents.length,
       );
-      await expectContent(stored.release);
+      await expectContent(stored);
+      await useFormat2(stored);
     },
   );
 });
 
-test.each(RELEASES)('the snapshot of %s can be restored', async (release) => {
-  const host = ownLoopbackHost();
-  region = emptyRegion(host);
-  await startRelease(region.cluster, root, { name: 'new', host, server: 'bootstrap_expect = 1' });
-  await region.bootstrapAcl(MANAGEMENT_TOKEN);
-  await eventually(60_000, async () => {
-    const request = {
-      method: 'PUT',
-      headers: { 'X-Nomad-Token': MANAGEMENT_TOKEN },
-      body: readFileSync(snapshotOf(release)),
-    };
-    expect(await (await fetch(`${region.url}/v1/operator/snapshot`, request)).text()).toBe('');
+describe('a new server', () => {
+  beforeAll(async () => {
+    const host = ownLoopbackHost();
+    region = emptyRegion(host);
+    await startRelease(region.cluster, root, { name: 'new', host, server: 'bootstrap_expect = 1' });
+    await region.bootstrapAcl(MANAGEMENT_TOKEN);
   });
-  await expectContent(release);
+  afterAll(removeRegion);
+
+  // Each snapshot replaces the previous one. All have the same management token.
+  test.each(SINGLE_SERVERS)('restores the snapshot of $release', async (stored) => {
+    await eventually(async () => {
+      const request = {
+        method: 'PUT',
+        headers: { 'X-Nomad-Token': MANAGEMENT_TOKEN },
+        body: readFileSync(snapshotOf(stored.release)),
+      };
+      expect(await (await fetch(`${region.url}/v1/operator/snapshot`, request)).text()).toBe('');
+    });
+    await expectContent(stored);
+    await useFormat2(stored);
+  });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { RegionOperator } from './region-operator.js';
 import type { AgentPlan } from './release-agents.js';
-import { RELEASES, type Release } from './releases.js';
+import { isSince, RELEASES, type Release } from './releases.js';
 
 const STORED_DATA = join(root, 'test', 'stored-data');
 /** Recordings use an empty file system at this path, so that the data names no directory of their machine. */
@@ -18,6 +18,8 @@ export interface StoredRegion {
   readonly agents: readonly [AgentPlan, ...AgentPlan[]];
   /** Host of the external etcd. */
   readonly etcd?: string;
+  /** Whether it has the jobs of `storage-format.ts`. Other regions of the same release stay at format 1. */
+  readonly hasFormat2: boolean;
 }
 
 /** The data contains these addresses. `ownLoopbackHost` stays below their range. */
@@ -33,6 +35,7 @@ function storedRegion(release: Release, engine: StoredRegion['engine'], size: nu
   return {
     release,
     engine,
+    hasFormat2: isSince(release, '4397b76a') && engine !== 'own-etcd',
     agents: [{ name: 's1', host: host(1), server, client: '' }, ...others],
     ...(etcd && { etcd }),
   };

@@ -94,7 +94,7 @@ beforeAll(async () => {
   await Promise.all(JOBS.map(submit));
   for (const job of JOBS) {
     const [{ ID: id, NodeID } = { ID: '', NodeID: '' }] = await region.allocations(job, 'running', 1);
-    await eventually(60_000, () => expect(readOutput(id)).toMatch(/\n$/));
+    await eventually(() => expect(readOutput(id)).toMatch(/\n$/));
     tasks.set(job, { id, output: readOutput(id) });
     nodeId = NodeID;
   }
@@ -129,7 +129,7 @@ test('the agent starts, and reports what it cannot read', async () => {
     'variables',
   ]);
   for (const name of [`table=allocations key=${idOf('allocation')}`, `${idOf('record')}.json`, 'run.json']) {
-    await eventually(60_000, () => expect(logged()).toMatch(new RegExp(`\\[ERROR\\].*${name}`)));
+    await eventually(() => expect(logged()).toMatch(new RegExp(`\\[ERROR\\].*${name}`)));
   }
   await region.until<{ Gauges: readonly { Name: string; Value: number }[] }>('/v1/metrics', ({ Gauges }) => {
     const valueOf = (end: string): number | undefined => Gauges.find(({ Name }) => Name.endsWith(end))?.Value;
@@ -141,7 +141,7 @@ test('the agent starts, and reports what it cannot read', async () => {
 test('tasks and their data stay, although schedulers and garbage collection run', async () => {
   for (const job of ['allocation', 'version', 'nothing']) await region.put(`/v1/job/${job}/evaluate`, {});
   await region.put(`/v1/node/${nodeId}/evaluate`, {});
-  await eventually(60_000, () => {
+  await eventually(() => {
     for (const table of ['allocations', 'jobs', 'job_versions'])
       expect(logged()).toContain(`of ${table} cannot be read`);
   });
@@ -183,6 +183,6 @@ test('writing an object again repairs it, and an allocation ends only when its r
   expect(await region.json('/v1/job/version')).toMatchObject({ Version: 1, TaskGroups: [{ Name: 'g' }] });
   expectUntouched('allocation');
   expect((await discard('allocations', idOf('allocation'))).status).toBe(200);
-  await eventually(60_000, () => expect(isAlive(Number(tasks.get('allocation')?.output))).toBe(false));
+  await eventually(() => expect(isAlive(Number(tasks.get('allocation')?.output))).toBe(false));
   expectUntouched('job', 'record', 'nothing');
 });
