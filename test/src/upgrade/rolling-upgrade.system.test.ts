@@ -39,13 +39,16 @@ async function fetchTasks(region: RegionOperator): Promise<readonly unknown[]> {
 async function probe(region: RegionOperator, id: string, nodes: number): Promise<void> {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
   const Job = { ID: id, Type: 'sysbatch', TaskGroups: [{ Name: 'g', Tasks: [task] }] };
+  // A sysbatch job skips the nodes that are not ready.
+  await region.waitForNodes(nodes);
   await eventually(() => region.put('/v1/jobs', { Job }));
   await region.allocations(id, 'complete', nodes);
 }
 
 describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last release', () => {
   const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
-  const server = `bootstrap_expect = 3\nraft_multiplier = 2\nserver_join {\nretry_join = ${JSON.stringify(hosts)}\nretry_interval = "1s"\n}`;
+  // On a busy machine, a restart can outlast the default grace period, after which the node's tasks would be replaced.
+  const server = `bootstrap_expect = 3\nheartbeat_grace = "10m"\nraft_multiplier = 2\nserver_join {\nretry_join = ${JSON.stringify(hosts)}\nretry_interval = "1s"\n}`;
   const client = `servers = ${JSON.stringify(hosts.map((host) => `${host}:4647`))}`;
   const servers: readonly AgentPlan[] = hosts.map((host, i) => ({ name: `s${i}`, host, server }));
   const nodes: readonly AgentPlan[] = [0, 1].map((i) => ({ name: `c${i}`, host: ownLoopbackHost(), client }));

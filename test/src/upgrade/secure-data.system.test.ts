@@ -3,9 +3,9 @@ import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { EngineStateStore, LmdbEngine, type StateSnapshot } from '@steppe/state';
 import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
-import { createTempDirectory, eventually, MockServer, removeDirectory, skipUnless } from '@steppe/testing';
+import { eventually, MockServer, removeDirectory, skipUnless } from '@steppe/testing';
 import { X509Certificate } from 'node:crypto';
-import { appendFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { dirname, join } from 'node:path';
 import { CsiFixture } from '../csi/fixture.js';
@@ -15,12 +15,10 @@ import { CNI_ADDRESS, CSI_SECRETS, OTLP_PORT, UPLOADED } from './node-workload.j
 import type { Evicted } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
 import { isSince, SECURE_RELEASES } from './releases.js';
-import { CENTURY_HOURS, NO_CONSUL, RECORDED_MS, SecureRegion, type Issued } from './secure-region.js';
+import { NOW_MS, SecureRegion, type Issued } from './secure-region.js';
 import { NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 
-/** Later than the end of any recording, and before anything is collected. */
-const NOW_MS = RECORDED_MS + 20 * 60_000;
 const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
 /** The files that name the directory of the recording. */
 const HAS_PATHS = /^(server\/server|worker\/worker)\.hcl$|\/(cni|plugins)\/[\w-]+\.json$/;
@@ -46,6 +44,9 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     if (found === undefined) throw new Error(`the archive has no ${end}`);
     return found;
   }
+
+  const readNextCa = (): string =>
+    (JSON.parse(region.read(fileNamed('tls/rotation.json'))) as { certificate: string }).certificate;
 
   const readOutput = (allocation: AllocationStub | undefined): string =>
     region.read(`worker/worker-data/alloc/${allocation?.ID}/alloc/logs/main.stdout.0`);
@@ -108,12 +109,14 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
         : region.read(name);
     const certificate = fileNamed('worker/worker-data/agent-cert.pem');
     const released = new X509Certificate(region.read(certificate));
-    const read = (): readonly unknown[] =>
-      files.filter((name) => SETUP_FILE.test(name) && name !== certificate).map(contentOf);
-    const before = read();
+    const names = files.filter((name) => SETUP_FILE.test(name) && name !== certificate);
+    // The saved connections catch up with the interrupted rotation.
+    const before = names.map((name) =>
+      isOf030 && name.endsWith('connection-ca.pem') ? readNextCa() + region.read(name) : contentOf(name),
+    );
     expect(await region.init()).toContain('The server server is ready.');
     expect(await region.join('worker', issued.joinToken)).toContain('The client worker is ready.');
-    expect(read()).toEqual(before);
+    expect(names.map(contentOf)).toEqual(before);
     // 0.2.0 left out the client's address, because its route to the server has another source.
     const renewed = new X509Certificate(region.read(certificate));
     const added = isOf030 ? '' : `, IP Address:${region.hosts.worker}`;
@@ -286,39 +289,11 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
 
   if (isOf030) {
     test('the interrupted rotation of the CA is finished with the CA that it began with', async () => {
-      const { certificate } = JSON.parse(region.read(fileNamed('tls/rotation.json'))) as { certificate: string };
+      const certificate = readNextCa();
       // The snapshot has brought back the node, whose agent is stopped.
       await region.request('/v1/node/worker/evict', {});
       expect(await region.run('server', ['tls', 'ca', 'rotate'])).toContain('Resuming the rotation');
       expect(await region.request('/v1/join/ca')).toMatchObject({ CA: certificate });
-    });
-
-    test.each([
-      [1, []],
-      [2, [UPLOADED]],
-    ])('the backup of format %i is restored on a new machine', async (format, uploads) => {
-      await region.stop();
-      const restored = new SecureRegion(release, { directory: createTempDirectory(), checkout: root, nowMs: NOW_MS });
-      const flags = [
-        `-restore=${region.path(`format-${format}.backup`)}`,
-        `-passphrase-file=${region.path('passphrase')}`,
-        `-address=${region.hosts.server}`,
-        `-certificate-ttl=${CENTURY_HOURS}h`,
-      ];
-      try {
-        await restored.init(...flags, '-no-start');
-        appendFileSync(restored.path('server/server.hcl'), `${NO_CONSUL}\n`);
-        expect(await restored.init(...flags)).toContain('Restored the region');
-        expect(restored.api.token).toBe(region.api.token);
-        for (const path of ['/v1/var/before-rotation', '/v1/var/nomad/jobs/slow', '/v1/agent/keyring/list']) {
-          expect(await restored.request(path)).toMatchObject(issued.replies[path] as Record<string, unknown>);
-        }
-        const listed = await restored.request<readonly { Digest: string }[]>('/v1/uploads');
-        const replies = await Promise.all(listed.map(({ Digest }) => restored.api.request(`/v1/upload/${Digest}`)));
-        expect(replies.map(({ text }) => text)).toEqual(uploads);
-      } finally {
-        await restored.stop();
-      }
     });
   }
 });

@@ -9,6 +9,8 @@ import { storedHost } from './stored-regions.js';
 
 /** The date on the programs' clocks when a recording begins. It is in the past, so that the certificates are valid everywhere. */
 export const RECORDED_MS = Date.UTC(2026, 0, 2);
+/** Later than the end of any recording, and before anything is collected. */
+export const NOW_MS = RECORDED_MS + 20 * 60_000;
 
 /** OpenSSL checks certificates against the real clock, so they must last. */
 export const CENTURY_HOURS = 876_000;
@@ -28,6 +30,14 @@ export interface Issued {
   readonly replies: Readonly<Record<string, unknown>>;
 }
 
+interface SecureRegionOptions {
+  readonly directory: string;
+  readonly checkout: string;
+  readonly nowMs: number;
+  /** Chooses other addresses than those of the recording. The stored regions have 0 to 3. */
+  readonly network?: number;
+}
+
 /**
  * Two machines with TLS, each with a directory for its agent and its saved connection. Their programs run at a chosen date,
  * because join tokens, logins and leases cannot be made to last.
@@ -39,11 +49,8 @@ export class SecureRegion {
   readonly #checkout: string;
   readonly #nodeOptions: string;
 
-  constructor(
-    release: Release,
-    { directory, checkout, nowMs }: { directory: string; checkout: string; nowMs: number },
-  ) {
-    const host = (n: number): string => storedHost(release, 0, n);
+  constructor(release: Release, { directory, checkout, nowMs, network = 0 }: SecureRegionOptions) {
+    const host = (n: number): string => storedHost(release, network, n);
     const shiftClock = `const { now } = Date; Date.now = () => now() + ${nowMs - Date.now()};`;
     // The commands leave agents in the background.
     deferCleanup(() => killProcessesIn(directory));
