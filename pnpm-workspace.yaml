@@ -26,7 +26,6 @@ publicHoistPattern:
   - '@types/mime-types'
   - '@types/node'
   - '@types/picomatch'
-  - 'dependency-cruiser'
   - 'fast-check'
   - 'inversify'
   - 'jest'

@@ -29,6 +29,22 @@ const CAST_TARGETS = new Set([
   'const',
 ]);
 
+const CONTAINER_USERS = [
+  /\/src\/(?:di|testing)\/|\.test\.ts$|^packages\/testing\//,
+  // Extensions are made of modules and tokens.
+  /^packages\/extension\//,
+  // A resource keeps its module in its own directory.
+  /^packages\/region-api\/src\/(?:.*module|resources?)\.ts$/,
+];
+
+const IMPORTS = [
+  'ImportDeclaration',
+  'ImportExpression',
+  'TSImportType',
+  'ExportAllDeclaration',
+  'ExportNamedDeclaration',
+];
+
 const pathOf = (context) => relative(ROOT, context.filename).replaceAll('\\', '/');
 const isTest = (file) => /\.(?:test|prop|sim)\.tsx?$|\/testing\//.test(file);
 const isProduct = (file) => /^(?:packages|apps)\/[\w-]+\/src\//.test(file) && !isTest(file);
@@ -143,25 +159,44 @@ const apiTypes = {
   },
 };
 
-const layers = {
-  create(context) {
-    const file = pathOf(context);
-    return {
-      'ImportDeclaration, ImportExpression, TSImportType, ExportAllDeclaration, ExportNamedDeclaration': ({
-        source,
-      }) => {
+/**
+ * A rule on the specifiers of all imports and re-exports, types included.
+ * @param {(specifier: string, file: string) => string | undefined} problemOf
+ */
+function checkSpecifiers(problemOf) {
+  return {
+    create(context) {
+      const file = pathOf(context);
+      const check = ({ source }) => {
         if (typeof source?.value !== 'string') return;
-        const message = importProblem(source.value, { file, isTest: isTest(file) });
+        const message = problemOf(source.value, file);
         if (message !== undefined) context.report({ node: source, message });
-      },
-    };
-  },
-};
+      };
+      return {
+        ...Object.fromEntries(IMPORTS.map((type) => [type, check])),
+        TSExternalModuleReference: ({ expression }) => check({ source: expression }),
+        CallExpression: (node) => node.callee.name === 'require' && check({ source: node.arguments[0] }),
+      };
+    },
+  };
+}
+
+const layers = checkSpecifiers((specifier, file) => {
+  if (/^\..*\.(?:test|prop|sim)\.[jt]s$/.test(specifier) && !isTest(file)) return 'Only tests may import a test.';
+  return importProblem(specifier, { file, isTest: isTest(file) });
+});
+
+const container = checkSpecifiers((specifier, file) =>
+  /^@?inversify/.test(specifier) && file.startsWith('packages/') && !CONTAINER_USERS.some((user) => user.test(file))
+    ? 'Only di/ and the module.ts of a resource know the container. Take dependencies as arguments.'
+    : undefined,
+);
 
 export default {
   meta: { name: 'steppe-imports' },
   rules: {
     'api-types': apiTypes,
+    container,
     'file-access': fileAccess,
     'job-writes': jobWrites,
     layers,

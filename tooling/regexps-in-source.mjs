@@ -2,9 +2,19 @@ import { parseSync, Visitor } from 'oxc-parser';
 
 /** Stands for a part of a pattern that is known only at run time. */
 const UNKNOWN = 'x';
+/** Only a quantifier can make an expression slow. */
+const QUANTIFIER = /[*+{]/;
+/** Most files lack even this trace of such an expression, and need no parsing. A literal is on one line. */
+const CANDIDATE = /RegExp|\/(?![*/]).*[*+{].*\//;
 
-/** Finds the regular expression literals and `RegExp` calls of a source file, with the file's constants filled in. */
+/**
+ * Finds the regular expression literals and `RegExp` calls with quantifiers, with the file's constants filled in.
+ * @param {string} file
+ * @param {string} text
+ * @returns {{ line: number, source: string, flags: string }[]}
+ */
 export function regexpsIn(file, text) {
+  if (!CANDIDATE.test(text)) return [];
   const { program, errors } = parseSync(file, text);
   if (errors.length > 0) throw new Error(`${file}: ${errors[0].message}`);
   const constants = new Map();
@@ -22,7 +32,7 @@ export function regexpsIn(file, text) {
     NewExpression: addCall,
     CallExpression: addCall,
   }).visit(program);
-  return found;
+  return found.filter(({ source }) => QUANTIFIER.test(source));
 }
 
 function textOf(node, constants, form = 'cooked') {

@@ -44,6 +44,15 @@ const SAMPLES: readonly Sample[] = [
   ['packages/cli/src/*.ts', 'const { ID } = response as unknown as { ID: string };', 'a cast to { ID: string }'],
   ['packages/cli/src/*.ts', 'client.get(`/v1/job/${id}`);', 'an interpolated path'],
 
+  ['packages/acl/src/*.ts', "import type { Container } from 'inversify';", 'know the container'],
+  ['packages/acl/src/*.cts', "require('inversify');", 'know the container'],
+  ['packages/acl/src/di/*.ts', "import 'inversify';"],
+  ['packages/acl/src/*.test.ts', "import 'inversify';"],
+  ['packages/region-api/src/*/module.ts', "import 'inversify';"],
+  ['apps/server/src/*.ts', "import 'inversify';"],
+
+  ['packages/acl/src/*.ts', "export * from './policy.test.js';", 'Only tests may import a test'],
+  ['packages/acl/src/testing/*.ts', "import './policy.prop.js';"],
   ['packages/acl/src/*.ts', "import '@steppe/gossip';", '@steppe/gossip is feature'],
   ['packages/values/src/*.ts', "export * from '@steppe/domain';", 'no other layer'],
   ['packages/agent/src/*.ts', "await import('@steppe/server');", 'is app'],
@@ -75,7 +84,7 @@ function createWorkspace(): string {
   const libraries = ['acl', 'agent', 'domain', 'gossip', 'testing', 'unheard-of', 'values'];
   const directories = [...libraries.map((name) => `packages/${name}`), 'apps/server', 'bench', 'docs/alone'];
   const nameOf = (directory: string): string => `@steppe/${directory.split('/').at(-1)}`;
-  const dependencies = Object.fromEntries(directories.map((directory) => [nameOf(directory), '*']));
+  const dependencies = Object.fromEntries([...directories.map(nameOf), 'inversify'].map((name) => [name, '*']));
   const exports = { '.': './a.js', './testing': './b.js', './simulation': './c.js' };
   for (const directory of directories) {
     write(`${directory}/package.json`, JSON.stringify({ name: nameOf(directory), dependencies, exports }));
