@@ -4,6 +4,7 @@ import { createTempDirectory } from '@steppe/testing';
 import { secretOf, SPEC_TOKENS, startDevAgent } from '../kit/test-agent.js';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ENDLESS_ROUTES } from './endless-routes.js';
 
 const CANARY = 'cAnArY-5eCr3t';
 
@@ -92,9 +93,7 @@ test('no reply or log line contains a secret of the configuration, the environme
   const profiles = ['cmdline', 'goroutine?debug=1', 'goroutine?debug=2', 'heap?debug=1', 'threadcreate?debug=1'].map(
     (name) => `/v1/agent/pprof/${name}`,
   );
-  for (const path of [...paths, ...profiles].filter(
-    (candidate) => !candidate.startsWith('/v1/agent/monitor') && candidate !== '/v1/event/stream',
-  )) {
+  for (const path of [...paths, ...profiles].filter((candidate) => !ENDLESS_ROUTES.includes(candidate))) {
     for (const method of ['GET', 'PUT', 'DELETE']) {
       for (const token of ['root', CANARY]) {
         if (token === 'root' && WHOLE.has(path)) continue;
@@ -137,10 +136,10 @@ test('token secrets and policy texts appear only in the API routes that return t
   };
   secrets.push(oneTime.OneTimeToken.OneTimeSecretID);
   const seen: string[] = [];
-  const shows = /^\/v1\/acl\/(?:token|policy)|^\/v1\/operator\/snapshot|^\/v1\/(?:agent\/monitor|event\/stream)$/;
+  const shows = /^\/v1\/acl\/(?:token|policy)|^\/v1\/operator\/snapshot/;
   for (const route of agent.agent.routes) {
     const target = route.path.replace(/:\w+\+?/g, 'hidden').replace(/\/\*$/, '/list');
-    if (shows.test(target)) continue;
+    if (shows.test(target) || ENDLESS_ROUTES.includes(target)) continue;
     for (const token of ['root', 'hidden', 'agent-read', 'unknown', 'expired']) {
       for (const method of ['GET', 'PUT', 'DELETE']) {
         const body =

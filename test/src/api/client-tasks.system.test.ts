@@ -135,17 +135,6 @@ describe('requests from other origins', () => {
     [...headers].filter(([name]) => name.startsWith('access-control-')).map(([name, value]) => `${name}: ${value}`);
   const ALLOWED = ['access-control-allow-credentials: true', 'access-control-allow-origin: *'];
 
-  test('may read only files, allocations, variables, and statistics and metadata of nodes', () => {
-    for (const { agent } of [server, worker]) {
-      const open = agent.routes.filter(({ cors }) => cors === true).map(({ path }) => path);
-      const expected = agent.routes.map(({ path }) => path);
-      expect(open).toEqual(
-        expected.filter((path) => /^\/v1\/(client\/(fs|stats|metadata|allocation)|vars?)(\/|$)/.test(path)),
-      );
-      expect(open).toContain('/v1/client/fs/logs/:id');
-    }
-  });
-
   test('get CORS headers on forwarded and failed responses, too', async () => {
     const statsOf = (id: string): string => `/v1/client/allocation/${id}/stats`;
     const unknown = `/v1/client/stats?node_id=${secretOf('nobody')}`;

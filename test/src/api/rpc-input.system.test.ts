@@ -1,153 +1,16 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Reloadable } from '@steppe/agent/di';
-import type { RpcEndpoint } from '@steppe/rpc';
-import { RpcContribution } from '@steppe/rpc/di';
 import { ALLOCATIONS, BUILT_IN_TABLES, NODES } from '@steppe/state';
-import { StateStore } from '@steppe/state/di';
-import { eventually } from '@steppe/testing';
 import { isSteppeError } from '@steppe/values';
-import { ContainerModule } from 'inversify';
-import { secretOf, startServerAgent, type TestAgent } from '../kit/test-agent.js';
-import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
+import { startRpcFixture, type RpcFixture } from './rpc-fixture.js';
+import { REFUSED_SAMPLES, rpcSamples } from './rpc-samples.js';
 
 // These tests run over the method table of a server, so they cover each new method.
 
-type Method = RpcEndpoint['method'];
-const methods = new Map<string, Method>();
-const clientMethods = (): readonly Method[] =>
-  [...methods.values()].filter(({ callers }) => callers.includes('client'));
-
-let server: TestAgent;
-let state: StateStore;
-let node: UntrustedNode;
-let victim: UntrustedNode;
-/** Drains itself, so that `node` can show that no other request changes a drain. */
-let drained: UntrustedNode;
-let allocId: string;
-let victimAllocId: string;
-
-const call = (path: string, body?: object) =>
-  server.request(path, { token: 'root', ...(body && { method: 'PUT', body: JSON.stringify(body) }) });
-
-async function place(ID: string, { id }: UntrustedNode): Promise<string> {
-  const Tasks = [{ Name: 't', Driver: 'raw_exec', Config: { command: 'true' } }];
-  const group = { Name: 'g', Tasks, Services: [{ Name: ID, Provider: 'nomad' }], Update: { MaxParallel: 0 } };
-  const Constraints = [{ LTarget: '${node.unique.id}', Operand: '=', RTarget: id }];
-  expect((await call('/v1/jobs', { Job: { ID, Constraints, TaskGroups: [group] } })).text).toContain('EvalID');
-  return eventually(async () => {
-    const [allocation] = state.snapshot().find(ALLOCATIONS, 'node', id);
-    if (allocation === undefined) throw new Error(`${ID} is not placed`);
-    return allocation.id;
-  });
-}
-
+let fixture: RpcFixture;
 beforeAll(async () => {
-  const spy = new ContainerModule(({ bind }) => {
-    bind(Reloadable).toResolvedValue(
-      (store: StateStore, contributions: RpcContribution[]) => {
-        state = store;
-        for (const { method } of contributions.flatMap(({ endpoints }) => endpoints)) methods.set(method.name, method);
-        return { name: 'spy', reload: async () => undefined };
-      },
-      [StateStore, { serviceIdentifier: RpcContribution, isMultiple: true }],
-    );
-  });
-  const settings = { server: { heartbeatGraceMs: 3_600_000 } };
-  server = await startServerAgent({ modules: [spy], settings, tokens: { reader: 'node { policy = "read" }' } });
-  const address = await fetchRpcAddress(server);
-  [node, victim] = [new UntrustedNode(address), new UntrustedNode(address)];
-  drained = new UntrustedNode(address);
-  await Promise.all([node.register(), victim.register(), drained.register()]);
-  [allocId, victimAllocId] = await Promise.all([place('own', node), place('bank', victim)]);
-  await eventually(async () => expect((await call('/.well-known/jwks.json')).text).toContain('kid'));
-  await call(`/v1/node/${node.id}/eligibility`, { NodeID: node.id, Eligibility: 'ineligible' });
+  fixture = await startRpcFixture();
 });
-afterAll(async () => {
-  await Promise.all([node.stop(), victim.stop(), drained.stop()]);
-  await server.stop();
-});
-
-/** A valid request with every optional field, for each method that clients may call. */
-async function samples(): Promise<Readonly<Record<string, unknown>>> {
-  const { proof, registration } = node;
-  const details = { kill_timeout: '5s', exit_code: '0' };
-  const events = [{ type: 'Killing', timeMs: 1, message: '', displayMessage: '', details }];
-  const task = {
-    state: 'running',
-    failed: false,
-    restarts: 0,
-    lastRestartMs: 0,
-    startedAtMs: 1,
-    finishedAtMs: 0,
-    events,
-  };
-  const consul = { meta: { a: 'b' }, status: '' };
-  const report = {
-    id: allocId,
-    clientStatus: 'running',
-    clientDescription: '',
-    taskStates: { t: task },
-    networkStatus: {
-      interfaceName: '',
-      address: '',
-      addressIpv6: '',
-      dns: { servers: [], searches: [], options: [''] },
-    },
-    health: { isHealthy: true, atMs: 1, deploymentId: '' },
-    services: [{ id: `_nomad-task-${allocId}-own`, serviceName: 'own', tags: ['a'], address: 'a', port: 1, consul }],
-  };
-  const signing = { ...proof, allocId, names: [{ task: 't', identity: 'default' }], minIndex: 0 };
-  const { identities } = (await node.send({ name: 'Alloc.SignIdentities', kind: 'unary' }, signing)) as {
-    identities: { token: string }[];
-  };
-  const secretId = secretOf('reader');
-  return {
-    'Status.Ping': null,
-    'Node.Register': { node: registration, secretId: proof.secretId },
-    'Node.UpdateStatus': { ...proof, status: 'ready' },
-    'Node.GetClientAllocs': { ...proof, minIndex: 0, maxWaitMs: 0, count: 0 },
-    'Node.WatchAllocs': { ...proof, minIndex: 0, maxWaitMs: 0, count: 0 },
-    'Alloc.GetAllocs': { ...proof, ids: [allocId], minIndex: 0 },
-    'Alloc.SignIdentities': signing,
-    'Alloc.Read': { ...proof, allocId, minIndex: 0 },
-    'Alloc.GetPredecessors': { ...proof, allocId, minIndex: 0, maxWaitMs: 0 },
-    'CSI.Claim': { ...proof, allocId, volume: 'data' },
-    'Alloc.AcquireRestartSlot': { ...proof, allocId },
-    'Alloc.RenewRestartSlot': { ...proof, allocId },
-    'Alloc.ReleaseRestartSlot': { ...proof, allocId },
-    'Disk.GetDemands': { ...proof, ids: [allocId] },
-    'Disk.Read': { ...proof, allocId, predecessorId: victimAllocId, minIndex: 0 },
-    'Upload.Read': { ...proof, allocId, digest: `sha256:${'0'.repeat(64)}`, minIndex: 0 },
-    'Node.UpdateAlloc': { ...proof, reports: [report] },
-    'Node.GetServices': { ...proof, read: 'changes', namespace: 'default', service: '', minIndex: 0, epoch: '' },
-    'Node.GetVolumes': { ...proof, minIndex: 0, maxWaitMs: 0 },
-    'Node.UpdateVolumes': {
-      ...proof,
-      reports: [{ id: 'v', step: 'create', problem: '', hostPath: '', capacityBytes: 1 }],
-    },
-    'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
-    'Node.GetDrain': proof,
-    'Node.Rejoin': proof,
-    'Node.ReportUsage': {
-      ...proof,
-      host: { cpuMhz: 1, memoryBytes: 1 },
-      allocations: [{ id: allocId, cpuMhz: 1, memoryBytes: 1 }],
-    },
-    'Node.RenewCertificate': { ...proof, request: '' },
-    'ACL.WhoAmI': { secretId },
-    'ACL.Workload': { secretId: identities[0]?.token },
-    'ACL.GetPolicies': { secretId, names: ['reader'] },
-    'ACL.GetRolesByID': { secretId, ids: [] },
-    'Agent.Api': { id: 'a', method: 'GET', url: '/v1/nodes', authToken: null, headers: { accept: '' }, hops: 1 },
-  };
-}
-
-/** Valid requests that this server cannot grant. */
-const REFUSED_SAMPLES: Readonly<Record<string, string>> = {
-  'Disk.Read': 'HANDOVER_REFUSED',
-  'Upload.Read': 'UPLOAD_NOT_FOUND',
-  'Node.RenewCertificate': 'ISSUER_MISSING',
-};
+afterAll(() => fixture.stop());
 
 /** Fields of rows that only servers set. They are added to every object of a request. */
 const SERVER_FIELDS = {
@@ -170,7 +33,7 @@ function* mutations(value: unknown, key = ''): Generator {
   yield undefined;
   if (typeof value === 'string') {
     yield* [7, '\0?'];
-    if (/^(id|ids|nodeId|allocId)$/.test(key)) yield* [victim.id, victimAllocId];
+    if (/^(id|ids|nodeId|allocId)$/.test(key)) yield* [fixture.victim.id, fixture.victimAllocId];
   } else if (typeof value === 'number') {
     // Valid indexes in the future make a server wait.
     yield* key === 'minIndex' ? ['1', -1] : ['1', -1.5, 1e15, 1e300];
@@ -187,6 +50,7 @@ function* mutations(value: unknown, key = ''): Generator {
 
 /** Everything in the state that the node must not change. */
 function protectedState(): unknown {
+  const { state, node, victim, allocId, victimAllocId } = fixture;
   const snapshot = state.snapshot();
   const { schedulingEligibility, drain, lastDrain, statusDescription, createIndex } =
     snapshot.get(NODES, node.id) ?? {};
@@ -210,38 +74,27 @@ function protectedState(): unknown {
 }
 
 async function brokenReaders(): Promise<readonly string[]> {
+  const { server, node, allocId } = fixture;
   const paths = ['/v1/nodes?resources=true', `/v1/node/${node.id}`, '/v1/allocations', `/v1/allocation/${allocId}`];
-  const replies = await Promise.all([...paths, '/v1/services', '/v1/service/own'].map((path) => call(path)));
+  const replies = await Promise.all(
+    [...paths, '/v1/services', '/v1/service/own'].map((path) => server.request(path, { token: 'root' })),
+  );
   return replies.filter(({ status }) => status !== 200).map(({ text }) => text);
 }
 
-test('every method that clients may call has a schema, and a sample in this file', async () => {
-  const names = (some: readonly Method[]) => some.map(({ name }) => name).toSorted();
-  expect(names(clientMethods().filter(({ schema }) => schema === undefined))).toEqual([]);
-  expect(names(clientMethods())).toEqual(Object.keys(await samples()).toSorted());
-});
-
 test('a client can call no other method', async () => {
-  const others = [...methods.values()].filter((method) => !clientMethods().includes(method));
+  const { node, methods, clientMethods } = fixture;
+  const others = methods.filter((method) => !clientMethods.includes(method));
   expect(others.map(({ name }) => name)).toContain('Plan.Submit');
   for (const method of others)
     await expect(node.send(method, {})).rejects.toMatchObject({ code: 'RPC_METHOD_NOT_ALLOWED' });
 });
 
-test('a schema drops unknown fields and keeps all known ones', async () => {
-  const requests = await samples();
-  for (const { name, schema } of clientMethods()) {
-    const request = requests[name];
-    const result = await schema?.['~standard'].validate(request && { ...request, unknownField: 1 });
-    expect({ name, ...result }).toMatchObject({ name, value: request });
-    expect(result).not.toHaveProperty('value.unknownField');
-  }
-});
-
 test('no request changes or reveals what is not the node’s own, fails without a reason, or breaks a reader', async () => {
-  const requests = await samples();
+  const { state, node, clientMethods } = fixture;
+  const requests = await rpcSamples(fixture);
   const before = protectedState();
-  for (const method of clientMethods()) {
+  for (const method of clientMethods) {
     const valid = node.send(method, requests[method.name]);
     const code = REFUSED_SAMPLES[method.name];
     await (code === undefined ? valid : expect(valid).rejects.toMatchObject({ code }));
@@ -269,6 +122,7 @@ test.each([
     'ports are reserved',
   ],
 ])('a registration with %s is refused', async (_, changes, reason) => {
+  const { node } = fixture;
   const request = { node: { ...node.registration, ...changes }, secretId: node.proof.secretId };
   await expect(node.send({ name: 'Node.Register', kind: 'unary' }, request)).rejects.toThrow(reason);
 });

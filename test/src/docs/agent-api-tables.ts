@@ -15,8 +15,18 @@ interface Field {
 /** Parameters that select an agent. The page explains them once. */
 const TARGETS: ReadonlySet<string> = new Set(['node_id', 'server_id', 'client_id', 'region']);
 
-/** The tables of one path in docs/reference/agent-api.md: its methods, then their parameters. */
-export function endpointTables(routes: readonly AnyHttpRoute[]): string {
+const GENERATED = /(?<=<!-- generated: (\S+) -->\n)[^]*?(?=<!-- end -->)/g;
+
+/** The paths for which docs/reference/agent-api.md has a generated section. */
+export const documentedPaths = (page: string): readonly string[] =>
+  Array.from(page.matchAll(GENERATED), ([, path = '']) => path);
+
+/** Fills these sections. */
+export const withEndpointTables = (page: string, routes: readonly AnyHttpRoute[]): string =>
+  page.replaceAll(GENERATED, (_, path) => endpointTables(routes.filter((each) => each.path === path)));
+
+/** The tables of one path: its methods, then their parameters. */
+function endpointTables(routes: readonly AnyHttpRoute[]): string {
   const requests = routes.map((route) => [
     methodsOf(route),
     `\`${route.path}\``,

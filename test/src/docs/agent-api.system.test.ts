@@ -1,26 +1,21 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { AnyHttpRoute } from '@steppe/agent';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { createTempDirectory, eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
 import { secretOf, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
-import { endpointTables } from './agent-api-tables.js';
 import { curlSamples } from './curl-samples.js';
 import { sampleMismatch } from './sample-mismatch.js';
 
 const FILE = new URL('../../../docs/reference/agent-api.md', import.meta.url);
-const GENERATED = /(?<=<!-- generated: (\S+) -->\n)[^]*?(?=<!-- end -->)/g;
 /** The gossip key in the samples. */
 const KEY = new Secret('cg8StVXbQJ0gPvMd9o7yrg==');
 
-const page = readFileSync(FILE, 'utf8');
-const samples = curlSamples(page);
+const samples = curlSamples(readFileSync(FILE, 'utf8'));
 const directory = createTempDirectory();
 const agents: TestAgent[] = [];
-let routes: readonly AnyHttpRoute[];
 /** Variables and addresses in the samples, with their values in this test. */
 let values: Readonly<Record<string, string>>;
 
@@ -39,7 +34,6 @@ beforeAll(async () => {
     if (node === undefined) throw new Error('the client has not registered');
     return node.ID;
   });
-  routes = server.agent.routes.filter(({ path }) => path.startsWith('/v1/agent/'));
   values = {
     $SERVER: server.url,
     $CLIENT: client.url,
@@ -53,26 +47,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const agent of agents.toReversed()) await agent.stop();
-});
-
-/** `UPDATE_DOCS=1` writes the tables instead of comparing them. */
-test('the page has the methods, permissions and parameters of every route', () => {
-  const documented = [...page.matchAll(GENERATED)].map(([, path]) => path);
-  expect(new Set(documented)).toEqual(new Set(routes.map(({ path }) => path)));
-  const current = page.replaceAll(GENERATED, (_, path) => endpointTables(routes.filter((each) => each.path === path)));
-  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(FILE, current);
-  else expect(page).toBe(current);
-});
-
-test('every route has a sample of a successful request', () => {
-  const hasSample = ({ path, methods }: AnyHttpRoute): boolean =>
-    samples.some(
-      ({ url, method, response }) =>
-        response.status === 200 &&
-        new RegExp(`^\\$\\w+${path.replace('*', '\\w+')}(?:\\?|$)`).test(url) &&
-        (methods === 'any' || methods.some((each) => each === method)),
-    );
-  expect(routes.filter((route) => !hasSample(route)).map(({ path }) => path)).toEqual([]);
 });
 
 // The samples run in the order of the page. Each can be repeated until the agents are ready for it.

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 import { DescribedResponses, type DescribedApi } from '../openapi/described-responses.js';
 import { requestsOf, type GeneratedRequest, type RequestDocument } from '../openapi/generated-requests.js';
 import { isExpectedError } from './expected-errors.js';
@@ -9,7 +9,10 @@ const CONCURRENCY = 16;
 /** Longer than any request takes, even on a busy machine. */
 const HANGING_MS = 120_000;
 /** No task drivers, because the machine must not run random tasks. */
-const SETTINGS = { logLevel: 'ERROR', client: { enabled: true, options: { 'driver.allowlist': 'none' } } };
+export const HARMLESS_SETTINGS = {
+  logLevel: 'ERROR',
+  client: { enabled: true, options: { 'driver.allowlist': 'none' } },
+};
 
 /** Sends an agent random requests of which only its description is known, and compares the responses with it. */
 export async function fuzzDescribedApi({
@@ -19,10 +22,20 @@ export async function fuzzDescribedApi({
   readonly requests: number;
   readonly seed: number;
 }): Promise<RequestFuzzReport> {
-  const agent = await startDevAgent({ settings: SETTINGS });
+  const agent = await startDevAgent({ settings: HARMLESS_SETTINGS });
+  const report = await sendDescribed(agent, (document) => fc.sample(requestsOf(document), { numRuns: requests, seed }));
+  await agent.stop();
+  return report;
+}
+
+/** Sends requests that are derived from an agent's description, and objects to unexpected errors and undescribed replies. */
+export async function sendDescribed(
+  agent: TestAgent,
+  derive: (document: RequestDocument) => readonly GeneratedRequest[],
+): Promise<RequestFuzzReport> {
   const document = (await agent.request('/v1/openapi.json')).json() as DescribedApi & RequestDocument;
   const described = new DescribedResponses(document);
-  const waiting = fc.sample(requestsOf(document), { numRuns: requests, seed });
+  const waiting = [...derive(document)];
   const statuses = new Map<number, number>();
   const objections: string[] = [];
   const worker = async (): Promise<void> => {
@@ -32,7 +45,6 @@ export async function fuzzDescribedApi({
     }
   };
   await Promise.all(Array.from({ length: CONCURRENCY }, worker));
-  await agent.stop();
   return { statuses, objections };
 
   async function problemOf({ method, path, query, body }: GeneratedRequest): Promise<string | undefined> {

@@ -1,7 +1,7 @@
 import fc, { type Arbitrary } from 'fast-check';
 
 /** A schema of the document, with what matters for creating values. */
-interface Schema {
+export interface Schema {
   readonly $ref?: string;
   readonly type?: string | readonly string[];
   readonly format?: string;
@@ -34,6 +34,12 @@ interface Operation {
   readonly responses: Readonly<Record<string, { readonly content?: Readonly<Record<string, object>> }>>;
 }
 
+interface ResolvedOperation extends Operation {
+  readonly method: string;
+  readonly path: string;
+  readonly parameters: readonly Parameter[];
+}
+
 /** The parts of an OpenAPI document that say what requests look like. */
 export interface RequestDocument {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
@@ -51,7 +57,7 @@ export interface GeneratedRequest {
 }
 
 /** Values that keep requests short, and the agent from contacting other machines. */
-const CHOSEN: Readonly<Record<string, unknown>> = {
+export const CHOSEN: Readonly<Record<string, unknown>> = {
   address: '127.98.7.15:1',
   region: 'global',
   seconds: 1,
@@ -60,20 +66,30 @@ const CHOSEN: Readonly<Record<string, unknown>> = {
 /** Objects inside objects become rare, so that values end. */
 const MAX_DEPTH = 6;
 
+/** The operations of a document, with the parameters that they refer to. */
+export function operationsOf({ paths, components }: RequestDocument): readonly ResolvedOperation[] {
+  return Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, operation]) => ({
+      ...operation,
+      method: method.toUpperCase(),
+      path,
+      parameters: (operation.parameters ?? []).map((each) =>
+        '$ref' in each ? (components.parameters?.[each.$ref.replace(/.*\//, '')] as Parameter) : each,
+      ),
+    })),
+  );
+}
+
 /** Requests that a document allows, and similar ones with wrong values. Knows nothing else about the API. */
 export function requestsOf(document: RequestDocument): Arbitrary<GeneratedRequest> {
-  const { schemas, parameters: shared = {} } = document.components;
-  const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
-    Object.entries(methods)
-      .filter(([, operation]) => !isEndless(operation))
-      .map(([method, operation]) => requestOf(method, path, operation)),
+  const { schemas } = document.components;
+  return fc.oneof(
+    ...operationsOf(document)
+      .filter((each) => !isEndless(each))
+      .map(requestOf),
   );
-  return fc.oneof(...operations);
 
-  function requestOf(method: string, path: string, operation: Operation): Arbitrary<GeneratedRequest> {
-    const parameters = (operation.parameters ?? []).map((each) =>
-      '$ref' in each ? (shared[each.$ref.replace(/.*\//, '')] as Parameter) : each,
-    );
+  function requestOf({ method, path, parameters, ...operation }: ResolvedOperation): Arbitrary<GeneratedRequest> {
     const [[media, content] = []] = Object.entries(operation.requestBody?.content ?? {});
     const body =
       media === undefined
@@ -92,7 +108,7 @@ export function requestsOf(document: RequestDocument): Arbitrary<GeneratedReques
       })
       .map(({ inPath, inQuery, ...rest }) => ({
         ...rest,
-        method: method.toUpperCase(),
+        method,
         path: path.replace(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent((inPath[name] as string) || 'x')),
         query: new URLSearchParams(
           Object.entries(inQuery).map(([name, value]) => [name, String(value)] as [string, string]),
@@ -178,6 +194,6 @@ function arbitraryString({ format, pattern, contentEncoding, minLength = 0 }: Sc
 }
 
 /** Whether the reply never ends, or is a connection for messages. */
-const isEndless = ({ responses }: Operation): boolean =>
+export const isEndless = ({ responses }: Operation): boolean =>
   responses['101'] !== undefined ||
   Object.values(responses).some(({ content = {} }) => Object.values(content).some((media) => 'x-stream-of' in media));

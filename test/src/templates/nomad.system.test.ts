@@ -1,34 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { taskFunctions } from '@steppe/template';
 import { skipUnless } from '@steppe/testing';
-import { CLUSTER_CASES, fillCluster } from './cluster-cases.js';
+import { CASES } from './cases.js';
+import { fillCluster } from './cluster-cases.js';
 import { Comparison, comparisonObstacle, FAILS } from './comparison.js';
-import { CONSUL_CASES, fillConsul } from './consul-cases.js';
+import { fillConsul } from './consul-cases.js';
 import { DIFFERENCES } from './differences.js';
-import { FAILING_CASES, FUNCTION_CASES } from './function-cases.js';
-import { certificateCases, fillVault, VAULT_CASES } from './vault-cases.js';
+import { FAILING_CASES } from './function-cases.js';
+import { fillVault } from './vault-cases.js';
 
-const CASES = {
-  'pure functions': FUNCTION_CASES,
-  'variables and services': CLUSTER_CASES,
-  Vault: VAULT_CASES,
-  certificates: certificateCases('pem'),
-  'certificate bundles': certificateCases('pem_bundle'),
-  Consul: CONSUL_CASES,
-};
-const ALL_CASES = [...Object.values(CASES).flat(), ...FAILING_CASES];
 const LISTED = Object.values(DIFFERENCES).flat();
-
-test('every function has a case', () => {
-  const functions = taskFunctions({
-    env: {},
-    data: { read: () => ({ state: 'pending' }) },
-    now: () => 0,
-    interfaces: () => [],
-  });
-  const called = new Set(ALL_CASES.join('').match(/(?<=\(|(?:{{|\||:=|with|range|if) )\w+/g));
-  expect(Object.keys(functions).filter((name) => !called.has(name))).toEqual([]);
-});
 
 const PRINT_ENV = {
   Config: { command: '/bin/sh', args: ['-c', 'grep -az -e ^X_ -e ^__proto /proc/$$/environ | sort -z > local/out'] },
