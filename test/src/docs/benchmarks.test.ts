@@ -1,8 +1,9 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
+import { expectGenerated } from './expect-generated.js';
 
 const { saveResult, updatePages } = (await import(join(root, 'bench/results-page.mjs'))) as {
   readonly saveResult: (root: string, name: string, result: string, machine: string) => void;
@@ -38,11 +39,9 @@ function recordLeader(nomadWrites: string, note = ''): void {
   updatePages(copy, NAMES);
 }
 
-/** `UPDATE_DOCS=1` writes the tables before comparing them. */
 test.each(PAGES)('%s has every figure, as the raw results record it', (page) => {
   updatePages(copy, NAMES);
-  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(join(root, page), read(page));
-  expect(read(page, root)).toBe(read(page));
+  expectGenerated(page, read(page));
   expect(read(page)).not.toContain('not measured');
 });
 

@@ -59,8 +59,17 @@ function routeTable(routes: readonly Route[]): string {
 
 const isAgentKey = (key: string): boolean => key.startsWith('agent.');
 
-/** The tables of `docs/reference/missing.md`, in their order. */
-export const missingTables = (routes: readonly Route[]): readonly string[] => [
+const TABLE = /^\|.*(?:\n\|.*)+/gm;
+
+/** Replaces the tables of docs/reference/missing.md. */
+export function withMissingTables(page: string, routes: readonly Route[]): string {
+  const left = [...missingTables(routes)];
+  if (page.match(TABLE)?.length !== left.length)
+    throw new Error(`the page of missing features needs ${left.length} tables`);
+  return page.replace(TABLE, () => left.shift() ?? '');
+}
+
+const missingTables = (routes: readonly Route[]): readonly string[] => [
   settingsTable(isJobKey),
   table(
     ['Use', 'Outcome'],

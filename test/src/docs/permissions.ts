@@ -18,8 +18,14 @@ export const answeredBy = ({ answeredBy: rule, role }: AnyHttpRoute): string => 
   return role === undefined ? text : `${text}, which must be a ${role.needs}`;
 };
 
-/** The table of routes and the permissions that they require, as in docs/reference/permissions.md. */
-export function permissionTable(routes: readonly AnyHttpRoute[]): string {
+/** Replaces the table of routes in docs/reference/permissions.md. */
+export function withPermissionTable(page: string, routes: readonly AnyHttpRoute[]): string {
+  const table = /\| Method \| Path \|[^]*?\n(?=\n|$)/;
+  if (!table.test(page)) throw new Error('the page of permissions has lost its table of routes');
+  return page.replace(table, () => permissionTable(routes));
+}
+
+function permissionTable(routes: readonly AnyHttpRoute[]): string {
   const rows = routes
     .map(
       (route) => `| ${methodsOf(route)} | \`${route.path}\` | ${permissionsOf(route) ?? '–'} | ${answeredBy(route)} |`,

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { HTTP_ERRORS } from '@steppe/http/internal';
 import { AGENT_ERRORS } from '@steppe/agent-core/internal';
 import { REGION_ERRORS } from '@steppe/region';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { RESOURCE_CONTRACTS } from './list.js';
 
 const source = new URL('../', import.meta.url);
@@ -16,20 +16,8 @@ test('resources.ts lists every directory with a contract', () => {
   expect(readdirSync(source).filter((name) => existsSync(new URL(`${name}/contract.ts`, source)))).toEqual(listed);
 });
 
-test('list.ts has the contract of every resource', () => {
-  const constant = (name: string): string => `${name.toUpperCase().replaceAll('-', '_')}_API`;
-  // The list is a released tuple, so its members keep their positions.
-  const known = new Set([...RESOURCE_CONTRACTS.map(({ name }) => name), ...listed]);
-  const generated = [
-    '// Generated from ../resources.ts by list.test.ts; run it with UPDATE_DOCS=1.',
-    ...listed.map((name) => `import { ${constant(name)} } from '../${name}/contract.js';`),
-    '\nexport const RESOURCE_CONTRACTS = [',
-    ...Array.from(known, (name) => `  ${constant(name)},`),
-    '] as const;\n',
-  ].join('\n');
-  const file = new URL('contracts/list.ts', source);
-  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(file, generated);
-  expect(read(file)).toBe(generated);
+test('every contract has the name of its directory', () => {
+  expect(RESOURCE_CONTRACTS.map(({ name }) => name).toSorted()).toEqual(listed);
 });
 
 /** The packages that a file loads, also through other files. Encoders may name the types of what they encode. */

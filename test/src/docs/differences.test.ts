@@ -1,27 +1,14 @@
 import { expect, test } from '@jest/globals';
-import { Program } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import type { Differences } from './differences.js';
 
 const root = new URL('../../../', import.meta.url);
 
-interface Difference {
-  readonly subject: string;
-  readonly test: { readonly file: string; readonly name: string };
-}
-
-const topics = JSON.parse(readFileSync(new URL('docs/reference/differences.json', root), 'utf8')) as Readonly<
-  Record<string, readonly Difference[]>
->;
+const topics = JSON.parse(readFileSync(new URL('docs/reference/differences.json', root), 'utf8')) as Differences;
 const differences = Object.values(topics).flat();
 
 test.each(differences)('$subject: the test of the difference exists', ({ test: { file, name } }) => {
   expect(readFileSync(new URL(file, root), 'utf8')).toContain(`'${name}'`);
-});
-
-test('the rendered list is up to date', async () => {
-  const check = new Program(fileURLToPath(new URL('scripts/differences.mjs', root)), ['--check']);
-  expect([await check.exit, check.output]).toEqual([0, '']);
 });
 
 test('no two differences have the same subject', () => {
