@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { many, provide } from '@steppe/extension';
 import { Startable } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
@@ -18,21 +18,50 @@ function compose(load: (options: ContainerModuleLoadOptions) => void): void {
   createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions });
 }
 
-/** Composes an agent with a contribution. @returns it as the agent's services get it */
-function contribute(token: unknown, value: unknown, { isAlias = false } = {}): Methods {
-  let collected: unknown;
+/** Composes an agent with one contribution for each token. @returns them as the agent's services get them */
+function contributeAll(values: ReadonlyMap<unknown, unknown>, { isAlias = false } = {}): ReadonlyMap<unknown, Methods> {
+  const collected = new Map<unknown, Methods>();
   compose(({ bind }) => {
-    const [point, own] = [token as symbol, Symbol('own')];
-    bind(isAlias ? own : point).toConstantValue(value);
-    if (isAlias) bind(point).toService(own);
-    if (token === Startable) return;
-    provide(bind(Startable), { all: many(point) }, ({ all }) => {
-      collected = all.at(-1);
-      return { name: 'collector', phase: 'work', start: async () => undefined, stop: async () => undefined };
-    });
+    for (const [token, value] of values) {
+      const [point, own] = [token as symbol, Symbol('own')];
+      bind(isAlias ? own : point).toConstantValue(value);
+      if (isAlias) bind(point).toService(own);
+      if (token === Startable) continue;
+      provide(bind(Startable), { all: many(point) }, ({ all }) => {
+        collected.set(token, all.at(-1) as Methods);
+        const name = `collector-${collected.size}`;
+        return { name, phase: 'work', start: async () => undefined, stop: async () => undefined };
+      });
+    }
   });
-  return collected as Methods;
+  return collected;
 }
+
+const contribute = (token: unknown, value: unknown, { isAlias = false } = {}): Methods =>
+  contributeAll(new Map([[token, value]]), { isAlias }).get(token) as Methods;
+
+class Own {
+  readonly #count = 1;
+  count(): number {
+    return this.#count;
+  }
+}
+
+// Composing an agent is dear, so the contributions that do not stop it share one.
+let instances: ReadonlyMap<unknown, Methods>;
+let withWrongResults: ReadonlyMap<unknown, Methods>;
+beforeAll(() => {
+  const asInstances = Object.entries(ROWS).map(([point, { token, valid }]) => {
+    const more = point === 'ErrorTable' ? {} : { orders: 1, closed: false };
+    return [token, Object.freeze(Object.assign(new Own(), valid, more))] as const;
+  });
+  instances = contributeAll(new Map(asInstances));
+  const misbehaving = Object.values(ROWS).map(({ token, valid, results = {} }) => {
+    const methods = Object.entries(results).map(([method, [result]]) => [method, () => result] as const);
+    return [token, { ...valid, ...Object.fromEntries(methods) }] as const;
+  });
+  withWrongResults = contributeAll(new Map(misbehaving), { isAlias: true });
+});
 
 test('every contribution point has a row', () => {
   const sources = ['packages', 'apps'].flatMap((parent) =>
@@ -59,14 +88,7 @@ describe.each(Object.entries(ROWS))('%s', (point, { token, valid, mistakes = {},
     }) as unknown as Error;
 
   test('may be an instance of a class with more members', () => {
-    class Own {
-      readonly #count = 1;
-      count(): number {
-        return this.#count;
-      }
-    }
-    const more = point === 'ErrorTable' ? {} : { orders: 1, closed: false };
-    const collected = contribute(token, Object.freeze(Object.assign(new Own(), valid, more)));
+    const collected = instances.get(token) as Methods;
     if (token !== Startable) expect([collected instanceof Own, collected['count']?.()]).toEqual([true, 1]);
   });
 
@@ -87,9 +109,9 @@ describe.each(Object.entries(ROWS))('%s', (point, { token, valid, mistakes = {},
     });
   }
 
-  for (const [method, [result, message]] of Object.entries(results)) {
+  for (const [method, [, message]] of Object.entries(results)) {
     test(`fails the call: ${message}`, async () => {
-      const collected = contribute(token, { ...valid, [method]: () => result }, { isAlias: true });
+      const collected = withWrongResults.get(token) as Methods;
       await expect(async () => collected[method]?.({})).rejects.toThrow(named(message));
     });
   }
