@@ -12,6 +12,6 @@ export const VERSION = '${version}';
 const target = new URL(MODULE, root);
 if (!process.argv.includes('--check')) writeFileSync(target, text);
 else if (readFileSync(target, 'utf8') !== text) {
-  process.stderr.write(`${MODULE} does not have the version of package.json: run node scripts/version.mjs\n`);
+  process.stderr.write(`${MODULE} does not have the version of package.json: run \`npm run generate\`\n`);
   process.exitCode = 1;
 }
