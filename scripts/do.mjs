@@ -37,6 +37,7 @@ const TASKS = {
   setup: {},
   turbo: { command: ['turbo', 'run'] },
   format: { command: ['biome', 'format', '--write', '.'] },
+  generate: { command: node('scripts/generate.mjs') },
   test: { command: node('scripts/test.mjs') },
   start: steppe('agent', '-dev', ...examples),
   steppe: steppe(),
