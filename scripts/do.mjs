@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readRevision } from './packaging/revision.mjs';
 
 const NOTICE_DELAY_MS = 2_000;
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -17,6 +18,7 @@ const env = {
   PATH: bin + delimiter + process.env.PATH,
   TURBO_TELEMETRY_DISABLED: '1',
   DO_NOT_TRACK: '1',
+  STEPPE_REVISION: readRevision(root),
 };
 const asTool = { cwd: root, env, shell: process.platform === 'win32' };
 const asUser = { cwd: userDir() };
