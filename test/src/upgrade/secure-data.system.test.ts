@@ -163,12 +163,12 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
 
     asRoot('the CNI attachment is released with its recorded result, and made again', async () => {
       const calls = (): readonly string[] => region.read('cni/bin/calls').trimEnd().split('\n');
-      const release = expect.stringMatching(new RegExp(`^DEL .*TEAM=stored.*"prevResult":.*${CNI_ADDRESS}`));
-      await eventually(() => expect(calls()).toEqual([release, expect.stringMatching(/^ADD /)]));
+      const deletion = expect.stringMatching(new RegExp(`^DEL .*TEAM=stored.*"prevResult":.*${CNI_ADDRESS}`));
+      await eventually(() => expect(calls()).toEqual([deletion, expect.stringMatching(/^ADD /)]));
       const record = fileNamed(`cni/${(await region.waitForJob('networked'))[0]?.ID}.json`);
       await region.api.json('/v1/job/networked', { method: 'DELETE' });
       await eventually(() => expect(existsSync(region.path(record))).toBe(false));
-      expect(calls().slice(2)).toEqual([release]);
+      expect(calls().slice(2)).toEqual([deletion]);
     });
 
     asRoot('a CSI volume is mounted again, one that was left is detached, and both can be deleted', async () => {
@@ -179,13 +179,13 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
       await eventually(() => {
         expect(readOutput(allocation)).toBe('stored\nstored\n');
         expect(storage.attachments.keys()).toEqual(['vol-used@worker']);
+        // Only the node's record tells that this volume was still mounted.
+        expect(callsFor('vol-left')).toMatchObject([
+          { method: 'NodeUnpublishVolume' },
+          { method: 'NodeUnstageVolume' },
+          { method: 'ControllerUnpublishVolume', request: { secrets: CSI_SECRETS } },
+        ]);
       });
-      // Only the node's record tells that this volume was still mounted.
-      expect(callsFor('vol-left')).toMatchObject([
-        { method: 'NodeUnpublishVolume' },
-        { method: 'NodeUnstageVolume' },
-        { method: 'ControllerUnpublishVolume', request: { secrets: CSI_SECRETS } },
-      ]);
       await region.api.json('/v1/job/used', { method: 'DELETE' });
       for (const volume of ['left', 'used']) {
         await eventually(() => region.api.json(`/v1/volume/csi/${volume}/delete`, { method: 'DELETE' }));
