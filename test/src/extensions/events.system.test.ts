@@ -11,13 +11,13 @@ beforeAll(() => cluster.start());
 afterAll(() => cluster.stop());
 
 test('a failed deployment reaches the webhook', async () => {
-  await failDeployment(cluster.agent('worker').url, 'first');
+  await failDeployment(cluster.agent('worker'), 'first');
   await webhook.waitFor('accepted', 'first');
 });
 
 test('an event that the webhook has refused is delivered after a restart', async () => {
   webhook.isDown = true;
-  await failDeployment(server.url, 'second');
+  await failDeployment(server, 'second');
   await eventually(async () => {
     expect(server.program.output).toMatch(/event subscriber failed.*deployment-webhook.*the webhook answered 503/);
   });

@@ -1,19 +1,13 @@
 import { eventually } from '@steppe/testing';
-import { getJson, request } from '../kit/requests.js';
+import type { ApiClient } from '../kit/api-client.js';
 
-/** Registers a job that no node can run, and fails its deployment. @param url - of an agent without ACLs */
-export async function failDeployment(url: string, jobId: string): Promise<void> {
+/** Registers a job that no node can run, and fails its deployment. */
+export async function failDeployment(agent: ApiClient, jobId: string): Promise<void> {
   const TaskGroups = [{ Name: 'app', Tasks: [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' } }] }];
-  const body = { Job: { ID: jobId, Datacenters: ['nowhere'], TaskGroups } };
+  await eventually(() => agent.put('/v1/jobs', { Job: { ID: jobId, Datacenters: ['nowhere'], TaskGroups } }));
   await eventually(async () => {
-    const { status, text } = await request(`${url}/v1/jobs`, { method: 'PUT', body });
-    if (status !== 200) throw new Error(text);
-  });
-  await eventually(async () => {
-    const deployment = await getJson<{ ID: string; Status: string } | null>(`${url}/v1/job/${jobId}/deployment`);
+    const deployment = await agent.json<{ ID: string; Status: string } | null>(`/v1/job/${jobId}/deployment`);
     if (deployment === null) throw new Error(`${jobId} has no deployment yet`);
-    if (deployment.Status === 'failed') return;
-    const { status, text } = await request(`${url}/v1/deployment/fail/${deployment.ID}`, { method: 'PUT', body: {} });
-    if (status !== 200) throw new Error(text);
+    if (deployment.Status !== 'failed') await agent.put(`/v1/deployment/fail/${deployment.ID}`, {});
   });
 }
