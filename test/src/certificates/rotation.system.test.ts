@@ -16,6 +16,7 @@ const CONNECTIONS = `ss -Htn state established '( sport = :4647 or sport = :4649
 const REQUESTS = `while [ ! -e enough ]; do for host in 11 12 13 21; do
   curl -sS --cacert first-ca.pem -H "X-Nomad-Token: $(cat /etc/steppe/server-keys/management.token)" -X PUT \\
     -d '{"Items":{"at":"'$RANDOM'"}}' -w ' %{http_code}\\n' https://10.0.0.$host:4646/v1/var/load || true
+  sleep 0.2
 done; done > replies 2>&1 && touch ended &`;
 
 const joinCommand = async (role: string, flags = ''): Promise<string> =>

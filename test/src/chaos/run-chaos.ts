@@ -18,8 +18,10 @@ export interface ChaosSettings {
   readonly seed: number;
   /** Whether the servers share an external etcd instead of running their own members. */
   readonly isEtcdExternal?: boolean;
-  /** Leaves out the other half. `operations` performs each once, under little load, and ignores `minutes`. */
+  /** Leaves out the other half. `operations` performs each once, and ignores `minutes`. */
   readonly only?: 'faults' | 'operations';
+  /** Time between the writes of each writer; by default, the region gets as many as it can take. */
+  readonly pauseMs?: number;
 }
 
 export interface ChaosReport {
@@ -60,7 +62,6 @@ const SCAN_MS = 500;
 const SECOND_FAULT = 0.25;
 /** The reason is reported for recoveries that take longer. */
 const LONG_MS = 10_000;
-const LIGHT_PAUSE_MS = 1_000;
 /** Rounds of faults before each operation. */
 const FAULTS_PER_OPERATION = 2;
 /** Latest moment of the crash that accompanies an operation. */
@@ -115,7 +116,7 @@ class ChaosRun {
     this.#tell = tell;
     const urls = (): readonly string[] => region.urls;
     const short = new ShortTasks(region.directory, urls);
-    const writer = new JobWriter(urls, settings.only === 'operations' ? { pauseMs: LIGHT_PAUSE_MS } : {});
+    const writer = new JobWriter(urls, settings);
     this.#observers = { watch: new LeaderWatch(region.servers), writer, short };
   }
 

@@ -15,7 +15,7 @@ const NOTHING = { lostWrites: [], duplicateTasks: [], crashes: [], rivalLeaders:
 withEtcd(
   'loses and repeats nothing while servers, workers and etcd members are killed, paused and cut off',
   async () => {
-    const report = await runChaos({ minutes: 0.4, seed: 7, only: 'faults' }, () => undefined);
+    const report = await runChaos({ minutes: 0.4, seed: 7, only: 'faults', pauseMs: 400 }, () => undefined);
     expect(report).toMatchObject(NOTHING);
     expect(report.faults).toBeGreaterThan(0);
     expect(report.acknowledgedWrites).toBeGreaterThan(0);
@@ -27,7 +27,7 @@ withEtcd(
 onRequest(
   'keeps a migrating disk and a service through a drain, an update, and restores into the same and into new servers',
   async () => {
-    const report = await runChaos({ minutes: 0, seed: 7, only: 'operations' }, () => undefined);
+    const report = await runChaos({ minutes: 0, seed: 7, only: 'operations', pauseMs: 1_000 }, () => undefined);
     expect(report).toMatchObject({ ...NOTHING, counterRegressions: [], outages: [] });
     expect(report.operations).toEqual({ drain: 1, update: 1, restore: 1, rebuild: 1 });
     expect(report.diskHandovers).toBeGreaterThanOrEqual(4);

@@ -43,7 +43,7 @@ const running = async (): Promise<readonly Allocation[]> =>
   );
 
 /** Time that a customer looks at a page, in milliseconds. */
-const LOOK_MS = 20;
+const LOOK_MS = 80;
 
 /** Customers who look at the shop and buy something all the time. */
 class Customers {

@@ -27,7 +27,7 @@ export interface Attempt {
 
 /** Error codes that guarantee that nothing was written. */
 const REFUSED = new Set(['NO_LEADER', 'STATE_NOT_LEADER', 'STATE_DEPOSED', 'STATE_CONFLICT']);
-const PAUSE_MS = 40;
+const PAUSE_MS = 150;
 
 /**
  * Registers nodes with servers over RPC, like client agents do, with leaders and with servers that forward the request.

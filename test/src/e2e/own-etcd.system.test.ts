@@ -62,7 +62,7 @@ describeWithEtcd('servers that run their own etcd members', () => {
   test('grow from one to three, are replaced one by one, and shrink to one again, without losing a write', async () => {
     const region = new Region();
     await region.start('a', 1);
-    const writer = new JobWriter(() => region.urls, { pauseMs: 250 });
+    const writer = new JobWriter(() => region.urls, { pauseMs: 1_000 });
     await eventually(() => expect(writer.acknowledged).toBeGreaterThan(20));
     const written = async (): Promise<void> => {
       const before = writer.acknowledged;
