@@ -12,9 +12,10 @@ const SAVED_CA = '~/.config/steppe/connection-ca.pem';
 const RESUME = 'resume it with `steppe tls ca rotate`';
 const HEALTH = 'steppe operator api /v1/agent/health';
 const CONNECTIONS = `ss -Htn state established '( sport = :4647 or sport = :4649 )' | awk '{ print $3, $4 }' | sort`;
+const CURL = `curl -sS -H "X-Nomad-Token: $(cat /etc/steppe/server-keys/management.token)"`;
 /** Writes through every agent, as a caller that knows only the first CA. */
 const REQUESTS = `while [ ! -e enough ]; do for host in 11 12 13 21; do
-  curl -sS --cacert first-ca.pem -H "X-Nomad-Token: $(cat /etc/steppe/server-keys/management.token)" -X PUT \\
+  ${CURL} --cacert first-ca.pem -X PUT \\
     -d '{"Items":{"at":"'$RANDOM'"}}' -w ' %{http_code}\\n' https://10.0.0.$host:4646/v1/var/load || true
   sleep 0.2
 done; done > replies 2>&1 && touch ended &`;
@@ -106,6 +107,10 @@ skipUnless(
 
   test('names agents that are off, leaves them out with -force, and join brings them back', async () => {
     await reader.on('server-3 and client', 'systemctl poweroff');
+    // Requests cost far less than commands, and the wait is long.
+    for (const [path, status] of [['nodes', 'down'], ['agent/members', 'failed']]) {
+      await run(`until ${CURL} --cacert ${SAVED_CA} https://10.0.0.11:4646/v1/${path} | grep '"Status":"${status}"'; do sleep 1; done`);
+    }
     await run('steppe node status | grep down && steppe server members | grep failed');
     const before = await run(`cat ${SAVED_CA}`);
     expect(await reader.refused('server-1', 'steppe tls ca rotate')).toMatch(

@@ -7,6 +7,7 @@ import { describeWithSerf } from '../interop/describe-with-serf.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { finished, steppe } from '../kit/programs.js';
+import { getJson } from '../kit/requests.js';
 
 const cluster = new Cluster();
 afterEach(() => cluster.stop());
@@ -35,8 +36,15 @@ const cli = async (host: string, ...words: readonly string[]): Promise<string> =
   return text;
 };
 
-const statusesAt = async (host: string): Promise<string> =>
-  cli(host, 'server', 'members', '-t={{range .}}{{.Name}} {{.Status}};{{end}}');
+/** Waits until `server members` lists these members, each with its status. */
+const waitForMembers = (host: string, ...expected: readonly string[]): Promise<void> =>
+  eventually(async () => {
+    // The request comes first, because it costs far less than the command.
+    const { Members } = await getJson<{ Members: { Name: string; Status: string }[] }>(`http://${host}:4646/v1/agent/members`);
+    expect(Members.map(({ Name, Status }) => `${Name} ${Status}`).toSorted()).toEqual(expected.toSorted());
+    const listed = await cli(host, 'server', 'members', '-t={{range .}}{{.Name}} {{.Status}};{{end}}');
+    expect(listed).toBe(`${expected.join(';')};\n`);
+  });
 
 describe('built servers of several regions', () => {
   test('find each other with their configuration, rotate keys, fail, return and leave', async () => {
@@ -46,7 +54,7 @@ describe('built servers of several regions', () => {
     const joins = `encrypt = "${key}"
       server_join { retry_join = ["${one}"] retry_interval = "2s" }`;
     const second = await start('two', two, joins);
-    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two alive;\n'));
+    await waitForMembers(one, 'one.one alive', 'two.two alive');
 
     expect(await cli(one, 'operator', 'gossip', 'keyring', 'list')).toBe(
       `Gathering installed encryption keys...\nKey\n${key}\n`,
@@ -62,16 +70,16 @@ describe('built servers of several regions', () => {
 
     second.kill('SIGKILL');
     await second.exit;
-    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two failed;\n'));
+    await waitForMembers(one, 'one.one alive', 'two.two failed');
     expect(await cli(one, 'server', 'suspicions')).toMatch(/two\.two +\S+ +one\.one +- +died/);
 
     // The old key in the configuration takes effect first; the snapshot and the join restore the new one.
     const third = await start('two', two, joins);
     await third.waitFor('WARNING: keyring exists but -encrypt given, using keyring');
-    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two alive;\n'));
+    await waitForMembers(one, 'one.one alive', 'two.two alive');
     third.kill('SIGINT');
     expect(await third.exit).toBe(0);
-    await eventually(async () => expect(await statusesAt(one)).toBe('one.one alive;two.two left;\n')).catch(
+    await waitForMembers(one, 'one.one alive', 'two.two left').catch(
       (cause: unknown) => {
         throw new Error(`${first.output.slice(-4_000)}\n${third.output.slice(-4_000)}`, { cause });
       },
@@ -103,7 +111,7 @@ describeWithSerf('a built server with an open pool', () => {
     const real = await SerfAgent.start('real');
     cluster.onStop(() => real.kill());
     await real.run('join', `${host}:4648`);
-    await eventually(async () => expect(await statusesAt(host)).toBe('real alive;five.five alive;\n'));
+    await waitForMembers(host, 'real alive', 'five.five alive');
     expect((await real.statuses())['five.five']).toBe('alive');
     expect(await (await fetch(`http://${host}:4646/v1/regions`)).json()).toEqual(['five']);
   });

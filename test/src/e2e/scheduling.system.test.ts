@@ -136,6 +136,8 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
     const deadNode = await eventually(() => ask<{ ID: string; Name: string }[]>('/v1/nodes')).then(
       (nodes) => nodes.find(({ Name }) => Name === 'w0')?.ID,
     );
+    // The list of allocations is long, so it is not read before it can be complete.
+    await eventually(async () => expect(await ask(`/v1/node/${deadNode}`)).toMatchObject({ Status: 'down' }));
     await eventually(async () => {
       const jobs = await byJob();
       for (const [i, type] of types.entries()) {
@@ -149,10 +151,8 @@ describeWithEtcd('three servers on etcd, four workers, many jobs', () => {
       }
     });
     // The deployments are evaluated until their allocations are healthy.
-    await eventually(async () => {
-      const evaluations = await ask<{ Status: string }[]>('/v1/evaluations');
-      expect(evaluations.filter(({ Status }) => !['complete', 'canceled'].includes(Status))).toEqual([]);
-    });
+    const unfinished = encodeURIComponent('Status != "complete" and Status != "canceled"');
+    await eventually(async () => expect(await ask(`/v1/evaluations?filter=${unfinished}`)).toEqual([]));
 
     // The worker returns. Its tasks were replaced, so they are stopped; then all jobs are stopped.
     await startWorker(0);

@@ -189,7 +189,8 @@ testAsRoot('sandboxes and processes are profiled after the agent has crashed', a
     expect((await profile('cpu', `-alloc=${id.slice(0, 8)}`, '-top=50')).text).toContain('priceCart /local/shop.ts');
     expect(await readLog(id)).toBe('ready\n');
   }
-  await stop('boxed');
+  // No later test needs them, and they are busy all the time.
+  for (const job of ['boxed', 'shop']) await stop(job);
 });
 
 testAsRoot('a capture of deep and distinct stacks stays within the memory limit', async () => {
