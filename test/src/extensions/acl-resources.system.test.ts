@@ -9,9 +9,7 @@ interface Token {
   readonly SecretID: string;
 }
 
-/** Read at each start of an agent. */
-const examples: Record<string, string> = { 'acl-resource': '' };
-const cluster = createExtendedCluster({ examples, withAcls: true });
+const cluster = createExtendedCluster({ examples: { 'acl-resource': '' }, withAcls: true });
 const server = cluster.agent('server');
 const CLERK = 'invoice "acme-*" { policy = "write" }\ninvoice "acme-13" { policy = "deny" }\n';
 const AGENTS = ['server', 'worker'] as const;
@@ -113,12 +111,16 @@ test('acl explain names the rule that decides, for a route or a check', async ()
 });
 
 test('the other rules of a token keep working without the extension, and its own rules return with it', async () => {
-  delete examples['acl-resource'];
-  for (const role of AGENTS) await cluster.agent(role).restart();
+  const source = readFileSync(join(cluster.directory, 'acl-resource.mjs'), 'utf8');
+  const restartWith = async (text: string): Promise<void> => {
+    cluster.write('acl-resource.mjs', text);
+    for (const role of AGENTS) await cluster.agent(role).restart();
+  };
+  await restartWith('export default () => [];');
   for (const via of AGENTS)
     await eventually(() => cluster.agent(via).json('/v1/agent/self', { token: clerk.SecretID }));
-  examples['acl-resource'] = '';
-  for (const role of AGENTS) await cluster.agent(role).restart();
+  expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS.map(() => 404));
+  await restartWith(source);
   await eventually(async () => {
     expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS);
     expect(server.program.output).toMatch(
