@@ -6,6 +6,7 @@ import { JobWriter } from '../chaos/job-writer.js';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { get, getJson } from '../kit/requests.js';
+import { letAllLead, waitForHealth } from './leadership-commands.js';
 
 const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const cluster = new Cluster();
@@ -71,16 +72,29 @@ describeWithEtcd('servers that run their own etcd members', () => {
     };
 
     const host = await region.end('a', 'SIGINT');
-    await region.start('a', 3, host);
+    const a = await region.start('a', 3, host);
     await region.waitForMembers('a');
-    await region.start('b');
-    await region.start('c');
+    const b = await region.start('b');
+    const c = await region.start('c');
     await region.waitForMembers('a', 'b', 'c');
     await written();
 
+    // An administrator chooses the leader, sees that a server has died, and removes it.
+    const listPeers = async () => (await a.command('operator raft list-peers')).text;
+    await waitForHealth(a, 0, /^Healthy: true\nFailureTolerance: 1\n/);
+    await letAllLead([a, b, c]);
+    const [, id = ''] = /^b\.one +(\S+)/m.exec(await listPeers()) ?? [];
+    await region.end('b', 'SIGKILL');
+    await waitForHealth(a, 1, /^Healthy: false\nFailureTolerance: 0\n[^]*b\.one .* true +false /);
+    const removed = await a.command('operator raft remove-peer', `-peer-id=${id}`);
+    expect(removed).toEqual({ code: 0, text: `Removed peer with id "${id}"\n` });
+    expect(await listPeers()).not.toMatch(/^b\.one .* true /m);
+    await region.start('d');
+    await region.waitForMembers('a', 'c', 'd');
+    await written();
+
     for (const [old, next, signal] of [
-      ['a', 'd', 'SIGINT'],
-      ['b', 'e', 'SIGINT'],
+      ['a', 'e', 'SIGINT'],
       // It fails, and the new server takes its place.
       ['c', 'f', 'SIGKILL'],
     ] as const) {
