@@ -1,9 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createCa, type CertificateAuthority } from '@steppe/certificates';
 import { crossSign } from '@steppe/certificates/internal';
+import { openHttpRequest } from '@steppe/runtime/http/internal';
 import { ConsulServer, eventually, hasConsul, hasVault, skipUnless, VaultServer } from '@steppe/testing';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { Cluster } from '../kit/cluster.js';
 import { HOUR_MS } from '../kit/observed-clock.js';
 import { finished, runProgram, steppePath } from '../kit/programs.js';
@@ -46,8 +48,13 @@ const variablesOf = (program: string, { certFile, keyFile } = ofClient) => ({
 const connection = { NOMAD_ADDR: `https://${server.host}:4646`, ...variablesOf('NOMAD') };
 const run = (command: string, variables: object) =>
   finished(runProgram(steppePath, command.split(' '), { environment: { ...connection, ...variables } }));
-const read = async <T>(path: string): Promise<T> =>
-  JSON.parse((await run(`operator api ${path}`, { NOMAD_CACERT: ofClient.caFile })).text) as T;
+
+async function read<T>(path: string): Promise<T> {
+  const [cert, key] = [readFileSync(ofClient.certFile), readFileSync(ofClient.keyFile)];
+  const tls = { ca: root.certificate, cert, key, servername: NAME };
+  const response = await openHttpRequest({ url: new URL(path, connection.NOMAD_ADDR), method: 'GET', tls });
+  return (await json(response)) as T;
+}
 
 beforeAll(async () => {
   await server.start();

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -7,12 +7,13 @@ import { join } from 'node:path';
 import { once } from 'node:events';
 import { connect as connectTls } from 'node:tls';
 import { fileURLToPath } from 'node:url';
+import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster, startBuiltAgent } from '../kit/cluster.js';
 import { finished, steppe } from '../kit/programs.js';
-import { getJson } from '../kit/requests.js';
 
 const cluster = new Cluster();
 const { directory } = cluster;
+const count = availableParallelism();
 afterEach(() => cluster.stop());
 
 describe('signals and exit codes', () => {
@@ -36,24 +37,6 @@ describe('signals and exit codes', () => {
     // Waits for the agent to close the stream.
     await stream.text().catch(() => undefined);
     idle.destroy();
-  });
-
-  test('SIGHUP reloads, and logs which settings changed and which need a restart', async () => {
-    const config = cluster.write('reload.hcl', 'log_level = "INFO"\n');
-    const { program, url } = await startBuiltAgent(`-config=${config}`, '-log-level=');
-    writeFileSync(config, 'log_level = "DEBUG"\nregion = "elsewhere"\n');
-    program.kill('SIGHUP');
-    await program.waitFor('restart');
-    const self = (await (await fetch(`${url}/v1/agent/self`)).json()) as { config: Record<string, unknown> };
-    expect(self.config).toMatchObject({ LogLevel: 'DEBUG', Region: 'global' });
-    expect(program.stdout).toMatch(/log_level/);
-    expect(program.stdout).toMatch(/region/);
-    writeFileSync(config, 'log_levle = "WARN"\n');
-    program.kill('SIGHUP');
-    await program.waitFor('log_levle');
-    expect((await fetch(`${url}/v1/agent/health`)).status).toBe(200);
-    program.kill('SIGINT');
-    expect(await program.exit).toBe(1);
   });
 
   test('SIGHUP with a key that does not match the certificate changes nothing and logs the reason', async () => {
@@ -83,6 +66,71 @@ describe('signals and exit codes', () => {
   });
 });
 
+describe('a running agent', () => {
+  const schedulers = (workers: number, types = '["batch"]') =>
+    `server {\n  num_schedulers = ${workers}\n  enabled_schedulers = ${types}\n}\n`;
+  const config = cluster.write('reload.hcl', `log_level = "INFO"\n${schedulers(count)}`);
+  let agent: BuiltAgent;
+  beforeAll(async () => {
+    agent = await startBuiltAgent(`-config=${config}`, '-log-level=');
+  });
+  afterAll(async () => {
+    await agent.stop('SIGINT');
+    expect(await agent.program.exit).toBe(1);
+  });
+
+  function reload(text: string): void {
+    writeFileSync(config, text);
+    agent.program.kill('SIGHUP');
+  }
+
+  async function listWorkers(): Promise<readonly string[]> {
+    const reply = await agent.json<{ schedulers: { id: string; enabled_schedulers: string[] }[] }>('/v1/agent/schedulers');
+    for (const { enabled_schedulers } of reply.schedulers) expect(enabled_schedulers).toEqual(['_core', 'batch']);
+    return reply.schedulers.map(({ id }) => id);
+  }
+
+  test('has the scheduler workers of its configuration', async () => {
+    expect(await listWorkers()).toHaveLength(count);
+  });
+
+  test('SIGHUP reloads, and logs which settings changed and which need a restart', async () => {
+    const { program } = agent;
+    reload(`log_level = "DEBUG"\nregion = "elsewhere"\n${schedulers(count)}`);
+    await program.waitFor('restart');
+    expect(await agent.json('/v1/agent/self')).toMatchObject({ config: { LogLevel: 'DEBUG', Region: 'global' } });
+    expect(program.stdout).toMatch(/log_level/);
+    expect(program.stdout).toMatch(/region/);
+    reload('log_levle = "WARN"\n');
+    await program.waitFor('log_levle');
+    expect((await agent.request('/v1/agent/health')).status).toBe(200);
+  });
+
+  test('scheduler workers follow a reload, and stay unchanged if it is invalid', async () => {
+    const half = Math.floor(count / 2);
+    reload(schedulers(half));
+    const ids = await eventually(async () => {
+      const now = await listWorkers();
+      expect(now).toHaveLength(half);
+      return now;
+    });
+    const refused = /failed to read configuration|received invalid arguments for scheduler pool reload; ignoring/g;
+    const refusals = () => agent.program.output.match(refused)?.length ?? 0;
+    for (const text of [schedulers(100_000), schedulers(-1), schedulers(1, '["cron"]')]) {
+      const before = refusals();
+      reload(text);
+      await eventually(() => expect(refusals()).toBe(before + 1));
+      expect(await listWorkers()).toEqual(ids);
+    }
+  });
+
+  test('makes another one at its address print one sentence and exit with code 1', async () => {
+    const { code, text } = await finished(steppe('agent', '-dev', `-bind=${agent.host}`));
+    expect(code).toBe(1);
+    expect(text).toMatch(/(?:^|\n)==> [^\n]*listen tcp [\d.]+:\d+: bind: address already in use\n$/);
+  });
+});
+
 test('systemd is notified when the agent is ready, reloads and stops, in this order', async () => {
   const log = cluster.write('notified', '');
   const program = join(directory, 'systemd-notify');
@@ -106,42 +154,6 @@ test('systemd is notified when the agent is ready, reloads and stops, in this or
 });
 
 describe('scheduler workers', () => {
-  const count = availableParallelism();
-
-  test('follow the configuration at startup and on reload, and stay unchanged if it is invalid', async () => {
-    const settings = (workers: number, types = '["batch"]') =>
-      `server {\n  num_schedulers = ${workers}\n  enabled_schedulers = ${types}\n}\n`;
-    const config = cluster.write('schedulers.hcl', settings(count));
-    const { program, url } = await startBuiltAgent(`-config=${config}`);
-    const workers = async () => {
-      const { schedulers } = await getJson<{ schedulers: { id: string; enabled_schedulers: string[] }[] }>(
-        `${url}/v1/agent/schedulers`,
-      );
-      for (const { enabled_schedulers } of schedulers) expect(enabled_schedulers).toEqual(['_core', 'batch']);
-      return schedulers.map(({ id }) => id);
-    };
-    expect(await workers()).toHaveLength(count);
-
-    const half = Math.floor(count / 2);
-    writeFileSync(config, settings(half));
-    program.kill('SIGHUP');
-    const ids = await eventually(async () => {
-      const now = await workers();
-      expect(now).toHaveLength(half);
-      return now;
-    });
-    const refused = /failed to read configuration|received invalid arguments for scheduler pool reload; ignoring/g;
-    const refusals = () => program.output.match(refused)?.length ?? 0;
-    for (const [i, text] of [settings(100_000), settings(-1), settings(1, '["cron"]')].entries()) {
-      writeFileSync(config, text);
-      program.kill('SIGHUP');
-      await eventually(() => expect(refusals()).toBe(i + 1));
-      expect(await workers()).toEqual(ids);
-    }
-    program.kill('SIGINT');
-    expect(await program.exit).toBe(1);
-  });
-
   test.each([
     ['above', `num_schedulers = ${count + 1}`, `number of schedulers should be between 0 and ${count}`],
     ['below', 'num_schedulers = -1', 'server.num_schedulers must be at least 0, got -1'],
@@ -184,15 +196,6 @@ describe('signals during startup', () => {
 });
 
 describe('a failed start prints one sentence and exits with code 1', () => {
-  test('a port in use', async () => {
-    const { program, host } = await startBuiltAgent();
-    const { code, text } = await finished(steppe('agent', '-dev', `-bind=${host}`));
-    expect(code).toBe(1);
-    expect(text).toMatch(/(?:^|\n)==> [^\n]*listen tcp [\d.]+:\d+: bind: address already in use\n$/);
-    program.kill('SIGINT');
-    await program.exit;
-  });
-
   test('no role', async () => {
     expect(await finished(steppe('agent'))).toEqual({
       code: 1,
