@@ -1,9 +1,10 @@
 // @needs registry
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ownLoopbackHost } from '@steppe/testing';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
+import { BOUND_CLASSES, overridingProgram } from './class-token-programs.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 
 const tool = (name: string): string => join(root, 'node_modules/.bin', name);
@@ -112,6 +113,28 @@ describe('the tarballs of all packages, installed with npm', () => {
     },
     INSTALL_TIMEOUT_MS,
   );
+
+  // The test above has installed the newest inversify.
+test.each([
+  ['overrides.mjs', (from: string, names: string) => `import { ${names} } from '${from}';`],
+  ['overrides.cjs', (from: string, names: string) => `const { ${names} } = require('${from}');`],
+])('an embedded agent replaces, wraps and injects a service whose token is a class: %s', async (file, statement) => {
+  project.write(file, overridingProgram(statement));
+  expect(await project.run('node', file)).toBe('rebound\nactivated\ninject function\nget function true\nregistered\n');
+});
+
+test('the packed server knows every class that is a token in the checkout', async () => {
+  const checkout = join(root, 'test');
+  const used = Object.keys(
+    JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies as object,
+  ).flatMap((name) => /^@steppe\/(?!testing)(.*)/.exec(name)?.[1] ?? []);
+  project.write('bound.mjs', BOUND_CLASSES);
+  project.write('checkout/bound.mjs', BOUND_CLASSES);
+  symlinkSync(join(checkout, 'node_modules'), join(project.directory, 'checkout/node_modules'));
+  const expected = await project.run('node', 'checkout/bound.mjs', ...used);
+  expect(expected).toContain('JobRegistry');
+  expect(await project.run('node', 'bound.mjs', ...used)).toBe(expected);
+});
 });
 
 test(

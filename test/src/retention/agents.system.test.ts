@@ -27,39 +27,27 @@ beforeEach(() => {
 });
 afterEach(() => region.cluster.stop());
 
-const findActivityLeaks = (activities: Activities, processes = region.processes()): Promise<readonly string[]> =>
-  findLeaks(processes, REPETITIONS, (times) => repeatAll(activities, times));
+/**
+ * Heap snapshots cost more than the work between them, so activities share a region wherever their settings allow it.
+ * @param phases - take turns in each round, for activities that would disturb each other
+ */
+const findActivityLeaks = (phases: readonly Activities[], processes = region.processes()): Promise<readonly string[]> =>
+  findLeaks(processes, REPETITIONS, async (times) => {
+    for (const activities of phases) await repeatAll(activities, times);
+  });
 
 test('checks, heartbeats, renders and renewals retain nothing', async () => {
   await region.start();
-  expect(
-    await findActivityLeaks({ ...(await startRenewals(region, COPIES)), ...(await startChecks(region, COPIES / 2)) }),
-  ).toEqual([]);
+  const activities = { ...(await startRenewals(region, COPIES)), ...(await startChecks(region, COPIES / 2)) };
+  expect(await findActivityLeaks([activities])).toEqual([]);
 });
 
-test('queries, abandoned streams, task restarts and collected jobs retain nothing', async () => {
-  await region.start();
-  expect(await findActivityLeaks({ ...(await startRequests(region)), ...(await startJobs(region, COPIES)) })).toEqual(
-    [],
-  );
-});
-
-test('sending the logs of restarted tasks and collected jobs with OTLP retains nothing', async () => {
+test('reconnects, queries, abandoned streams, task restarts, collected jobs and sending their logs with OTLP retain nothing', async () => {
   const receiver = new OtlpReceiver();
   await region.start(`otlp { endpoint = "${await receiver.start()}" }`);
-  expect(await findActivityLeaks(await startJobs(region, COPIES), region.agents.slice(1))).toEqual([]);
+  const activities = { ...(await startRequests(region)), ...(await startJobs(region, COPIES)) };
+  expect(await findActivityLeaks([reconnects(region), activities])).toEqual([]);
   expect(receiver.records.map(({ body }) => body)).toContain('started');
-});
-
-test('reconnects and reports to Consul retain nothing', async () => {
-  const consul = new FakeConsul();
-  region.cluster.onStop(() => consul.close());
-  await region.start(
-    `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
-  );
-  expect(
-    await findActivityLeaks({ ...(await startConsulChecks(region, COPIES / 2, consul)), ...reconnects(region) }),
-  ).toEqual([]);
 });
 
 skipUnless(
@@ -76,7 +64,7 @@ skipUnless(
   );
   const renewals = await startVaultRenewals(region, COPIES, { vault, proxy, address });
   // Only the client connects to Vault.
-  expect(await findActivityLeaks(renewals, region.agents.slice(1))).toEqual([]);
+  expect(await findActivityLeaks([renewals], region.agents.slice(1))).toEqual([]);
 });
 
 skipUnless(
@@ -90,23 +78,22 @@ skipUnless(
   // The lease must outlast a heap snapshot.
   const state = `state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} lease_ttl = "2m" } }`;
   await region.start('', state);
-  expect(await findActivityLeaks(await startRequests(region), region.agents.slice(0, 1))).toEqual([]);
+  expect(await findActivityLeaks([await startRequests(region)], region.agents.slice(0, 1))).toEqual([]);
 });
 
 skipUnless(
   test,
   process.getuid?.() === 0,
   'not run as root',
-)('deleted CSI volumes retain nothing', async () => {
+)('deleted CSI volumes, reports to Consul, and lookups of servers and CNI networks retain nothing', async () => {
+  const consul = new FakeConsul();
+  region.cluster.onStop(() => consul.close());
   region.drivers = 'raw_exec,exec';
-  await region.start();
-  expect(await findActivityLeaks(await startVolumes(region, COPIES), region.agents)).toEqual([]);
-});
-
-skipUnless(
-  test,
-  process.getuid?.() === 0,
-  'not run as root',
-)('lookups of servers and CNI networks retain nothing', async () => {
-  expect(await findActivityLeaks(await startDiscovery(region), region.agents)).toEqual([]);
+  const lookups = await startDiscovery(
+    region,
+    `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
+  );
+  const reports = await startConsulChecks(region, COPIES / 2, consul);
+  const volumes = await startVolumes(region, COPIES);
+  expect(await findActivityLeaks([{ ...lookups, ...reports, ...volumes }])).toEqual([]);
 });

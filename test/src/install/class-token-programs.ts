@@ -1,9 +1,4 @@
-// @needs registry
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { root } from '../workspace/workspace-dirs.js';
-import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
+// Programs of a user who refers to the services of an embedded agent by their classes.
 
 const OVERRIDES = `
 const settings = { logLevel: 'off', client: { enabled: false } };
@@ -47,8 +42,14 @@ const IMPORTS = {
   inversify: 'ContainerModule, decorate, inject, injectable',
 };
 
+/** Replaces, wraps and injects a service. @param statement - imports names in the syntax of the program's module system */
+export const overridingProgram = (statement: (from: string, names: string) => string): string =>
+  Object.entries(IMPORTS)
+    .map(([from, names]) => statement(from, names))
+    .join('\n') + OVERRIDES;
+
 /** Prints the classes of all public entries that an agent has bound. */
-const BOUND_CLASSES = `
+export const BOUND_CLASSES = `
 import { createServerAgent } from '@steppe/server';
 import { ContainerModule } from 'inversify';
 import { readFileSync } from 'node:fs';
@@ -62,37 +63,3 @@ for (const name of process.argv.slice(2)) {
 const print = ({ isBound }) => console.log([...new Set(classes.filter((each) => isBound(each)).map(({ name }) => name))].sort().join(' '));
 createServerAgent({ dev: true, settings: { logLevel: 'off' }, modules: [new ContainerModule(print)] });
 `;
-
-const project = new Project();
-
-beforeAll(async () => {
-  const packages = [...tarballs(), 'inversify', 'reflect-metadata'];
-  await project.run('npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...packages);
-}, INSTALL_TIMEOUT_MS);
-afterAll(() => project.delete());
-
-test.each([
-  ['overrides.mjs', (from: string, names: string) => `import { ${names} } from '${from}';`],
-  ['overrides.cjs', (from: string, names: string) => `const { ${names} } = require('${from}');`],
-])('an embedded agent replaces, wraps and injects a service whose token is a class: %s', async (file, statement) => {
-  project.write(
-    file,
-    Object.entries(IMPORTS)
-      .map(([from, names]) => statement(from, names))
-      .join('\n') + OVERRIDES,
-  );
-  expect(await project.run('node', file)).toBe('rebound\nactivated\ninject function\nget function true\nregistered\n');
-});
-
-test('the packed server knows every class that is a token in the checkout', async () => {
-  const checkout = join(root, 'test');
-  const names = Object.keys(
-    JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies as object,
-  ).flatMap((name) => /^@steppe\/(?!testing)(.*)/.exec(name)?.[1] ?? []);
-  project.write('bound.mjs', BOUND_CLASSES);
-  project.write('checkout/bound.mjs', BOUND_CLASSES);
-  symlinkSync(join(checkout, 'node_modules'), join(project.directory, 'checkout/node_modules'));
-  const expected = await project.run('node', 'checkout/bound.mjs', ...names);
-  expect(expected).toContain('JobRegistry');
-  expect(await project.run('node', 'bound.mjs', ...names)).toBe(expected);
-});
