@@ -1,13 +1,11 @@
-// @needs registry
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { TaskLogLine } from '@steppe/extension';
 import { eventually, jobSpec, MockServer } from '@steppe/testing';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { createExtendedCluster } from '../extensions/extended-cluster.js';
 import { shell } from '../kit/single-node.js';
-import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
+import { createExtendedCluster } from './extended-cluster.js';
 
 const lines = new Map<string, TaskLogLine>();
 let isDown = false;
@@ -23,22 +21,11 @@ const store = await MockServer.start((request, response) => {
   text(request).then(answer, () => response.destroy());
 });
 
-const project = new Project();
-const cluster = createExtendedCluster({
-  examples: { 'log-shipper': `url = "${store.url}"` },
-  installedIn: project.directory,
-});
+const cluster = createExtendedCluster({ examples: { 'log-shipper': `url = "${store.url}"` } });
 const [server, worker] = [cluster.agent('server'), cluster.agent('worker')];
 
-beforeAll(async () => {
-  await project.run('npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...tarballs('server', 'worker'));
-  await cluster.start();
-}, 2 * INSTALL_TIMEOUT_MS);
-
-afterAll(async () => {
-  await cluster.stop();
-  await project.delete();
-});
+beforeAll(() => cluster.start());
+afterAll(() => cluster.stop());
 
 const submit = (id: string, script: string, group: object = {}): Promise<unknown> =>
   server.put('/v1/jobs', { Job: jobSpec(id, { job: { Type: 'batch' }, group, task: { Config: shell(script) } }) });
