@@ -1,8 +1,9 @@
 // @needs registry
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, ownLoopbackHost } from '@steppe/testing';
+import { ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { ApiClient } from '../kit/api-client.js';
 import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
@@ -73,12 +74,11 @@ describe('the tarballs of the apps, installed with npm', () => {
     await agent.waitFor('cluster leadership acquired');
     const worker = project.start('node_modules/.bin/steppe-worker', '-config=worker.hcl');
     try {
-      const address = `-address=http://${host}:4646`;
+      const api = new ApiClient(`http://${host}:4646`);
       await worker.waitFor('node registration complete');
       // The node is ready after its first heartbeat.
-      await eventually(async () => {
-        expect(await project.run('npx', 'steppe', 'node', 'status', address)).toMatch(/eligible +ready/);
-      });
+      await api.waitForNodes(1);
+      expect(await project.run('npx', 'steppe', 'node', 'status', `-address=${api.url}`)).toMatch(/eligible +ready/);
       expect(readdirSync(join(project.directory, 'data/server/state'))).toContain('state.mdb');
     } finally {
       worker.kill('SIGINT');
