@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
+import { setTimeout as pause } from 'node:timers/promises';
 import { TestHosts, whyNoHosts, type Host } from '../docs/test-hosts.js';
 
 interface Finding {
@@ -33,6 +34,19 @@ const SKIPPED = 'machine.nodejs,machine.disk,machine.cgroups,machine.clock,agent
 const nameOf = ({ ID, Kind }: Finding): string => (Kind === undefined ? ID : `${ID}/${Kind}`);
 const except = (findings: readonly Finding[], names: readonly string[]): readonly Finding[] =>
   findings.filter((each) => each.Severity !== 'info' && !names.includes(each.ID) && !names.includes(nameOf(each)));
+
+const MAX_REST_MS = 8_000;
+
+/** Doctor costs several times as much CPU as the region that it examines, so it runs less often the longer a wait lasts. */
+function patiently<T>(check: () => Promise<T>): Promise<T> {
+  const begunMs = performance.now();
+  return eventually(() =>
+    check().catch(async (error: unknown) => {
+      await pause(Math.min((performance.now() - begunMs) / 3, MAX_REST_MS));
+      throw error;
+    }),
+  );
+}
 
 /** Machines that are set up with `init` and `join`, on which tests follow what doctor prints. */
 export class RemedyCluster {
@@ -115,7 +129,7 @@ export class RemedyCluster {
   async cure(name: string, treatment: Treatment): Promise<void> {
     const { seenFrom = this.#first, stage, follow, alongside = [], remaining = [] } = treatment;
     await stage?.();
-    const finding = await eventually(async () => {
+    const finding = await patiently(async () => {
       const findings = await this.examine(seenFrom);
       const found = findings.find((each) => nameOf(each) === name);
       if (found === undefined) throw new Error(`${name} is not among ${JSON.stringify(findings, undefined, 2)}`);
@@ -123,7 +137,7 @@ export class RemedyCluster {
       return found;
     });
     await follow({ ...finding, run: (host, text, values) => this.on(host, commandIn(finding.Remedy, text, values)) });
-    await eventually(async () => {
+    await patiently(async () => {
       const { Findings, NotChecked } = await this.#runDoctor(seenFrom);
       expect([...Findings.filter((each) => nameOf(each) === name), ...except(Findings, remaining)]).toEqual([]);
       // A finding also goes when its check sees nothing.
