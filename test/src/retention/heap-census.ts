@@ -86,8 +86,8 @@ export class HeapCensus {
   /** Adding the same function to an emitter again creates no object, so listeners have their own count. */
   #countListeners(node: number, counts: Map<string, number>): void {
     const graph = this.#graph;
-    const events = graph.edges(node).find(({ name }) => name === '_events');
-    for (const { name, to } of events === undefined ? [] : graph.edges(events.to)) {
+    const events = graph.property(node, '_events');
+    for (const { name, to } of events === undefined ? [] : graph.edges(events)) {
       if (graph.kind(to) !== 'Array') continue;
       const listeners = graph.edges(to).filter(({ type }) => type === 'element');
       add(counts, `listeners for ${name} of ${graph.kind(node)}`, listeners.length);
@@ -111,11 +111,11 @@ export class HeapCensus {
   #walk(inside: number[], isBorder: (node: number) => boolean): { inside: number[]; border: number[] } {
     const border: number[] = [];
     for (const node of inside) {
-      for (const { to } of this.#graph.edges(node)) {
-        if (this.#parents[to] !== -1) continue;
+      this.#graph.follow(node, (to) => {
+        if (this.#parents[to] !== -1) return;
         this.#parents[to] = node;
         (isBorder(to) ? border : inside).push(to);
-      }
+      });
     }
     return { inside, border };
   }

@@ -52,8 +52,7 @@ export class HeapGraph {
     if (type.endsWith('string')) return '(string)';
     if (!['object', 'native', 'synthetic'].includes(type)) return `(${type})`;
     // The library is minified, so its class is known by a field.
-    if (name.length <= MINIFIED_LENGTH && this.edges(node).some((edge) => edge.name === 'noDisposeOnSet'))
-      return 'LRUCache';
+    if (name.length <= MINIFIED_LENGTH && this.property(node, 'noDisposeOnSet') !== undefined) return 'LRUCache';
     // The bundler puts an underscore before classes that refer to themselves.
     return name.startsWith('system / Context') ? '(scope)' : name.replace(/^_/, '');
   }
@@ -69,17 +68,44 @@ export class HeapGraph {
 
   /** The references that keep other nodes alive. */
   edges(node: number): readonly HeapEdge[] {
-    const { edges, strings, snapshot } = this.#file;
     const found: HeapEdge[] = [];
-    for (let at = this.#firstEdges[node] ?? 0; at < (this.#firstEdges[node + 1] ?? 0); at += EDGE_FIELDS) {
-      const type = snapshot.meta.edge_types[0][edges[at] ?? 0] ?? '';
-      const name = type === 'element' || type === 'hidden' ? '' : (strings[edges[at + 1] ?? 0] ?? '');
-      // A value of a WeakMap has edges from its key and from the table, but lives only as long as the key.
-      const isWeakMapValue = type === 'internal' && name.includes('pair in WeakMap');
-      if (type === 'weak' || (isWeakMapValue && this.type(node) === 'array')) continue;
-      found.push({ type, name: isWeakMapValue ? '(WeakMap)' : name, to: (edges[at + 2] ?? 0) / this.#width });
-    }
+    this.follow(node, (to, at) => {
+      const name = this.#isWeakMapValue(at) ? '(WeakMap)' : this.#edgeName(at);
+      found.push({ type: this.#edgeType(at), name, to });
+    });
     return found;
+  }
+
+  /** Like `edges`, but creates no objects, because a heap has millions of edges. */
+  follow(node: number, visit: (to: number, position: number) => void): void {
+    // A value of a WeakMap has edges from its key and from the table, but lives only as long as the key.
+    const mayBeTable = this.type(node) === 'array';
+    for (let at = this.#firstEdges[node] ?? 0; at < (this.#firstEdges[node + 1] ?? 0); at += EDGE_FIELDS) {
+      if (this.#edgeType(at) === 'weak' || (mayBeTable && this.#isWeakMapValue(at))) continue;
+      visit((this.#file.edges[at + 2] ?? 0) / this.#width, at);
+    }
+  }
+
+  /** The node that a field refers to. */
+  property(node: number, name: string): number | undefined {
+    let found: number | undefined;
+    this.follow(node, (to, at) => {
+      if (this.#edgeName(at) === name) found ??= to;
+    });
+    return found;
+  }
+
+  #edgeType(at: number): string {
+    return this.#file.snapshot.meta.edge_types[0][this.#file.edges[at] ?? 0] ?? '';
+  }
+
+  #edgeName(at: number): string {
+    const type = this.#edgeType(at);
+    return type === 'element' || type === 'hidden' ? '' : (this.#file.strings[this.#file.edges[at + 1] ?? 0] ?? '');
+  }
+
+  #isWeakMapValue(at: number): boolean {
+    return this.#edgeType(at) === 'internal' && this.#edgeName(at).includes('pair in WeakMap');
   }
 
   #field(node: number, field: number): number {
