@@ -28,7 +28,8 @@ export class ConsoleBrowser {
   }
 
   static async start(): Promise<ConsoleBrowser> {
-    return new ConsoleBrowser(await chromium.launch({ executablePath: CHROMIUM ?? '' }));
+    // Without this flag, Chromium emulates a GPU, which costs more than drawing directly.
+    return new ConsoleBrowser(await chromium.launch({ executablePath: CHROMIUM ?? '', args: ['--disable-gpu'] }));
   }
 
   stop(): Promise<void> {

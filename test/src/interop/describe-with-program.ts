@@ -15,7 +15,8 @@ export const GO_FOR_SUITES = maySuites ? GO : undefined;
 export const PYTHON_FOR_SUITES = maySuites ? programOnPath('python3') : undefined;
 /** Path of Go, if its `pprof` can run; newer versions build that tool on first use. */
 export const GO_WITH_PPROF = withPprof(GO);
-export const CHROMIUM = programOnPath('chromium');
+/** The headless shell has the same engine, but does not build a browser window for each test. */
+export const CHROMIUM = programOnPath('chromium-headless-shell') ?? programOnPath('chromium');
 
 /** Declares a suite that needs a real program; without it, the suite is reported as skipped. */
 export const describeWith = (program: string | undefined, reason: string): ((name: string, body: () => void) => void) =>
