@@ -15,7 +15,7 @@ const loaded = new Map();
 
 /** Makes `node:vm` use the cache in this process. */
 export function useCodeCache() {
-  const { SourceTextModule, compileFunction } = vm;
+  const { SourceTextModule } = vm;
   if (SourceTextModule === undefined) return;
   vm.SourceTextModule = new Proxy(SourceTextModule, {
     construct(_, [source, options]) {
