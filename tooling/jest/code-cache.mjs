@@ -20,7 +20,7 @@ export function useCodeCache() {
   vm.SourceTextModule = new Proxy(SourceTextModule, {
     construct(_, [source, options]) {
       const cachedData = findCode(options.identifier, source, () => {
-        const module = compileEagerly(() => new SourceTextModule(source));
+        const module = compileEagerly(() => new SourceTextModule(source, { identifier: options.identifier }));
         return module.createCachedData();
       });
       return new SourceTextModule(source, { ...options, cachedData });
@@ -42,8 +42,13 @@ function compileEagerly(compile) {
 function findCode(path, source, create) {
   if (source.length < MIN_SOURCE_LENGTH || !SHARED_MODULE.test(path)) return undefined;
   if (loaded.get(path)?.source === source) return loaded.get(path).code;
-  // The tag stands for V8's version and flags.
-  const file = join(DIRECTORY, createHash('sha1').update(`${v8.cachedDataVersionTag()}`).update(source).digest('hex'));
+  // V8 does not connect saved code with the function that serves its `import()`.
+  if (/\bimport\(/.test(source)) return undefined;
+  // The tag stands for V8's version and flags. The path appears in stack traces.
+  const file = join(
+    DIRECTORY,
+    createHash('sha1').update(`${v8.cachedDataVersionTag()} ${path}`).update(source).digest('hex'),
+  );
   let code;
   try {
     code = readFileSync(file);

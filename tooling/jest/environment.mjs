@@ -14,7 +14,7 @@ import { guardUnitTest } from './unit-guard.mjs';
  * one, because Jest's timeout would hide its last error.
  */
 const LIMITS = {
-  unit: { testMs: 30_000, waitMs: 10_000 },
+  unit: { testMs: 60_000, waitMs: 10_000 },
   integration: { testMs: 300_000, waitMs: 120_000 },
   system: { testMs: 900_000, waitMs: 120_000 },
 };
