@@ -108,8 +108,13 @@ skipUnless(
   test('names agents that are off, leaves them out with -force, and join brings them back', async () => {
     await reader.on('server-3 and client', 'systemctl poweroff');
     // Requests cost far less than commands, and the wait is long.
-    for (const [path, status] of [['nodes', 'down'], ['agent/members', 'failed']]) {
-      await run(`until ${CURL} --cacert ${SAVED_CA} https://10.0.0.11:4646/v1/${path} | grep '"Status":"${status}"'; do sleep 1; done`);
+    for (const [path, status] of [
+      ['nodes', 'down'],
+      ['agent/members', 'failed'],
+    ]) {
+      await run(
+        `until ${CURL} --cacert ${SAVED_CA} https://10.0.0.11:4646/v1/${path} | grep '"Status":"${status}"'; do sleep 1; done`,
+      );
     }
     await run('steppe node status | grep down && steppe server members | grep failed');
     const before = await run(`cat ${SAVED_CA}`);

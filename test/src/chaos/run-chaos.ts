@@ -211,10 +211,11 @@ class ChaosRun {
     await Promise.all([writer.stop(), short.stop()]);
     const isUsable = this.#lastingDamage.length === 0;
     if (isUsable) await short.stopServices();
-    const lostWrites = await eventually(isUsable ? RECOVERY_MS : 0, async () => {
-      const found = await Promise.all(region.urls.map((url) => writer.lost(url)));
-      return found.flat();
-    }).catch((error: unknown) => [`not known: ${String(error)}`]);
+    const findLost = async (): Promise<readonly string[]> =>
+      (await Promise.all(region.urls.map((url) => writer.lost(url)))).flat();
+    const lostWrites = await (isUsable ? eventually(findLost) : findLost()).catch((error: unknown) => [
+      `not known: ${String(error)}`,
+    ]);
     if (isUsable) {
       await eventually(() => expectServices(region)).catch((error: unknown) => twice.add(String(error)));
       await eventually(() => expectNoneLeft(region)).catch((error: unknown) => twice.add(String(error)));

@@ -17,4 +17,5 @@ export const statusesFor = (
   { SecretID: token }: Pick<Token, 'SecretID'>,
   agents: readonly ApiClient[],
   path = '/v1/agent/self',
-): Promise<readonly number[]> => Promise.all(agents.map(async (agent) => (await agent.request(path, { token })).status));
+): Promise<readonly number[]> =>
+  Promise.all(agents.map(async (agent) => (await agent.request(path, { token })).status));

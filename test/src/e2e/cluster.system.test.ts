@@ -64,7 +64,10 @@ const waitForSchedulers = (among: readonly BuiltAgent[]): Promise<void> =>
 async function writeOnce(server: BuiltAgent): Promise<number> {
   for (;;) {
     const begunMs = performance.now();
-    const { status, text } = await server.request('/v1/namespace/written', { method: 'PUT', body: { Name: 'written' } });
+    const { status, text } = await server.request('/v1/namespace/written', {
+      method: 'PUT',
+      body: { Name: 'written' },
+    });
     // An election on a busy machine can outlast the time for which a write is held.
     if (status === 500 && performance.now() - begunMs >= RPC_HOLD_MS) continue;
     if (!/^rpc: the connection to \S+ closed during/.test(text)) return status;
@@ -131,7 +134,8 @@ describeWithEtcd('three servers that share their state through etcd, another reg
 
   test('tasks read the variables of their job through any agent', async () => {
     const [follower, other] = (await region.waitForLeader()).followers;
-    for (const path of ['shop', 'shop2']) await follower.put(`/v1/var/nomad/jobs/${path}`, { Items: { password: path } });
+    for (const path of ['shop', 'shop2'])
+      await follower.put(`/v1/var/nomad/jobs/${path}`, { Items: { password: path } });
     await follower.put('/v1/jobs', { Job: SHOP });
     const token = await eventually(async () => {
       const [allocation] = await other.json<readonly { ID: string }[]>('/v1/job/shop/allocations');
@@ -181,7 +185,11 @@ describeWithEtcd('three servers that share their state through etcd, another reg
     });
 
     test('administrators see that it has died, and cannot choose it', async () => {
-      await waitForHealth(rest[0], 1, new RegExp(`^Healthy: false\nFailureTolerance: 1\n[^]*${lost.name}\\.one .* false `));
+      await waitForHealth(
+        rest[0],
+        1,
+        new RegExp(`^Healthy: false\nFailureTolerance: 1\n[^]*${lost.name}\\.one .* false `),
+      );
       expect((await transferLeadership(rest[0], lost)).code).toBe(1);
     });
 

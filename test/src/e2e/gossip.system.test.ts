@@ -40,7 +40,9 @@ const cli = async (host: string, ...words: readonly string[]): Promise<string> =
 const waitForMembers = (host: string, ...expected: readonly string[]): Promise<void> =>
   eventually(async () => {
     // The request comes first, because it costs far less than the command.
-    const { Members } = await getJson<{ Members: { Name: string; Status: string }[] }>(`http://${host}:4646/v1/agent/members`);
+    const { Members } = await getJson<{ Members: { Name: string; Status: string }[] }>(
+      `http://${host}:4646/v1/agent/members`,
+    );
     expect(Members.map(({ Name, Status }) => `${Name} ${Status}`).toSorted()).toEqual(expected.toSorted());
     const listed = await cli(host, 'server', 'members', '-t={{range .}}{{.Name}} {{.Status}};{{end}}');
     expect(listed).toBe(`${expected.join(';')};\n`);
@@ -79,11 +81,9 @@ describe('built servers of several regions', () => {
     await waitForMembers(one, 'one.one alive', 'two.two alive');
     third.kill('SIGINT');
     expect(await third.exit).toBe(0);
-    await waitForMembers(one, 'one.one alive', 'two.two left').catch(
-      (cause: unknown) => {
-        throw new Error(`${first.output.slice(-4_000)}\n${third.output.slice(-4_000)}`, { cause });
-      },
-    );
+    await waitForMembers(one, 'one.one alive', 'two.two left').catch((cause: unknown) => {
+      throw new Error(`${first.output.slice(-4_000)}\n${third.output.slice(-4_000)}`, { cause });
+    });
   });
 
   test('an agent that fails a required join exits with code 1 and the cause', async () => {

@@ -69,7 +69,8 @@ describe('signals and exit codes', () => {
 describe('a running agent', () => {
   const schedulers = (workers: number, types = '["batch"]') =>
     `server {\n  num_schedulers = ${workers}\n  enabled_schedulers = ${types}\n}\n`;
-  const config = cluster.write('reload.hcl', `log_level = "INFO"\n${schedulers(count)}`);
+  // The shared cluster ends after each test, with every process that uses its directory.
+  const config = new Cluster().write('reload.hcl', `log_level = "INFO"\n${schedulers(count)}`);
   let agent: BuiltAgent;
   beforeAll(async () => {
     agent = await startBuiltAgent(`-config=${config}`, '-log-level=');
@@ -85,7 +86,9 @@ describe('a running agent', () => {
   }
 
   async function listWorkers(): Promise<readonly string[]> {
-    const reply = await agent.json<{ schedulers: { id: string; enabled_schedulers: string[] }[] }>('/v1/agent/schedulers');
+    const reply = await agent.json<{ schedulers: { id: string; enabled_schedulers: string[] }[] }>(
+      '/v1/agent/schedulers',
+    );
     for (const { enabled_schedulers } of reply.schedulers) expect(enabled_schedulers).toEqual(['_core', 'batch']);
     return reply.schedulers.map(({ id }) => id);
   }
@@ -197,7 +200,8 @@ describe('signals during startup', () => {
 
 describe('a failed start prints one sentence and exits with code 1', () => {
   test('no role', async () => {
-    expect(await finished(steppe('agent'))).toEqual({
+    // Without an address, a machine that has only loopback reports that first.
+    expect(await finished(steppe('agent', '-bind=192.0.2.1'))).toEqual({
       code: 1,
       text: '==> Must specify either server, client or dev mode for the agent.\n',
     });
