@@ -42,7 +42,7 @@ export class FailoverRegion {
   /** The workers are told only of the first server, and register before the others start. */
   async start(): Promise<void> {
     const [cluster, seeds] = [this.#cluster, this.#hosts];
-    const etcd = new EtcdCluster({ network: ownLoopbackNetwork(), size: 3 });
+    const etcd = new EtcdCluster({ network: ownLoopbackNetwork() });
     cluster.onStop(() => etcd.stop());
     await etcd.start();
     const server = `${HEARTBEATS}
