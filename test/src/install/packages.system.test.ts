@@ -115,26 +115,28 @@ describe('the tarballs of all packages, installed with npm', () => {
   );
 
   // The test above has installed the newest inversify.
-test.each([
-  ['overrides.mjs', (from: string, names: string) => `import { ${names} } from '${from}';`],
-  ['overrides.cjs', (from: string, names: string) => `const { ${names} } = require('${from}');`],
-])('an embedded agent replaces, wraps and injects a service whose token is a class: %s', async (file, statement) => {
-  project.write(file, overridingProgram(statement));
-  expect(await project.run('node', file)).toBe('rebound\nactivated\ninject function\nget function true\nregistered\n');
-});
+  test.each([
+    ['overrides.mjs', (from: string, names: string) => `import { ${names} } from '${from}';`],
+    ['overrides.cjs', (from: string, names: string) => `const { ${names} } = require('${from}');`],
+  ])('an embedded agent replaces, wraps and injects a service whose token is a class: %s', async (file, statement) => {
+    project.write(file, overridingProgram(statement));
+    expect(await project.run('node', file)).toBe(
+      'rebound\nactivated\ninject function\nget function true\nregistered\n',
+    );
+  });
 
-test('the packed server knows every class that is a token in the checkout', async () => {
-  const checkout = join(root, 'test');
-  const used = Object.keys(
-    JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies as object,
-  ).flatMap((name) => /^@steppe\/(?!testing)(.*)/.exec(name)?.[1] ?? []);
-  project.write('bound.mjs', BOUND_CLASSES);
-  project.write('checkout/bound.mjs', BOUND_CLASSES);
-  symlinkSync(join(checkout, 'node_modules'), join(project.directory, 'checkout/node_modules'));
-  const expected = await project.run('node', 'checkout/bound.mjs', ...used);
-  expect(expected).toContain('JobRegistry');
-  expect(await project.run('node', 'bound.mjs', ...used)).toBe(expected);
-});
+  test('the packed server knows every class that is a token in the checkout', async () => {
+    const checkout = join(root, 'test');
+    const used = Object.keys(
+      JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies as object,
+    ).flatMap((name) => /^@steppe\/(?!testing)(.*)/.exec(name)?.[1] ?? []);
+    project.write('bound.mjs', BOUND_CLASSES);
+    project.write('checkout/bound.mjs', BOUND_CLASSES);
+    symlinkSync(join(checkout, 'node_modules'), join(project.directory, 'checkout/node_modules'));
+    const expected = await project.run('node', 'checkout/bound.mjs', ...used);
+    expect(expected).toContain('JobRegistry');
+    expect(await project.run('node', 'bound.mjs', ...used)).toBe(expected);
+  });
 });
 
 test(

@@ -12,7 +12,15 @@ if (require('node:worker_threads').isMainThread) {
   require('node:net').createServer((socket) => {
     gc();
     setTimeout(() => socket.end(require('node:v8').writeHeapSnapshot(path + '.heapsnapshot')), 10);
-  }).listen(path).unref();
+  }).prependOnceListener('connection', indexLines).listen(path).unref();
+
+  // A snapshot looks up the line of each function. V8 scans the whole bundle each time, unless a debugger has seen it.
+  function indexLines() {
+    const session = new (require('node:inspector').Session)();
+    session.connect();
+    session.post('Debugger.enable');
+    session.disconnect();
+  }
 
   // Of all child processes, only the task supervisor gets the probe. It inherits neither flags nor variables.
   const flags = process.execArgv.splice(0);
