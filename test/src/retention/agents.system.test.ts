@@ -85,15 +85,23 @@ skipUnless(
   test,
   process.getuid?.() === 0,
   'not run as root',
-)('deleted CSI volumes, reports to Consul, and lookups of servers and CNI networks retain nothing', async () => {
+)('deleted CSI volumes retain nothing', async () => {
+  region.drivers = 'raw_exec,exec';
+  await region.start();
+  expect(await findActivityLeaks([await startVolumes(region, COPIES)], region.agents)).toEqual([]);
+});
+
+skipUnless(
+  test,
+  process.getuid?.() === 0,
+  'not run as root',
+)('reports to Consul and lookups of servers and CNI networks retain nothing', async () => {
   const consul = new FakeConsul();
   region.cluster.onStop(() => consul.close());
-  region.drivers = 'raw_exec,exec';
   const lookups = await startDiscovery(
     region,
     `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
   );
   const reports = await startConsulChecks(region, COPIES / 2, consul);
-  const volumes = await startVolumes(region, COPIES);
-  expect(await findActivityLeaks([{ ...lookups, ...reports, ...volumes }])).toEqual([]);
+  expect(await findActivityLeaks([{ ...lookups, ...reports }])).toEqual([]);
 });
