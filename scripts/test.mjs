@@ -94,8 +94,11 @@ async function runPart(part, suites) {
     return [];
   }
   clearResults(root, suites);
-  const selection = part === 'gate' || part === 'changed' ? { STEPPE_SYSTEM_FILES: files.join(' ') } : {};
-  const { code, tasks } = await runTurbo(TURBO_TASKS[part], selection);
+  const { code, tasks } = await runTurbo(TURBO_TASKS[part], {
+    ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
+    // The gate installs only the apps.
+    ...(part === 'gate' && { STEPPE_PACK_FLAGS: '--apps' }),
+  });
   const report = [];
   // A lint check counts as one test, and so does a failed build. A task that turbo has cancelled has no exit code.
   for (const { taskId, task, execution } of tasks) {

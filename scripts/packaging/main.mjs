@@ -1,5 +1,5 @@
 // Packs all published packages of the built repository into a directory, or publishes the tarballs of that directory:
-// `main.mjs pack DIRECTORY`, `main.mjs release DIRECTORY [FLAGS OF npm publish]`.
+// `main.mjs pack DIRECTORY [--apps]`, `main.mjs release DIRECTORY [FLAGS OF npm publish]`.
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { pack, packedIn } from './pack.mjs';
@@ -13,6 +13,7 @@ try {
     for (const { file, size, unpackedSize } of await pack(
       fileURLToPath(new URL('../..', import.meta.url)),
       directory,
+      flags.includes('--apps'),
     )) {
       process.stdout.write(`${relative('', file)}  ${kilobytes(size)}, ${kilobytes(unpackedSize)} installed\n`);
     }

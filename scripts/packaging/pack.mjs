@@ -16,9 +16,10 @@ export function packedIn(directory) {
 /**
  * Packs everything that is published. Expects that it is built.
  * @param output - directory for the tarballs; those of the last time are deleted
+ * @param {boolean} onlyApps - whether to leave out the packages
  */
-export async function pack(root, output) {
-  const packages = publishedPackages(root);
+export async function pack(root, output, onlyApps) {
+  const packages = publishedPackages(root).filter(({ isApp }) => isApp || !onlyApps);
   const { version: released } = readJson(join(root, 'package.json'));
   const staging = join(root, '.cache/pack');
   rmSync(staging, { recursive: true, force: true });

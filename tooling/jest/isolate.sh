@@ -38,15 +38,15 @@ remount_cgroups() {
   rm /run/cgroups
 }
 
-# Agents look for an interface with the default route. The rules make connections along that route fail at once.
+# Agents look for a private address and a default route. The rules make connections along that route fail at once.
 create_network() {
   ip -batch - <<COMMANDS
 link set lo up
 link add eth0 type veth peer name eth0-peer
 link set eth0-peer addrgenmode none up
-address add 192.0.2.2/24 broadcast + dev eth0
+address add 192.168.254.2/24 broadcast + dev eth0
 link set eth0 addrgenmode none up
-route add default via 192.0.2.1
+route add default via 192.168.254.1
 rule add priority 32764 lookup main suppress_prefixlength 0
 rule add priority 32765 unreachable
 COMMANDS

@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createTempDirectory, eventually, killProcessesIn, ownLoopbackHost, Program } from '@steppe/testing';
 import { readdirSync } from 'node:fs';
