@@ -62,11 +62,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'bind_addr client.enabled client.server_join.retry_join',
     'a worker finds its servers through server_join',
   ),
-  e2e('data-dir.system')(
-    '',
-    'data_dir',
-    'only one agent at a time uses a data directory, and the next one may start after a crash',
-  ),
+  e2e('single-server.system')('', 'data_dir', 'only one agent at a time uses a data directory'),
   machine('', 'insecure', 'agents of other machines need no key with insecure, and groups get the configured bridge'),
   output(
     '',
