@@ -66,7 +66,10 @@ export class AuditLog implements Startable {
    * Continues the hash chain of an existing file.
    * @throws LOG_FILE_UNWRITABLE; AUDIT_LOG_INVALID if the last complete line is not a record
    */
-  constructor({ path, waitForDisk = false }: AuditLogOptions, { clock, logger }: { readonly clock: Clock; readonly logger?: Logger }) {
+  constructor(
+    { path, waitForDisk = false }: AuditLogOptions,
+    { clock, logger }: { readonly clock: Clock; readonly logger?: Logger },
+  ) {
     this.#clock = clock;
     this.#quota = new AuditQuota(clock);
     this.#waitsForDisk = waitForDisk;
@@ -78,7 +81,10 @@ export class AuditLog implements Startable {
       // The request has already taken effect, so its reply must not wait for a disk that may stay full.
       else this.#release();
     };
-    this.#file = new RotatingLogFile({ path, rotateDurationMs: 0 }, { clock, onStatus, onDrained: () => this.#release() });
+    this.#file = new RotatingLogFile(
+      { path, rotateDurationMs: 0 },
+      { clock, onStatus, onDrained: () => this.#release() },
+    );
     const flusher = new FileFlusher(this.#file.currentPath, (hasSucceeded) =>
       logger?.faults?.set(flusher, hasSucceeded ? undefined : 'the audit log cannot be flushed to the disk'),
     );
