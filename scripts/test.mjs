@@ -26,6 +26,8 @@ const TURBO_TASKS = {
   changed: 'jest:system',
   smoke: 'jest:smoke',
 };
+/** The gate installs only the tarballs of the apps, and runs containers on one engine. */
+const GATE_VARIABLES = { STEPPE_PACK_FLAGS: '--apps', STEPPE_TEST_ENGINE: 'podman' };
 const root = join(import.meta.dirname, '..');
 const runs = join(root, '.turbo/runs');
 const args = process.argv.slice(2);
@@ -96,8 +98,7 @@ async function runPart(part, suites) {
   clearResults(root, suites);
   const { code, tasks } = await runTurbo(TURBO_TASKS[part], {
     ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
-    // The gate installs only the apps.
-    ...(part === 'gate' && { STEPPE_PACK_FLAGS: '--apps' }),
+    ...(part === 'gate' && GATE_VARIABLES),
   });
   const report = [];
   // A lint check counts as one test, and so does a failed build. A task that turbo has cancelled has no exit code.

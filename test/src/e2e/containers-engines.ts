@@ -7,13 +7,13 @@ import { createServer, type AddressInfo } from 'node:net';
 type EngineOptions = NonNullable<Parameters<typeof ContainerEngine.start>[0]>;
 export type EngineKind = NonNullable<EngineOptions['kind']>;
 
-/** Starts engines, and declares a suite for each, or says why it is skipped. `STEPPE_TEST_ENGINE=docker` leaves out Podman. */
+/** Starts engines, and declares a suite for each, or says why it is skipped. `STEPPE_TEST_ENGINE` leaves out all other engines. */
 export async function describeEngines(
   title: string,
   engines: readonly (EngineOptions & { readonly kind: EngineKind })[],
   suite: (engine: ContainerEngine, kind: EngineKind) => void,
 ): Promise<void> {
-  const wanted = engines.filter(({ kind }) => process.env['STEPPE_TEST_ENGINE'] !== 'docker' || kind === 'docker');
+  const wanted = engines.filter(({ kind }) => kind.endsWith(process.env['STEPPE_TEST_ENGINE'] ?? ''));
   const started = await Promise.all(
     wanted.map(async (each) => [each.kind, await ContainerEngine.start({ ...each, ownNetwork: true })] as const),
   );

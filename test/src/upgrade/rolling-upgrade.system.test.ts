@@ -1,3 +1,5 @@
+// @needs real-time
+// @needs registry
 import { afterAll, expect, test } from '@jest/globals';
 import { isAlive } from '@steppe/runtime';
 import { eventually, ownLoopbackHost, programOnPath } from '@steppe/testing';
