@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { FakeConsul, hasVault, ownLoopbackNetwork, skipUnless, VaultServer } from '@steppe/testing';
