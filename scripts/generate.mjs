@@ -10,6 +10,7 @@ import { lmdbBinary } from './packaging/lmdb-binary.mjs';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const API_REPORT = 'test/api-report';
 
+process.stderr.write('Generating sources and pages …\n');
 // The later steps read the sources that the earlier ones write.
 run(process.execPath, ['scripts/version.mjs']);
 const { CONTRACT_LIST, contractList } = await importSource('test/src/docs/contract-list.ts');
@@ -23,6 +24,7 @@ updatePages(
   benchmarks.map((file) => basename(file, '.bench.ts')),
 );
 run(process.execPath, ['tooling/linear-regexps.mjs', '--record']);
+process.stderr.write('Writing the declarations for the API report, which can take a minute …\n');
 await writeApiReport();
 
 /** The report is made from the compiler's declarations, which it also writes for code with type errors. */

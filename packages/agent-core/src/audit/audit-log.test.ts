@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ANONYMOUS_TOKEN, callerOfToken, DENY_ALL_ACL } from '@steppe/acl';
 import type { ApiCall } from '@steppe/http/internal';
-import { createTempDirectory, SimClock } from '@steppe/testing';
+import { createTempDirectory, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { createHash } from 'node:crypto';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AuditLog } from './audit-log.js';
 import { verifyAuditLog } from './verify-audit-log.js';
@@ -44,7 +44,24 @@ const records = () => lines().map((line) => JSON.parse(line) as Record<string, u
 const expectIntact = async (count: number): Promise<void> =>
   expect(await verifyAuditLog(path)).toEqual({ records: count, hash: expect.any(String) });
 
+const testWithFullDevice = skipUnless(test, existsSync('/dev/full'), 'needs /dev/full');
+
 describe('AuditLog', () => {
+  testWithFullDevice('on a full disk, replies do not wait, and the cause and the loss are logged once', async () => {
+    const logger = new RecordingLogger();
+    const log = new AuditLog({ path: '/dev/full', waitForDisk: true }, { clock: new SimClock(1_000), logger });
+    for (const status of [200, 200]) {
+      const audited = log.begin(callOf('PUT', '/v1/agent/reload'));
+      audited?.end(status);
+      await audited?.stored?.();
+    }
+    await log.stop();
+    expect(logger.lines).toMatchObject([
+      { message: 'failed to write the audit log', fields: { error: { code: 'ENOSPC' } } },
+      { message: 'the audit records that could not be written are lost' },
+    ]);
+  });
+
   test('a flood of reads does not hide the read of another secret', async () => {
     const log = new AuditLog({ path }, { clock: new SimClock(1_000) });
     const reader = callerOfToken({ ...ANONYMOUS_TOKEN, accessorId: 'reader' }, DENY_ALL_ACL);

@@ -53,11 +53,13 @@ export class AuditLog implements Startable {
   readonly #file: RotatingLogFile | undefined;
   readonly #flusher: FileFlusher | undefined;
   readonly #clock: Clock;
+  readonly #logger: Logger | undefined;
   readonly #quota: AuditQuota;
   readonly #waitsForDisk: boolean;
   /** Releases the replies whose records are not written yet. */
   readonly #waiting: (() => void)[] = [];
   #isWriting = false;
+  #isFailing = false;
   #isStopped = false;
   #end = CHAIN_START;
   #summary: Timer | undefined;
@@ -71,11 +73,16 @@ export class AuditLog implements Startable {
     { clock, logger }: { readonly clock: Clock; readonly logger?: Logger },
   ) {
     this.#clock = clock;
+    this.#logger = logger;
     this.#quota = new AuditQuota(clock);
     this.#waitsForDisk = waitForDisk;
     if (path === undefined) return;
     const { end, discardedBytes } = recoverChain(logFilePath(path));
+    const onError = (error: Error): void => {
+      if (!this.#isFailing) logger?.error('failed to write the audit log', { path, error });
+    };
     const onStatus = (isWorking: boolean): void => {
+      this.#isFailing = !isWorking;
       logger?.faults?.set(this, isWorking ? undefined : 'the audit log cannot be written to audit_log.path');
       if (isWorking) void this.#flusher?.flush();
       // The request has already taken effect, so its reply must not wait for a disk that may stay full.
@@ -83,7 +90,7 @@ export class AuditLog implements Startable {
     };
     this.#file = new RotatingLogFile(
       { path, rotateDurationMs: 0 },
-      { clock, onStatus, onDrained: () => this.#release() },
+      { clock, onStatus, onError, onDrained: () => this.#release() },
     );
     const flusher = new FileFlusher(this.#file.currentPath, (hasSucceeded) =>
       logger?.faults?.set(flusher, hasSucceeded ? undefined : 'the audit log cannot be flushed to the disk'),
@@ -101,6 +108,7 @@ export class AuditLog implements Startable {
     this.#summarize();
     this.#isStopped = true;
     await this.#file?.close();
+    if (this.#isFailing) this.#logger?.error('the audit records that could not be written are lost');
     this.#release();
     await this.#flusher?.close();
   }

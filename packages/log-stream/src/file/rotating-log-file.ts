@@ -33,6 +33,8 @@ export interface LogFileDeps {
   readonly metrics?: Metrics;
   /** Called after each write attempt, with whether lines can be written. */
   readonly onStatus?: (isWorking: boolean) => void;
+  /** Called with the cause of a failed write, before `onStatus`. */
+  readonly onError?: (error: Error) => void;
   /** Called whenever all lines so far have been written. */
   readonly onDrained?: () => void;
 }
@@ -55,6 +57,7 @@ export class RotatingLogFile implements LogSink {
   readonly #clock: Clock;
   readonly #metrics: Metrics;
   readonly #onStatus: LogFileDeps['onStatus'];
+  readonly #onError: LogFileDeps['onError'];
   readonly #onDrained: LogFileDeps['onDrained'];
   readonly #closing = new Set<Promise<void>>();
   #file: SonicBoom;
@@ -68,7 +71,7 @@ export class RotatingLogFile implements LogSink {
    * Opens the file for appending and creates missing directories.
    * @throws LOG_FILE_UNWRITABLE
    */
-  constructor(options: LogFileOptions, { clock, metrics = noMetrics, onStatus, onDrained }: LogFileDeps) {
+  constructor(options: LogFileOptions, { clock, metrics = noMetrics, onStatus, onError, onDrained }: LogFileDeps) {
     this.currentPath = logFilePath(options.path);
     this.#rotateBytes = options.rotateBytes ?? 0;
     this.#rotateDurationMs = options.rotateDurationMs ?? 24 * 3_600_000;
@@ -76,6 +79,7 @@ export class RotatingLogFile implements LogSink {
     this.#clock = clock;
     this.#metrics = metrics;
     this.#onStatus = onStatus;
+    this.#onError = onError;
     this.#onDrained = onDrained;
     try {
       makeDirectoryDurablySync(dirname(this.currentPath));
@@ -166,6 +170,7 @@ export class RotatingLogFile implements LogSink {
     // A rotation fails if the directory is gone, and then nobody can read what is written.
     file.on('write', () => this.#onStatus?.(!this.#hasRotationFailed));
     file.on('drain', () => this.#onDrained?.());
+    file.on('error', (error: Error) => this.#onError?.(error));
     // Lines that could not be written stay buffered and are retried with the next line.
     file.on('error', count);
     file.on('drop', count);
