@@ -536,12 +536,15 @@ describe('snapshots', () => {
     ['a modified snapshot', (body) => body.replace('ready', 'steady'), 'the checksum does not match'],
   ])('%s gives 400 with the reason and changes nothing', async (_, damage, reason) => {
     const text = firstFormat(readRecords((await save()).body));
-    const index = (await agent.request('/v1/nodes')).headers.get('x-nomad-index');
-    expect(await restore(damage(text))).toMatchObject({
-      status: 400,
-      text: `the snapshot cannot be used: ${reason}`,
+    // The node can report a change at any time, whereas a restore would raise the index in every attempt.
+    await eventually(async () => {
+      const index = (await agent.request('/v1/nodes')).headers.get('x-nomad-index');
+      expect(await restore(damage(text))).toMatchObject({
+        status: 400,
+        text: `the snapshot cannot be used: ${reason}`,
+      });
+      expect((await agent.request('/v1/nodes')).headers.get('x-nomad-index')).toBe(index);
     });
-    expect((await agent.request('/v1/nodes')).headers.get('x-nomad-index')).toBe(index);
   });
 
   test('a rejected restore leaves the connection usable, even if most of the body is still to come', async () => {
