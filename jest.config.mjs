@@ -1,7 +1,8 @@
 // The configuration of all tests. Each package names this file in the `jest` field of its manifest.
 import { basename, join, resolve, sep } from 'node:path';
+import vm from 'node:vm';
 import { patternOfFiles, resultsFile, testPattern, workspaceDirectories } from './tooling/jest/tiers.mjs';
-import { ensureVmModules, VM_MODULES_FLAGS } from './tooling/jest/vm-modules.mjs';
+import { ensureVmModules, TIER_FLAGS } from './tooling/jest/vm-modules.mjs';
 
 const tier = process.env.STEPPE_TEST_TIER;
 /** The part of the system tier that `scripts/test.mjs` has selected. */
@@ -9,8 +10,8 @@ const selected = tier === 'system' ? process.env.STEPPE_SYSTEM_FILES?.split(' ')
 /** Only turbo guarantees that the prebundled packages are up to date. */
 const isTurboTask = tier !== undefined && process.env.TURBO_HASH !== undefined;
 
-// Jest's workers inherit these flags. A larger young generation makes the many short-lived objects of tests cheaper to collect.
-if (isTurboTask) process.execArgv.push(...VM_MODULES_FLAGS, '--max-semi-space-size=32');
+// Jest's workers inherit these flags.
+if (isTurboTask) process.execArgv.push(...TIER_FLAGS);
 else await ensureVmModules();
 
 // Agents under test must not find the container engine of this machine. Tests of containers start their own.
@@ -56,6 +57,7 @@ function prebundledProject(directory) {
     ...sourceProject,
     id: basename(directory),
     roots: [`<rootDir>/${directory}/src`],
+    ...((tier === 'unit' || tier === 'integration') && { runtime: '<rootDir>/tooling/jest/sharing-runtime.mjs' }),
     moduleNameMapper: {
       ...sourceProject.moduleNameMapper,
       [`${other}$`]: bundlePaths('index'),
@@ -71,8 +73,9 @@ const wholeTier = {
   // Turbo runs the unit tests of several packages at once. Other tests mostly wait, so four of them can share two cores.
   // On macOS, they would compete for the ports of its one loopback address.
   maxWorkers: tier === 'unit' || process.platform === 'darwin' ? 1 : 4,
-  // Node.js never frees the modules of a test file. The limit also makes Jest use a worker when there is only one.
-  workerIdleMemoryLimit: '768MB',
+  // Node.js never frees the modules of a test file. The limit also makes Jest use a worker when there is only one, which it needs
+  // unless its own process has the flags.
+  ...((tier !== 'unit' || vm.SourceTextModule === undefined) && { workerIdleMemoryLimit: '768MB' }),
   passWithNoTests: true,
   reporters: ['default', ['<rootDir>/tooling/jest/results-reporter.mjs', { file: resolve(resultsFile(tier)) }]],
 };

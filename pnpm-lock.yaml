@@ -1852,6 +1852,9 @@ importers:
       jest-runner:
         specifier: 30.5.2
         version: 30.5.2(supports-color@8.1.1)
+      jest-runtime:
+        specifier: 30.5.2
+        version: 30.5.2(supports-color@8.1.1)
       jest-worker:
         specifier: 30.5.1
         version: 30.5.1

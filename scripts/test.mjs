@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suitesOf } from '../tooling/jest/tiers.mjs';
+import { TIER_FLAGS } from '../tooling/jest/vm-modules.mjs';
 import { listChanges, selectSystemTests } from './changed-tests.mjs';
 import {
   checkEntry,
@@ -99,6 +100,8 @@ async function runPart(part, suites) {
   const { code, tasks } = await runTurbo(TURBO_TASKS[part], {
     ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
     ...(part === 'gate' && GATE_VARIABLES),
+    // This saves each package a worker. Unit tests start no processes that would inherit the flags.
+    ...(part === 'unit' && { NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...TIER_FLAGS].join(' ') }),
   });
   const report = [];
   // A lint check counts as one test, and so does a failed build. A task that turbo has cancelled has no exit code.

@@ -5,6 +5,7 @@ import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { useCodeCache } from './code-cache.mjs';
 import { markDescendants, reapDescendants } from './leaked-processes.mjs';
+import { saveGlobals } from './saved-globals.mjs';
 import { reuseTestKeys } from './test-keys.mjs';
 import { tierOf } from './tiers.mjs';
 import { guardUnitTest } from './unit-guard.mjs';
@@ -22,6 +23,9 @@ const LIMITS = {
 reuseTestKeys();
 useCodeCache();
 
+/** @type {Map<string, SteppeEnvironment>} by project, for those whose files share modules */
+const shared = new Map();
+
 export default class SteppeEnvironment extends TestEnvironment {
   #testPath;
   #testTimeoutMs;
@@ -30,8 +34,12 @@ export default class SteppeEnvironment extends TestEnvironment {
   #previousDirectory = process.cwd();
   /** `deferCleanup` of `@steppe/testing` fills this list. */
   #cleanups = [];
+  /** Set if the next file gets this environment too. */
+  #restoreGlobals;
 
   constructor(config, context) {
+    const { id, runtime } = config.projectConfig;
+    if (shared.has(id)) return shared.get(id).#startFile(config, context);
     // Jest's global object is a proxy, which slows down every use of a global such as `Map`. No option turns that off.
     const { createContext } = vm;
     vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
@@ -41,14 +49,23 @@ export default class SteppeEnvironment extends TestEnvironment {
       vm.createContext = createContext;
     }
     this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
-    this.#testPath = context.testPath;
-    const tier = tierOf(context.testPath);
-    this.#testTimeoutMs = config.globalConfig.testTimeout ?? LIMITS[tier].testMs;
+    if (runtime !== undefined) {
+      this.#restoreGlobals = saveGlobals(this.global);
+      shared.set(id, this);
+    }
+    this.#startFile(config, context);
+  }
+
+  #startFile({ globalConfig }, { testPath }) {
+    const tier = tierOf(testPath);
+    this.#testPath = testPath;
+    this.#testTimeoutMs = globalConfig.testTimeout ?? LIMITS[tier].testMs;
     this.global[Symbol.for('steppe.waitMs')] = LIMITS[tier].waitMs;
     // A test runs in the directory of its package, wherever Jest was started.
-    process.chdir(packageDirectory(dirname(context.testPath)));
-    if (tier === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
-    else this.#mark = markDescendants();
+    process.chdir(packageDirectory(dirname(testPath)));
+    this.#stopGuard = tier === 'unit' ? guardUnitTest(testPath) : undefined;
+    this.#mark = tier === 'unit' ? undefined : markDescendants();
+    return this;
   }
 
   handleTestEvent({ name }, state) {
@@ -60,10 +77,12 @@ export default class SteppeEnvironment extends TestEnvironment {
   async teardown() {
     // A file that fails to load has no `run_finish`.
     this.#stopGuard?.();
-    for (const cleanup of this.#cleanups) cleanup();
+    for (const cleanup of this.#cleanups.splice(0)) cleanup();
     if (this.#mark !== undefined) await reapDescendants(this.#mark, this.#testPath);
     process.chdir(this.#previousDirectory);
-    await super.teardown();
+    if (this.#restoreGlobals === undefined) return super.teardown();
+    this.fakeTimersModern.useRealTimers();
+    this.#restoreGlobals();
   }
 }
 

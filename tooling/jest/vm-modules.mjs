@@ -5,7 +5,9 @@ import inspector from 'node:inspector';
 import { parse } from 'node:path';
 import vm from 'node:vm';
 
-export const VM_MODULES_FLAGS = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'];
+const VM_MODULES_FLAGS = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'];
+/** A larger young generation makes the many short-lived objects of tests cheaper to collect. */
+export const TIER_FLAGS = [...VM_MODULES_FLAGS, '--max-semi-space-size=32'];
 
 /** If this process is Jest and lacks the flag, runs the same command with it and exits with its code. */
 export async function ensureVmModules() {

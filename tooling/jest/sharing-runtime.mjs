@@ -1,0 +1,36 @@
+// Jest's module loader, except that the files of a package share the loaded product code and libraries. Loading those again, and
+// running them before V8 has optimized them, would cost more than most tests. Test files and their fixtures still load anew.
+import { createRequire } from 'node:module';
+
+const { default: Runtime } = createRequire(import.meta.url)('jest-runtime');
+
+/** These modules have state that belongs to one test file. */
+const UNSHARED = ['../../test/src/', './'].map((path) => new URL(path, import.meta.url).href);
+const FRAMEWORK = /[\\/]jest-circus[\\/]build[\\/]/;
+
+/** @type {WeakMap<object, SharingRuntime>} by environment, which `environment.mjs` reuses */
+const runtimes = new WeakMap();
+
+export default class SharingRuntime extends Runtime {
+  constructor(config, environment, resolver, transformer, cacheFS, coverage, testPath, globalConfig) {
+    const earlier = runtimes.get(environment);
+    if (earlier !== undefined) return earlier.#reuseFor(testPath);
+    super(config, environment, resolver, transformer, cacheFS, coverage, testPath, globalConfig);
+    runtimes.set(environment, this);
+  }
+
+  teardown() {
+    this.restoreAllMocks();
+    const { esModuleRegistry, internalModuleRegistry } = this.registries;
+    for (const key of esModuleRegistry.keys()) {
+      if (key.startsWith('@jest/globals/') || UNSHARED.some((url) => key.startsWith(url))) esModuleRegistry.delete(key);
+    }
+    for (const key of internalModuleRegistry.keys()) if (FRAMEWORK.test(key)) internalModuleRegistry.delete(key);
+  }
+
+  #reuseFor(testPath) {
+    this._testPath = testPath;
+    this.testState.state = 'loading';
+    return this;
+  }
+}
