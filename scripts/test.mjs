@@ -100,6 +100,8 @@ async function runPart(part, suites) {
   const { code, tasks } = await runTurbo(TURBO_TASKS[part], {
     ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
     ...(part === 'gate' && GATE_VARIABLES),
+    // The compiler and the linter are Go programs, which then collect garbage less often.
+    ...(part === 'checks' && { GOGC: '300' }),
     // This saves each package a worker. Unit tests start no processes that would inherit the flags.
     ...(part === 'unit' && { NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...TIER_FLAGS].join(' ') }),
   });

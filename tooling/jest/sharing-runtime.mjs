@@ -1,5 +1,6 @@
 // Jest's module loader, except that the files of a package share the loaded product code and libraries. Loading those again, and
 // running them before V8 has optimized them, would cost more than most tests. Test files and their fixtures still load anew.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
 
 const { default: Runtime } = createRequire(import.meta.url)('jest-runtime');
@@ -11,6 +12,15 @@ const FRAMEWORK = /[\\/]jest-circus[\\/]build[\\/]/;
 /** @type {WeakMap<object, SharingRuntime>} by environment, which `environment.mjs` reuses */
 const runtimes = new WeakMap();
 
+/** The framework creates a storage for each file, and each one that stays enabled slows down all promises. */
+const storages = new Set();
+AsyncLocalStorage.prototype.run = new Proxy(Reflect.get(AsyncLocalStorage.prototype, 'run'), {
+  apply(run, storage, args) {
+    storages.add(storage);
+    return run.apply(storage, args);
+  },
+});
+
 export default class SharingRuntime extends Runtime {
   constructor(config, environment, resolver, transformer, cacheFS, coverage, testPath, globalConfig) {
     const earlier = runtimes.get(environment);
@@ -21,6 +31,8 @@ export default class SharingRuntime extends Runtime {
 
   teardown() {
     this.restoreAllMocks();
+    for (const storage of storages) storage.disable();
+    storages.clear();
     const { esModuleRegistry, internalModuleRegistry } = this.registries;
     for (const key of esModuleRegistry.keys()) {
       if (key.startsWith('@jest/globals/') || UNSHARED.some((url) => key.startsWith(url))) esModuleRegistry.delete(key);

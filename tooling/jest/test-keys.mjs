@@ -1,5 +1,4 @@
 // Stores RSA keys that the regions of all tests reuse, because generating a key costs more than starting an agent.
-// Agents that run as processes still generate their own.
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -21,14 +20,18 @@ function createTestKeys() {
   renameSync(unfinished, TEST_KEYS);
 }
 
-/** Makes Web Crypto return the stored keys in turn. It still generates keys of other kinds. */
-export function reuseTestKeys() {
+/**
+ * Makes Web Crypto return the stored keys in turn. It still generates keys of other kinds.
+ * @param {number} first - the position of the first key
+ * @param {number} limit - how many to return, after which keys are generated again
+ */
+export function reuseTestKeys(first = 0, limit = Infinity) {
   const { subtle } = globalThis.crypto;
   const generateKey = subtle.generateKey.bind(subtle);
   let keys;
-  let next = 0;
+  let next = first;
   subtle.generateKey = async (algorithm, extractable, usages) => {
-    if (algorithm.name !== 'RSASSA-PKCS1-v1_5' || algorithm.modulusLength !== 2048) {
+    if (algorithm.name !== 'RSASSA-PKCS1-v1_5' || algorithm.modulusLength !== 2048 || next >= first + limit) {
       return generateKey(algorithm, extractable, usages);
     }
     createTestKeys();

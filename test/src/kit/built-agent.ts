@@ -1,9 +1,17 @@
 import { killProcessesIn, ownLoopbackHost, type Program, type ProgramOptions } from '@steppe/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { locationConfig } from './agent-config.js';
 import { ApiClient } from './api-client.js';
 import { bundlePath, killWithDescendants, runProgram, type App } from './programs.js';
+
+/** Tests use an agent too briefly for optimized code to pay off. Later versions of Node.js reject this flag. */
+const LATE_OPTIMIZATION = process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : [];
+const STORED_KEY = fileURLToPath(new URL('../../../tooling/jest/stored-key.cjs', import.meta.url));
+
+/** Servers that start one after another get different keys. */
+let serverStarts = 0;
 
 /** What can differ between two starts of an agent. */
 export interface LaunchOptions extends ProgramOptions {
@@ -80,8 +88,18 @@ export class BuiltAgent extends ApiClient {
     if (this.isDev) args.push('-dev', `-bind=${this.host}`, ...(name === undefined ? [] : [`-node=${name}`]));
     if (!this.isDev || config !== undefined) args.push(`-config=${this.writeConfig(options.config)}`);
     this.#isStopping = false;
-    this.#program = runProgram(executable, [...args, ...flags], all);
+    this.#program = runProgram(executable, [...args, ...flags], this.#cheaply(all));
     return this.#program;
+  }
+
+  /** An agent with a `runner` of its own starts exactly as that says. */
+  #cheaply(options: ProgramOptions): ProgramOptions {
+    if (options.runner !== undefined) return options;
+    const runner = [process.execPath, ...LATE_OPTIMIZATION];
+    if (this.app === 'worker') return { ...options, runner };
+    serverStarts += 1;
+    const environment = { ...options.environment, TEST_KEY_POSITION: `${serverStarts}` };
+    return { ...options, runner: [...runner, `--require=${STORED_KEY}`], environment };
   }
 
   /** Writes the configuration file, with further HCL at its end. @returns its path */

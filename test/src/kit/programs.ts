@@ -15,9 +15,6 @@ const CLEAN = Object.fromEntries(
     .map((name) => [name, undefined]),
 );
 
-/** Tests use a program too briefly for optimized code to pay off. Later versions of Node.js reject this flag. */
-const LATE_OPTIMIZATION = process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : [];
-
 /** The path of a built app, by default in this checkout. */
 export const bundlePath = (app: App, checkout: string = CHECKOUT): string =>
   join(checkout, 'apps', app, 'dist/bundle/main.mjs');
@@ -30,7 +27,6 @@ export function runProgram(file: string, args: readonly string[], options: Progr
   if ([steppePath, workerPath].includes(file) && !existsSync(file))
     throw new Error(`${file} is missing; run "npm run build"`);
   const program = new Program(file, args, {
-    runner: [process.execPath, ...LATE_OPTIMIZATION],
     ...options,
     environment: { ...CLEAN, ...options.environment },
   });
