@@ -49,6 +49,8 @@ const webJob = (directory: string): object =>
     task: {
       Config: { command: process.execPath, args: ['-e', PROGRAM] },
       Env: { DIRECTORY: directory },
+      // On a busy machine, a task with so small a share of the CPU can take many seconds to log that it stops.
+      KillTimeout: 30e9,
       Resources: { CPU: 20, MemoryMB: 128 },
       Templates: [
         {
