@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { openHttpRequest } from '@steppe/runtime/http/internal';
 import { jobSpec, ownLoopbackHost, programOnPath, skipUnless } from '@steppe/testing';
 import { hash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
 import { finished, runProgram, steppePath } from '../kit/programs.js';
@@ -57,8 +57,12 @@ skipUnless(
     await cluster.start();
     await agent.waitForNodes(1);
   });
-  // strace keeps the agent's output open until its task has ended too.
-  afterAll(() => agent.powerOff());
+  // strace keeps the agent's output open, and can wait for ever for a thread that was killed during a call.
+  afterAll(async () => {
+    const tracer = /^TracerPid:\t([1-9]\d*)/m.exec(readFileSync(`/proc/${agent.pid}/status`, 'utf8'))?.[1];
+    if (tracer !== undefined) process.kill(Number(tracer), 'SIGKILL');
+    await agent.powerOff();
+  });
 
   describe('an agent flushes', () => {
     test.each(['server/server-id', 'server/state/state.mdb', 'client/client-id', 'client/secret-id'])(
