@@ -1,7 +1,7 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
-import { createTempDirectory, SimClock } from '@steppe/testing';
-import { mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, eventually, SimClock } from '@steppe/testing';
+import fs, { mkdirSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { logFilePath, RotatingLogFile, type LogFileOptions } from './rotating-log-file.js';
 
@@ -157,6 +157,24 @@ describe('RotatingLogFile', () => {
     expect(metrics.cumulative().counters).toEqual([
       expect.objectContaining({ name: 'log.sink_error', labels: { sink: 'file' } }),
     ]);
+  });
+
+  test('writes the lines that a full disk has refused once there is space, without a further line', async () => {
+    const statuses: boolean[] = [];
+    const onStatus = (isWorking: boolean) => void statuses.push(isWorking);
+    const file = new RotatingLogFile({ path: join(directory, 'agent.log') }, { clock, onStatus });
+    const refuse = (_fd: number, _data: Buffer, done: (error: Error) => void) =>
+      setImmediate(done, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
+    const write = jest.spyOn(fs, 'write').mockImplementation(refuse as never);
+    file.write('1\n');
+    file.write('2\n');
+    write.mockRestore();
+    await eventually(() =>
+      expect([content('agent.log'), statuses[0], statuses.at(-1)]).toEqual(['1\n2\n', false, true]),
+    );
+    file.write('3\n');
+    await file.close();
+    expect(content('agent.log')).toBe('1\n2\n3\n');
   });
 
   test('counts a failed rotation, retries it, and keeps writing to the old file', async () => {

@@ -9,6 +9,8 @@ import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';
 
 const FLUSH_WAIT_MS = 1_000;
+/** How often lines that could not be written are tried again, if no further line comes. */
+const RETRY_MS = 1_000;
 const DEFAULT_NAME = 'nomad.log';
 /** Readable by the agent's group only, because logs may contain internal addresses. */
 const MODE = 0o640;
@@ -162,7 +164,13 @@ export class RotatingLogFile implements LogSink {
     this.#written = fstatSync(fd).size;
     this.#openedAt = this.#clock.monotonic();
     // In text mode, each write would copy and measure all pending text again.
-    const file = new sonic.SonicBoom({ fd, sync: false, contentMode: 'buffer', maxLength: MAX_PENDING_BYTES });
+    const file = new sonic.SonicBoom({
+      fd,
+      sync: false,
+      contentMode: 'buffer',
+      maxLength: MAX_PENDING_BYTES,
+      periodicFlush: RETRY_MS,
+    });
     const count = (): void => {
       this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'file' });
       this.#onStatus?.(false);
@@ -171,7 +179,7 @@ export class RotatingLogFile implements LogSink {
     file.on('write', () => this.#onStatus?.(!this.#hasRotationFailed));
     file.on('drain', () => this.#onDrained?.());
     file.on('error', (error: Error) => this.#onError?.(error));
-    // Lines that could not be written stay buffered and are retried with the next line.
+    // Lines that could not be written stay buffered.
     file.on('error', count);
     file.on('drop', count);
     return file;

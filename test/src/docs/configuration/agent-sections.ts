@@ -68,7 +68,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       'event_stream.max_total': 'Maximum number of concurrent event streams on the agent.',
       'audit_log.enabled': 'Records writes and reads of secrets in an audit log.',
       'audit_log.path': 'File of the audit log; required if it is enabled.',
-      'audit_log.wait_for_disk': 'Sends a reply only after its record has been flushed to the disk.',
+      'audit_log.wait_for_disk': 'Sends a reply only after its record has been flushed, unless the disk fails.',
     },
   },
   {
