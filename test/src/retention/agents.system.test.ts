@@ -96,13 +96,16 @@ skipUnless(
   test,
   process.getuid?.() === 0,
   'not run as root',
-)('reports to Consul and lookups of servers and CNI networks retain nothing', async () => {
+)('lookups of servers and CNI networks retain nothing', async () => {
+  // This region must have no job, for which each change of the node would leave an evaluation.
+  expect(await findActivityLeaks([await startDiscovery(region)], region.agents)).toEqual([]);
+});
+
+test('reports to Consul retain nothing', async () => {
   const consul = new FakeConsul();
   region.cluster.onStop(() => consul.close());
-  const lookups = await startDiscovery(
-    region,
+  await region.start(
     `consul { address = "${await consul.listen()}" client_auto_join = false server_auto_join = false }`,
   );
-  const reports = await startConsulChecks(region, COPIES / 2, consul);
-  expect(await findActivityLeaks([{ ...lookups, ...reports }])).toEqual([]);
+  expect(await findActivityLeaks([await startConsulChecks(region, COPIES, consul)])).toEqual([]);
 });

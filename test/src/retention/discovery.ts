@@ -5,11 +5,8 @@ import { join } from 'node:path';
 import { counted, driven, type Activities } from './activity.js';
 import type { ProbedRegion } from './probed-region.js';
 
-/**
- * Starts a region whose server searches for others in vain, and whose client rereads its CNI networks.
- * @param shared - further configuration of both agents
- */
-export async function startDiscovery(region: ProbedRegion, shared: string): Promise<Activities> {
+/** Starts a region whose server searches for others in vain, and whose client rereads its CNI networks. */
+export async function startDiscovery(region: ProbedRegion): Promise<Activities> {
   const path = (name: string): string => join(region.cluster.directory, name);
   const writeScript = (name: string, line: string): Promise<void> =>
     writeFile(path(name), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
@@ -17,8 +14,7 @@ export async function startDiscovery(region: ProbedRegion, shared: string): Prom
   await writeScript('discover', `printf . >> '${path('lookups')}'`);
   await writeScript('cni-bin/fake', `echo '{"cniVersion":"1.0.0","supportedVersions":["1.0.0"]}'`);
   await region.start(
-    `${shared}
-    client { cni_path = "${path('cni-bin')}" cni_config_dir = "${path('cni-config')}" }`,
+    `client { cni_path = "${path('cni-bin')}" cni_config_dir = "${path('cni-config')}" }`,
     `server_join { retry_join = ["exec=${path('discover')}"] retry_interval = "200ms" }`,
   );
   const [, client] = region.agents;
