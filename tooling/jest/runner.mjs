@@ -57,9 +57,9 @@ export default class SteppeRunner extends TestRunner {
           (result) => ({ result, hasFailed: hasFailed(result), message: result.failureMessage }),
           (error) => ({ error, hasFailed: true, message: error.stack ?? error.message }),
         );
-        // Its report may be held back until the end.
+        // Its report may be held back until the end, which can be an hour later.
         if (outcome.hasFailed && STEPPE_ON_FAILURE !== undefined) {
-          process.stderr.write(`FAILED ${relative(this._globalConfig.rootDir, test.path)}\n`);
+          process.stderr.write(`FAILED ${relative(this._globalConfig.rootDir, test.path)}\n${outcome.message ?? ''}\n`);
         }
         return outcome;
       },

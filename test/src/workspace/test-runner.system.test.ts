@@ -36,7 +36,8 @@ async function runJest(bodies: Readonly<Record<string, string>>) {
   });
   const code = await jest.exit;
   const { testResults } = JSON.parse(readFileSync(join(project, 'results'), 'utf8')) as { testResults: Result[] };
-  return { code, project, results: Object.fromEntries(testResults.map((result) => [basename(result.name), result])) };
+  const results = Object.fromEntries(testResults.map((result) => [basename(result.name), result]));
+  return { code, project, results, stderr: jest.stderr };
 }
 
 test('no file starts after a failed integration test', async () => {
@@ -80,6 +81,10 @@ describe('system files', () => {
       firstFailure: expect.stringContaining('a lost race'),
     });
     expect(run.results['litter.system.test.ts']).not.toHaveProperty('firstFailure');
+  });
+
+  test('show a failure at once, without a reporter', () => {
+    expect(run.stderr).toMatch(/^FAILED flaky\.system\.test\.ts\n[^]*a lost race/m);
   });
 
   isolated('have namespaces of their own, except for the network of one that needs the registry', () => {
