@@ -95,6 +95,12 @@ interface TimeLimit {
 
 const MAX_REPEATS = 5;
 const FIRST_REPEAT_MS = 100;
+/** Podman fails to inspect a container whose process exits at that moment. */
+const INSPECT_RETRY = {
+  backoff: { baseMs: FIRST_REPEAT_MS, maxMs: FIRST_REPEAT_MS },
+  maxAttempts: 3,
+  isRetryable: (error: unknown): boolean => engineStatus(error) === 500,
+};
 const STOP_EXTRA_MS = 5 * 60_000;
 
 /** The calls of a container engine that the drivers use. All reject with the `ENGINE_…` errors. */
@@ -167,9 +173,8 @@ export class Engine {
 
   /** @param id - id or name. @returns `undefined` if there is no such container */
   async inspect(id: string): Promise<Container | undefined> {
-    const answer = await this.#callUnlessMissing(() =>
-      this.#read(CONTAINER, { path: `/containers/${encodeURIComponent(id)}/json` }),
-    );
+    const read = () => this.#read(CONTAINER, { path: `/containers/${encodeURIComponent(id)}/json` });
+    const answer = await this.#callUnlessMissing(() => retry({ clock: this.#clock, ...INSPECT_RETRY }, read));
     return answer === undefined ? undefined : containerOf(answer);
   }
 
