@@ -45,10 +45,7 @@ export function provide<T, const D extends Dependencies>(
     const entries = named.map(({ name, map, serviceIdentifier, isMultiple }, at) => {
       const value = resolved[at];
       const isChecked = isMultiple === true && guard !== undefined;
-      return [
-        name,
-        map((isChecked ? (value as unknown[]).map((each) => guard(serviceIdentifier, each)) : value) as never),
-      ];
+      return [name, map((isChecked ? guard(serviceIdentifier, value as unknown[]) : value) as never)];
     });
     return create(Object.fromEntries(entries) as Injected<D>);
   };

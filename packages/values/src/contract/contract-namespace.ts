@@ -1,2 +1,2 @@
 // A file of its own, because the bundler follows only named re-exports of an index.
-export * as contract from './contract.js';
+export * as contract from './contracts.js';

@@ -1,20 +1,13 @@
-import { errorMessage, SteppeError } from '../errors/steppe-error.js';
 import { encodingProblem, jsonProblem } from '../json/json-problem.js';
 import { similarWord } from '../text/similar-word.js';
 import { isObject } from '../types/is-object.js';
 import { kindOf } from '../types/kind-of.js';
+import { inside, mistake, strictly, violation, type Place } from './place.js';
 import { viewOf } from './view.js';
 
-/** Where a value was found. */
-export interface Place {
-  /** Such as `extension "acme": HealthCheck "disk"`. */
-  readonly subject: string;
-  /** From the subject to the value, such as `check().ok`. */
-  readonly path: string;
-}
-
 /**
- * Checks at run time what a type checks at compile time, for code that was written without types.
+ * Checks at run time what a type checks at compile time, for code that was written without types. Outside of strict mode,
+ * it reports a mistake and passes the value on, because such code may have worked before there were checks.
  * @returns the value, or a view of it whose methods check their results
  * @throws CONTRIBUTION_INVALID, which shows the kind of a wrong value but not the value, because it may be a secret
  */
@@ -23,32 +16,49 @@ export type Contract = (value: unknown, at: Place) => unknown;
 /** One contract for each member of a type, so that a new member cannot be forgotten. */
 type Members<T> = Readonly<Record<keyof T, Contract>>;
 
-type Callable = (...args: unknown[]) => unknown;
+const mustBe = (expected: string, value: unknown): string => `must be ${expected}, but is ${kindOf(value)}`;
 
-export function violation({ subject, path }: Place, problem: string, options?: { readonly cause: unknown }): Error {
-  const message = `${subject}${path === '' ? '' : `: ${path}`} ${problem}`;
-  return new SteppeError({ code: 'CONTRIBUTION_INVALID' }, message, options);
-}
-
-export const inside = ({ subject, path }: Place, step: string): Place => ({
-  subject,
-  path: path === '' || /^[[(]/.test(step) ? path + step : `${path}.${step}`,
-});
+export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
 
 /** @param expected - completes "must be" */
 export const valid =
   (expected: string, test: (value: unknown) => boolean): Contract =>
   (value, at) => {
     if (test(value)) return value;
-    throw violation(at, `must be ${expected}, but is ${kindOf(value)}`);
+    mistake(at, mustBe(expected, value));
+    return at.role === 'optional' ? (value ?? undefined) : value;
   };
+
+/**
+ * Reports a value that lacks the expected structure.
+ * @param empty - what `null` and `undefined` mean, if there is such a value
+ * @returns what stands in for it
+ * @throws also outside of strict mode for the result of a method that no caller could have used
+ */
+export function misshapen(expected: string, value: unknown, at: Place, empty?: object): unknown {
+  const isPrimitive = Object(value) !== value;
+  const standIn = value ?? empty;
+  if (at.role === 'result' && Object(standIn) !== standIn) throw violation(at, mustBe(expected, value));
+  mistake(at, mustBe(expected, value));
+  return at.role === 'optional' && isPrimitive ? undefined : standIn;
+}
 
 export const anything: Contract = (value) => value;
 export const text: Contract = valid('a string', (value) => typeof value === 'string');
 export const flag: Contract = valid('a boolean', (value) => typeof value === 'boolean');
 export const number: Contract = valid('a number', (value) => typeof value === 'number' && !Number.isNaN(value));
-/** A function whose result is not used, or is checked by its caller. */
-export const callable: Contract = valid('a function', (value) => typeof value === 'function');
+
+/** A function whose result is not used, or is checked by its caller. One that is missing fails only when it is called. */
+export const callable: Contract = (value, at) => {
+  if (typeof value === 'function') return value;
+  const problem = mustBe('a function', value);
+  mistake(at, problem);
+  if (at.role === 'optional') return undefined;
+  return (): never => {
+    throw violation(at, problem);
+  };
+};
 
 export const oneOf = (...allowed: readonly unknown[]): Contract =>
   valid(`one of ${allowed.map((each) => JSON.stringify(each)).join(', ')}`, (value) => allowed.includes(value));
@@ -56,7 +66,23 @@ export const oneOf = (...allowed: readonly unknown[]): Contract =>
 export const optional =
   (contract: Contract): Contract =>
   (value, at) =>
-    value === undefined ? value : contract(value, at);
+    value === undefined ? value : contract(value, { ...at, role: 'optional' });
+
+/** An optional member whose name older code may use for something else. One of another type counts as absent. */
+export const newer =
+  (contract: Contract): Contract =>
+  (value, at) => {
+    if (value === undefined) return value;
+    if (at.tolerate === undefined || fits(contract, value, at)) return contract(value, at);
+    mistake(at, 'is ignored, because it does not have the type of the member of that name');
+    return undefined;
+  };
+
+/** A contract that is always strict, because a mistake could widen access. */
+export const enforced =
+  (contract: Contract): Contract =>
+  (value, at) =>
+    contract(value, strictly(at));
 
 /** For unions: chooses the contract by the value. */
 export const depending =
@@ -64,54 +90,73 @@ export const depending =
   (value, at) =>
     choose(value)(value, at);
 
-/** Plain data, which is the same after it has been stored as JSON. */
+/** Plain data, which is the same after it has been stored as JSON. What JSON cannot write at all is always refused. */
 export const storable: Contract = (value, at) => {
   const found = jsonProblem(value);
   if (found === undefined) return value;
-  throw violation({ ...at, path: at.path + found.path }, `cannot be stored as JSON, because it is ${found.kind}`);
+  const isTolerated = at.tolerate !== undefined && isWritable(value);
+  const verb = isTolerated ? 'changes when it is' : 'cannot be';
+  mistake(isTolerated ? at : strictly(at), `${verb} stored as JSON, because it is ${found.kind}`, found.path);
+  return value;
 };
+
+function isWritable(value: unknown): boolean {
+  try {
+    JSON.stringify(value);
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 /** A value of which `encodeJson` loses nothing. Unlike a stored one, it need not be read back as it is. */
 export const encodable: Contract = (value, at) => {
   const found = encodingProblem(value);
   if (found === undefined) return value;
-  throw violation({ ...at, path: at.path + found.path }, `cannot be sent as JSON, because it is ${found.kind}`);
+  const isTolerated = at.tolerate !== undefined && found.isCycle !== true;
+  const verb = isTolerated ? 'is lost when it is' : 'cannot be';
+  mistake(isTolerated ? at : strictly(at), `${verb} sent as JSON, because it is ${found.kind}`, found.path);
+  return value;
 };
-
-const array = valid('an array', Array.isArray);
 
 export const list =
   (item: Contract): Contract =>
   (value, at) => {
-    const items = array(value, at) as readonly unknown[];
+    if (!Array.isArray(value)) return misshapen('an array', value, at, []);
+    const items: readonly unknown[] = value;
     const checked = Array.from(items, (each, index) => item(each, inside(at, `[${index}]`)));
     return checked.every((each, index) => each === items[index]) ? items : checked;
   };
-
-const fieldsOnly = valid('an object', (value) => isObject(value) && !(Symbol.iterator in value) && !isThenable(value));
 
 /** An object with any keys. */
 export const record =
   (item: Contract): Contract =>
   (value, at) => {
-    const keys = Object.keys(fieldsOnly(value, at) as object);
-    return checkMembers(value as object, Object.fromEntries(keys.map((key) => [key, item])), at);
+    if (!isObject(value) || Symbol.iterator in value || isThenable(value)) return misshapen('an object', value, at, {});
+    return checkMembers(value, Object.fromEntries(Object.keys(value).map((key) => [key, item])), at);
   };
 
-const objectLike = valid('an object', (value) => isObject(value) && !isThenable(value));
+interface ObjectOptions {
+  /** Whether all other keys are mistakes, for objects in which a misplaced one would do harm. */
+  readonly exact?: boolean;
+  /** Whether ignoring an unknown key could widen access, so that it is always refused. */
+  readonly isHarmful?: (key: string, similar: string | undefined) => boolean;
+}
 
 /**
  * An object with these members. It may have others, as TypeScript allows, unless one looks like a misspelling of an absent
- * member and would fit there. One whose value is 0 is taken for a counter.
- * @param options - `exact` refuses all other keys, for objects in which a misplaced one would do harm. An instance of a
- * class may always have more fields.
+ * member and would fit there. One whose value is 0 is taken for a counter. An instance of a class may have any fields.
  */
-export function object<T = Record<string, unknown>>(members: Members<NoInfer<T>>, { exact = false } = {}): Contract {
+export function object<T = Record<string, unknown>>(
+  members: Members<NoInfer<T>>,
+  { exact = false, isHarmful }: ObjectOptions = {},
+): Contract {
   const known: Readonly<Record<string, Contract>> = members;
   return (value, at) => {
     // A class with static members, or a function with properties, has the type of an object too.
     const hasMembers = typeof value === 'function' && Object.keys(known).some((key) => key !== 'name' && key in value);
-    const fields = (hasMembers ? value : objectLike(value, at)) as Readonly<Record<string, unknown>>;
+    if (!hasMembers && (!isObject(value) || isThenable(value))) return misshapen('an object', value, at);
+    const fields = value as Readonly<Record<string, unknown>>;
     const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(fields) ?? Object.prototype) === null;
     for (const key of isPlain ? Object.keys(fields) : []) {
       if (Object.hasOwn(known, key)) continue;
@@ -120,7 +165,8 @@ export function object<T = Record<string, unknown>>(members: Members<NoInfer<T>>
       if (!exact && (similar === undefined || fields[key] === 0 || !fits(known[similar], fields[key], at))) continue;
       const guess = similar === undefined ? '' : `; did you mean ${similar}?`;
       const remedy = exact ? '' : ` If not, rename it, or set ${similar} too, if only to undefined`;
-      throw violation(at, `has the unknown member ${key}${guess}${remedy}`);
+      const place = isHarmful?.(key, similar) === true ? strictly(at) : at;
+      mistake(place, `has the unknown member ${key}${guess}${remedy}`);
     }
     return checkMembers(fields, known, at);
   };
@@ -133,15 +179,9 @@ export function variant(key: string, kinds: Readonly<Record<string, Readonly<Rec
   return depending((value) => known.get(Reflect.get(Object(value), key)) ?? unknown);
 }
 
-/** Where a contribution is checked. @param origin - such as `extension "acme"` */
-export function placeOf(origin: string, point: string, contribution: unknown): Place {
-  const name: unknown = isObject(contribution) ? contribution['name'] : undefined;
-  return { subject: `${origin}: ${point}${typeof name === 'string' ? ` "${name}"` : ''}`, path: '' };
-}
-
-function fits(contract: Contract | undefined, value: unknown, at: Place): boolean {
+function fits(contract: Contract | undefined, value: unknown, { subject, path }: Place): boolean {
   try {
-    return contract !== anything && contract?.(value, at) !== undefined;
+    return contract !== anything && contract?.(value, { subject, path }) !== undefined;
   } catch {
     return false;
   }
@@ -156,138 +196,3 @@ function checkMembers(value: object, members: Readonly<Record<string, Contract>>
   }
   return replaced === undefined ? value : viewOf(value, replaced);
 }
-
-const isThenable = (value: unknown): value is PromiseLike<unknown> =>
-  typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
-
-/** A function whose calls go through `around`. */
-export const intercepted =
-  (around: (call: Callable, args: readonly unknown[], at: Place) => unknown): Contract =>
-  (value, at) => {
-    const method = callable(value, at) as Callable;
-    const called = inside(at, '()');
-    return function (this: unknown, ...args: unknown[]): unknown {
-      return around((...given) => method.apply(this, given), args, called);
-    };
-  };
-
-/** The result of a synchronous method. */
-export const immediate =
-  (result: Contract): Contract =>
-  (value, at) => {
-    if (!isThenable(value)) return result(value, at);
-    // Nothing else will handle its rejection, which would end the process.
-    value.then(undefined, () => undefined);
-    throw violation(at, 'returned a promise, but must be synchronous');
-  };
-
-/** A thrown `null` or `undefined` tells nothing. Callers may depend on any other value. */
-const thrown = (error: unknown, at: Place): unknown =>
-  error ?? violation(at, `threw ${kindOf(error)} instead of an Error`);
-
-function attempt(call: Callable, args: readonly unknown[], at: Place): unknown {
-  try {
-    return call(...args);
-  } catch (error) {
-    throw thrown(error, at);
-  }
-}
-
-const awaited = (value: unknown, result: Contract, at: Place): Promise<unknown> =>
-  Promise.resolve(value).then(
-    (settled) => result(settled, at),
-    (error: unknown) => {
-      throw thrown(error, at);
-    },
-  );
-
-/** A synchronous method. */
-export const method = (result: Contract): Contract =>
-  intercepted((call, args, at) => immediate(result)(attempt(call, args, at), at));
-
-/** A method that its callers expect to return a promise. It is given one if it is synchronous. */
-export const asyncMethod = (result: Contract = anything): Contract =>
-  intercepted(async (call, args, at) => {
-    try {
-      return result(await call(...args), at);
-    } catch (error) {
-      throw thrown(error, at);
-    }
-  });
-
-/** A method that may return its result, or a promise of it. */
-export const eitherMethod = (result: Contract): Contract =>
-  intercepted((call, args, at) => {
-    const value = attempt(call, args, at);
-    return isThenable(value) ? awaited(value, result, at) : result(value, at);
-  });
-
-/** A method whose errors are only shown, so that they can be replaced by ones that name it. */
-export const reported = (contract: Contract): Contract => {
-  const naming = intercepted((call, args, at) => {
-    const fail = (cause: unknown): never => {
-      if (cause === undefined || cause === null) throw thrown(cause, at);
-      throw violation(at, `failed: ${errorMessage(cause)}`, { cause });
-    };
-    try {
-      const value = call(...args);
-      return isThenable(value) ? Promise.resolve(value).catch(fail) : value;
-    } catch (error) {
-      return fail(error);
-    }
-  });
-  return (value, at) => contract(naming(value, at), at);
-};
-
-const thenable = valid('a promise', isThenable);
-
-export const promise =
-  (result: Contract): Contract =>
-  (value, at) => {
-    const checked = Promise.resolve(thenable(value, at)).then((settled) => result(settled, at));
-    // It may reject before its reader waits for it.
-    checked.catch(() => undefined);
-    return checked;
-  };
-
-const isIterable = (value: unknown, ...keys: readonly symbol[]): boolean =>
-  typeof value === 'object' && value !== null && keys.some((key) => key in value);
-const syncItems = valid('an array or another iterable', (value) => isIterable(value, Symbol.iterator));
-const asyncItems = valid('an async iterable', (value) => isIterable(value, Symbol.asyncIterator, Symbol.iterator));
-
-/** The items are checked as they are read. */
-export const iterable =
-  (item: Contract): Contract =>
-  (value, at) => {
-    const items = syncItems(value, at) as Iterable<unknown>;
-    const place = inside(at, '[]');
-    return {
-      *[Symbol.iterator]() {
-        for (const each of items) yield item(each, place);
-      },
-    };
-  };
-
-/** The items are checked as they are read. Not a generator, which would delay `return` until the next item. */
-export const asyncIterable =
-  (item: Contract): Contract =>
-  (value, at) => {
-    const items = asyncItems(value, at) as Partial<AsyncIterable<unknown>> & Iterable<unknown>;
-    const place = inside(at, '[]');
-    const open = (): AsyncIterator<unknown> => {
-      const source = items[Symbol.asyncIterator]?.() ?? items[Symbol.iterator]();
-      const close = async (): Promise<IteratorResult<unknown>> =>
-        (await source.return?.()) ?? { done: true, value: undefined };
-      const next = async (): Promise<IteratorResult<unknown>> => {
-        const step = await source.next();
-        try {
-          return step.done === true ? step : { value: item(step.value, place) };
-        } catch (error) {
-          await close();
-          throw error;
-        }
-      };
-      return { next, return: close };
-    };
-    return viewOf(items, new Map([[Symbol.asyncIterator, open]]));
-  };

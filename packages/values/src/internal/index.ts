@@ -16,7 +16,16 @@ export type { ConfigIssue, ConfigSchema } from '../schema/config-schema.js';
 export { LRUCache } from '../cache/lru-cache.js';
 export { NumberLiteral, parseExactJson } from '../json/exact-json.js';
 export { isPrivateAddress } from '../addresses/interfaces.js';
-export { jsonProblem } from '../json/json-problem.js';
+export { checkJsonRow, isJsonCheck, jsonProblem } from '../json/json-problem.js';
 export { contract } from '../contract/contract-namespace.js';
-export type { Contract, Place } from '../contract/contract.js';
+export type { Contract } from '../contract/contract.js';
+export type { Place, Tolerate } from '../contract/place.js';
+export {
+  BUILT_IN_HEADER,
+  isReserved,
+  NEWER_FUNCTIONS,
+  reservedFunctionName,
+  reservedName,
+  unreservedName,
+} from '../text/reserved-name.js';
 export { originalOf, viewOf } from '../contract/view.js';

@@ -7,7 +7,11 @@ export interface JsonProblem {
   readonly path: string;
   /** Such as `a Date`. */
   readonly kind: string;
+  /** Whether the value contains itself, so that it has no JSON at all. */
+  readonly isCycle?: boolean;
 }
+
+const CYCLE: JsonProblem = { path: '', kind: 'a circular reference', isCycle: true };
 
 /** Finds the first part of a value that would not be read back as it is. A field may be `undefined`, which reads the same. */
 export function jsonProblem(value: unknown, parents: Set<object> = new Set()): JsonProblem | undefined {
@@ -15,7 +19,7 @@ export function jsonProblem(value: unknown, parents: Set<object> = new Set()): J
     return undefined;
   if (typeof value !== 'object' || !(Array.isArray(value) || hasOnlyFields(value)))
     return { path: '', kind: kindOf(value) };
-  if (parents.has(value)) return { path: '', kind: 'a circular reference' };
+  if (parents.has(value)) return CYCLE;
   parents.add(value);
   const isList = Array.isArray(value);
   for (const [key, part] of isList ? value.entries() : Object.entries(value)) {
@@ -33,7 +37,7 @@ const MAX_DEPTH = 500;
 export function encodingProblem(input: unknown, parents: Set<object> = new Set()): JsonProblem | undefined {
   if (typeof input !== 'object' || input === null) return isLost(input) ? { path: '', kind: kindOf(input) } : undefined;
   if (input instanceof JsonSnapshot || ArrayBuffer.isView(input) || parents.size >= MAX_DEPTH) return undefined;
-  if (parents.has(input)) return { path: '', kind: 'a circular reference' };
+  if (parents.has(input)) return CYCLE;
   parents.add(input);
   const value: unknown = 'toJSON' in input && typeof input.toJSON === 'function' ? input.toJSON() : input;
   const found = value === input ? problemInParts(input, parents) : encodingProblem(value, parents);
@@ -64,3 +68,18 @@ function hasOnlyFields(value: object): boolean {
   }
   return true;
 }
+
+const JSON_CHECK = Symbol.for('@steppe/values/JsonCheck');
+
+/** Throws for a row that JSON would change. */
+export const checkJsonRow: (row: unknown) => void = Object.assign(
+  (row: unknown): void => {
+    const found = jsonProblem(row);
+    if (found !== undefined)
+      throw new TypeError(`row${found.path} cannot be stored as JSON, because it is ${found.kind}`);
+  },
+  { [JSON_CHECK]: true },
+);
+
+/** Whether it is {@link checkJsonRow}, perhaps that of another copy of this package. */
+export const isJsonCheck = (check: unknown): boolean => typeof check === 'function' && JSON_CHECK in check;

@@ -1,0 +1,3 @@
+export * from './contract.js';
+export * from './methods.js';
+export * from './place.js';
