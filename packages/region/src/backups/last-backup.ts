@@ -1,7 +1,7 @@
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import type { Clock, Metrics, MetricSource } from '@steppe/runtime';
-import { defineTable, type Leadership, type RowIndexes, type StateStore } from '@steppe/state';
-import { checkedJsonCodec } from '@steppe/state/internal';
+import type { Leadership, RowIndexes, StateStore } from '@steppe/state';
+import { defineRenamedTable, checkedJsonCodec } from '@steppe/state/internal';
 import * as v from 'valibot';
 import { BACKUP_METRICS } from '../metrics.js';
 
@@ -11,12 +11,14 @@ const LAST_BACKUP_ROW = fields({ createdMs: v.number() });
 interface LastBackupRow extends Infer<typeof LAST_BACKUP_ROW>, RowIndexes {}
 
 /** A single row, which exists once a backup has been verified. */
-export const LAST_BACKUP = defineTable<LastBackupRow>({
-  name: 'last_backup',
-  isBuiltIn: true,
-  key: () => KEY,
-  codec: checkedJsonCodec(LAST_BACKUP_ROW, ['createdMs']),
-});
+export const LAST_BACKUP = defineRenamedTable<LastBackupRow>(
+  {
+    name: 'last_backup',
+    key: () => KEY,
+    codec: checkedJsonCodec(LAST_BACKUP_ROW, ['createdMs']),
+  },
+  LAST_BACKUP_ROW,
+);
 
 interface LastBackupDeps {
   readonly state: Pick<StateStore, 'snapshot' | 'transact'>;

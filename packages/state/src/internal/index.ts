@@ -30,3 +30,4 @@ export { uploadKey, UPLOADS, type UploadRow } from '../tables/uploads.js';
 export { csiPluginIdsOf } from '../tables/jobs.js';
 export { CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey, csiVolumeKey } from '../tables/csi.js';
 export type { CsiAttachmentRow, CsiVolumeRow } from '../tables/csi.js';
+export { defineRenamedTable } from '../table/renamed-table.js';

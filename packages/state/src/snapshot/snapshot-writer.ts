@@ -3,6 +3,7 @@ import type { Writable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { storedRows } from '../store/state-image.js';
 import type { StateSnapshot } from '../store/state-snapshot.js';
+import { snapshotName } from '../store/stored-names.js';
 import { META_FILE, spool, STATE_FILE, SUMS_FILE, writeArchive } from './archive.js';
 import { encodeFrame, FILE_START } from './record-frames.js';
 import { FORMAT, summaryOf, type RowRecord, type SnapshotHeader } from './snapshot-content.js';
@@ -54,7 +55,7 @@ export async function writeSnapshot(
   { signal, made }: SnapshotOptions,
 ): Promise<SnapshotSummary> {
   const tables = Array.from(state.tables(), ({ table, index, storedSize }) => ({
-    name: table.name,
+    name: snapshotName(table, state),
     index,
     rows: storedSize,
   }));
@@ -93,7 +94,7 @@ function* partsOf(header: SnapshotHeader, state: StateSnapshot): Generator<Part>
   const first = encodeFrame(METADATA_TYPE, JSON.stringify(header));
   yield { table: undefined, piece: Buffer.concat([FILE_START, first]) };
   for (const [table, data] of Array.from(state.tables()).entries()) {
-    const type = recordTypeOf(data.table.name);
+    const type = recordTypeOf(snapshotName(data.table, state));
     let frames: Buffer[] = [];
     let length = 0;
     for (const { key, createIndex, modifyIndex, value, isUnreadable } of storedRows(data)) {

@@ -13,6 +13,7 @@ import { GroupDraft, assertWithin } from './group-draft.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
+import { StoredNames } from './stored-names.js';
 import { UnreadableReport } from './unreadable-report.js';
 import type { WatchTarget } from './watch-target.js';
 import { Watches, type WaitOptions } from './watches.js';
@@ -123,6 +124,7 @@ export class EngineStateStore implements StateStore, Startable {
   readonly phase: Phase = 'storage';
   readonly #deps: StateStoreDeps;
   readonly #projection: Projection;
+  readonly #names: StoredNames;
   readonly #watches: Watches;
   readonly #changeIndexes = new ChangeIndexes();
   readonly #listeners = new Set<(commit: Commit | undefined) => void>();
@@ -138,6 +140,7 @@ export class EngineStateStore implements StateStore, Startable {
 
   constructor({ tables }: StateStoreOptions, deps: StateStoreDeps) {
     this.#deps = deps;
+    this.#names = new StoredNames(tables);
     const report = new UnreadableReport(deps);
     this.#projection = new Projection(tables, {
       didCommit: (commit) => {
@@ -189,7 +192,7 @@ export class EngineStateStore implements StateStore, Startable {
   async start(): Promise<void> {
     const { engine } = this.#deps;
     try {
-      await engine.open(this.#projection);
+      await engine.open(this.#names.sinkFor(this.#projection));
     } catch (error) {
       await engine.close();
       throw error;
@@ -249,16 +252,17 @@ export class EngineStateStore implements StateStore, Startable {
   }
 
   commitsAfter(index: number): readonly Commit[] | undefined {
-    return this.#deps.engine.tail(index);
+    return this.#deps.engine.tail(index)?.map((commit) => this.#names.fromLog(commit));
   }
 
-  async replace(image: StateImage): Promise<number> {
+  async replace(given: StateImage): Promise<number> {
     if (!this.#isOpen) throw closed();
+    const image = this.#names.fromSnapshot(given);
     // Validates the rows before the current state is discarded.
     await this.#projection.verify(image);
     return this.#exclusive.run(async () => {
       await this.#assertWritable();
-      return this.#deps.engine.replace(image);
+      return this.#deps.engine.replace(this.#names.toStoredImage(image));
     });
   }
 
@@ -370,7 +374,7 @@ export class EngineStateStore implements StateStore, Startable {
     const { engine, clock, metrics } = this.#deps;
     const start = clock.monotonic();
     this.#projection.expect(draft);
-    const index = await engine.append(draft.mutations);
+    const index = await engine.append(this.#names.toStored(draft.mutations));
     metrics.addSample(STATE_METRICS.commitMs, clock.monotonic() - start);
     metrics.addSample(STATE_METRICS.groupSize, transactions);
     metrics.incrCounter(STATE_METRICS.applied, transactions);

@@ -51,6 +51,8 @@ describe('an unreadable row', () => {
   test.each(BUILT_IN_TABLES.map(({ name }) => name))('of %s is reported, and survives a snapshot', async (name) => {
     const { store, write, errors, gauge } = await open();
     const values = ['', '{"ID":"k', 'null', '7', '[]', '{}', '{"format":2,"row":{}}'];
+    // A row with other fields counts as that of an extension whose table has the former name.
+    if (name.startsWith('steppe.')) values.pop();
     for (const [i, value] of values.entries()) await write(name, `k${i}`, value);
     expect(errors()).toEqual(values.map((_, i) => ({ table: name, key: `k${i}`, error: expect.any(String) })));
     expect(gauge()).toBe(values.length);

@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/values';
-import { originalOf, jsonProblem } from '@steppe/values/internal';
+import { checkJsonRow, isJsonCheck, originalOf, unreservedName } from '@steppe/values/internal';
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 
@@ -74,25 +74,26 @@ export const isLongKey = (key: string): boolean =>
  * @throws RangeError for a name that cannot be stored
  */
 export function defineTable<Row extends RowIndexes>(definition: TableDefinition<Row>): Table<Row> {
-  if (!isTableName(definition.name)) throw new RangeError(`invalid table name: ${definition.name}`);
+  const { name, isBuiltIn } = definition;
+  if (!(isBuiltIn === true ? isTableName(name) : PLAIN_NAME.test(name)))
+    throw new RangeError(`invalid table name: ${name}`);
   return Object.freeze({ codec: jsonCodec<Unindexed<Row>>(), indexes: {}, ...definition });
 }
 
-export const isTableName = (name: string): boolean => /^[a-z][a-z0-9_]{0,62}$/.test(name);
+const PLAIN_NAME = /^[a-z][a-z0-9_]{0,62}$/;
+
+export const isTableName = (name: string): boolean => PLAIN_NAME.test(unreservedName(name));
 
 /** Whether two declarations mean the same table. */
 export const isSameTable = (a: Table, b: Table): boolean =>
   a === b || (a.name === b.name && a.isBuiltIn === true && b.isBuiltIn === true) || originalOf(a) === originalOf(b);
 
-/** Stores rows as JSON. It omits `undefined` fields, and refuses what JSON would change, such as dates, maps and `NaN`. */
+/**
+ * Stores rows as JSON, which omits `undefined` fields and changes dates, maps and `NaN`. An agent warns about such rows, and
+ * refuses them in strict mode.
+ */
 export function jsonCodec<Row>(): RowCodec<Row> {
-  return { check: checkJson, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
-}
-
-function checkJson(row: unknown): void {
-  const found = jsonProblem(row);
-  if (found !== undefined)
-    throw new TypeError(`row${found.path} cannot be stored as JSON, because it is ${found.kind}`);
+  return { check: checkJsonRow, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
 }
 
 /** Encodes a non-negative integer as a string with the same sort order, for numeric indexes such as `createIndex`. */
@@ -141,7 +142,7 @@ export function prepareChange<Row extends RowIndexes>(
   row: Unindexed<Row>,
   storedAt: (key: string) => Row | undefined,
 ): PreparedRow<Row> {
-  table.codec.check?.(row);
+  if (!isJsonCheck(Reflect.get(table.codec, 'check'))) table.codec.check?.(row);
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);

@@ -1,7 +1,8 @@
 import { fields, list, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import { defineTable, type RowIndexes } from '../table/table.js';
+import { defineRenamedTable } from '../table/renamed-table.js';
+import type { RowIndexes } from '../table/table.js';
 
 const textMap = record(v.string());
 
@@ -42,18 +43,20 @@ export interface CsiVolumeRow extends Infer<typeof VOLUME_ROW>, RowIndexes {}
 export const csiVolumeKey = (namespace: string, id: string): string => `${namespace}/${id}`;
 
 /** By {@link csiVolumeKey}. */
-export const CSI_VOLUMES = defineTable<CsiVolumeRow>({
-  name: 'csi_volumes',
-  isBuiltIn: true,
-  key: ({ namespace, id }) => csiVolumeKey(namespace, id),
-  codec: checkedJsonCodec(VOLUME_ROW, ['namespace', 'id', 'pluginId', 'externalId']),
-  indexes: {
-    plugin: { values: ({ pluginId }) => pluginId },
-    externalId: { values: ({ externalId }) => externalId },
-    deleting: { values: ({ isDeleting }) => (isDeleting ? 'true' : undefined) },
-    key: { values: ({ keyId }) => keyId || undefined },
+export const CSI_VOLUMES = defineRenamedTable<CsiVolumeRow>(
+  {
+    name: 'csi_volumes',
+    key: ({ namespace, id }) => csiVolumeKey(namespace, id),
+    codec: checkedJsonCodec(VOLUME_ROW, ['namespace', 'id', 'pluginId', 'externalId']),
+    indexes: {
+      plugin: { values: ({ pluginId }) => pluginId },
+      externalId: { values: ({ externalId }) => externalId },
+      deleting: { values: ({ isDeleting }) => (isDeleting ? 'true' : undefined) },
+      key: { values: ({ keyId }) => keyId || undefined },
+    },
   },
-});
+  VOLUME_ROW,
+);
 
 const ATTACHMENT_ROW = fields({
   namespace: v.string(),
@@ -83,13 +86,15 @@ export const csiAttachmentKey = ({
   `${nodeId}/${csiVolumeKey(namespace, volumeId)}`;
 
 /** By {@link csiAttachmentKey}. */
-export const CSI_ATTACHMENTS = defineTable<CsiAttachmentRow>({
-  name: 'csi_attachments',
-  isBuiltIn: true,
-  key: csiAttachmentKey,
-  codec: checkedJsonCodec(ATTACHMENT_ROW, ['namespace', 'volumeId', 'nodeId', 'status']),
-  indexes: {
-    volume: { values: ({ namespace, volumeId }) => csiVolumeKey(namespace, volumeId) },
-    node: { values: ({ nodeId }) => nodeId },
+export const CSI_ATTACHMENTS = defineRenamedTable<CsiAttachmentRow>(
+  {
+    name: 'csi_attachments',
+    key: csiAttachmentKey,
+    codec: checkedJsonCodec(ATTACHMENT_ROW, ['namespace', 'volumeId', 'nodeId', 'status']),
+    indexes: {
+      volume: { values: ({ namespace, volumeId }) => csiVolumeKey(namespace, volumeId) },
+      node: { values: ({ nodeId }) => nodeId },
+    },
   },
-});
+  ATTACHMENT_ROW,
+);

@@ -2,7 +2,8 @@ import { EXPOSURE_KINDS } from '@steppe/domain/internal';
 import { fields, list, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import { defineTable, type RowIndexes } from '../table/table.js';
+import { defineRenamedTable } from '../table/renamed-table.js';
+import type { RowIndexes } from '../table/table.js';
 
 const EXPOSURE = fields({
   kind: v.picklist(EXPOSURE_KINDS),
@@ -33,10 +34,12 @@ const NODE_EVICTION_ROW = fields({
 export interface NodeEviction extends Infer<typeof NODE_EVICTION_ROW>, RowIndexes {}
 
 /** By the ID of the node. */
-export const NODE_EVICTIONS = defineTable<NodeEviction>({
-  name: 'node_evictions',
-  isBuiltIn: true,
-  key: ({ nodeId }) => nodeId,
-  codec: checkedJsonCodec(NODE_EVICTION_ROW, ['nodeId', 'evictedAtMs', 'revokedKeys']),
-  indexes: { revokedKey: { values: ({ revokedKeys }) => revokedKeys } },
-});
+export const NODE_EVICTIONS = defineRenamedTable<NodeEviction>(
+  {
+    name: 'node_evictions',
+    key: ({ nodeId }) => nodeId,
+    codec: checkedJsonCodec(NODE_EVICTION_ROW, ['nodeId', 'evictedAtMs', 'revokedKeys']),
+    indexes: { revokedKey: { values: ({ revokedKeys }) => revokedKeys } },
+  },
+  NODE_EVICTION_ROW,
+);

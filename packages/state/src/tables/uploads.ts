@@ -2,7 +2,8 @@ import { UPLOAD_DIGEST } from '@steppe/domain/internal';
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
-import { defineTable, type RowIndexes } from '../table/table.js';
+import { defineRenamedTable } from '../table/renamed-table.js';
+import type { RowIndexes } from '../table/table.js';
 
 const UPLOAD_ROW = fields({
   namespace: v.string(),
@@ -20,10 +21,12 @@ export const uploadKey = ({ namespace, digest }: Pick<UploadRow, 'namespace' | '
   `${namespace}/${digest}`;
 
 /** By {@link uploadKey}. */
-export const UPLOADS = defineTable<UploadRow>({
-  name: 'uploads',
-  isBuiltIn: true,
-  key: uploadKey,
-  codec: checkedJsonCodec(UPLOAD_ROW, ['namespace', 'digest', 'size']),
-  indexes: { digest: { values: ({ digest }) => digest } },
-});
+export const UPLOADS = defineRenamedTable<UploadRow>(
+  {
+    name: 'uploads',
+    key: uploadKey,
+    codec: checkedJsonCodec(UPLOAD_ROW, ['namespace', 'digest', 'size']),
+    indexes: { digest: { values: ({ digest }) => digest } },
+  },
+  UPLOAD_ROW,
+);
