@@ -1,6 +1,7 @@
-import type { Clock, LogFields, Logger } from '@steppe/runtime';
+import type { Clock, Contribution, LogFields, Logger } from '@steppe/runtime';
 import type { ErrorRequestHandler, Express, Request, RequestHandler, Response } from 'express';
 import { failureFields } from '../errors/failure-fields.js';
+import { isMeantFor, type Layer } from './express-layers.js';
 
 /** After this time without a reply, the extension that holds a request is named in the log. */
 export const SLOW_REPLY_MS = 30_000;
@@ -25,6 +26,7 @@ export class MiddlewareWatch {
   /** Both by response. */
   readonly #visits = new WeakMap<object, Visit>();
   readonly #failed = new WeakMap<object, Visit>();
+  readonly #behindApi: { readonly origin: string; readonly layers: readonly Layer[] }[] = [];
 
   constructor(deps: MiddlewareWatchDeps) {
     this.#deps = deps;
@@ -34,7 +36,7 @@ export class MiddlewareWatch {
    * Mounts a contribution between layers that note when a request enters and leaves it.
    * @param isFirst - reading the router creates it, after which settings such as `strict routing` have no effect
    */
-  mount(app: Express, contribution: { mount(app: Express): void }, isFirst: boolean): void {
+  mount(app: Express, contribution: Contribution & { mount(app: Express): void }, isFirst: boolean): void {
     const origin = this.#deps.originOf(contribution);
     if (origin === undefined) return contribution.mount(app);
     const start = isFirst ? 0 : app.router.stack.length;
@@ -42,6 +44,9 @@ export class MiddlewareWatch {
     const { stack } = app.router;
     // Any layer would cost the API its shortcut.
     if (stack.length === start) return;
+    // The types of Express leave out how a layer matches.
+    if ((contribution.order ?? 0) >= 0)
+      this.#behindApi.push({ origin, layers: stack.slice(start) as unknown as Layer[] });
     const enter: RequestHandler = (request, response, next) => {
       const visit = { origin, path: request.path };
       this.#visits.set(response, visit);
@@ -59,6 +64,11 @@ export class MiddlewareWatch {
     };
     app.use(leave, fail, enter);
     stack.splice(start, 0, ...stack.splice(-1));
+  }
+
+  /** The extension that has mounted a route for such a request behind the API. */
+  ownerOf(methods: readonly string[], path: string): string | undefined {
+    return this.#behindApi.find(({ layers }) => isMeantFor(layers, methods, path))?.origin;
   }
 
   /** The log fields for an error, if it comes from the middleware of an extension. */

@@ -51,3 +51,4 @@ export { bodyText, decodeJsonObject, fieldsByLowerCaseName, SMALL_BODY } from '.
 export { flagParameter } from '../request/flag-parameter.js';
 export { encodePageToken } from '../request/page-token.js';
 export { MountedRoutes } from '../routing/mounted-routes.js';
+export { ANY_VALUE } from '../hosting/express-layers.js';

@@ -115,7 +115,8 @@ export function withBodyDescription<Contract extends Pick<RouteContract, 'body' 
   contract: Contract,
 ): Contract {
   const { body, describes } = contract;
-  if (body === undefined) return contract;
+  // Routes could have a member of this name before it had a meaning.
+  if (typeof body?.read !== 'function') return contract;
   return {
     ...contract,
     describes: { ...describes, body: body.shape, ...(body.isOptional === true && { bodyIsOptional: true }) },

@@ -4,3 +4,4 @@
  */
 export { deriveClientKey } from '../handshake/client-key.js';
 export { PeerTrust } from '../handshake/peer-trust.js';
+export { isNewerMethod, newerMethod } from '../method/newer-method.js';

@@ -1,9 +1,11 @@
 import type { Clock } from '@steppe/runtime';
+import { BUILT_IN_HEADER } from '@steppe/values/internal';
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { rpcError, type RpcError } from '../errors.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
+import { isNewerMethod } from '../method/newer-method.js';
 import type { RpcMethod, RpcStream } from '../method/rpc-method.js';
 import type { ResolvedSessionOptions } from '../options.js';
 import { encodeTextFrame, FrameKind } from '../wire/frame.js';
@@ -18,6 +20,8 @@ import { openCallingSession } from './session-settings.js';
 import { Standby } from './standby.js';
 
 /** Header with the remaining time until the deadline, in milliseconds. Relative, because clocks differ. */
+type Named = { readonly name: string };
+
 export const TIMEOUT_HEADER = 'steppe-timeout-ms';
 
 /** Jobs and users can open any number of streams. The rest of a session is reserved for calls such as heartbeats. */
@@ -144,7 +148,7 @@ export class CallSession implements RpcCaller {
         },
       );
       call.start();
-      this.#send(call, name, frame, timeoutMs);
+      this.#send(call, method, frame, timeoutMs);
     });
     return decodeMessage(name, target, reply) as Reply;
   }
@@ -183,7 +187,7 @@ export class CallSession implements RpcCaller {
       },
     );
     call.start(takesBody ? (body ?? NO_BODY) : undefined);
-    this.#send(call, name, frame, timeoutMs);
+    this.#send(call, method, frame, timeoutMs);
     return queue;
   }
 
@@ -230,7 +234,7 @@ export class CallSession implements RpcCaller {
     }
   }
 
-  #send(call: OutgoingCall, method: string, frame: Buffer, timeoutMs: number | undefined): void {
+  #send(call: OutgoingCall, method: Named, frame: Buffer, timeoutMs: number | undefined): void {
     const link = this.#link;
     if (!(link instanceof Standby)) {
       try {
@@ -249,10 +253,11 @@ export class CallSession implements RpcCaller {
     link.wake();
   }
 
-  #request(session: ClientHttp2Session, method: string, timeoutMs: number | undefined): ClientHttp2Stream {
+  #request(session: ClientHttp2Session, method: Named, timeoutMs: number | undefined): ClientHttp2Stream {
     const stream = session.request({
       ':method': 'POST',
-      ':path': `/${method}`,
+      ':path': `/${method.name}`,
+      ...(isNewerMethod(method) && { [BUILT_IN_HEADER]: '1' }),
       ...(timeoutMs === undefined ? {} : { [TIMEOUT_HEADER]: Math.max(0, Math.ceil(timeoutMs)) }),
     });
     this.#isExhausted ||= (stream.id ?? 0) > this.#options.limits.lastStreamId;
