@@ -1007,18 +1007,9 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../api
-      '@steppe/client':
-        specifier: workspace:*
-        version: link:../client
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
-      '@steppe/http':
-        specifier: workspace:*
-        version: link:../http
-      '@steppe/log-stream':
-        specifier: workspace:*
-        version: link:../log-stream
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -1038,6 +1029,15 @@ importers:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
     devDependencies:
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
+      '@steppe/http':
+        specifier: workspace:*
+        version: link:../http
+      '@steppe/log-stream':
+        specifier: workspace:*
+        version: link:../log-stream
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing

@@ -3,6 +3,7 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSyn
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { COMMONJS, commonJsPath, writeCommonJs } from './commonjs.mjs';
+import { inlineOptionalPeers } from './inline-peers.mjs';
 import { writeLicenses } from './licenses.mjs';
 import { lmdbBinary } from './lmdb-binary.mjs';
 import { readPublishedModule } from './service-classes.mjs';
@@ -30,6 +31,7 @@ export async function stagePackage({ directory, manifest }, target) {
     if (existsSync(join(directory, map))) copyFileSync(join(directory, map), join(target, map));
   }
   const bundled = await writeCommonJs({ directory, modules: await modulesBehind(entries), target });
+  await inlineOptionalPeers({ directory, manifest }, modules, target);
 
   const declarations = entries.map(([, { types }]) => types);
   copyDeclarations({ directory, entries: declarations, target });

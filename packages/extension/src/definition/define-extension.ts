@@ -11,21 +11,27 @@ type Call = Omit<ExtensionContext, 'logger' | 'signal'> & Partial<ExtensionConte
  */
 export function defineExtension<Config = Readonly<Record<string, unknown>>>({
   config: schema,
+  strict,
   setup,
 }: {
   /** A Standard Schema, synchronous or not. */
   readonly config?: ConfigSchema<Config>;
+  /** Whether the agent refuses the mistakes of this extension, instead of warning about them. Default: false, but true in a test agent. */
+  readonly strict?: boolean;
   readonly setup: Extension<Config>;
 }): (context: Call) => ReturnType<Extension> {
   if (typeof setup !== 'function') throw new TypeError('defineExtension needs an object with the function "setup"');
   if (schema !== undefined && typeof (schema as Partial<ConfigSchema<Config>> | null)?.['~standard'] !== 'object') {
     throw new TypeError('"config" of defineExtension must be a Standard Schema, such as one of Valibot or Zod');
   }
-  return (call) => {
+  if (strict !== undefined && typeof strict !== 'boolean')
+    throw new TypeError('"strict" of defineExtension must be a boolean');
+  const extension = (call: Call): ReturnType<Extension> => {
     const context = { logger: silentLogger, signal: new AbortController().signal, ...call };
     if (schema === undefined) return setup(context as ExtensionContext<Config>);
     return validateConfig(schema, call.config).then((config) => setup({ ...context, config }));
   };
+  return Object.assign(extension, { strict });
 }
 
 /** @throws an error that names each invalid key and its problem, but no value */

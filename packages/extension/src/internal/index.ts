@@ -20,3 +20,4 @@ export type {
   StoreRequest,
   StoreTask,
 } from '../secrets/secret-store.js';
+export { declaredStrictness, TOLERATED } from '../definition/strict-mode.js';
