@@ -82,6 +82,10 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
     },
   },
   { keys: ['node.task.work_dir'], effect: processes('node runs a process in work_dir, and refuses it for a thread') },
+  {
+    keys: ['node.task.run'],
+    effect: { file: 'packages/client/src/drivers/node/node-task.system.test.ts', name: 'run = "%s" decides what runs' },
+  },
   { keys: ['node.task.heartbeat'], effect: processes('node ends a module that blocks for longer than its heartbeat') },
   {
     keys: [

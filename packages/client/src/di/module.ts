@@ -69,7 +69,7 @@ export const clientModule = new ContainerModule(({ bind }) => {
       resolve: HostResolver,
     },
     ({ options, finders, drivers, java, ...deps }) => {
-      // Extensions could use this name before the driver was built in.
+      // Extensions could use this name before the driver was built in. An agent has renamed it already, unlike other containers.
       const others = drivers.filter((driver) => driver !== java);
       return createParts(options, {
         ...deps,

@@ -11,7 +11,7 @@ import { isFile } from '../host/file-checks.js';
 import { clientError } from '../errors.js';
 import type { DriverAbilities } from './alloc-context.js';
 import { execOptions, type ExecOptions } from './exec/exec-options.js';
-import type { ModuleTask } from './node/module-task.js';
+import { RUN_MODES, type ModuleTask } from './node/module-task.js';
 import { nodeCommand, withLeastMemory } from './node/node-command.js';
 import {
   defaultIsolation,
@@ -22,6 +22,7 @@ import {
 } from './node/node-options.js';
 import { isSandboxHandle, NodeSandbox } from './node/node-sandbox.js';
 import { withProfiler } from './node/profiler/profiler-client.js';
+import { withNotes } from './node/task-notes.js';
 import { startThread } from './node/thread-runner.js';
 import { requireOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
@@ -57,7 +58,7 @@ const WITHOUT_CGROUPS = 'Driver cannot limit tasks without cgroups';
 const SHORTEST_HEARTBEAT_MS = 100;
 
 /**
- * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `args`, `isolation`,
+ * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `run`, `args`, `isolation`,
  * `work_dir` and `heartbeat`, the longest time its event loop may be blocked.
  */
 export class NodeDriver extends ProcessDriver implements TaskDriver {
@@ -97,6 +98,8 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
         'driver.node': '1',
         'driver.node.version': process.versions.node,
         'driver.node.isolation': modes.join(','),
+        // Earlier releases refuse the setting.
+        'driver.node.run': RUN_MODES.join(','),
       },
       detected: true,
       healthy: true,
@@ -109,13 +112,14 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const mode = this.#readIsolation(config, start);
     if (mode !== 'sandbox') requireOwnUser(start, config);
     const settings: Omit<ModuleTask, 'module'> = {
+      run: config.has('run') ? config.oneOf('run', RUN_MODES, 'program') : undefined,
       args: config.texts('args'),
       heartbeatMs: heartbeatOf(config),
       title: taskProcessTitle('node', start),
     };
     if (mode === 'sandbox') {
       if (this.#sandbox === undefined) throw clientError({ code: 'DRIVER_START_REFUSED' }, WITHOUT_CGROUPS);
-      return this.#withProfiler(await this.#sandbox.start(start, settings, this.#programs().task), start);
+      return this.#withPreload(await this.#sandbox.start(start, settings, this.#programs().task), start);
     }
     const task: ModuleTask = { ...settings, module: moduleOf(config.text('module'), start), root: start.taskFolder };
     const { network, cores = [] } = start.surroundings ?? {};
@@ -124,7 +128,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with reserved cores');
       if (workDir(config) !== '') throw config.invalid('isolation', 'must be "process" for a task with work_dir');
       const thread = await startThread(start, task, { clock: this.#clock, program: this.#programs().thread });
-      return this.withCommands(thread, start);
+      return withNotes(this.withCommands(thread, start), start, this.#clock);
     }
     const cgroup = limitsOf(this.#cgroups, withLeastMemory(start));
     const command = {
@@ -134,7 +138,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       network: await prepareProcessNetwork(start),
       cgroup,
     };
-    return this.#withProfiler(this.withCommands(await this.tasks.start(start, command), start), start);
+    return this.#withPreload(this.withCommands(await this.tasks.start(start, command), start), start);
   }
 
   shareCores(cores: readonly number[]): void {
@@ -148,16 +152,16 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     // A thread does not survive its agent.
     if (Object.keys(handle).length === 0) return undefined;
     const sandbox = isSandboxHandle(handle) ? this.#sandbox : undefined;
-    return this.#withProfiler(await (sandbox?.recover(handle, start) ?? super.recover(handle, start)), start);
+    return this.#withPreload(await (sandbox?.recover(handle, start) ?? super.recover(handle, start)), start);
   }
 
   override async find(start: TaskStart): Promise<RunningTask | undefined> {
-    return this.#withProfiler(await (this.#sandboxFor(start.config)?.find(start) ?? super.find(start)), start);
+    return this.#withPreload(await (this.#sandboxFor(start.config)?.find(start) ?? super.find(start)), start);
   }
 
-  #withProfiler<T extends RunningTask | undefined>(running: T, start: TaskStart): T {
+  #withPreload<T extends RunningTask | undefined>(running: T, start: TaskStart): T {
     const isLimited = (): boolean => this.#cgroups !== undefined && this.#cgroups.problem === undefined;
-    return withProfiler(running, start, { clock: this.#clock, isLimited });
+    return withNotes(withProfiler(running, start, { clock: this.#clock, isLimited }), start, this.#clock);
   }
 
   #sandboxFor(config: TaskStart['config']): NodeSandbox | undefined {

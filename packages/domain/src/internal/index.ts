@@ -135,3 +135,4 @@ export { EVICTION_REFUSAL } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts } from '../values/version.js';
+export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';

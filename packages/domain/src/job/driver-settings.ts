@@ -56,6 +56,7 @@ export const DRIVER_CONFIGS = {
     cgroup_v1_override: MAP,
   }),
   node: driver('module', {
+    run: choice('program', 'function'),
     args: LIST,
     isolation: choice('process', 'thread', 'sandbox'),
     heartbeat: DURATION,

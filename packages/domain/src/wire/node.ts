@@ -1,4 +1,5 @@
 import { msToNanoseconds } from '@steppe/values';
+import { INSTALLED_VERSION } from '../member/installed-version.js';
 import { drainDeadlineMs } from '../node/drain-deadline.js';
 import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
 import type { DrainRecord, DrainStrategy, DriverInfo, HostNetwork, HostVolume, Node, NodeEvent } from '../node/node.js';
@@ -109,6 +110,10 @@ export const NODE_STUB_JSON = computed<Node>('NodeListStub')({
   ...COMMON,
   Address: field(TEXT, (node) => node.httpAddress.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')),
   Attributes: absent(TEXT_MAP),
+  InstalledVersion: optionalField(
+    described(TEXT, 'The version of Steppe that is installed on the node, if another one runs.'),
+    (node) => node.attributes[INSTALLED_VERSION.attribute],
+  ),
   NodeResources: absent(NODE_RESOURCES),
   ReservedResources: absent(RESERVED_RESOURCES),
   Version: field(TEXT, (node) => node.attributes['nomad.version'] ?? ''),

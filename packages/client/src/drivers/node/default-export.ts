@@ -24,8 +24,10 @@ let beforeListen: ((server: Server, address: unknown) => void) | undefined;
 /** Whether the program has called `listen` on any server since {@link watchServers}. */
 export const hasServer = (): boolean => hasListened;
 
-/** Whether the program has passed an app to one of its servers. */
-export const isServed = (app: App): boolean => servedHandlers.has(app);
+/** Whether the program has passed an app or a function to one of its servers. */
+export const isServed = (handler: object): boolean => servedHandlers.has(handler);
+
+export const hasStopHandler = (): boolean => STOP_SIGNALS.some((name) => process.listenerCount(name) > 0);
 
 /** Whether the task has a port on which the program has not listened. */
 export const hasFreePort = (): boolean => !hasTakenPort && typeof taskPort() === 'number';
@@ -67,8 +69,14 @@ export const propertyOf = (value: unknown, name: string): unknown => Reflect.get
 export const isApp = (value: unknown): value is App =>
   ['listen', 'handle'].every((name) => typeof propertyOf(value, name) === 'function');
 
+interface CallOptions {
+  readonly endsTask: boolean;
+  /** Called when the function has returned, with whether the task now ends although nobody has stopped it. */
+  readonly onReturn: (isEnding: boolean) => void;
+}
+
 /** Calls a default function, and aborts its signal when the task is stopped. */
-export async function callFunction(main: TaskFunction, { endsTask }: { readonly endsTask: boolean }): Promise<void> {
+export async function callFunction(main: TaskFunction, { endsTask, onReturn }: CallOptions): Promise<void> {
   const ending = new AbortController();
   const { signal } = ending;
   const abort = (name: NodeJS.Signals): void => ending.abort(new Error(`the task was asked to stop: ${name}`));
@@ -80,7 +88,9 @@ export async function callFunction(main: TaskFunction, { endsTask }: { readonly 
   }
   // A server that the function has just closed emits `close` on the next tick.
   await nextTurn();
-  if (signal.aborted || (endsTask && openServers.size === 0)) exitAfterOutput();
+  const isEnding = endsTask && openServers.size === 0;
+  onReturn(isEnding && !signal.aborted);
+  if (signal.aborted || isEnding) exitAfterOutput();
   else if (getEventListeners(signal, 'abort').length === 0) for (const name of STOP_SIGNALS) process.off(name, abort);
 }
 

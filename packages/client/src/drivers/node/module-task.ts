@@ -1,7 +1,11 @@
 import { pathToFileURL } from 'node:url';
 
+export const RUN_MODES = ['program', 'function'] as const;
+
 /** Parameters of a `node` driver task. */
 export interface ModuleTask {
+  /** `undefined` calls a default function unless the module runs itself. */
+  readonly run?: (typeof RUN_MODES)[number] | undefined;
   /** Absolute path of the main module, as the task sees it. */
   readonly module: string;
   readonly args: readonly string[];
@@ -41,18 +45,19 @@ const SHORTEST_BEAT_MS = 10;
 /** Node.js timers longer than 24.8 days fire at once. */
 const LONGEST_BEAT_MS = 60_000;
 
-/** The last options of Node.js, and the environment, with which `preload` runs before the task's main module. */
+/** The main module, the last options of Node.js, and the environment, with which `preload` runs before the task's module. */
 export function preloadOf(
   { args: _args, heartbeatMs, ...task }: ModuleTask,
   preload: string,
   env: Readonly<Record<string, string>>,
-): { readonly execArgv: string[]; readonly env: Record<string, string> } {
+): { readonly main: string; readonly execArgv: string[]; readonly env: Record<string, string> } {
   const beatMs = Math.min(LONGEST_BEAT_MS, Math.max(SHORTEST_BEAT_MS, heartbeatMs / 4));
   const settings: PreloadSettings = { ...task, beatMs };
   // `--import` changes the order of callbacks in a CommonJS program, but only it runs after the job's own imports.
   const isRequired = REQUIRES_ES_MODULES && !/--import|loader|require-module/.test(env['NODE_OPTIONS'] ?? '');
-  return {
-    execArgv: isRequired ? ['--require', preload] : ['--import', pathToFileURL(preload).href],
-    env: { ...env, STEPPE_NODE_TASK: JSON.stringify(settings) },
-  };
+  const withSettings = { ...env, STEPPE_NODE_TASK: JSON.stringify(settings) };
+  // The module is only imported, so code that checks for the main module does not run.
+  if (task.run === 'function') return { main: preload, execArgv: [], env: withSettings };
+  const execArgv = isRequired ? ['--require', preload] : ['--import', pathToFileURL(preload).href];
+  return { main: task.module, execArgv, env: withSettings };
 }

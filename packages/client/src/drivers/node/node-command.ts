@@ -23,12 +23,12 @@ export function nodeCommand(
   start: TaskStart,
   { preload, isLimited }: { readonly preload: string; readonly isLimited: boolean },
 ): Pick<TaskCommand, 'args' | 'env' | 'heartbeatMs'> {
-  const { execArgv, env } = preloadOf(task, preload, start.env);
+  const { main, execArgv, env } = preloadOf(task, preload, start.env);
   // A sandbox has them in NODE_OPTIONS, where the job's own options override them.
   const inherited = (env['NODE_OPTIONS'] ?? '').split(' ');
   const heap = heapFlags(start.resources, isLimited).filter((flag) => !inherited.includes(flag));
   const flags = [...heap, '--enable-source-maps'];
-  return { args: [...flags, ...execArgv, task.module, ...task.args], env, heartbeatMs: task.heartbeatMs };
+  return { args: [...flags, ...execArgv, main, ...task.args], env, heartbeatMs: task.heartbeatMs };
 }
 
 /** The garbage collector should react before the kernel kills the task. */

@@ -34,6 +34,7 @@ interface Run {
   readonly output: (name: 'stdout' | 'stderr') => string;
   readonly exitCode: Promise<number>;
   readonly stop: () => unknown;
+  readonly events?: readonly string[];
 }
 
 function writeProgram(name: string, source: string): string {
@@ -42,14 +43,16 @@ function writeProgram(name: string, source: string): string {
   return file;
 }
 
-async function startTask(module: string, isolation: string, env: Env = {}): Promise<Run> {
+async function startTask(module: string, isolation: string, env: Env = {}, config: object = {}): Promise<Run> {
   const logFolder = createTempDirectory(root);
   const taskFolder = join(logFolder, 'task');
-  mkdirSync(taskFolder);
+  mkdirSync(join(taskFolder, 'secrets'), { recursive: true });
+  const events: string[] = [];
   const task = await driver.start({
     allocId: 'a1',
     taskName: 'main',
-    config: { module, args: ARGS, isolation, heartbeat: '5m' },
+    config: { module, args: ARGS, isolation, heartbeat: '5m', ...config },
+    report: (text) => events.push(text),
     env,
     user: '',
     resources: { cpu: 100, memoryMb: 200, memoryMaxMb: 0, diskMb: 0 } as TaskResources,
@@ -59,6 +62,7 @@ async function startTask(module: string, isolation: string, env: Env = {}): Prom
   });
   running.push(task);
   return {
+    events,
     output: (name) => {
       const file = join(logFolder, `main.${name}.0`);
       return existsSync(file) ? readFileSync(file, 'utf8') : '';
@@ -139,6 +143,15 @@ const PROGRAMS = Object.entries({
   'once.mjs': `export default ${MAIN} if (!process.env.BEGUN) { process.env.BEGUN = '1'; main(); }`,
   'guarded-context.cjs': `const main = ({ args }) => console.log(args); module.exports = main;
     if (!process.env.TEST && require.main === module) main({ args: [] });`,
+  'short-name.mjs': 'export default async function up() { console.log("ran"); } try { await up(); } catch {}',
+  'table.mjs': `export default ${MAIN} const commands = { main }; await commands[process.env.COMMAND ?? 'main']();`,
+  'table-later.mjs': `export default ${MAIN} const commands = { main }; setTimeout(() => commands['main'](), 1500);`,
+  'after-promise.mjs': `export default function main({ env }) { console.log('ran'); }
+    new Promise((resolve) => setTimeout(resolve, 1500, {})).then(main);`,
+  'throws-at-once.cjs':
+    'const up = () => { console.log("ran"); throw 1; }; module.exports = up; try { up(); } catch {}',
+  'bound.mjs': `${MAIN} const task = main.bind(null); export default task; await task();`,
+  'failed-before.mjs': `export default ${MAIN} Promise.reject(1).then(main).catch(() => { process.exitCode = 2; });`,
   'helper.mjs': 'export default () => 1; setTimeout(() => console.log("ran"), 50);',
   'request-handler.cjs': `module.exports = (_, response) => response.end(); require('http').createServer(module.exports).${LISTEN};`,
   'app-listens.mjs': `${APP} app.${LISTEN}; export default app;`,
@@ -182,6 +195,12 @@ const FUNCTIONS = Object.entries({
   'switched-off.mjs': `export default ${MAIN} /* alone */ if (process.env['MODE'] === 'local') { await main(); }`,
   'unset.mjs': `export default ${MAIN} if (typeof process.env.A !== 'undefined' || process.env.A != null) main();`,
   'fallback.mjs': `export default ${MAIN} if ((process.env.MODE ?? 'production') === 'development') main();`,
+  'not-local.mjs': `setInterval(() => {}, 1000); export default ${MAIN} const isLocal = !Date.now(); if (isLocal) await main();`,
+  'unused-action.mjs': `setInterval(() => {}, 1000); export default ${MAIN} const actions = { again: () => main() };`,
+  'never-later.mjs': `export default ${MAIN} setTimeout(() => Date.now() || main(), 1200);`,
+  'two-parameters.mjs': 'export default function (task, log) { console.log("ran"); }',
+  'same-length.mjs': 'const a = () => console.log("ran"), b = () => [].concat("abcdef"); b(); export default a;',
+  'shared-wrapper.mjs': `const wrap = (work) => () => work(); wrap(() => 1)(); ${MAIN} export default wrap(main);`,
   'signal-handler.mjs': `export default ${MAIN} process.on('SIGHUP', () => main());`,
   'loop-variable.mjs': `export default ${MAIN} for (const main of [() => 1]) main();`,
   'minified.mjs': 'var o=[()=>1].map(t=>t()),t=()=>{console.log("ran")};export{t as default};',
@@ -227,9 +246,52 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect(await run(name, source)).toMatchObject({ exitCode: 0, stdout: 'ran\n' });
   });
 
-  test('a function for the driver is not skipped silently', async () => {
-    const source = 'export default function main({ args }) {} if (Math.PI < 0) main({});';
-    expect((await run('main.mjs', source)).stderr).toContain('does not call the default export');
+  test.each([
+    [
+      `export default ${MAIN} await main();`,
+      /not call the default function main, because the module has called it. Set run = /,
+    ],
+    [
+      `export default ${MAIN} if (process.argv[1] === import.meta.filename) console.log('ran');`,
+      /whether it is the main module/,
+    ],
+    [
+      `export default ${MAIN} setInterval(() => Date.now() || main(), 50); console.log('ran');`,
+      /still busy, and may call it itself/,
+    ],
+    [
+      `export default ${MAIN} setTimeout(() => process.exit(Date.now() ? 0 : main()), 20); console.log('ran');`,
+      /has ended the process/,
+    ],
+    ['export default () => { setTimeout(() => {}, 60_000); console.log("ran"); }', /does not wait for a timer/],
+  ])('a task event says what is skipped or cut short: %s', async (source, event) => {
+    const task = await startTask(writeProgram('main.mjs', source), isolation);
+    await eventually(() =>
+      expect([task.output('stdout'), task.events]).toEqual(['ran\n', [expect.stringMatching(event)]]),
+    );
+  });
+
+  test.each([
+    ['program', 'by hand\n'],
+    ['function', 'called one\n'],
+  ])('run = "%s" decides what runs', async (run, stdout) => {
+    const source = `module.exports = ({ args }) => console.log('called', args[0]);
+      if (require.main === module) console.log('by hand');`;
+    const task = await startTask(writeProgram('main.cjs', source), isolation, {}, { run });
+    expect([await finish(task), task.events]).toEqual([{ exitCode: 0, stdout, stderr: '' }, []]);
+  });
+
+  test('run = "function" fails without one, and run = "program" still serves an app', async () => {
+    const none = await startTask(
+      writeProgram('main.mjs', 'export const main = () => 1;'),
+      isolation,
+      {},
+      { run: 'function' },
+    );
+    expect([await none.exitCode, none.events]).toEqual([1, [expect.stringContaining('is not a function')]]);
+    const PORT = `${await freePort()}`;
+    await startTask(writeProgram('main.mjs', `${APP} export default app;`), isolation, { PORT }, { run: 'program' });
+    expect(await (await eventually(() => fetch(`http://127.0.0.1:${PORT}/`))).text()).toBe('ok');
   });
 
   test('a function that reads the context runs once if a variable lets the program call it', async () => {

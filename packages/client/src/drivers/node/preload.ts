@@ -1,8 +1,11 @@
 // Runs inside of tasks. A sandbox has no packages, so this file and its imports use only modules of Node.js.
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
+import { shouldCall } from './call-decision.js';
+import { CallObserver } from './call-observer.js';
 import {
   callFunction,
   exitAfterOutput,
@@ -16,11 +19,25 @@ import {
   type TaskFunction,
 } from './default-export.js';
 import type { PreloadSettings } from './module-task.js';
+import { NOTE_FILES } from './note-files.js';
 import { analyzeProgram, readsContext } from './program-source.js';
 
-/** The source can mislead, and a task that does nothing would look successful. */
-const NOT_CALLED =
-  "The node driver does not call the default export, because the module seems to call it. If it does not, make `module` a file with `export { default } from './FILE'`.\n";
+/** Every way to export a default leaves one of these in the source. */
+const MAY_EXPORT =
+  /export\s{0,20}default|\bdefault\s{0,20}[,}]|\.exports\s{0,20}=|exports\.default|["'](?:default|exports)["']/;
+/** What Node.js calls the work that a function can leave behind. */
+const PENDING_WORK: readonly (readonly [RegExp, string])[] = [
+  [/^Timeout$/, 'a timer'],
+  [/^ProcessWrap$/, 'a child process'],
+  [/^(?:TCP|Connect|GetAddrInfo)/, 'a connection'],
+  [/^FSReq/, 'a file operation'],
+];
+
+interface Companion {
+  readonly heartbeat: NodeJS.Timeout;
+  readonly observer: CallObserver | undefined;
+  readonly initialEnv: NodeJS.ProcessEnv;
+}
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
 export function takeSettings(): PreloadSettings | undefined {
@@ -31,30 +48,51 @@ export function takeSettings(): PreloadSettings | undefined {
   return text === undefined ? undefined : (JSON.parse(text) as PreloadSettings);
 }
 
-/** Sends heartbeats, and runs the default export of the main module unless the program runs itself. */
-export function accompanyProgram({ module, beatMs }: PreloadSettings, beat: () => void): void {
+/** Sends heartbeats, and runs the default export of the module unless the program runs itself. */
+export function accompanyProgram(settings: PreloadSettings, beat: () => void): void {
   beat();
-  const heartbeat = setInterval(beat, beatMs).unref();
+  const heartbeat = setInterval(beat, settings.beatMs).unref();
   watchServers();
-  const env = { ...process.env };
+  const observer = settings.run === undefined && mayExport(settings.module) ? CallObserver.start() : undefined;
+  const companion = { heartbeat, observer, initialEnv: { ...process.env } };
   // By then, Node.js has begun to load the main module.
   setImmediate(() => {
-    runDefaultExport(module, heartbeat, env).catch((error: unknown) => {
-      process.stderr.write(`The default export of the module failed: ${inspect(error)}\n`);
-      exitAfterOutput(1);
-    });
+    (settings.run === 'function' ? importAndCall : runDefaultExport)(settings, companion)
+      .catch((error: unknown) => {
+        process.stderr.write(`The default export of the module failed: ${inspect(error)}\n`);
+        exitAfterOutput(1);
+      })
+      .finally(() => observer?.stop());
   });
 }
 
+function mayExport(module: string): boolean {
+  try {
+    return MAY_EXPORT.test(readFileSync(createRequire(module).resolve(module), 'latin1'));
+  } catch {
+    return false;
+  }
+}
+
+async function importAndCall(settings: PreloadSettings, { heartbeat }: Companion): Promise<void> {
+  const { module } = settings;
+  const namespace: unknown = await import(pathToFileURL(createRequire(module).resolve(module)).href);
+  const exported = withoutInterop(propertyOf(namespace, 'default'));
+  if (isApp(exported)) return isServed(exported) ? undefined : serveApp(exported, { mayListen: false });
+  if (isFunction(exported)) return call(exported, settings, { heartbeat, endsTask: true });
+  const problem = 'The task has run = "function", but the default export of its module is not a function';
+  leaveNote(settings, NOTE_FILES.call, problem);
+  return exitAfterOutput(1);
+}
+
 async function runDefaultExport(
-  module: string,
-  heartbeat: NodeJS.Timeout,
-  initialEnv: NodeJS.ProcessEnv,
+  settings: PreloadSettings,
+  { heartbeat, observer, initialEnv }: Companion,
 ): Promise<void> {
+  const { module, run } = settings;
   // Node.js itself reports a main module that is missing or throws.
   const { file = module, exported } = (await awaitMainModule(module).catch(() => undefined)) ?? {};
-  if (typeof exported !== 'function' || /^class\b/.test(String(exported))) return;
-  if (isApp(exported) && isServed(exported)) return;
+  if (!isFunction(exported) || (isApp(exported) ? isServed(exported) : run === 'program')) return;
   const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name, [initialEnv, process.env]);
   if (isApp(exported)) {
     const isUnused = !program.callsExport && !program.passesExport && !program.listensOnExport;
@@ -62,15 +100,44 @@ async function runDefaultExport(
     if (!hasOtherServer || (isUnused && hasFreePort())) serveApp(exported, { mayListen: program.passesExport });
     return;
   }
-  if (program.checksMainModule) return;
-  const takesContext = readsContext(String(exported));
-  if (program.callsExport && takesContext) process.stderr.write(NOT_CALLED);
-  if (program.callsExport || (!takesContext && (program.passesExport || exported.length > 1))) return;
+  const note = (text: string): void => leaveNote(settings, NOTE_FILES.call, text);
+  if (!(await shouldCall(exported, { program, observer, note }))) return;
+  observer?.stop();
   const hasOwnWork = hasServer() || program.listensLater || program.startsWork;
+  await call(exported, settings, { heartbeat, endsTask: readsContext(String(exported)) || !hasOwnWork });
+}
+
+const isFunction = (value: unknown): value is TaskFunction =>
+  typeof value === 'function' && !/^class\b/.test(String(value));
+
+async function call(
+  main: TaskFunction,
+  settings: PreloadSettings,
+  { heartbeat, endsTask }: Pick<Companion, 'heartbeat'> & { readonly endsTask: boolean },
+): Promise<void> {
   // The function may wait for nothing but its signal.
   heartbeat.ref();
-  await callFunction(exported as TaskFunction, { endsTask: takesContext || !hasOwnWork });
-  heartbeat.unref();
+  const onReturn = (isEnding: boolean): void => {
+    heartbeat.unref();
+    const active = isEnding && settings.run === undefined ? process.getActiveResourcesInfo() : [];
+    const pending = PENDING_WORK.filter(([kind]) => active.some((each) => kind.test(each))).map(([, name]) => name);
+    if (pending.length === 0) return;
+    const remedy = 'Await that work, or set run = "function" if it is not needed';
+    const text = `The task ends because its default function has returned, and does not wait for ${pending.join(' or ')}. ${remedy}`;
+    leaveNote(settings, NOTE_FILES.end, text);
+  };
+  await callFunction(main, { endsTask, onReturn });
+}
+
+/** Replaces a note of that name which the agent has not read yet. */
+function leaveNote({ root = '.' }: PreloadSettings, name: string, text: string): void {
+  try {
+    const path = join(root, 'secrets', name);
+    rmSync(path, { force: true });
+    symlinkSync(text, path);
+  } catch {
+    process.stderr.write(`${text}.\n`);
+  }
 }
 
 /** Waits until the main module has been evaluated, without evaluating it again, and returns its default export. */
@@ -79,7 +146,9 @@ async function awaitMainModule(module: string): Promise<{ readonly file: string;
   const file = main?.filename ?? resolve(module);
   const value: unknown =
     main === undefined ? propertyOf(await import(pathToFileURL(file).href), 'default') : main.loaded && main.exports;
-  // Compilers mark the CommonJS form of an ES module.
-  const compiled = propertyOf(value, '__esModule') === true ? propertyOf(value, 'default') : undefined;
-  return { file, exported: compiled ?? value };
+  return { file, exported: withoutInterop(value) };
 }
+
+/** Compilers mark the CommonJS form of an ES module. */
+const withoutInterop = (value: unknown): unknown =>
+  (propertyOf(value, '__esModule') === true ? propertyOf(value, 'default') : undefined) ?? value;

@@ -1,8 +1,12 @@
 import { compileFunction } from 'node:vm';
 
 /** The behaviour of a main module's top-level code, including the functions that it uses. */
-interface ProgramTraits {
+export interface ProgramTraits {
   readonly checksMainModule: boolean;
+  /** Its source has the name of its default export, besides defining and exporting it. */
+  readonly namesExport: boolean;
+  /** A callback of its top-level code can reach the default export. */
+  readonly mayCallLater: boolean;
   readonly callsExport: boolean;
   /** It passes its default export to a function. */
   readonly passesExport: boolean;
@@ -22,7 +26,7 @@ interface Statement {
 }
 
 /**
- * Reads the source of a main module, because nothing at run time tells whether it is going to use its default export.
+ * Reads the source of a main module, because nothing at run time tells what it is still going to do with its default export.
  * This recognises the usual forms without a parser, whose syntax tree of a bundle would not fit into a small task.
  * @param exportName - the `name` of the exported function
  * @param environments - the variables before and after the module has loaded
@@ -33,9 +37,8 @@ export function analyzeProgram(
   environments: readonly NodeJS.ProcessEnv[],
 ): ProgramTraits {
   const statements = splitStatements(source);
-  const running = runningStatements(
-    statements.filter((each) => !handlesProcessEvent(each) && !isSwitchedOff(each, source, environments)),
-  );
+  const live = statements.filter((each) => !handlesProcessEvent(each) && !isSwitchedOff(each, source, environments));
+  const running = runningStatements(live);
   const names = new Set([exportName, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])]);
   const uses = running
     // The statement that creates the export may wrap a function of the same name.
@@ -44,6 +47,12 @@ export function analyzeProgram(
     .filter(({ name }) => names.has(name));
   return {
     checksMainModule: running.some(checksMainModule),
+    namesExport: statements.some(
+      (each) =>
+        isBesideExport(each, names) &&
+        (USES_EXPORTS.test(each.code) || wordsOf(each.code).some((word) => names.has(word))),
+    ),
+    mayCallLater: reachesExportLater(live, names),
     callsExport: uses.some(({ isCall }) => isCall) || running.some(callsModuleExports),
     passesExport: uses.some(({ isCall }) => !isCall),
     listensOnExport: running.some(
@@ -63,6 +72,10 @@ const EXPORTED_NAME =
 const DECLARATION = /^(?:export )?(?:default )?(?:async )?(?:function|class)\b[ *]{0,3}([\w$]*)/;
 const ASSIGNMENT = /^(?:export default|(?:export )?(?:const |let |var )?([\w$.]+)(?::[^=]*| )?=) ?/;
 const FUNCTION = /^(?:async ?)?(?:function\b|(?:\([^()]*\)(?::[^=]*| )?|[\w$]+ ?)=>)/;
+
+/** Bundlers wrap each dependency in a function, and label functions with `__name`. */
+const ONLY_EXPORTS = /^(?:export default|(?:module\.)?exports(?:\.default)? ?=|Object\.|__name\()|__commonJS\(/;
+const USES_EXPORTS = /(?:module\.exports|exports\.default)(?! ?[=.:\w])/;
 
 function splitStatements(source: string): Statement[] {
   const tokens = new RegExp(`(${COMMENT.source}|^#!.*|\\s+)|(${STRING.source}|${REGEXP.source})|[\\w$]+|[^]`, 'y');
@@ -110,14 +123,67 @@ function runningStatements(statements: readonly Statement[]): Statement[] {
     const isAssigned = FUNCTION.test(outline.replace(ASSIGNMENT, ''));
     const definition = DECLARATION.exec(outline) ?? (isAssigned ? ASSIGNMENT.exec(outline) : null);
     if (definition !== null) definitions.set(definition[1] ?? '', statement);
-    // Bundlers wrap each dependency in a function, and label functions with `__name`.
-    else if (!/^(?:export default|(?:module\.)?exports(?:\.default)? ?=|Object\.|__name\()|__commonJS\(/.test(outline))
-      running.add(statement);
+    else if (!ONLY_EXPORTS.test(outline)) running.add(statement);
   }
   for (const statement of running) {
     for (const { name } of usesOf(statement)) running.add(definitions.get(name) ?? statement);
   }
   return [...running];
+}
+
+/** The name that a statement gives to a function or to data, without running anything. */
+function definedName({ outline }: Statement): string | undefined {
+  const value = outline.replace(ASSIGNMENT, '');
+  const isInert = FUNCTION.test(value) || !value.includes('(');
+  return (DECLARATION.exec(outline) ?? (isInert ? ASSIGNMENT.exec(outline) : null))?.[1];
+}
+
+/** Whether a statement neither creates nor exports the default export. */
+const isBesideExport = ({ outline }: Statement, names: ReadonlySet<string>): boolean =>
+  !ONLY_EXPORTS.test(outline) &&
+  !/^export ?\{/.test(outline) &&
+  !names.has((DECLARATION.exec(outline) ?? ASSIGNMENT.exec(outline))?.[1] ?? '=');
+
+/** The names of variables in code, except those of which it only reads a property. */
+const wordsOf = (code: string): readonly string[] =>
+  code.match(
+    /(?<![\w$.])(?<![{,] ?(?=[\w$]+ ?:))(?!default\b)[\w$]+(?![\w$]|\.(?!call|apply|bind)|\([^()]{0,200}\) ?\{)/g,
+  ) ?? [];
+
+/** Follows the names in the top-level code. Its own calls of the export are over when the module has loaded. */
+function reachesExportLater(statements: readonly Statement[], names: ReadonlySet<string>): boolean {
+  const definitions = new Map<string, Statement>();
+  const reached = new Set<Statement>();
+  for (const statement of statements.filter((each) => isBesideExport(each, names))) {
+    const name = definedName(statement);
+    if (name !== undefined) definitions.set(name, statement);
+    else reached.add({ ...statement, code: withoutOwnCalls(statement.code, names) });
+  }
+  for (const statement of reached) {
+    if (USES_EXPORTS.test(statement.code)) return true;
+    for (const word of new Set(wordsOf(statement.code))) {
+      if (!names.has(word)) reached.add(definitions.get(word) ?? statement);
+      else if (meansExport(statement, word)) return true;
+    }
+  }
+  return false;
+}
+
+function withoutOwnCalls(code: string, names: ReadonlySet<string>): string {
+  const [direct = ''] = code.split(/=>|\bfunction\b/, 1);
+  return (
+    direct.replaceAll(/(?<![\w$])([\w$]+)\(/g, (call, name: string) => (names.has(name) ? '(' : call)) +
+    code.slice(direct.length)
+  );
+}
+
+/** A statement may declare the name anew. In a bundle that is one statement, that declaration may be the export. */
+function meansExport(statement: Statement, word: string): boolean {
+  const name = word.replaceAll('$', String.raw`\$`);
+  const parameter = new RegExp(String.raw`(?<![\w$.])${name}(?: ?=>|(?:,[^()]{0,200})?\) ?(?:=>|\{)|(?= of | in ))`);
+  const variable = new RegExp(String.raw`(?:const|let|var|function|,) ?${name}(?: ?=[^=>]|\([^()]{0,200}\) ?\{)`);
+  if (parameter.test(statement.code)) return false;
+  return !variable.test(statement.code) || usesOf(statement).some((use) => use.name === word);
 }
 
 /** The names that a statement calls, or passes to a function. */

@@ -19,10 +19,11 @@ const ENDING = ['INT', 'TERM', 'QUIT'];
 /** Runs a module in a thread of this process. It starts quickly and ends with the agent. */
 export function startThread(start: TaskStart, task: ModuleTask, deps: ThreadDeps): Promise<RunningTask> {
   const { memoryMb, memoryMaxMb } = start.resources;
-  const worker = new Worker(task.module, {
+  const { main, ...preload } = preloadOf(task, deps.program, start.env);
+  const worker = new Worker(main, {
     name: start.taskName,
     argv: [...task.args],
-    ...preloadOf(task, deps.program, start.env),
+    ...preload,
     stdout: true,
     stderr: true,
     resourceLimits: { maxOldGenerationSizeMb: memoryMaxMb || memoryMb },

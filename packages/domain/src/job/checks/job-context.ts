@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import { unreservedName } from '@steppe/values/internal';
 import type { Namespace } from '../../namespace/namespace.js';
 import type { Job } from '../job.js';
 
@@ -49,5 +50,7 @@ function without(
   denied: readonly string[] = [],
 ): readonly string[] {
   const [good, bad] = [new Set(allowed), new Set(denied)];
-  return [...new Set(names)].filter((name) => bad.has(name) || (good.size > 0 && !good.has(name)));
+  return [...new Set(names)].filter(
+    (name) => bad.has(name) || bad.has(unreservedName(name)) || (good.size > 0 && !good.has(name)),
+  );
 }

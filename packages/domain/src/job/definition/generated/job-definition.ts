@@ -41,6 +41,7 @@ export interface DriverConfigs {
   };
   node: {
     module: string;
+    run?: 'program' | 'function' | Interpolated | undefined;
     args?: readonly (string | number | boolean)[] | undefined;
     isolation?: 'process' | 'thread' | 'sandbox' | Interpolated | undefined;
     heartbeat?: Duration | Interpolated | undefined;
