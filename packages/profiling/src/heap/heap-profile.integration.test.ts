@@ -25,6 +25,12 @@ function growTheMap(map: Map<number, object>): void {
 const BYTES = 3;
 
 describe('heap profile', () => {
+  test('keeps its samples when another sampler of the thread stops', async () => {
+    const [own, other] = [await started(), await started()];
+    await other.sampler.stop();
+    expect(await own.sampler.read({ collectGarbage: false })).toMatchObject({ restarted: false });
+  });
+
   test('shows live memory by the function that allocated it', async () => {
     const { profiler } = await started();
     const map = new Map<number, object>();

@@ -10,6 +10,20 @@ export const HEAP_INTERVAL_BYTES = 524_288;
 
 const WITH_GARBAGE = { includeObjectsCollectedByMajorGC: true, includeObjectsCollectedByMinorGC: true };
 
+const SESSIONS = Symbol.for('@steppe/profiling/HeapSessions');
+
+interface SharedSessions {
+  readonly active: Set<Session>;
+  /** They stay open, because closing one stops V8's sampler for all. */
+  readonly stopped: Session[];
+}
+
+/** Those of all copies of this package: an embedded agent has its own. */
+function sharedSessions(): SharedSessions {
+  const holder = globalThis as { [SESSIONS]?: SharedSessions };
+  return (holder[SESSIONS] ??= { active: new Set(), stopped: [] });
+}
+
 export interface HeapSamplerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -52,12 +66,16 @@ export class HeapSampler implements Startable {
     }
   }
 
-  /** Stops sampling permanently when the agent stops. */
+  /** Stops sampling permanently, unless another sampler of this thread still needs it. */
   async stop(): Promise<void> {
     const opening = this.#opening;
     this.#opening = undefined;
     const session = await opening?.catch(() => undefined);
-    session?.disconnect();
+    if (session === undefined) return;
+    const { active, stopped } = sharedSessions();
+    active.delete(session);
+    stopped.push(session);
+    if (active.size === 0) for (const each of stopped.splice(0)) each.disconnect();
   }
 
   /**
@@ -123,6 +141,7 @@ export class HeapSampler implements Startable {
     try {
       const session = await openSession();
       await this.#startSampling(session);
+      sharedSessions().active.add(session);
       return session;
     } catch (error) {
       this.#opening = undefined;
