@@ -174,6 +174,9 @@ if (isServer) {
   });
   metafiles.push(evaluator.metafile, await bundleConsole(`${OUT}/console`));
 }
+// A running agent reads this to notice that it has been replaced.
+const { version } = JSON.parse(readFileSync('../../package.json', 'utf8'));
+writeFileSync(`${OUT}/installed-version.mjs`, `export default "${version}";\n`);
 // `init` and `join` install these.
 cpSync('../../packaging/systemd', `${OUT}/systemd`, { recursive: true });
 writeLicenses(metafiles, `${OUT}/LICENSES.txt`);

@@ -42,6 +42,8 @@ export interface ServerAgentOptions {
    * by `Agent.requestHandler`.
    */
   readonly httpListener?: boolean;
+  /** Whether the mistakes of modules, and of extensions that choose no mode, are errors instead of warnings; default false. */
+  readonly strict?: boolean;
 }
 
 /** Options for an agent like `steppe agent -dev`: both roles on loopback, without persistence. */
@@ -52,7 +54,7 @@ export interface DevAgentOptions extends Omit<ServerAgentOptions, 'config'> {
   readonly config?: never;
 }
 
-const OPTIONS = ['config', 'dev', 'settings', 'modules', 'extensions', 'host', 'httpListener'];
+const OPTIONS = ['config', 'dev', 'settings', 'modules', 'extensions', 'host', 'httpListener', 'strict'];
 
 const SERVER_MODULES = [
   stateModule,

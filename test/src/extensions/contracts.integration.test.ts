@@ -15,7 +15,7 @@ const ALTERNATIVES = new Set(['url', 'score']);
 
 function compose(load: (options: ContainerModuleLoadOptions) => void): void {
   const extensions = [{ name: 'acme', module: '', config: {}, modules: [new ContainerModule(load)] }];
-  createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions });
+  createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions, strict: true });
 }
 
 /** Composes an agent with one contribution for each token. @returns them as the agent's services get them */

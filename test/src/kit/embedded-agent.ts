@@ -55,7 +55,7 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   const host: AgentHost = { ...node, writeLog: (line) => void log.push(line), ...machine };
   deferCleanup(killSupervisors);
   const create = app === 'server' ? createServerAgent : createWorkerAgent;
-  const agent = create({ config, host, modules: [time, ...modules, spy] });
+  const agent = create({ config, host, strict: true, modules: [time, ...modules, spy] });
   try {
     await agent.start();
   } catch (error) {

@@ -42,6 +42,11 @@ const extensions = (file: string) => testedIn(`test/src/extensions/${file}.syste
 const OF_EVERY_AGENT: readonly SettingRow[] = [
   extensions('loading')('extension', 'module config', 'the %s loads an extension with its settings'),
   extensions('load-failures')('extension', 'timeout', 'an endless %s ends the start at the timeout'),
+  testedIn('test/src/extensions/tolerance.integration.test.ts')(
+    'extension',
+    'strict',
+    'an extension that says strict: %s, in a block that says %s, has the mode %s',
+  ),
   extensions('provided-modules')(
     'extension',
     'directory',

@@ -22,7 +22,7 @@ function valueOf(field: Field): string {
     case 'nullableBool':
     case 'int':
     case 'size':
-      return `${field.default}`;
+      return `${field.default ?? false}`;
     case 'duration':
       return `"${field.default}ms"`;
     case 'nullableInt':

@@ -188,7 +188,9 @@ test('every table of the state has its largest write listed', () => {
 
 test('every template function has a case', () => {
   const data = { read: () => ({ state: 'pending' }) as const };
-  const needed = Object.keys(taskFunctions({ env: {}, data, now: () => 0, interfaces: () => [] }));
+  const all = Object.keys(taskFunctions({ env: {}, data, now: () => 0, interfaces: () => [] }));
+  // Nomad records the cases, and lacks the reserved names of these functions.
+  const needed = all.filter((name) => !name.startsWith('steppe_'));
   const templates = [...Object.values(CASES).flat(), ...FAILING_CASES].join('');
   const called = new Set(templates.match(/(?<=\(|(?:{{|\||:=|with|range|if) )\w+/g));
   expectRows('test/src/templates/function-cases.ts', { listed: needed.filter((name) => called.has(name)), needed });

@@ -3,6 +3,7 @@ import { nodeHost, type Agent } from '@steppe/agent';
 import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
 import { devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/config';
 import type { Extension, LoadedExtension } from '@steppe/extension';
+import { declaredStrictness } from '@steppe/extension/internal';
 import type { LogFields, Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -19,6 +20,8 @@ export interface TestAgentOptions {
   readonly extensions?: readonly TestExtension[];
   /** Override those of development mode, such as `{ acl: { enabled: true } }` or `{ client: { enabled: false } }`. */
   readonly settings?: AgentSettings;
+  /** Whether the mistakes of modules, and of extensions that choose no mode, are errors instead of warnings; default true. */
+  readonly strict?: boolean;
 }
 
 export interface TestAgent {
@@ -51,8 +54,8 @@ type TestExtension =
  * @throws as `createServerAgent` and `Agent.start` do; nothing is left running then
  */
 export async function startTestAgent(options: TestAgentOptions = {}): Promise<TestAgent> {
-  checkOptions('startTestAgent', options, ['modules', 'extensions', 'settings']);
-  const { modules = [], extensions = [], settings = {} } = options;
+  checkOptions('startTestAgent', options, ['modules', 'extensions', 'settings', 'strict']);
+  const { modules = [], extensions = [], settings = {}, strict = true } = options;
   const directory = mkdtempSync(join(tmpdir(), 'steppe-test-'));
   const log: string[] = [];
   let agent: Agent | undefined;
@@ -72,6 +75,7 @@ export async function startTestAgent(options: TestAgentOptions = {}): Promise<Te
       config,
       host,
       modules,
+      strict,
       extensions: await setUpExtensions(extensions, config, host.writeLog),
     });
     await agent.start();
@@ -142,7 +146,7 @@ async function setUpExtensions(
     const context = { name, config, runsIn: 'agent', roles, logger, signal: loading.signal } as const;
     try {
       const modules = [await extension(context)].flat();
-      loaded.push({ name, module: '', config, modules });
+      loaded.push({ name, module: '', config, modules, strict: declaredStrictness(extension) });
     } catch (cause) {
       loading.abort(cause);
       throw new Error(`extension "${name}": ${errorMessage(cause)}`, { cause });

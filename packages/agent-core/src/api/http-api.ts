@@ -34,12 +34,14 @@ import type { Express } from 'express';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import type { AuditLog } from '../audit/audit-log.js';
+import type { AddedServices } from '../di/wiring/added-services.js';
 import type { AgentIdentity } from '../identity/agent-identity.js';
 import { OperationMeter } from '../metrics/operation-meter.js';
 import type { ApiRelay } from '../relay/api-relay.js';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import type { Reloadable } from '../reload/reloader.js';
-import { AddedRoutes } from './added-routes.js';
+import { AddedRoutes, type AddedRoutesDeps } from './added-routes.js';
+import { YieldedRoutes } from './yielded-routes.js';
 
 /** A client agent forwards only the routes that it knows. */
 const NO_ROUTE_ON_CLIENT =
@@ -65,7 +67,7 @@ export interface HttpApiDeps {
   readonly certificateCheck?: ((socket: TLSSocket) => void) | undefined;
   readonly mounted: MountedRoutes;
   /** Knows which extension a contribution comes from. */
-  readonly added?: { originOf(contribution: object): string | undefined } | undefined;
+  readonly added?: AddedServices | undefined;
   readonly targets: TargetResolver;
   readonly relay: ApiRelay;
   /** Receives requests that other agents forward. */
@@ -101,9 +103,33 @@ export class HttpApi implements Startable, Reloadable {
     const options = { responseHeaders, aclEnabled: config.acl.enabled };
     const meter = new OperationMeter({ metrics, clock });
     const originOf = (contribution: object): string | undefined => deps.added?.originOf(contribution);
-    const added = new AddedRoutes(options, { originOf, clock, logger, startLogger: deps.logger });
+    const toleranceOf: AddedRoutesDeps['toleranceOf'] = (origin) => deps.added?.warnings.toleranceOf(origin);
+    const added = new AddedRoutes(options, { originOf, toleranceOf, clock, logger, startLogger: deps.logger });
     this.#added = added;
-    this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(added.watched(routes))));
+    const onStop = (): void => {
+      dispatcher.stop();
+      sockets.stop();
+    };
+    const guarded = (handler: RequestHandler): MountedApi =>
+      new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock, logger });
+    this.#routes = guarded((request, response, next) => {
+      if (!dispatcher.handle(request, response)) next?.();
+    });
+    // Before the table, because routes of Express can have the paths of newer built-in ones too.
+    const watch = new MiddlewareWatch({ originOf, clock, logger });
+    this.#host = new ExpressHost({
+      app: deps.app,
+      contributions: deps.express,
+      routes: this.#routes.handler,
+      shortcut: (request, response) => dispatcher.handleRoute(request, response),
+      notFoundText: identity.roles.server ? undefined : NO_ROUTE_ON_CLIENT,
+      watch,
+      logger,
+    });
+    const yielded = new YieldedRoutes(deps.routes, deps.added, (methods, path) => watch.ownerOf(methods, path));
+    this.table = new RouteTable(
+      deps.routes.map((routes) => meter.measuredRoutes(added.watched(routes, yielded.placed))),
+    );
     const { table } = this;
     const pipeline = new RequestPipeline(
       {
@@ -128,28 +154,10 @@ export class HttpApi implements Startable, Reloadable {
     );
     relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);
-    const dispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
-    const sockets = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
-    this.upgradeHandlerAt = (path) => sockets.createHandlerAt(path);
-    const onStop = (): void => {
-      dispatcher.stop();
-      sockets.stop();
-    };
-    const guarded = (handler: RequestHandler): MountedApi =>
-      new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock, logger });
-    this.#routes = guarded((request, response, next) => {
-      if (!dispatcher.handle(request, response)) next?.();
-    });
-    this.#host = new ExpressHost({
-      app: deps.app,
-      contributions: deps.express,
-      routes: this.#routes.handler,
-      shortcut: (request, response) => dispatcher.handleRoute(request, response),
-      notFoundText: identity.roles.server ? undefined : NO_ROUTE_ON_CLIENT,
-      watch: new MiddlewareWatch({ originOf, clock, logger }),
-      logger,
-    });
-    const { handler } = this.#host;
+    const dispatcher: ApiDispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
+    const sockets: WebSocketCalls = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
+    this.upgradeHandlerAt = (path) => yielded.redirecting(sockets.createHandlerAt(path));
+    const handler = yielded.redirecting(this.#host.handler);
     this.mounted = guarded(handler);
     deps.mounted.handler = this.mounted.handler;
     if (!listens) return;

@@ -1,6 +1,7 @@
 import { certificatesIn, isHost } from '@steppe/certificates/internal';
 import type { ClientRuntime } from '@steppe/client';
 import type { AgentConfig } from '@steppe/config';
+import { isJoinQuery } from '@steppe/config/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
@@ -104,7 +105,12 @@ export class ServerSource implements CertificateSource {
     };
     const remembered = (await this.#deps.client.rememberedServers?.()) ?? [];
     const { addresses } = await this.#deps.resolver.resolve(client.serverJoin.retryJoin, signal);
-    const servers = [...this.#deps.client.servers(), ...client.servers, ...addresses, ...remembered];
+    const servers = [
+      ...this.#deps.client.servers(),
+      ...client.servers.filter((entry) => !isJoinQuery(entry)),
+      ...addresses,
+      ...remembered,
+    ];
     const hosts = [...new Set(servers.map(hostOf).filter(isHost))];
     return likelyPorts(ports).flatMap((port) =>
       hosts.map(

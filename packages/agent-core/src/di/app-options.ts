@@ -11,6 +11,7 @@ interface AppOptions {
   readonly modules?: readonly ContainerModule[];
   readonly extensions?: readonly LoadedExtension[];
   readonly host?: AgentHost;
+  readonly strict?: boolean;
 }
 
 export const invalidOptions = (message: string): Error => new SteppeError({ code: 'AGENT_OPTIONS_INVALID' }, message);
@@ -26,6 +27,8 @@ export function checkOptions(caller: string, options: unknown, known: readonly s
     }
     const isList = key === 'modules' || key === 'extensions';
     if (isList && !Array.isArray(value ?? [])) throw invalidOptions(`the option ${key} of ${caller} must be a list`);
+    if (key === 'strict' && typeof (value ?? false) !== 'boolean')
+      throw invalidOptions(`the option strict of ${caller} must be a boolean`);
   }
 }
 
@@ -35,7 +38,7 @@ export function checkOptions(caller: string, options: unknown, known: readonly s
  */
 export function additionsOf(
   config: AgentConfig,
-  { modules = [], extensions: own = [], host = nodeHost(process, () => Promise.resolve(config)) }: AppOptions,
+  { modules = [], extensions: own = [], strict, host = nodeHost(process, () => Promise.resolve(config)) }: AppOptions,
 ): { readonly host: AgentHost; readonly added: readonly ModuleEntry[] } {
   const notLoaded = own.findIndex((each: Partial<LoadedExtension> | undefined) => !Array.isArray(each?.modules));
   if (notLoaded >= 0)
@@ -53,10 +56,14 @@ export function additionsOf(
   return {
     host: own.length === 0 ? host : { ...host, extensions },
     added: [
-      ...extensions.flatMap(({ name, modules: each }) =>
-        each.map((module) => ({ module, origin: `extension "${name}"` })),
+      ...extensions.flatMap((extension) =>
+        extension.modules.map((module) => ({
+          module,
+          origin: `extension "${extension.name}"`,
+          strict: extension.strict ?? strict,
+        })),
       ),
-      ...modules.map((module, at) => ({ module, origin: `modules[${at}]` })),
+      ...modules.map((module, at) => ({ module, origin: `modules[${at}]`, strict })),
     ],
   };
 }

@@ -75,7 +75,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         // An agent with both roles uses its own server first.
         seeds: () => [
           ...(identity.roles.server ? [addresses.rpc] : []),
-          ...client.servers,
+          ...client.servers.filter((entry) => !isJoinQuery(entry)),
           ...client.serverJoin.retryJoin.filter((entry) => !isJoinQuery(entry)),
         ],
         seedQueries: client.serverJoin.retryJoin.filter(isJoinQuery).map(redactJoinEntry),

@@ -5,9 +5,11 @@ import { UsageSampler } from '@steppe/client/internal';
 import { drainSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { isClientTerminal } from '@steppe/domain';
+import { INSTALLED_VERSION } from '@steppe/domain/internal';
 import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, many, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { reservedName } from '@steppe/values/internal';
 import { ContainerModule } from 'inversify';
 import {
   FingerprintCheck,
@@ -21,6 +23,7 @@ import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
 import { UsageReporter } from '../client/usage-reporter.js';
 import { clientDir } from '../identity/create-identity.js';
+import { InstalledVersion } from '../identity/installed-version.js';
 import { ClientDeparture } from '../leave/client-departure.js';
 import { LeaveRequests } from '../leave/leave-requests.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
@@ -81,6 +84,16 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
     },
   }));
   provide(bind(KnownServersCheck), { client: ClientRuntime }, ({ client }) => new KnownServersCheck(client));
+  provide(bind(Fingerprinter), { installed: InstalledVersion }, ({ installed }) => ({
+    name: reservedName('version'),
+    fingerprint: async () => ({ attributes: {} }),
+    follow: async (found) => {
+      const { attribute } = INSTALLED_VERSION;
+      installed.onDidChange((other) =>
+        found(other === undefined ? { attributes: {}, removed: [attribute] } : { attributes: { [attribute]: other } }),
+      );
+    },
+  }));
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new HeartbeatCheck(client));

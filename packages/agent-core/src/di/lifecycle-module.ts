@@ -8,6 +8,7 @@ import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { HttpApi } from '../api/http-api.js';
 import { AgentAddresses as AgentAddressesImpl } from '../identity/agent-addresses.js';
 import { createIdentity } from '../identity/create-identity.js';
+import { InstalledVersion } from '../identity/installed-version.js';
 import { Agent as AgentImpl } from '../lifecycle/agent.js';
 import { FatalErrors } from '../lifecycle/fatal-errors.js';
 import { UncaughtFailures } from '../lifecycle/uncaught-failures.js';
@@ -24,6 +25,8 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
     createIdentity(config, { hostName: host.hostName, random }),
   );
   provide(bind(AgentAddresses), { config: AgentConfig }, ({ config }) => new AgentAddressesImpl(config));
+  provide(bind(InstalledVersion), { clock: Clock, logger: namedLogger('agent') }, (deps) => new InstalledVersion(deps));
+  bind(Startable).toService(InstalledVersion);
   provide(bind(FatalErrors), {}, () => new FatalErrors());
   provide(
     bind(UncaughtFailures),

@@ -55,3 +55,4 @@ export { encodeUsageHistory, USAGE_HISTORY } from '../routes/schemas/usage-histo
 export { NodeReportUsage } from '../rpc/usage-methods.js';
 export { UploadRead } from '../rpc/upload-methods.js';
 export { CsiCallNode, CsiClaimVolume } from '../rpc/csi-methods.js';
+export { InstalledVersion } from '../identity/installed-version.js';

@@ -51,16 +51,25 @@ export async function runAgentCommand(
     return config;
   };
   warnAbout(loaded);
+  const isCheck = parseAgentFlags(args)['check-extensions'] === true;
   let extensions: readonly LoadedExtension[];
   let release: () => void;
   try {
     extensions = await loadInProcess(loaded.config, process);
-    release = claimDirs(stateDirs(loaded.config));
+    release = claimDirs(isCheck ? [] : stateDirs(loaded.config));
   } catch (error) {
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
     return failureCode;
   }
   const host = { ...nodeHost(process, async () => warnAbout(load())), extensions };
+  if (isCheck) {
+    const { checkExtensions } = await import('./check-extensions.js');
+    return checkExtensions(
+      (config) => create(config, { ...host, writeLog: () => undefined }),
+      loaded.config,
+      agentProcess,
+    );
+  }
   const run = parseAgentFlags(args)['stop-tasks'] === true ? runStopTasks : runAgent;
   try {
     return await run(() => create(loaded.config, host), loaded.config, agentProcess);

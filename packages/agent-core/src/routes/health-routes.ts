@@ -1,13 +1,18 @@
+import { VERSION_HEADER } from '@steppe/domain/internal';
 import { apiError, defineRoute, json, plainText, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { listOf, oneOf } from '@steppe/http/schema';
 import { JsonSnapshot } from '@steppe/values';
 import type { HealthResult } from '../health/health-check.js';
 import type { HealthMonitor, HealthReport } from '../health/health-monitor.js';
+import { BUILD } from '../identity/build.js';
 import { agentError } from './errors.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 import { AGENT_HEALTH } from './schemas/agent.js';
 
 type Role = 'client' | 'server';
+
+/** For the commands on the agent's machine, which have no token. */
+const WITH_VERSION = { [VERSION_HEADER]: BUILD.steppeVersion };
 
 function roleOf(text: string): Role {
   if (text !== 'client' && text !== 'server') throw agentError('HEALTH_TYPE_UNKNOWN', text);
@@ -91,10 +96,11 @@ function replyTo(report: HealthReport): Reply {
     const health = report[role];
     return health === undefined ? [] : [{ role, health }];
   });
-  if (parts.every(({ health }) => health.ok)) return json(new JsonSnapshot(report));
+  if (parts.every(({ health }) => health.ok)) return json(new JsonSnapshot(report), WITH_VERSION);
   // Nomad: the reply to an unhealthy check is a 500 of type text, with a JSON body in fixed key order.
   const body = parts.map(
     ({ role, health }) => `"${role}":{"ok":${health.ok},"message":${JSON.stringify(health.message)}}`,
   );
-  return plainText(500, `{${body.join(',')}}`);
+  const reply = plainText(500, `{${body.join(',')}}`);
+  return { ...reply, headers: { ...reply.headers, ...WITH_VERSION } };
 }

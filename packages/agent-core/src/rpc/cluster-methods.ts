@@ -29,6 +29,7 @@ import {
   type Infer,
 } from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
+import { newerMethod } from '@steppe/rpc/internal';
 import * as v from 'valibot';
 import { nodeRequest, type NodeProof } from './node-request.js';
 
@@ -112,11 +113,13 @@ export const AllocGetAllocs = defineRpcMethod<
 });
 const ALLOCATION_REQUEST = nodeRequest({ allocId: name, minIndex: count, onlyDeclaredTokens: option });
 /** One allocation that does not fit into a message, as the JSON of a list. Earlier releases lack it. */
-export const AllocRead = defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
-  callers,
-  items: 'bytes',
-  schema: ALLOCATION_REQUEST,
-});
+export const AllocRead = newerMethod(
+  defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
+    callers,
+    items: 'bytes',
+    schema: ALLOCATION_REQUEST,
+  }),
+);
 export const AllocSignIdentities = defineRpcMethod<
   NodeProof & IdentityQuery,
   { readonly identities: readonly SignedIdentity[] }

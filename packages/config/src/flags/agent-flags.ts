@@ -71,6 +71,10 @@ export const AGENT_FLAGS = {
     kind: 'bool',
     usage: 'stop the tasks that a stopped agent has left running, and exit; the next agent starts them again',
   },
+  'check-extensions': {
+    kind: 'bool',
+    usage: 'load the extensions, print their mistakes, and exit; starts nothing, and leaves data_dir alone',
+  },
   'client-intro-token': { kind: 'string', usage: 'introduction token with which a new node registers' },
   'acl-enabled': { kind: 'bool', usage: 'enable ACLs' },
   'acl-replication-token': { kind: 'string', usage: 'token to replicate ACLs with' },

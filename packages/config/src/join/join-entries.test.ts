@@ -44,7 +44,12 @@ test.each([
 
 test('only retry_join takes a query', () => {
   expect([joinProblem(clientWith(AWS)), joinWarnings(clientWith(AWS))]).toEqual([undefined, []]);
-  expect(joinProblem(clientWith('host', [AWS]))?.[0]).toBe('client.servers');
+  expect(joinProblem(clientWith(AWS, [AWS]))?.[0]).toBe('client.servers');
+  const withAddress = clientWith('host', [AWS]);
+  expect([joinProblem(withAddress), joinWarnings(withAddress)]).toEqual([
+    undefined,
+    [expect.stringContaining('only retry_join')],
+  ]);
 });
 
 test.each([

@@ -18,22 +18,26 @@ export const providerEntries = (
   config: AgentConfig,
 ): readonly (Omit<ConfiguredQuery, 'query'> & { readonly provider: string; readonly settings: JoinSettings })[] =>
   queriesOf(config).flatMap(({ query, ...entry }) =>
-    typeof query !== 'string' && query.kind === 'provider' ? [{ ...entry, ...query }] : [],
+    typeof query !== 'string' && query.kind === 'provider' && entry.key.endsWith('.retry_join')
+      ? [{ ...entry, ...query }]
+      : [],
   );
 
 /** The key and the message of the first entry that cannot work. */
 export function joinProblem(config: AgentConfig): readonly [string, string] | undefined {
   for (const { key, place, query, hasFallback } of queriesOf(config)) {
-    if (!key.endsWith('.retry_join')) return [key, `${place}: only retry_join takes exec= and provider=`];
-    const problem = hasFallback ? undefined : joinQueryProblem(query);
+    const problem = hasFallback ? undefined : entryProblem(key, query);
     if (problem !== undefined) return [key, `${place}: ${problem}`];
   }
   return undefined;
 }
 
+const entryProblem = (key: string, query: JoinQuery | string): string | undefined =>
+  key.endsWith('.retry_join') ? joinQueryProblem(query) : 'only retry_join takes exec= and provider=';
+
 export function joinWarnings(config: AgentConfig): readonly string[] {
-  const malformed = queriesOf(config).flatMap(({ place, query, hasFallback }) => {
-    const problem = hasFallback ? joinQueryProblem(query) : undefined;
+  const malformed = queriesOf(config).flatMap(({ key, place, query, hasFallback }) => {
+    const problem = hasFallback ? entryProblem(key, query) : undefined;
     return problem === undefined ? [] : [`WARNING: ${place} finds no servers: ${problem}.`];
   });
   return [...malformed, ...providerWarnings(config)];

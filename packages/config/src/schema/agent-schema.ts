@@ -467,7 +467,13 @@ export const AGENT_SCHEMA = {
   ),
   /** Steppe only: modules that the agent loads. */
   extension: namedBlocks(
-    { module: string(), directory: string(), timeout: duration('30s'), config: free({ isPlain: true }) },
+    {
+      module: string(),
+      directory: string(),
+      timeout: duration('30s'),
+      strict: nullableBool(undefined),
+      config: free({ isPlain: true }),
+    },
     { wire: false, isOptional: true },
   ),
   keyring: noEffect(
@@ -520,7 +526,7 @@ export type AgentConfig = Omit<
   readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit'>;
   readonly otlp?: Partial<Settings['otlp']>;
   /** The `extension` blocks, in the order in which they are loaded. */
-  readonly extension?: Settings['extension'];
+  readonly extension?: readonly WithOptional<Settings['extension'][number], 'strict'>[];
   /** Set by `-dev`: both roles on loopback, without persistence. */
   readonly devMode: boolean;
   /** The files that were loaded, in order. */

@@ -42,7 +42,8 @@ export interface BoolField extends FieldBase {
 /** A boolean that later sources can set either way. */
 export interface NullableBoolField extends FieldBase {
   readonly kind: 'nullableBool';
-  readonly default: boolean;
+  /** `undefined` leaves the choice to something else. */
+  readonly default: boolean | undefined;
 }
 export interface IntField extends FieldBase {
   readonly kind: 'int';
@@ -191,7 +192,7 @@ export const bool = (options: Partial<Omit<BoolField, 'kind' | 'default'>> = {})
   default: false,
   ...options,
 });
-export const nullableBool = (fallback: boolean, options: FieldBase = {}): NullableBoolField => ({
+export const nullableBool = (fallback: boolean | undefined, options: FieldBase = {}): NullableBoolField => ({
   kind: 'nullableBool',
   default: fallback,
   ...options,

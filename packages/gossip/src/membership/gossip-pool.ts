@@ -132,6 +132,11 @@ export class GossipPool implements Membership, Startable {
     await this.#serf?.stop();
   }
 
+  /** Sends tags beside those of the options. They replace those of an earlier call. @throws as `Serf.setTags` */
+  async setExtraTags(tags: Readonly<Record<string, string>>): Promise<void> {
+    await this.#serf?.setTags({ ...this.#options.tags(), ...tags });
+  }
+
   /** The bound gossip port; 0 before start. */
   get port(): number {
     return this.#serf?.local().port ?? 0;

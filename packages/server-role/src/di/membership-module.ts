@@ -1,9 +1,10 @@
 import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
-import { FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
+import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
+import { INSTALLED_VERSION } from '@steppe/domain/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
-import { GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
+import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
@@ -81,6 +82,21 @@ export const membershipModule = new ContainerModule(({ bind }) => {
     bind(ServerPeers),
     { identity: AgentIdentity, membership: Membership },
     ({ identity, membership }) => new ServerPeers({ ownName: memberName(identity), membership }),
+  );
+  provide(
+    bind(Startable),
+    { installed: InstalledVersion, pool: DefaultMembership, logger: namedLogger('nomad') },
+    ({ installed, pool, logger }): Startable => ({
+      name: 'tag of the installed version',
+      phase: 'work',
+      start: async () =>
+        installed.onDidChange((other) => {
+          pool
+            .setExtraTags(other === undefined ? {} : { [INSTALLED_VERSION.tag]: other })
+            .catch((error: unknown) => logger.debug('failed to announce the installed version', { error }));
+        }),
+      stop: () => Promise.resolve(),
+    }),
   );
   provide(bind(GossipStats), { membership: Membership }, ({ membership }) => new GossipStats(membership));
   bind(LocalMember).toService(Membership);

@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import { isJoinQuery } from '@steppe/config/internal';
 import {
   LAN_TIMING,
   LOCAL_TIMING,
@@ -24,11 +25,15 @@ export function gossipTiming(profile: string): MemberlistTiming {
 /** The servers to join, from the `server_join` block or the older settings, which are mutually exclusive. */
 export function joinSettings(server: AgentConfig['server']): RetryJoinerOptions {
   const { serverJoin } = server;
-  if (server.startJoin.length + server.retryJoin.length === 0) return serverJoin;
+  if (server.startJoin.length + server.retryJoin.length === 0)
+    return { ...serverJoin, startJoin: addressesIn(serverJoin.startJoin) };
   return {
-    startJoin: server.startJoin,
+    startJoin: addressesIn(server.startJoin),
     retryJoin: server.retryJoin,
     retryMax: server.retryMax,
     retryIntervalMs: server.retryIntervalMs || serverJoin.retryIntervalMs,
   };
 }
+
+/** Only `retry_join` looks servers up. The configuration warns about such an entry elsewhere. */
+const addressesIn = (entries: readonly string[]): readonly string[] => entries.filter((entry) => !isJoinQuery(entry));

@@ -215,6 +215,10 @@ export const AGENT_SECTIONS: readonly Section[] = [
       module: 'Path of a JavaScript file or of a package, or the name of a package; required.',
       directory: ['Where a relative path and a package are looked up.', "the file's directory"],
       timeout: 'Time limit for loading the extension; at most `"1h"`.',
+      strict: [
+        'Whether its mistakes are [errors instead of warnings](../extending/checks.md#strict-mode).',
+        'as it declares, or else false',
+      ],
       config: 'Settings of the extension. The API and the log never show them.',
     },
   },

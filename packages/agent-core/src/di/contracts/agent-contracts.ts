@@ -10,7 +10,8 @@ import type { StatsSection } from '../../stats/stats-section.js';
 /** The contracts of what extends any agent, by the id of the token. */
 export function agentContracts(): Readonly<Record<string, Contract>> {
   const [number, text, close] = [is.optional(is.number), is.optional(is.text), is.optional(is.callable)];
-  const sink = { level: is.optional(is.oneOf(...LOG_LEVELS)), write: is.callable, close };
+  // An unknown level would silence the whole log.
+  const sink = { level: is.newer(is.oneOf(...LOG_LEVELS)), write: is.callable, close };
   const bytes = is.valid('bytes', (chunk) => ArrayBuffer.isView(chunk));
   return {
     '@steppe/runtime/Startable': is.object<Startable>({
@@ -44,7 +45,7 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
     '@steppe/profiling/ProfileContribution': is.object<ProfileContribution>({
       name: is.text,
       collect: is.asyncMethod(profile()),
-      capture: is.optional(is.asyncMethod(profile())),
+      capture: is.newer(is.asyncMethod(profile())),
     }),
     '@steppe/rpc/RpcContribution': rpcContribution(),
     '@steppe/rpc/ReverseRpcContribution': rpcContribution(),
@@ -53,15 +54,18 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
       keys: is.optional(is.list(is.text)),
       discover: is.eitherMethod(is.list(is.text)),
     }),
-    '@steppe/extension/ConsoleEntry': is.object<ConsoleEntry>({
-      name: is.text,
-      title: is.text,
-      group: text,
-      order: number,
-      requires: is.depending((check) => (isObject(check) ? is.object({ check: is.text }) : text)),
-      url: text,
-      page: is.optional(is.object({ source: text })),
-    }),
+    '@steppe/extension/ConsoleEntry': is.object<ConsoleEntry>(
+      {
+        name: is.text,
+        title: is.text,
+        group: text,
+        order: number,
+        requires: is.enforced(is.depending((check) => (isObject(check) ? is.object({ check: is.text }) : text))),
+        url: text,
+        page: is.optional(is.object({ source: text })),
+      },
+      { isHarmful: (_, similar) => similar === 'requires' },
+    ),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { RunningCommand, RunningTask, TaskExit, TaskStart } from '@steppe/client';
 import { Deferred } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
-import { viewOf } from '@steppe/values/internal';
+import { viewOf, type Place } from '@steppe/values/internal';
 import { GRACE_MS, type CallLimit, type CallWatch } from './call-watch.js';
 
 /** For calls that clean up, or that have no reason to wait. */
@@ -11,11 +11,8 @@ const FINGERPRINT_TIMEOUT_MS = 600_000;
 /** The default `kill_timeout`. */
 const LATE_TASK_KILL_TIMEOUT_MS = 5_000;
 
-interface Scope {
-  /** Such as `extension "acme": TaskDriver "vm"`. */
-  readonly subject: string;
-  /** Such as `forTask().`. */
-  readonly path: string;
+/** Its path is a prefix, such as `forTask().`. */
+interface Scope extends Place {
   readonly calls: CallWatch;
 }
 
@@ -26,8 +23,8 @@ type Method = (...args: unknown[]) => unknown;
 let limiters: ReadonlyMap<unknown, Limiter> | undefined;
 
 /** Puts the asynchronous methods of a checked contribution under their time limits, if its point has any. */
-export const withTimeLimits = (point: unknown, value: unknown, subject: string, calls: CallWatch): unknown =>
-  (limiters ??= createLimiters()).get(point)?.(value, { subject, path: '', calls }) ?? value;
+export const withTimeLimits = (point: unknown, value: unknown, at: Place, calls: CallWatch): unknown =>
+  (limiters ??= createLimiters()).get(point)?.(value, { ...at, calls }) ?? value;
 
 function createLimiters(): ReadonlyMap<unknown, Limiter> {
   return new Map([
@@ -73,7 +70,7 @@ const runningTask: Limiter = (value, scope) => {
 };
 
 /** Gives up on a task that has not exited some time after `stop`, whether that hangs, fails or has no effect. */
-function withStopLimit(task: RunningTask, { subject, path, calls }: Scope): RunningTask {
+function withStopLimit(task: RunningTask, { subject, path, calls, tolerate }: Scope): RunningTask {
   const abandoned = new Deferred<TaskExit>();
   const exit = Promise.race([task.exit, abandoned.promise]);
   // It may reject before its reader waits for it.
@@ -84,7 +81,7 @@ function withStopLimit(task: RunningTask, { subject, path, calls }: Scope): Runn
     const consequence = (): string => `${failure}; the task may still be running`;
     const ended = Promise.allSettled([task.exit]);
     try {
-      await calls.watch(`${subject}: ${path}stop()`, ended, { expectedMs, timeoutMs: GRACE_MS, consequence });
+      await calls.watch(`${subject}: ${path}stop()`, ended, { expectedMs, timeoutMs: GRACE_MS, consequence, tolerate });
     } catch (error) {
       abandoned.resolve({ exitCode: -1, signal: 0, oomKilled: false, reason: errorMessage(error), mayStillRun: true });
       throw error;
@@ -124,7 +121,8 @@ function allocationHook(): Limiter {
 const members =
   (each: Readonly<Record<string, Limiter>>): Limiter =>
   (value, scope) => {
-    if (value === undefined) return value;
+    // Outside of strict mode, a contract passes on values of any kind.
+    if (Object(value) !== value) return value;
     const replaced = new Map<PropertyKey, unknown>();
     for (const [key, limiter] of Object.entries(each)) {
       const member: unknown = Reflect.get(value as object, key);
@@ -148,7 +146,7 @@ const limited =
   (...args: unknown[]): Promise<unknown> => {
     const inner = { ...scope, path: `${scope.path}.` };
     const answer = Promise.resolve((method as Method)(...args)).then((value) => result(value, inner));
-    return scope.calls.watch(`${scope.subject}: ${scope.path}`, answer, limitOf(args));
+    return scope.calls.watch(`${scope.subject}: ${scope.path}`, answer, { ...limitOf(args), tolerate: scope.tolerate });
   };
 
 const signalOf = (options: unknown): AbortSignal | undefined => (options as Partial<TaskStart> | undefined)?.signal;

@@ -1,10 +1,12 @@
 import type { Clock, Logger, Startable } from '@steppe/runtime';
-import { contract } from '@steppe/values/internal';
+import { contract, isReserved } from '@steppe/values/internal';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import type { CallWatch } from '../contracts/call-watch.js';
 import { contracts } from '../contracts/contracts.js';
 import { withTimeLimits } from '../contracts/time-limits.js';
+import { ExtensionWarnings } from './extension-warnings.js';
 import { pointName } from './service-names.js';
+import { yieldNames } from './taken-names.js';
 
 const DEACTIVATION_TIMEOUT_MS = 5_000;
 
@@ -21,18 +23,36 @@ interface DeactivationDeps {
 
 /** The instances that extensions and other added modules have created: where each comes from, and how it ends. */
 export class AddedServices {
+  readonly warnings = new ExtensionWarnings();
   readonly #origins = new WeakMap<object, string>();
   /** By type, for values that are not objects. */
   readonly #primitives = new Map<string, string>();
   readonly #deactivations: Deactivation[] = [];
   readonly #calls: CallWatch;
+  #hasAny = false;
+  readonly #knowsBuiltIns: boolean;
   #deactivated: Promise<void> | undefined;
 
-  constructor(calls: CallWatch) {
+  /** @param knowsBuiltIns - false if the program passes in the built-in modules too */
+  constructor(calls: CallWatch, { knowsBuiltIns }: { readonly knowsBuiltIns: boolean }) {
     this.#calls = calls;
+    this.#knowsBuiltIns = knowsBuiltIns;
+  }
+
+  /** Of several contributions with one name, the first of which this is true counts as the built-in one. */
+  readonly mayBeBuiltIn = (instance: object): boolean => !this.#knowsBuiltIns || !this.#origins.has(instance);
+
+  /** The contributions to a point, as the service that collects them gets them. */
+  collected(point: unknown, values: readonly unknown[]): readonly unknown[] {
+    const checked = values.map((each) => this.checked(point, each));
+    if (!this.#hasAny || !contracts().has(point) || checked.includes(undefined)) return checked;
+    const { mayBeBuiltIn, warnings } = this;
+    const originOf = (each: object): string | undefined => this.originOf(each);
+    return yieldNames(pointName(point), checked as readonly object[], { originOf, mayBeBuiltIn, warnings });
   }
 
   created(origin: string, instance: unknown): void {
+    this.#hasAny = true;
     if (Object(instance) === instance) this.#origins.set(instance as object, origin);
     else this.#primitives.set(typeof instance, origin);
   }
@@ -46,8 +66,10 @@ export class AddedServices {
     const origin = Object(value) === value ? this.#origins.get(value as object) : this.#primitives.get(typeof value);
     const check = origin === undefined ? undefined : contracts().get(point);
     if (origin === undefined || check === undefined) return value;
-    const place = contract.placeOf(origin, pointName(point), value);
-    const view = withTimeLimits(point, check(value, place), place.subject, this.#calls);
+    const place = contract.placeOf(origin, pointName(point), value, this.warnings.toleranceOf(origin));
+    const view = withTimeLimits(point, check(value, place), place, this.#calls);
+    const { name } = Object(value) as { readonly name?: unknown };
+    if (this.#knowsBuiltIns && typeof name === 'string' && isReserved(name)) this.warnings.nameReserved(place.subject);
     this.created(origin, view);
     return view;
   }

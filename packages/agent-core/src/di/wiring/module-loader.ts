@@ -164,15 +164,17 @@ export class ModuleLoader implements Wiring {
     return (context, instance) => {
       const result = guarded(context, instance);
       if (result === instance) return result;
-      if (result === undefined) throw new WiringProblem(`${origin}: ${what} must return the instance or a replacement`);
+      if (result === undefined) {
+        this.#mistake(origin, `${what} must return the instance or a replacement`);
+        return instance;
+      }
       this.#services.created(origin, result);
       return result;
     };
   }
 
   #add(service: ServiceIdentifier, origin: string): AddedBinding {
-    const problem = tokenProblem(service);
-    if (problem !== undefined) throw new WiringProblem(`${origin}: ${problem}`);
+    this.#checkToken(service, origin);
     const binding: AddedBinding = new AddedBinding(service, origin, {
       guard: (callback, what) => this.#guarded(callback, origin, what),
       onCreated: (instance) => this.#handleCreated(binding, instance),
@@ -181,6 +183,25 @@ export class ModuleLoader implements Wiring {
     this.#aliases.delete(service);
     this.bindings.push(binding);
     return binding;
+  }
+
+  /** Finds a mistake that the type checker would have found, for extensions in JavaScript. */
+  #checkToken(service: unknown, origin: string): void {
+    if (service === undefined)
+      throw new WiringProblem(`${origin}: a token is undefined; check the spelling of its import`);
+    if (typeof service !== 'string' || ![...contracts().keys()].some((point) => pointName(point) === service)) return;
+    const problem = `"${service}" is a string; import the token ${service} instead`;
+    // A rule that is never asked would let everything pass.
+    if (service === 'JobAdmission' || service === 'PlacementRule') throw new WiringProblem(`${origin}: ${problem}`);
+    this.#mistake(origin, problem);
+  }
+
+  /** @throws WiringProblem in strict mode */
+  #mistake(origin: string, problem: string): void {
+    const message = `${origin}: ${problem}`;
+    const tolerate = this.#services.warnings.toleranceOf(origin);
+    if (tolerate === undefined) throw new WiringProblem(message);
+    tolerate(message, message);
   }
 
   /** Makes a function of a module fail with its origin if it throws or is asynchronous. */
@@ -228,11 +249,3 @@ const attributed = (cause: unknown, prefix: string): WiringProblem =>
     : isSteppeError(cause, 'CONTRIBUTION_INVALID')
       ? new WiringProblem(cause.message, { cause })
       : new WiringProblem(`${prefix}: ${errorMessage(cause)}`, { cause });
-
-/** Finds a mistake that the type checker would have found, for extensions in JavaScript. */
-function tokenProblem(service: unknown): string | undefined {
-  if (service === undefined) return 'a token is undefined; check the spelling of its import';
-  if (typeof service !== 'string' || ![...contracts().keys()].some((point) => pointName(point) === service))
-    return undefined;
-  return `"${service}" is a string; import the token ${service} instead`;
-}

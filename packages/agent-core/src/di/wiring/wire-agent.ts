@@ -10,6 +10,7 @@ import { CallWatch } from '../contracts/call-watch.js';
 import { Agent } from '../tokens.js';
 import { AddedServices } from './added-services.js';
 import { Diagnosis, type Role } from './diagnosis.js';
+import { START_WARNINGS } from './extension-warnings.js';
 import { ModuleLoader } from './module-loader.js';
 import { WiringProblem } from './wiring-problem.js';
 
@@ -27,6 +28,8 @@ export interface ModuleEntry {
   readonly module: ContainerModule;
   /** Names a module that is not built in, such as `extension "policy"`. Only such modules are checked. */
   readonly origin?: string;
+  /** Whether its mistakes are errors instead of warnings. Default: false. */
+  readonly strict?: boolean | undefined;
 }
 
 /**
@@ -36,11 +39,13 @@ export interface ModuleEntry {
 export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
   const container = new Container({ defaultScope: 'Singleton' });
   const calls = new CallWatch(() => ({ clock: container.get(Clock), logger: container.get(Logger).named('agent') }));
-  const services = new AddedServices(calls);
+  const services = new AddedServices(calls, { knowsBuiltIns: entries.some(({ origin }) => origin === undefined) });
+  for (const { origin, strict } of entries)
+    if (origin !== undefined && strict !== true) services.warnings.tolerate(origin);
   const loader = new ModuleLoader(container, services);
   const diagnosis = new Diagnosis(loader, () => missingRole(container));
   container.bind(AddedServices).toConstantValue(services);
-  container.bind<ContributionGuard>(CONTRIBUTION_GUARD).toConstantValue((point, each) => services.checked(point, each));
+  container.bind<ContributionGuard>(CONTRIBUTION_GUARD).toConstantValue((point, all) => services.collected(point, all));
   try {
     for (const { module, origin } of entries) {
       if (origin === undefined) loader.loadBuiltIn(module);
@@ -53,9 +58,13 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     const agent = container.get(Agent);
     loader.isComposing = false;
     diagnosis.checkUse();
+    START_WARNINGS.set(agent, services.warnings.atStart);
+    services.warnings.connect(container.get(Logger).named('agent'));
     return agent;
   } catch (error) {
-    const message = `cannot compose the agent: ${diagnosis.explain(error)}`;
+    // A tolerated mistake can fail the service that gets it, which knows nothing of its origin.
+    const suspects = (error as Partial<Error> | undefined)?.name === 'TypeError' ? services.warnings.atStart : [];
+    const message = [`cannot compose the agent: ${diagnosis.explain(error)}`, ...suspects].join('; ');
     void services.deactivate({ clock: new SystemClock(), logger: silentLogger });
     const cause = error instanceof WiringProblem ? (error.cause ?? error) : error;
     throw new SteppeError({ code: 'AGENT_WIRING_INVALID' }, message, { cause });

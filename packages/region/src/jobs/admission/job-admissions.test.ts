@@ -1,10 +1,17 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE, type Job } from '@steppe/domain';
-import type { AdmissionContext, AdmissionReader, AdmissionRequest, AdmissionResult } from '@steppe/extension';
+import type {
+  AdmissionContext,
+  AdmissionReader,
+  AdmissionRequest,
+  AdmissionResult,
+  JobAdmission,
+} from '@steppe/extension';
 import { Deferred } from '@steppe/runtime';
 import { failedDeployment } from '@steppe/scheduler';
 import { DEPLOYMENTS, JOBS } from '@steppe/state';
 import { jobSpec } from '@steppe/testing';
+import { contract } from '@steppe/values/internal';
 import { Deployments } from '../../deployments/deployments.js';
 import { StateBackedDeploymentStore } from '../../deployments/state-backed-deployment-store.js';
 import { PeriodicJobs } from '../../launches/periodic-jobs.js';
@@ -43,9 +50,9 @@ type Admit = (
 ) => AdmissionResult | undefined | Promise<AdmissionResult | undefined>;
 
 /** The services of a leader with these rules, which are named `a`, `b` and so on. */
-function serverWith(...admits: readonly Admit[]) {
+function serverWith(...admits: readonly (Admit | JobAdmission)[]) {
   const { state, clock, random, logger } = region;
-  const rules = admits.map((admit, at) => ({ name: 'abc'.charAt(at), admit }));
+  const rules = admits.map((admit, at) => (typeof admit === 'function' ? { name: 'abc'.charAt(at), admit } : admit));
   const admissions = new JobAdmissions(SETTINGS, { rules, state, clock, logger });
   const deps = { state, clock, random, admissions };
   const jobs = new JobRegistry(SETTINGS, deps);
@@ -120,10 +127,6 @@ describe('a broken rule is named, and admits nothing', () => {
     ['unknown field "Meta"', changing({ Meta: {} })],
     ['from type "service" to "batch"', changing({ type: 'batch' })],
     ['malformed', changing({ priority: 'high' })],
-    ['job.priority cannot be stored as JSON', changing({ priority: Number.NaN })],
-    ['tasks[0].config.at cannot be stored as JSON', changingTask({ config: { at: new Date(0) } })],
-    ['unknown field "taskGroups[0].tasks[0].User"', changingTask({ User: 'nobody' })],
-    ['unknown field "taskGroups[0].tasks[0].Leader"', changingTask({ Leader: false })],
     ['must be idempotent', ({ job }) => ({ job: { ...job, priority: job.priority + 1 } })],
   ])('%s', async (text, admit) => {
     const error: unknown = await serverWith(admit as Admit)
@@ -132,6 +135,19 @@ describe('a broken rule is named, and admits nothing', () => {
     expect(error).toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
     expect(error).toMatchObject({ message: expect.stringContaining('admission rule "a" failed: ') });
     expect([region.job(), region.logger.messages('error')]).toEqual([undefined, ['job admission failed']]);
+  });
+
+  test.each<[string, unknown]>([
+    ['tasks[0].config.at cannot be stored as JSON', changingTask({ config: { at: new Date(0) } })],
+    ['unknown field "taskGroups[0].tasks[0].User"', changingTask({ User: 'nobody' })],
+    ['unknown field "taskGroups[0].tasks[0].Leader"', changingTask({ Leader: false })],
+  ])('%s fails it in strict mode, and is otherwise a warning', async (text, admit) => {
+    const problems: string[] = [];
+    const ruleWith = (tolerate?: (problem: string) => void) =>
+      ({ name: 'a', admit, [contract.PLACE]: { subject: 'acme', path: '', tolerate } }) as JobAdmission;
+    await expect(serverWith(ruleWith()).register()).rejects.toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
+    await serverWith(ruleWith((problem) => void problems.push(problem))).register();
+    expect([region.job()?.id, problems[0]]).toEqual(['web', expect.stringContaining(text)]);
   });
 
   test('a timeout aborts its signal', async () => {

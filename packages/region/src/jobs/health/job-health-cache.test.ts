@@ -49,7 +49,10 @@ async function runHealthy(): Promise<void> {
 test('follows a job, and the changing cause of its blocked evaluation', async () => {
   await region.run();
   await region.settle();
-  expect(health()).toMatchObject({ status: 'blocked', reason: expect.stringContaining('No client node has joined') });
+  expect(health()).toMatchObject({
+    status: 'blocked',
+    reason: expect.stringContaining('The region has no client node'),
+  });
   await region.addNode('n0', { drivers: {}, attributes: { 'kernel.name': 'linux' } });
   await region.settle();
   expect(health()?.reason).toContain('Driver "raw_exec" is not available');
@@ -64,7 +67,7 @@ test('follows a job, and the changing cause of its blocked evaluation', async ()
 test('a system job without nodes follows the nodes', async () => {
   await region.run({ Type: 'system', Datacenters: ['far'] });
   await region.settle();
-  expect(health()?.reason).toBe('No client node has joined the region');
+  expect(health()?.reason).toBe('The region has no client node');
   await region.addNode('n1');
   expect(health()?.reason).toContain('datacenter "far"');
 });
