@@ -1,7 +1,8 @@
 import { Reloadable } from '@steppe/agent-core/di';
 import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
 import { json } from '@steppe/http';
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { ServerEvents } from '@steppe/region/internal';
+import { Clock, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import type { HandlersOf } from '../resource.js';
 import { CaRotation } from './ca-rotation.js';
@@ -11,8 +12,14 @@ import { ServerCa } from './server-ca.js';
 export const caModule = new ContainerModule(({ bind }) => {
   provide(
     bind(ServerCa),
-    { reloader: Reloader, issuer: CertificateIssuer, clock: Clock, logger: namedLogger('agent.tls') },
-    (deps) => new ServerCa(deps),
+    {
+      reloader: Reloader,
+      issuer: CertificateIssuer,
+      events: optional(ServerEvents),
+      clock: Clock,
+      logger: namedLogger('agent.tls'),
+    },
+    ({ events, ...deps }) => new ServerCa({ ...deps, record: (change) => events?.recordOwn(change) }),
   );
   bind(Startable).toService(ServerCa);
   bind(Reloadable).toService(ServerCa);

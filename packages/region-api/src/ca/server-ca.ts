@@ -12,6 +12,7 @@ import { createCa, createCertificateRequest } from '@steppe/certificates';
 import { caPin, certificatesIn, crossSign, issuerIn, openCa, pinnedCa } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import type { ServerEvents } from '@steppe/region/internal';
 import type { Clock, Logger, Startable } from '@steppe/runtime';
 import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -49,6 +50,8 @@ export type CaReport = CaStatus | { readonly problem: string };
 interface ServerCaDeps {
   readonly reloader: Pick<Reloader, 'config' | 'replaceTlsFiles'>;
   readonly issuer: CertificateIssuer;
+  /** Adds a recent event of this server. */
+  readonly record?: ServerEvents['recordOwn'];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -139,6 +142,10 @@ export class ServerCa implements Startable, Reloadable {
       if (compareStages(stage, 'retire') >= 0) await this.#trust(config, certificate, replaces);
       if (stage === 'done') await rm(this.#file, { force: true });
       if (stored?.stage !== stage) logger.info('rotating the CA', { stage, ca: pin });
+      if (stored === undefined && stage !== 'done')
+        this.#deps.record?.({ level: 'info', message: 'Rotation of the CA started' });
+      if (stored !== undefined && stage === 'done')
+        this.#deps.record?.({ level: 'success', message: 'Rotation of the CA finished' });
     });
   }
 

@@ -31,6 +31,8 @@ const COPY_TIMEOUT_MS = 3_600_000;
 /** A file whose row was not seen to be deleted may belong to a state that is about to be restored. */
 const ORPHAN_TTL_MS = 24 * 3_600_000;
 const MAX_CORRUPT_COPIES = 7;
+/** A restore delivers the uploads after the state. They count as lost if none has arrived for this long. */
+const DELIVERY_GRACE_MS = 60_000;
 
 const isCorrupt = (error: unknown): boolean => isSteppeError(error, 'UPLOAD_CORRUPT');
 
@@ -51,6 +53,8 @@ export class UploadReplica implements Startable, MetricSource {
   #running: Promise<void> | undefined;
   #unlisten: (() => void) | undefined;
   #missing = 0;
+  /** When the state was last replaced, or an upload has last arrived after that; monotonic milliseconds. */
+  #deliveredAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: UploadReplicaDeps) {
     this.#deps = deps;
@@ -84,11 +88,13 @@ export class UploadReplica implements Startable, MetricSource {
   /** Keeps a file while `work` runs. Afterwards it is removed at once, unless it has a row. */
   async pin<T>(digest: string, work: () => Promise<T>): Promise<T> {
     const pin = { digest };
+    const isAwaited = this.#hasRow(digest) && !this.#deps.files.has(digest);
     await this.#locks.run([digest], async () => this.#pinned.add(pin));
     try {
       return await work();
     } finally {
       this.#pinned.delete(pin);
+      if (isAwaited) this.#deliveredAtMs = this.#deps.clock.monotonic();
       if (!this.#hasRow(digest)) this.#expiries.set(digest, 0);
       this.#pause.wake();
     }
@@ -179,7 +185,10 @@ export class UploadReplica implements Startable, MetricSource {
   }
 
   #observe(commit: Commit | undefined): void {
-    if (commit === undefined) this.#pause.wake();
+    if (commit === undefined) {
+      this.#deliveredAtMs = this.#deps.clock.monotonic();
+      this.#pause.wake();
+    }
     for (const { table, op, key } of commit?.mutations ?? []) {
       if (table !== UPLOADS.name) continue;
       const digest = key.slice(key.indexOf('/') + 1);
@@ -208,17 +217,22 @@ export class UploadReplica implements Startable, MetricSource {
     await this.#removeExpired(present);
     const rows = state.snapshot().rows(UPLOADS);
     const missing = rows.filter(({ digest }) => !present.has(digest));
-    let isNeeded = false;
+    let [isNeeded, isExpected] = [false, false];
     this.#missing = missing.length;
     for (const row of missing) {
       try {
         await this.fetch(row);
         this.#missing -= 1;
+        this.#noteDelivery();
       } catch (error) {
         if (this.#stopping.signal.aborted) return 0;
         // Backups leave out unused uploads, so a restored region lacks them until they are collected.
         if (isSteppeError(error, 'UPLOAD_UNAVAILABLE') && !isInUse(state.snapshot(), row)) {
           this.#missing -= 1;
+          continue;
+        }
+        if (isSteppeError(error, 'UPLOAD_UNAVAILABLE') && this.#isDelivering()) {
+          isExpected = true;
           continue;
         }
         isNeeded = true;
@@ -230,7 +244,7 @@ export class UploadReplica implements Startable, MetricSource {
       this,
       isNeeded ? 'uploads are missing on this server; if no other has them, submit their jobs again' : undefined,
     );
-    if (isNeeded) return RETRY_MS;
+    if (isNeeded || isExpected) return RETRY_MS;
     return rows.length + present.size > 0 ? RECONCILE_INTERVAL_MS : Infinity;
   }
 
@@ -251,6 +265,16 @@ export class UploadReplica implements Startable, MetricSource {
         if (!this.#hasRow(digest)) await files.remove(digest);
       });
     }
+  }
+
+  #isDelivering(): boolean {
+    // A large upload may take longer than that, and is pinned meanwhile.
+    const isArriving = [...this.#pinned].some(({ digest }) => this.#hasRow(digest) && !this.#deps.files.has(digest));
+    return isArriving || this.#deps.clock.monotonic() - this.#deliveredAtMs < DELIVERY_GRACE_MS;
+  }
+
+  #noteDelivery(): void {
+    if (this.#isDelivering()) this.#deliveredAtMs = this.#deps.clock.monotonic();
   }
 
   #hasRow(digest: string): boolean {

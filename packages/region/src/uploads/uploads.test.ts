@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE } from '@steppe/domain';
+import { imageOf, imagePieces } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
 import { createTempDirectory, eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
@@ -186,6 +187,18 @@ test('a corrupt copy is replaced, and lost content is asked for again', async ()
   await leader.files.remove(uploadOf('one').digest);
   await expect(registry.renew(uploadOf('one'))).rejects.toMatchObject({ code: 'UPLOAD_NOT_FOUND' });
   expect(await leader.replica.listMissing()).toEqual([uploadOf('one').digest]);
+});
+
+test('after a restore, an upload counts as lost only if it does not arrive', async () => {
+  await release('one');
+  await leader.files.remove(uploadOf('one').digest);
+  await region.state.replace(imageOf(region.state.index, imagePieces(region.state.snapshot())));
+  const startMs = region.clock.now();
+  await eventually(async () => {
+    await region.settle(5_000);
+    expect(region.logger.messages('warn')).toContain('failed to copy an upload');
+  });
+  expect(region.clock.now() - startMs).toBeGreaterThanOrEqual(60_000);
 });
 
 test('a start removes unfinished files, and keeps those of an unknown state for a day', async () => {

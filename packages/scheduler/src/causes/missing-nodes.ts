@@ -9,7 +9,7 @@ const MAX_MATCHING_COST = 1_000_000;
 /** Why no node is a candidate for a job; `undefined` if one is, or if it costs too much to find out. */
 export function missingNodes(nodes: Iterable<Node>, job: Job): PlacementCause | undefined {
   const all = [...nodes];
-  if (all.length === 0) return causeOf('nodes', 0, 'No client node has joined the region');
+  if (all.length === 0) return causeOf('nodes', 0, 'The region has no client node');
   const inPool = all.filter((node) => isInPool(node, job));
   if (inPool.length === 0) {
     const message = `Node pool ${quoted(job.nodePool)} has no nodes`;

@@ -11,6 +11,7 @@ import {
   type JobRow,
   type StateReader,
 } from '@steppe/state';
+import { NODE_EVICTIONS, type NodeEviction } from '@steppe/state/internal';
 import { MAX_EVENTS_PER_TOPIC, type RecentEvent } from './recent-event.js';
 
 type Outcome = Pick<RecentEvent, 'level' | 'message' | 'timeMs'>;
@@ -37,6 +38,9 @@ export function* eventsOfCommit(commit: Commit, change: Change): Generator<Recen
     } else if (table === NODES.name) {
       const node = after.get(NODES, key);
       if (node !== undefined) yield* ofNode(node, before.get(NODES, key));
+    } else if (table === NODE_EVICTIONS.name) {
+      const eviction = after.get(NODE_EVICTIONS, key);
+      if (eviction !== undefined) yield ofEviction(eviction);
     }
   }
   if (deletedJobs.length > 0) yield* ofPurges(deletedJobs, commit, change);
@@ -48,6 +52,8 @@ export function* eventsOfState(state: StateReader): Generator<RecentEvent> {
   for (const row of newest(state.ordered(DEPLOYMENTS, 'created', { reverse: true }))) yield ofDeployment(row);
   const nodes = state.rows(NODES).toSorted((a, b) => lastEventMs(b) - lastEventMs(a));
   for (const node of newest(nodes)) yield* ofNode(node, undefined);
+  const evictions = state.rows(NODE_EVICTIONS).toSorted((a, b) => b.evictedAtMs - a.evictedAtMs);
+  yield* newest(evictions).map(ofEviction);
 }
 
 const lastEventMs = ({ events }: Node): number => events.at(-1)?.timestampMs ?? 0;
@@ -138,6 +144,21 @@ function ofNode({ id, name, events }: Node, before: Node | undefined): readonly 
       const key = `${id} ${timeMs} ${message}`;
       return { key, index, timeMs, topic: 'Node', namespace: '', id, name, level: levelOf(message), message };
     });
+}
+
+function ofEviction({ nodeId: id, name, evictedAtMs: timeMs, createIndex: index }: NodeEviction): RecentEvent {
+  const message = 'Node evicted';
+  return {
+    key: `${id} ${timeMs} ${message}`,
+    index,
+    timeMs,
+    topic: 'Node',
+    namespace: '',
+    id,
+    name,
+    level: 'warning',
+    message,
+  };
 }
 
 function levelOf(message: string): RecentEvent['level'] {

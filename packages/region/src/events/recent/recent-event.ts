@@ -21,3 +21,6 @@ export type RecentEvent = Readonly<v.InferOutput<typeof RECENT_EVENT>>;
 
 /** The format of the file, and of the exchange between servers. */
 export const RECENT_EVENT_LIST = v.array(RECENT_EVENT);
+
+/** Only the server itself knows that it was stopped. The others see a failure. */
+export const SERVER_MESSAGES = { stopped: 'Server was stopped', failed: 'Server failed' } as const;

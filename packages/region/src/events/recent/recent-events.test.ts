@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { NODE_EVICTIONS } from '@steppe/state/internal';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -109,4 +110,26 @@ test('servers agree on one event for each change', async () => {
     'a: Server joined',
   ];
   expect(histories.map(linesOf)).toEqual([expected, expected]);
+});
+
+test('a server that was stopped has not failed, but one that fails after its return has', async () => {
+  const events = await start();
+  const messages = ['Server was stopped', 'Server failed', 'Server joined', 'Server failed'];
+  events.add(messages.map((message, at) => ({ ...FAILURE, key: `${at}`, timeMs: 60_000 * at, message })));
+  expect(linesOf(events)).toEqual(['b: Server failed', 'b: Server joined', 'b: Server was stopped']);
+});
+
+test('an eviction is an event, also for a server that learns of it from the state', async () => {
+  const events = await start();
+  const eviction = {
+    nodeId: 'n',
+    name: 'worker',
+    nodePool: '',
+    evictedAtMs: 5,
+    isAdmissionKnown: true,
+    omittedExposures: 0,
+  };
+  const lists = { certificateKeys: [], revokedKeys: [], revokedJoinTokenIds: [], exposures: [] };
+  await region.state.transact((tx) => tx.put(NODE_EVICTIONS, { ...eviction, ...lists }));
+  expect([linesOf(events), linesOf(await start())]).toEqual([['worker: Node evicted'], ['worker: Node evicted']]);
 });

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventsOfCommit, eventsOfState } from './derive-events.js';
-import { MAX_EVENTS_PER_TOPIC, RECENT_EVENT_LIST, TOPICS, type RecentEvent } from './recent-event.js';
+import { MAX_EVENTS_PER_TOPIC, RECENT_EVENT_LIST, SERVER_MESSAGES, TOPICS, type RecentEvent } from './recent-event.js';
 
 interface RecentEventsDeps {
   readonly state: Pick<StateStore, 'snapshot' | 'onDidCommit'>;
@@ -118,6 +118,7 @@ function withoutDuplicates(events: readonly RecentEvent[]): readonly RecentEvent
   return events.filter((event) => {
     if (event.topic !== 'Server') return true;
     const previous = last.get(event.name);
+    if (previous?.message === SERVER_MESSAGES.stopped && event.message === SERVER_MESSAGES.failed) return false;
     if (previous?.message === event.message && event.timeMs - previous.timeMs < SAME_CHANGE_MS) return false;
     last.set(event.name, event);
     return true;

@@ -2,7 +2,7 @@ import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
-import { RECENT_EVENT_LIST, type RecentEvent } from './recent-event.js';
+import { RECENT_EVENT_LIST, SERVER_MESSAGES, type RecentEvent } from './recent-event.js';
 import type { RecentEvents } from './recent-events.js';
 
 interface Server {
@@ -31,7 +31,7 @@ const JOINED: Change = { level: 'info', message: 'Server joined' };
 const ELECTED: Change = { level: 'info', message: 'Server became the leader' };
 const BY_STATUS: Readonly<Partial<Record<string, Change>>> = {
   alive: JOINED,
-  failed: { level: 'error', message: 'Server failed' },
+  failed: { level: 'error', message: SERVER_MESSAGES.failed },
   left: { level: 'warning', message: 'Server left' },
 };
 const POLL_MS = 1_000;
@@ -68,6 +68,13 @@ export class ServerEvents implements Startable {
 
   async stop(): Promise<void> {
     this.#ticker?.cancel();
+    this.recordOwn({ level: 'info', message: SERVER_MESSAGES.stopped });
+  }
+
+  /** Records something that this server has done. */
+  recordOwn(change: Change): void {
+    const self = this.#deps.servers().find(({ isSelf }) => isSelf);
+    if (self !== undefined) this.#record(self, change);
   }
 
   /** The events for another server, which may have noticed an election before this one's next poll. */
