@@ -25,6 +25,6 @@ jobs:
         run: git config --system --add safe.directory '*'
       - run: apt-get update && apt-get install -y --no-install-recommends etcd-server iproute2
       - run: npm run build
-      - run: npx jest test/src/upgrade/rolling
+      - run: npx jest test/src/upgrade/rolling test/src/upgrade/upgrade-command
         env:
           STEPPE_TEST_UPGRADE: '1'

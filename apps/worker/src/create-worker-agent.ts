@@ -33,6 +33,8 @@ export interface WorkerAgentOptions {
    * by `Agent.requestHandler`.
    */
   readonly httpListener?: boolean;
+  /** Whether the mistakes of modules, and of extensions that choose no mode, are errors instead of warnings; default false. */
+  readonly strict?: boolean;
 }
 
 /**
@@ -41,7 +43,7 @@ export interface WorkerAgentOptions {
  * @throws WORKER_ROLE_INVALID if the configuration enables another role; AGENT_WIRING_INVALID naming an invalid binding
  */
 export function createWorkerAgent(options: WorkerAgentOptions): Agent {
-  checkOptions('createWorkerAgent', options, ['config', 'modules', 'extensions', 'host', 'httpListener']);
+  checkOptions('createWorkerAgent', options, ['config', 'modules', 'extensions', 'host', 'httpListener', 'strict']);
   const { config, httpListener = true } = options;
   checkSettings(config);
   if (config.server.enabled || !config.client.enabled) {

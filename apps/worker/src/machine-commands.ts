@@ -1,3 +1,4 @@
+import { BUILD } from '@steppe/agent-core';
 import { flagHelp } from '@steppe/command-line';
 import {
   createProcessHost,
@@ -42,6 +43,7 @@ async function run<Flags extends FlagTable>(
     const { values, args } = parseGoFlags(words, flags);
     if (takes === '' && args.length > 0) throw new Error('This command takes no arguments.');
     const host = createProcessHost({
+      version: BUILD.steppeVersion,
       environment: process.env,
       writeOut: (text) => void stdout.write(text),
       writeError: (text) => void stderr.write(text),

@@ -37,6 +37,13 @@ cluster.describe('the remedies for a region with one server', () => {
       },
     }));
 
+  test('an init that was interrupted', () =>
+    cluster.cure('machine.agent/unfinished', {
+      stage: () => s1(`${KILL}; mv /etc/steppe/server-keys/management.token{,.pending}`),
+      alongside: ['region.connection'],
+      follow: ({ run }) => run('s1', 'steppe init'),
+    }));
+
   test('a full disk', () =>
     cluster.cure('servers.storage/disk', {
       stage: () => s1('mount -o remount,size=200m /var/lib; ! cat /dev/zero >/var/lib/ballast'),

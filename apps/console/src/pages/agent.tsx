@@ -33,7 +33,8 @@ function factsOf(config: Readonly<Record<string, unknown>>): readonly Fact[] {
     ['Role', nonEmptyString(roles.join(' and ').toLowerCase())],
     ['Region', nonEmptyString(config['Region'])],
     ['Datacenter', nonEmptyString(config['Datacenter'])],
-    ['Version', nonEmptyString(part('Version')['Version'])],
+    ['Version', nonEmptyString(part('Version')['VersionMetadata'])?.replace(/^steppe\./, 'Steppe ')],
+    ['API of Nomad', nonEmptyString(part('Version')['Version'])],
   ];
 }
 

@@ -8,6 +8,7 @@ import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
 import { Tabs, useTab } from '../parts/tabs.js';
 import { UsageCharts } from '../parts/usage/usage-charts.js';
+import { Version } from '../parts/version.js';
 import { AllocationsTab } from './node/allocations-tab.js';
 import { Clipped } from './node/clipped.js';
 import { CsiTab } from './node/csi-tab.js';
@@ -51,13 +52,19 @@ function factsOf({ ID, HTTPAddr, Datacenter, NodePool, NodeClass, Attributes }: 
   const filterLink = (key: string, value: string) => (
     <Link href={`/clients?${new URLSearchParams({ [key]: value }).toString()}`}>{text(value)}</Link>
   );
+  const build = Attributes['nomad.version'];
   return [
     ['ID', <code title={ID}>{ID.slice(0, 8)}</code>],
     ['Address', text(HTTPAddr)],
     ['Datacenter', filterLink('datacenter', Datacenter)],
     ['Pool', filterLink('pool', NodePool)],
     ['Class', text(NodeClass)],
-    ['Version', text(Attributes['nomad.version'])],
+    [
+      'Version',
+      build === undefined ? undefined : (
+        <Version build={build} installed={Attributes['unique.steppe.installed_version']} />
+      ),
+    ],
   ];
 }
 

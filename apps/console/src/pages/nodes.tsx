@@ -11,6 +11,7 @@ import { Shown } from '../parts/shown.js';
 import type { Resource } from '../parts/usage/amounts.js';
 import { UsageBar } from '../parts/usage/usage-bar.js';
 import { useNodeUsage } from '../parts/usage/use-usage.js';
+import { Version } from '../parts/version.js';
 import { Clipped } from './node/clipped.js';
 import { NodeFilters, useNodeFilter } from './node/node-filters.js';
 import { NodeLabel } from './node/node-label.js';
@@ -73,7 +74,11 @@ export function Nodes() {
     textColumn('Datacenter', ({ Datacenter }) => Datacenter),
     textColumn('Pool', ({ NodePool }) => NodePool),
     textColumn('Address', ({ Address }) => Address),
-    { ...textColumn('Version', ({ Version }) => Version), by: ({ Version }) => versionOrder(Version) },
+    {
+      ...textColumn('Version', (node) => node.Version),
+      by: (node) => versionOrder(node.Version),
+      show: (node) => <Version build={node.Version} installed={node.InstalledVersion} />,
+    },
   ];
   const isFiltered = filter !== '' || from !== '';
   return (

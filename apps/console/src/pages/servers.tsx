@@ -9,6 +9,7 @@ import { DataTable, type Column } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
+import { Version } from '../parts/version.js';
 import { Gossip } from './servers/gossip.js';
 import { QuorumSummary } from './servers/quorum-summary.js';
 import { isRemovable, ServerActions } from './servers/server-actions.js';
@@ -62,7 +63,14 @@ function ServerTable({ rows, hasLeader }: { readonly rows: readonly ServerRow[];
           ),
         },
         tag('Datacenter', 'dc'),
-        { ...tag('Version', 'build'), by: ({ member }) => versionOrder(member?.Tags?.['build'] ?? '') },
+        {
+          name: 'Version',
+          isMinor: !rows.some(({ member }) => member?.Tags?.['installed'] !== undefined),
+          by: ({ member }) => versionOrder(member?.Tags?.['build'] ?? ''),
+          show: ({ member }) => (
+            <Version build={member?.Tags?.['build'] ?? ''} installed={member?.Tags?.['installed']} />
+          ),
+        },
         ...ifAny(({ lastContact }) => lastContact !== undefined, {
           name: 'Last contact',
           isNumber: true,

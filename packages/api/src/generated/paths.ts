@@ -2733,6 +2733,8 @@ export interface NodeListStub {
   Drivers: Readonly<Record<string, DriverInfo>>;
   HostVolumes: Readonly<Record<string, ClientHostVolume>> | null;
   ID: string;
+  /** The version of Steppe that is installed on the node, if another one runs. */
+  InstalledVersion?: string;
   LastDrain: DrainMetadata | null;
   ModifyIndex: number;
   Name: string;

@@ -10,7 +10,7 @@ export async function findSteppeCandidates(
   own: readonly CliCommand[] = [],
 ): Promise<readonly string[]> {
   // Problems with extensions are not printed, because the user is typing.
-  const { table } = await loadCommandTable(words, io.environment, own);
+  const { table } = await loadCommandTable(words, io, own);
   const commands = [...table.wordsAfter(words)].filter((next) => next.startsWith(word));
   const found = table.find(words);
   if (found !== undefined) {

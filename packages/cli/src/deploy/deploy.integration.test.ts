@@ -32,6 +32,7 @@ test.each([
   '-name=a_b',
   '-heartbeat=1ms',
   '-detach',
+  '-run=script',
 ])('%s is refused', async (flag) => {
   expect(await output({}, flag)).toMatchObject({ code: 1, error: expect.stringContaining(flag.split('=')[0] ?? '') });
 });
@@ -69,6 +70,35 @@ test('a job is constrained to the nodes that can load its native modules', async
   expect(error).toContain('shop is built for */arm64, and will not load on nodes with linux/amd64');
   expect(error).toContain('asks for Node.js >=24, but nodes run 20.20.2');
   expect(out).toMatch(/cpu\.arch.*\n.*\n.*"arm64"/);
+});
+
+const nodeWith = (Name: string, node?: object) => ({
+  ID: Name,
+  Name,
+  Status: 'ready',
+  SchedulingEligibility: 'eligible',
+  Drivers: { node },
+});
+
+test('each node has its own reason for lacking the sandbox', async () => {
+  const nodes = [nodeWith('denied'), nodeWith('old', { Detected: true, Attributes: {} })];
+  expect(await output({ 'GET /v1/nodes': nodes })).toMatchObject({
+    code: 1,
+    error: expect.stringMatching(/On denied: .*driver\.denylist.*On old: the agent is older than the sandbox/),
+  });
+});
+
+test('the job has the setting run only on request, and then avoids the nodes that refuse it', async () => {
+  const Attributes = { 'driver.node.isolation': 'sandbox' };
+  const old = nodeWith('old', { Attributes });
+  const script = {
+    'GET /v1/nodes': [old, nodeWith('new', { Attributes: { ...Attributes, 'driver.node.run': 'program,function' } })],
+    'GET /v1/node/old': { Attributes: {} },
+    'GET /v1/node/new': { Attributes: {} },
+  };
+  expect(await output(script)).toMatchObject({ code: 0, out: expect.not.stringMatching(/\brun\b *[=}]/) });
+  expect((await output(script, '-run=program')).out).toMatch(/attr\.driver\.node\.run.*run += "program"/s);
+  expect((await output({ ...script, 'GET /v1/nodes': [old] }, '-run=program')).error).toContain('needs Steppe 0.4.0');
 });
 
 test('a conflict on the variable shows no values', async () => {

@@ -62,6 +62,7 @@ export function jobText(job: ServiceJob): string {
     attributes(job.scope),
     Object.keys(job.meta).length === 0 ? '' : block('meta', attributes(job.meta)),
     constraint('driver.node.isolation', 'set_contains', job.isolation),
+    constraint('driver.node.run', 'set_contains', job.run),
     constraint('kernel.name', '=', kernel),
     constraint('cpu.arch', '=', arch),
     group,
@@ -72,6 +73,7 @@ function taskText({
   name,
   isolation,
   heartbeat,
+  run,
   module,
   workDir,
   args,
@@ -88,6 +90,7 @@ function taskText({
     heartbeat,
     module: posix.join('local/app', module),
     work_dir: posix.join('${NOMAD_TASK_DIR}/app', workDir),
+    ...(run !== undefined && { run }),
     ...(args.length > 0 && { args }),
   };
   return block(

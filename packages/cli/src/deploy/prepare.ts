@@ -19,7 +19,7 @@ import { readInstallation, type Package } from './packages.js';
 import { listRelease, type Release } from './release.js';
 import { checkSettings, serviceName, SETTING_FLAGS, settingsOf } from './settings.js';
 import { requireItems, storeEnv } from './stored-env.js';
-import { checkEngine, checkPlatforms, findTargets, type Targets } from './target-nodes.js';
+import { checkEngine, checkPlatforms, findTargets, withRunSetting, type Targets } from './target-nodes.js';
 
 export const PROJECT_FLAGS = {
   ...SETTING_FLAGS,
@@ -121,7 +121,9 @@ async function readRegion(
         `The job "${name}" exists, and \`steppe deploy\` did not create it. Choose another -name, or replace it with -force.`,
       );
     }
-    return { current, targets: await findTargets(client, settingsOf(flags, ownJob(current)).isolation, warnTo(io)) };
+    const { isolation, run } = settingsOf(flags, ownJob(current));
+    const targets = await findTargets(client, isolation, warnTo(io));
+    return { current, targets: run === undefined ? targets : withRunSetting(targets) };
   } catch (error) {
     if (!(error instanceof ConnectionFailed) || flags.output !== true || flags['env-file'] !== undefined) throw error;
     warnTo(io)('no agent answers, so the job lacks the settings of earlier deployments');

@@ -21,6 +21,10 @@ export const SETTING_FLAGS = {
   heartbeat: { kind: 'string', usage: 'time for which the app may block its event loop; initially 10s' },
   canary: { kind: 'bool', usage: 'start a new instance before an old one stops; initially true without -port' },
   isolation: { kind: 'string', usage: 'sandbox, or process to run without isolation; initially sandbox' },
+  run: {
+    kind: 'string',
+    usage: 'program, or function to call the default export; initially empty, so that the node decides',
+  },
 } as const satisfies FlagTable;
 
 export interface Settings {
@@ -35,6 +39,8 @@ export interface Settings {
   readonly hasCanary: boolean;
   /** `undefined` leaves the choice to the nodes' abilities. */
   readonly isolation: string | undefined;
+  /** Only on request, because nodes of 0.3.0 refuse the setting. */
+  readonly run: string | undefined;
 }
 
 type Flags = FlagValues<typeof SETTING_FLAGS>;
@@ -53,6 +59,8 @@ export function checkSettings(flags: Flags): void {
   if (path !== '' && !path.startsWith('/')) throw new UsageError(`-check-path must start with /, got ${path}`);
   if (!['sandbox', 'process'].includes(isolation))
     throw new UsageError(`-isolation must be sandbox or process, got ${isolation}`);
+  if (!['', 'program', 'function'].includes(flags.run ?? ''))
+    throw new UsageError(`-run must be program, function or empty, got ${flags.run}`);
   if (positiveDuration('-heartbeat', flags.heartbeat ?? '1s') < 1_000 * NS_PER_MS)
     throw new UsageError('-heartbeat must be at least 1s');
   if (settingsOf(flags, undefined).healthyDeadlineMs <= MIN_HEALTHY_MS)
@@ -64,6 +72,7 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
   const group = current?.TaskGroups?.[0];
   const task = taskOf(current);
   const oldHeartbeat = task?.Config?.['heartbeat'];
+  const oldRun = task?.Config?.['run'];
   const oldPort = group?.Networks?.[0]?.ReservedPorts?.[0]?.Value ?? 0;
   const { port = oldPort, 'healthy-deadline': deadline } = flags;
   const deadlineNs =
@@ -81,6 +90,7 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
     heartbeat: flags.heartbeat ?? (typeof oldHeartbeat === 'string' ? oldHeartbeat : '10s'),
     hasCanary: flags.canary ?? hadCanary,
     isolation: flags.isolation ?? (task?.Config?.['isolation'] === 'process' ? 'process' : undefined),
+    run: (flags.run ?? (typeof oldRun === 'string' ? oldRun : '')) || undefined,
   };
 }
 

@@ -7,6 +7,7 @@ import type { Package } from './packages.js';
 
 /** The platform of a node costs a request. */
 const MAX_SAMPLED = 32;
+const MAX_NAMED = 3;
 const DEV_AGENT = v.object({ config: v.object({ DevMode: v.literal(true) }) });
 
 type Warn = (text: string) => void;
@@ -39,12 +40,36 @@ export async function findTargets(client: ApiClient, chosen: string | undefined,
     return { isolation: 'process', nodes };
   }
   const advice =
-    nodes.length > 0
-      ? "With -isolation=process, the service runs as the agent's user, without isolation."
-      : '`steppe node status -verbose NODE` shows the state of the driver.';
-  throw new Error(
-    `No node has the sandbox of the node driver. It needs Linux, cgroups, and a Steppe agent that runs as root. ${advice}`,
-  );
+    nodes.length > 0 ? [" With -isolation=process, the service runs as the agent's user, without isolation."] : [];
+  throw new Error(`No node has the sandbox of the node driver. ${[...causesOf(ready), ...advice].join('')}`);
+}
+
+/** One sentence for each cause, with the first nodes that have it. */
+function causesOf(nodes: readonly NodeListStub[]): readonly string[] {
+  const byCause = new Map<string, string[]>();
+  for (const node of nodes) {
+    const cause = causeOf(node);
+    byCause.set(cause, [...(byCause.get(cause) ?? []).slice(0, MAX_NAMED - 1), node.Name]);
+  }
+  return Array.from(byCause, ([cause, names], at) => `${at === 0 ? '' : ' '}On ${names.join(', ')}: ${cause}.`);
+}
+
+function causeOf({ Drivers }: NodeListStub): string {
+  const driver = Drivers['node'];
+  if (driver === undefined) {
+    return 'the driver is switched off. Remove "node" from the client option driver.denylist, where the `join` of 0.2.0 has put it, or add it to driver.allowlist; set allowed_isolation = ["sandbox"] in the config of plugin "node"; and restart the agent';
+  }
+  if (!driver.Detected) return driver.HealthDescription;
+  if (driver.Attributes?.['driver.node.isolation'] === undefined)
+    return 'the agent is older than the sandbox; upgrade it';
+  return 'the sandbox needs Linux, cgroups, a Steppe agent that runs as root, and a place in allowed_isolation of plugin "node"';
+}
+
+/** The targets whose driver knows the setting `run`. */
+export function withRunSetting({ isolation, nodes }: Targets): Targets {
+  const able = nodes.filter(({ Drivers }) => Drivers['node']?.Attributes?.['driver.node.run'] !== undefined);
+  if (able.length > 0 || nodes.length === 0) return { isolation, nodes: able };
+  throw new Error('No node knows the setting run, which needs Steppe 0.4.0. Upgrade a node, or pass -run="".');
 }
 
 /**

@@ -1,3 +1,4 @@
+import { unreservedName } from '@steppe/values/internal';
 import { COMMANDS, PARENT_SYNOPSES } from '../commands.js';
 import type { CommandEntry } from '../shared/command-group.js';
 
@@ -5,6 +6,40 @@ import type { CommandEntry } from '../shared/command-group.js';
 export const ALIASES: ReadonlyMap<string, string> = new Map(
   COMMANDS.flatMap(({ alias, name }) => (alias === undefined ? [] : [[alias, name]])),
 );
+
+/** Built-in commands whose names an extension could have before them. Such an extension keeps its name. */
+const NEWER_NAMES: ReadonlySet<string> = new Set([
+  'backup',
+  'connection export',
+  'connection import',
+  'deploy',
+  'events',
+  'extension init',
+  'job logs',
+  'leave',
+  'node evict',
+  'port-forward',
+  'tls ca rotate',
+  'upgrade',
+  'volume deregister',
+  'volume detach',
+  'volume snapshot create',
+  'volume snapshot delete',
+  'volume snapshot list',
+]);
+export const NEWER_ENTRIES: readonly CommandEntry[] = COMMANDS.filter(({ name }) => NEWER_NAMES.has(name));
+
+/** Whether an added command gets some of the command lines of a built-in one, because one name continues the other. */
+export const yieldsTo = ({ name }: CommandEntry, added: string): boolean =>
+  `${name} `.startsWith(`${added} `) || added.startsWith(`${name} `);
+
+export interface LoadedTable {
+  readonly table: CommandTable;
+  /** One message for each extension or command that had to be left out. */
+  readonly problems: readonly string[];
+  /** What to say when an added command runs, by its name. */
+  readonly warnings?: ReadonlyMap<string, readonly string[]>;
+}
 
 interface FoundCommand {
   readonly entry: CommandEntry;
@@ -18,8 +53,14 @@ export class CommandTable {
   readonly #synopses: ReadonlyMap<string, string>;
 
   /** @param synopses - of the parents of the added commands; built-in groups keep theirs */
-  constructor(added: readonly CommandEntry[] = [], synopses: ReadonlyMap<string, string> = new Map()) {
-    this.#entries = [...COMMANDS, ...added];
+  constructor(
+    added: readonly CommandEntry[] = [],
+    synopses: ReadonlyMap<string, string> = new Map(),
+    builtIn: readonly CommandEntry[] = COMMANDS,
+  ) {
+    // The longest name wins, so only a name that ends sooner needs the built-in one out of its way.
+    const isHidden = ({ name }: CommandEntry): boolean => added.some((each) => `${name} `.startsWith(`${each.name} `));
+    this.#entries = [...builtIn.filter((entry) => !NEWER_NAMES.has(entry.name) || !isHidden(entry)), ...added];
     this.#synopses = new Map([...synopses, ...PARENT_SYNOPSES]);
   }
 
@@ -51,6 +92,17 @@ export class CommandTable {
 }
 
 export const BUILT_IN = new CommandTable();
+/** The commands whose names no extension can have. */
+export const ORIGINAL = new CommandTable(
+  [],
+  new Map(),
+  COMMANDS.filter(({ name }) => !NEWER_NAMES.has(name)),
+);
+
+/** A command line without the reserved prefix, with which it names a built-in command; `undefined` if it has none. */
+export function withoutReservedPrefix([first = '', ...rest]: readonly string[]): readonly string[] | undefined {
+  return unreservedName(first) === first ? undefined : [unreservedName(first), ...rest];
+}
 
 function inFull(argv: readonly string[]): readonly string[] {
   const [first = '', ...others] = argv;
@@ -60,3 +112,6 @@ function inFull(argv: readonly string[]): readonly string[] {
 
 const startsWith = (words: readonly string[], start: readonly string[]): boolean =>
   start.every((word, index) => words[index] === word);
+
+/** Makes the program say whether an extension has the command of its command line, instead of running it. */
+export const PROBE_VARIABLE = 'STEPPE_PROBE_COMMAND';

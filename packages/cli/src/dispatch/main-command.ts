@@ -4,7 +4,7 @@ import type { CommandEntry } from '../shared/command-group.js';
 import { invoke } from './invoke.js';
 import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { ALIASES, type CommandTable } from './command-table.js';
+import { ALIASES, withoutReservedPrefix, type CommandTable } from './command-table.js';
 import { loadCommandTable } from './load-command-table.js';
 import { withPrintableText } from '../format/control-characters.js';
 import { unknownCommand } from './unknown-command.js';
@@ -22,15 +22,19 @@ export async function runCli(
   own: readonly CliCommand[] = [],
 ): Promise<number> {
   const [first = ''] = argv;
+  const builtIn = withoutReservedPrefix(argv);
+  if (builtIn !== undefined)
+    return runCli(builtIn, { ...streams, environment: { ...streams.environment, STEPPE_EXTENSIONS: '' } });
   if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], streams);
   if (first === 'init' || first === 'start') {
     const { meansJobInit, meansJobStart } = await import('../setup/job-aliases.js');
     if ((first === 'init' ? meansJobInit : meansJobStart)(argv.slice(1))) return runCli(['job', ...argv], streams);
   }
   const io = withPrintableText(streams);
-  const { table, problems } = await loadCommandTable(argv, io.environment, own);
-  for (const problem of problems) io.writeError(`WARNING: ${problem}\n`);
+  const { table, problems, warnings } = await loadCommandTable(argv, io, own);
   const found = table.find(argv);
+  for (const problem of [...problems, ...(warnings?.get(found?.entry.name ?? '') ?? [])])
+    io.writeError(`WARNING: ${problem}\n`);
   if (found?.entry.name === 'agent') return runAgent(found.entry, found.rest, io);
   if (found !== undefined) return invoke(found.entry, found.rest, io);
   return runParent(table, argv, io);

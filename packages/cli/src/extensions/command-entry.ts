@@ -43,7 +43,7 @@ async function run(command: CliCommand, { flags, args, io }: Parameters<Command[
       return io.input();
     },
     get client() {
-      return (client ??= createCommandClient({ flags, io }));
+      return (client ??= createCommandClient({ flags, io }, { isContributed: true }));
     },
     get signal() {
       stopListening ??= io.onInterrupt(() => {

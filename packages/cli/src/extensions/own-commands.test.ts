@@ -85,7 +85,6 @@ test.each([
   [{ synopsis: 1 }, 'synopsis must be a string, but is a number'],
   [{ run: undefined }, 'run must be a function'],
   [{ takes: [] }, 'takes must be a string, but is an array'],
-  [{ flag: {} }, 'has the unknown member flag; did you mean flags?'],
   [{ flags: { token: { kind: 'string', usage: '' } } }, 'redefines -token'],
   [{ flags: { '-a': { kind: 'bool', usage: '' } } }, 'invalid name'],
   [{ flags: { all: { kind: 'boolean', usage: '' } } }, 'a kind (bool, string, strings, int) for -all'],
@@ -128,4 +127,24 @@ test.each([
   [['acme', 'greet'], '-tone=', ['-tone=warm']],
 ])('shells complete %j %j', async (words, word, candidates) => {
   expect(await findSteppeCandidates({ words, word }, { environment: {} }, [greet])).toEqual(candidates);
+});
+
+test('a command with a look-alike member runs, with a warning', async () => {
+  const error = expect.stringMatching(
+    /^WARNING: this program: the command "x" has the unknown member flag; did you mean flags\?/,
+  );
+  expect(await run('x', command({ flag: {} }))).toEqual({ code: 0, out: '', error });
+});
+
+test.each([
+  ['deploy', 'deploy', 'deploy'],
+  ['backup now', 'backup now', 'backup'],
+  ['volume snapshot', 'volume snapshot list', 'volume snapshot list'],
+])('the command "%s" keeps its name, and the built-in one has the reserved prefix', async (name, line, builtIn) => {
+  const own = command({ name, takes: '[<word>]', run: () => 7 });
+  expect(await run(line, own)).toMatchObject({
+    code: 7,
+    error: expect.stringContaining(`\`steppe steppe.${builtIn}\``),
+  });
+  expect((await run(`steppe.${builtIn} -help`, own)).out).toContain(`Usage: steppe ${builtIn} [options]`);
 });

@@ -2,5 +2,5 @@
  * Shared with Steppe's other packages. Not a public API.
  * @packageDocumentation
  */
-export { runWorkerDoctor } from '../process/worker-doctor.js';
+export { runWorkerCommand } from '../process/worker-commands.js';
 export { loadsExtensions } from '../dispatch/load-command-table.js';

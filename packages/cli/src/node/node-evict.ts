@@ -1,5 +1,8 @@
-import type { NodeEviction, NodeExposure } from '@steppe/api';
+import type { ApiClient, NodeEviction, NodeExposure } from '@steppe/api';
+import { mapLimit } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
+import { isFromDeploy } from '../deploy/deployed-job.js';
+import { variablePath } from '../deploy/job-text.js';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
@@ -27,14 +30,29 @@ export const nodeEvict = defineCommand({
     const id = requireArgument(args, '<node>');
     // An eviction cannot be undone, so a conflict of the flags must come first.
     if (flags.json === true) formatted(flags, null);
+    const client = createCommandClient({ flags, io });
     const eviction = await withErrorPrefix('Error evicting node: ', () =>
-      sendSteppeOnly('evictions', () => createCommandClient({ flags, io }).put('/v1/node/{id}/evict', { id })),
+      sendSteppeOnly('evictions', () => client.put('/v1/node/{id}/evict', { id })),
     );
-    io.writeOut(formatted(flags, eviction) ?? `${[...summary(eviction), '', ...exposureLines(eviction)].join('\n')}\n`);
+    const describe = async (): Promise<string> => {
+      const advice = await mapLimit(eviction.Exposures, 8, (each) => adviceFor(each, client));
+      return `${[...summary(eviction), '', ...exposureLines(eviction, advice)].join('\n')}\n`;
+    };
+    io.writeOut(formatted(flags, eviction) ?? (await describe()));
     for (const warning of warnings(eviction)) io.writeError(`Warning: ${warning}\n`);
     return 0;
   },
 });
+
+/** The job of `steppe deploy` names each value by a key of its own, so `var put` would not change what it gets. */
+async function adviceFor({ Kind, Namespace: namespace, Name }: NodeExposure, client: ApiClient): Promise<string> {
+  const id = Name.split('/')[2] ?? '';
+  if (Kind !== 'variable' || Name !== variablePath(id)) return REMEDIES[Kind];
+  const job = await client.get('/v1/job/{id}', { id, namespace }).catch(() => undefined);
+  return job !== undefined && isFromDeploy(job)
+    ? 'deploy new values with `steppe deploy -env-file=FILE`'
+    : REMEDIES[Kind];
+}
 
 function* summary(eviction: NodeEviction): Generator<string> {
   const { Name, NodeID, EvictTime, Certificate, RevokedJoinTokens, AdmissionKnown } = eviction;
@@ -46,8 +64,11 @@ function* summary(eviction: NodeEviction): Generator<string> {
   if (!AdmissionKnown) yield 'There is no record of the token that admitted it, so these are all that could have.';
 }
 
-function* exposureLines({ Exposures, HiddenExposures, OmittedExposures }: NodeEviction): Generator<string> {
-  const rows = Exposures.map(({ Kind, Namespace, Name }) => [Kind, Namespace, Name, REMEDIES[Kind]]);
+function* exposureLines(
+  { Exposures, HiddenExposures, OmittedExposures }: NodeEviction,
+  advice: readonly string[],
+): Generator<string> {
+  const rows = Exposures.map(({ Kind, Namespace, Name }, at) => [Kind, Namespace, Name, advice[at] ?? '']);
   yield 'Secrets that it could read:';
   if (rows.length > 0) yield formatColumns([['Kind', 'Namespace', 'Name', 'Advice'], ...rows]);
   else if (HiddenExposures === 0) yield 'None are known.';

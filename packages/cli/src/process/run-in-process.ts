@@ -1,11 +1,23 @@
 import type { CliOptions } from '../cli-options.js';
+import { PROBE_VARIABLE } from '../dispatch/command-table.js';
 import { runCli } from '../dispatch/main-command.js';
 import { withProcessIo } from './process-io.js';
+
+const loadProbe = () => import('../extensions/probe-extensions.js');
 
 /** Runs the command in the arguments of this process. @returns the exit code */
 export const runInProcess = ({ loadAgentFactory, commands }: CliOptions): Promise<number> =>
   withProcessIo(
-    (io) => runCli(process.argv.slice(2), io, commands),
+    async (io) => {
+      const [argv, { env }] = [process.argv.slice(2), process];
+      if (env[PROBE_VARIABLE] !== undefined)
+        return (await loadProbe()).answerProbe(argv, env['STEPPE_EXTENSIONS'] ?? '');
+      return runCli(
+        argv,
+        { ...io, probeExtensions: async (paths) => (await loadProbe()).probeExtensions(paths) },
+        commands,
+      );
+    },
     async (args) => {
       // The program comes first, because it may prepare the process for loading the agent.
       const createAgent = await loadAgentFactory();

@@ -51,5 +51,10 @@ export const SETUP_GROUP: CommandGroup = {
       synopsis: 'start the agents of this machine, or a stopped job',
       load: async () => (await import('./init-and-join.js')).start,
     },
+    {
+      name: 'upgrade',
+      synopsis: 'restart the agents of this machine with the installed version',
+      load: async () => (await import('./upgrade.js')).upgrade,
+    },
   ],
 };

@@ -1,3 +1,4 @@
+import { BUILD } from '@steppe/agent-core';
 import { findEtcd } from '@steppe/etcd-members/internal';
 import {
   createProcessHost,
@@ -14,6 +15,7 @@ import { defineCommand } from '../shared/command.js';
 
 export const hostOf = ({ environment, writeOut, writeError, input }: CliIo): SetupHost =>
   createProcessHost({
+    version: BUILD.steppeVersion,
     environment,
     writeOut,
     writeError,

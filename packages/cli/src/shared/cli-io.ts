@@ -29,6 +29,10 @@ export interface CliIo {
   /** Opens a page in the user’s browser. */
   readonly openPage: (url: string) => Promise<void>;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Narrows `STEPPE_EXTENSIONS` to the paths that have the command of this process, without loading them into it. */
+  readonly probeExtensions?: (
+    paths: string,
+  ) => Promise<{ readonly usable: string; readonly problems: readonly string[] }>;
   /** Runs an agent in the foreground; resolves with its exit code. */
   readonly runAgentCommand: (args: readonly string[]) => Promise<number>;
 }

@@ -1,7 +1,8 @@
 import { connectionOptions, NodeTransport, type ConnectionOptions } from '@steppe/api/node';
-import { ApiClient, ConnectionFailed, type Transport } from '@steppe/api';
+import { ApiClient, ConnectionFailed, type ApiRequest, type Transport } from '@steppe/api';
 import { savedConnection, type SavedConnection } from '@steppe/setup';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { BUILT_IN_HEADER } from '@steppe/values/internal';
 import type { CliIo } from './cli-io.js';
 import type { FailoverTransport } from './failover-transport.js';
 import { warnOfPlainText } from './plain-text-warning.js';
@@ -139,8 +140,26 @@ export function createCommandTransport(source: ConnectionSource): Transport {
   };
 }
 
-/** API client for the connection options of the flags and the environment. */
-export function createCommandClient(source: ConnectionSource): ApiClient {
+/**
+ * API client for the connection options of the flags and the environment.
+ * @param options - a contributed command gets the route of an extension where a built-in one has the same path
+ */
+export function createCommandClient(source: ConnectionSource, { isContributed = false } = {}): ApiClient {
   const { token, region, namespace } = connectionOf(source);
-  return new ApiClient({ token, region, namespace, transport: createCommandTransport(source), retries: 0 });
+  const transport = createCommandTransport(source);
+  return new ApiClient({
+    token,
+    region,
+    namespace,
+    transport: isContributed ? transport : toBuiltInRoutes(transport),
+    retries: 0,
+  });
+}
+
+function toBuiltInRoutes(transport: Transport): Transport {
+  const marked = (request: ApiRequest): ApiRequest => ({
+    ...request,
+    headers: { ...request.headers, [BUILT_IN_HEADER]: '1' },
+  });
+  return { send: (request) => transport.send(marked(request)), open: (request) => transport.open(marked(request)) };
 }

@@ -8,6 +8,7 @@ import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
 import { pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
+import { lostItemsWarning } from './lost-items.js';
 import { readVariableSpecification, inputFormat, requirePath } from './variable-input.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
@@ -129,9 +130,11 @@ export const varPut = defineCommand({
     warnAbout(Object.keys(Items), (text) => io.writeError(text));
     const namespace = flags.namespace ?? variable.Namespace;
     const key = { path: requirePath(Path), namespace, cas: checkIndex };
+    const client = createCommandClient({ flags, io });
     const written = await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
-      createCommandClient({ flags, io }).put(VARIABLE, key, { Path, Items }),
+      client.put(VARIABLE, key, { Path, Items }),
     );
+    io.writeError(await lostItemsWarning(client, { path: key.path, namespace, keys: Object.keys(Items) }));
     await openUiIfRequested({ flags, io }, 'variables', 'var', ...variablePage(written));
     const done = `Created variable ${goQuote(Path)} with modify index ${written.ModifyIndex}`;
     if (format === 'none') io.writeOut(`${done}\n`);
@@ -148,9 +151,11 @@ export const varPurge = defineCommand({
   run: async ({ flags, args, io }) => {
     const path = requireArgument(args, '<path>');
     const checkIndex = checkIndexOf(flags['check-index']);
+    const client = createCommandClient({ flags, io });
     await withConflicts('Error purging variable: ', { path, checkIndex }, () =>
-      createCommandClient({ flags, io }).delete(VARIABLE, { path, cas: checkIndex }),
+      client.delete(VARIABLE, { path, cas: checkIndex }),
     );
+    io.writeError(await lostItemsWarning(client, { path, namespace: undefined, keys: [] }));
     io.writeOut(`Successfully purged variable ${goQuote(path)}!\n`);
     return 0;
   },

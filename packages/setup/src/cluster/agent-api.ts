@@ -1,8 +1,9 @@
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, openHttpRequest, readBody, type HttpRequest } from '@steppe/runtime/http/internal';
 import { withDeadline } from '@steppe/runtime/internal';
-import { formatDurationMs } from '@steppe/values/internal';
+import { BUILT_IN_HEADER, formatDurationMs } from '@steppe/values/internal';
 import type { X509Certificate } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
 import { Readable } from 'node:stream';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import type { Endpoint } from '../plan/endpoint.js';
@@ -17,6 +18,7 @@ export interface AgentReply {
   readonly status: number;
   readonly body: string;
   readonly certificate: X509Certificate | undefined;
+  readonly headers?: IncomingHttpHeaders;
 }
 
 const TIMEOUT_MS = 30_000;
@@ -39,7 +41,7 @@ export async function callAgent(
     localAddress,
     path,
     method: body === undefined ? 'GET' : 'POST',
-    headers: token === undefined ? {} : { 'X-Nomad-Token': token },
+    headers: { [BUILT_IN_HEADER]: '1', ...(token !== undefined && { 'X-Nomad-Token': token }) },
     body: body === undefined || body instanceof Uint8Array || body instanceof Readable ? body : JSON.stringify(body),
     agent: false,
     tls:
@@ -53,7 +55,7 @@ export async function callAgent(
     const response = await openHttpRequest({ ...request, signal });
     const certificate = (response.socket as TLSSocket).getPeerX509Certificate();
     const received = await readBody(response, MAX_REPLY_BYTES);
-    return { status: response.statusCode ?? 0, body: received.toString(), certificate };
+    return { status: response.statusCode ?? 0, body: received.toString(), certificate, headers: response.headers };
   });
 }
 

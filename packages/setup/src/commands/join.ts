@@ -1,14 +1,13 @@
 import { parseJoinToken, type JoinTokenParts } from '@steppe/certificates/internal';
-import { saveConnection } from '../connection/save-connection.js';
 import { refusal, refuseIfAny, type Problem } from '../errors.js';
 import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { formatEndpoint, parseEndpoint, type Endpoint } from '../plan/endpoint.js';
+import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { enlist } from '../steps/enlist.js';
-import { ownApi } from '../steps/installation.js';
+import { finishJoin } from '../steps/finish-join.js';
 import type { JoinFlags } from './flags.js';
 
 const TOKEN_ADVICE = {
@@ -32,9 +31,7 @@ export async function joinCluster(flags: JoinFlags, args: readonly string[], hos
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
     const installation = await enlist({ layout, flags, server, token }, host);
-    const { trust, ...own } = ownApi(installation);
-    const address = `https://${formatEndpoint(own)}`;
-    saveConnection({ address, ca: trust.ca, tlsServerName: trust.name, token: '', layout }, host);
+    finishJoin(installation, host);
     if (installation.settings.hasAcls) host.print(TOKEN_ADVICE[token.role]);
   });
 }

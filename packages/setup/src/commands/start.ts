@@ -4,14 +4,16 @@ import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { layoutOf } from '../plan/layout.js';
+import type { UpgradeOptions } from '../plan/start-plan.js';
 import { readAgentData } from '../steps/agent-data.js';
+import { finishJoin } from '../steps/finish-join.js';
 import type { Installation } from '../steps/installation.js';
 import { requireInstallations } from '../steps/local-agents.js';
 import { resume } from '../steps/resume.js';
 import type { StartFlags } from './flags.js';
 
-/** `steppe start`. @throws SETUP_REFUSED, SETUP_FAILED */
-export async function startMachine(flags: StartFlags, host: SetupHost): Promise<void> {
+/** `steppe start`, and with options for that `steppe upgrade`. @throws SETUP_REFUSED, SETUP_FAILED */
+export async function startMachine(flags: StartFlags, host: SetupHost, upgrade?: UpgradeOptions): Promise<void> {
   const { configDir } = layoutOf('client', flags.dir, host);
   refuseIfAny(checkDirectoryTrust(configDir, host));
   await withLock(configDir, host.clock, async () => {
@@ -20,7 +22,10 @@ export async function startMachine(flags: StartFlags, host: SetupHost): Promise<
     const agents = host.findEtcd === undefined ? found.slice(-1) : found;
     refuseIfAny(agents.flatMap((agent) => findObstacle(agent, host) ?? []));
     let server: Installation | undefined;
-    for (const agent of agents) server = await resume(agent, { flags, server }, host);
+    for (const agent of agents) {
+      server = await resume(agent, { flags, server, upgrade }, host);
+      if (isPresent(agent.layout.pendingJoin)) finishJoin(server, host);
+    }
   });
 }
 
@@ -35,6 +40,8 @@ function findObstacle({ layout, settings }: Installation, host: SetupHost): Prob
   }
   if (host.findEtcd === undefined)
     return { cause: 'This machine is a server, which steppe-worker cannot run.', remedy: 'Run `steppe start`.' };
+  if (isPresent(layout.pendingRestore))
+    return { cause: '`steppe init -restore` has not finished.', remedy: 'Repeat it, with the same backup.' };
   if (isPresent(layout.pendingToken)) return { cause: '`steppe init` has not finished.', remedy: 'Repeat it.' };
   if (hasRun || !settings.isSingle) return undefined;
   return {

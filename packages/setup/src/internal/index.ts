@@ -19,3 +19,5 @@ export type { SetupHost } from '../machine/setup-host.js';
 export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
 export type { BackedUpUpload, Backup } from '../restore/backup.js';
+export { fetchRunningVersion } from '../cluster/running-version.js';
+export { findUnfinishedCommand } from '../plan/layout.js';

@@ -59,6 +59,13 @@ export async function startBackground(layout: Layout, host: SetupHost): Promise<
   }
 }
 
+/** Leaves the etcd member running, so that the region keeps its vote. */
+export async function restartBackground(layout: Layout, host: SetupHost): Promise<void> {
+  const agent = readBackgroundPid(layout);
+  if (agent !== undefined) await stopProcess(agent, host);
+  await startBackground(layout, host);
+}
+
 export function reloadBackground(layout: Layout): void {
   const pid = readBackgroundPid(layout);
   if (pid !== undefined) signal(pid, 'SIGHUP');

@@ -8,6 +8,8 @@ import { hostname } from 'node:os';
 
 /** What the program that offers the commands provides. */
 interface ProgramHost {
+  /** Of Steppe. */
+  readonly version: string;
   readonly environment: Environment;
   readonly writeOut: (text: string) => void;
   readonly writeError: (text: string) => void;

@@ -65,6 +65,12 @@ export async function startUnit(layout: Layout, host: SetupHost): Promise<void> 
   if (!isOk) throw failure(`The unit ${unitOf(layout)} did not start: ${output}\n\n${await readUnitLog(layout, host)}`);
 }
 
+export async function restartUnit(layout: Layout, host: SetupHost): Promise<void> {
+  const { isOk, output } = await host.run('systemctl', 'restart', unitOf(layout));
+  if (!isOk)
+    throw failure(`The unit ${unitOf(layout)} did not restart: ${output}\n\n${await readUnitLog(layout, host)}`);
+}
+
 export async function stopUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'stop', unitOf(layout));
 }

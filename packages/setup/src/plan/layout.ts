@@ -1,5 +1,6 @@
 import type { AgentRole } from '@steppe/certificates/internal';
 import { userDirectory, type Environment } from '@steppe/runtime/internal';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { refusal } from '../errors.js';
 
@@ -16,6 +17,8 @@ export const KEY_FILES = {
   /** The ID of the backup that the server was set up from: before and after its state is restored. */
   pendingRestore: 'restored-backup.pending',
   restored: 'restored-backup',
+  /** Exists until the first `join` has finished. */
+  pendingJoin: 'join.pending',
 } as const;
 
 /** The paths of one agent. */
@@ -81,4 +84,11 @@ function directoriesOf(name: string, dir: string | undefined, { uid, environment
   if (uid === 0) return ['/etc/steppe', name === 'server' ? '/var/lib/steppe' : '/var/lib/steppe-worker'];
   const data = userDirectory('XDG_DATA_HOME', environment);
   return [userDirectory('XDG_CONFIG_HOME', environment), data && join(data, name)];
+}
+
+/** The command that has begun to set up the agent with these keys, and has not finished. */
+export function findUnfinishedCommand(keysDir: string): 'init -restore' | 'init' | 'join' | undefined {
+  const has = (name: keyof typeof KEY_FILES): boolean => existsSync(join(keysDir, KEY_FILES[name]));
+  if (has('pendingToken')) return has('pendingRestore') ? 'init -restore' : 'init';
+  return has('pendingJoin') ? 'join' : undefined;
 }

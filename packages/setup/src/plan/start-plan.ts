@@ -11,7 +11,16 @@ export type StartStep =
   | 'reload background'
   | 'reload unit';
 
+/** How a running agent of another version is replaced. */
+export interface UpgradeOptions {
+  /** Whether to restart it even if the region needs it, or if it is newer. */
+  readonly force?: boolean | undefined;
+  /** How long to wait until the region can spare a server. */
+  readonly waitMs?: number | undefined;
+}
+
 export interface StartFacts {
+  readonly upgrade?: UpgradeOptions | undefined;
   readonly wantsSystemd: boolean;
   readonly wantsStart: boolean;
   readonly running: Runner | undefined;

@@ -75,7 +75,13 @@ async function startCluster(
 function joinAs(role: AgentRole, { endpoint, pin }: Awaited<ReturnType<typeof startCluster>>, more = {}) {
   output = '';
   const write = (text: string): void => void (output += text);
-  const host = createProcessHost({ environment: {}, writeOut: write, writeError: write, input: () => process.stdin });
+  const host = createProcessHost({
+    version: '0.4.0',
+    environment: {},
+    writeOut: write,
+    writeError: write,
+    input: () => process.stdin,
+  });
   const flags = { dir, address, name: 'birch', 'no-start': true, ...more };
   const token = { role, id: '0', secret: '0', pin };
   return enlist({ layout: layoutOf(role, dir, host), flags, server: endpoint, token }, host);

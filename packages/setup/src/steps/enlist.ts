@@ -99,7 +99,7 @@ async function enlistFirstTime({ layout, flags, server, token }: Request, host: 
     caKey: ofServer.caKey,
     ...(settings.hasStateSecret && { stateSecret: ofServer.stateSecret }),
   };
-  const installation = createInstallation({ layout, settings, certificate }, { ca, key, ...secrets });
+  const installation = createInstallation({ layout, settings, certificate }, { ca, key, pendingJoin: '', ...secrets });
   completeInstallation(installation, host);
   if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
   await startAgent(installation, { ...survey, hasNewCertificate: false, witness: server }, host);

@@ -9,6 +9,7 @@ import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
 import { hasMoved } from '../plan/relocation.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
+import type { UpgradeOptions } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
 import { answerIn, serverApi, type Contact } from './contact-region.js';
 import { ownApi, readInstallation, type Installation } from './installation.js';
@@ -20,12 +21,13 @@ interface Request {
   readonly flags: StartFlags;
   /** The running server on this machine, which a client follows to a new address. */
   readonly server: Installation | undefined;
+  readonly upgrade?: UpgradeOptions | undefined;
 }
 
 /** Starts an agent without a join token. The caller holds the lock. @throws SETUP_REFUSED, SETUP_FAILED */
 export async function resume(
   earlier: Installation,
-  { flags, server }: Request,
+  { flags, server, upgrade }: Request,
   host: SetupHost,
 ): Promise<Installation> {
   const survey = await surveyMachine({ layout: earlier.layout, flags, earlier, wanted: earlier.settings }, host);
@@ -33,7 +35,7 @@ export async function resume(
   const [asked] = await findServers(earlier, survey, server);
   const contact = asked && (await contactAsNode(earlier, asked, host));
   const { installation, facts } = await reconcile({ earlier, survey, contact }, host);
-  await startAgent(installation, facts, host);
+  await startAgent(installation, { ...facts, upgrade }, host);
   return installation;
 }
 

@@ -21,6 +21,7 @@ import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan
 import { readAgentData } from './agent-data.js';
 import { answerIn, serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
+import { replaceOtherVersion, requireOwnVersion } from './replace-version.js';
 
 const READY_TIMEOUT_MS = 120_000;
 const NOTICE_AFTER_MS = 5_000;
@@ -42,6 +43,10 @@ const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Pro
 /** Starts the agent unless it runs, and waits until its region sees it. @throws SETUP_FAILED with the cause from its log */
 export async function startAgent(installation: Installation, facts: StartFacts, host: SetupHost): Promise<void> {
   const { layout, settings } = installation;
+  const { running, wantsStart, wantsSystemd, upgrade = {} } = facts;
+  // A move from the background to systemd restarts the agent anyway.
+  if (running !== undefined && wantsStart && (running === 'systemd' || !wantsSystemd))
+    await replaceOtherVersion(installation, running, upgrade, host);
   for (const step of startPlan(facts)) await STEPS[step](layout, host);
   const runner = facts.wantsSystemd ? 'systemd' : (facts.running ?? 'background');
   if (runner === 'other' && facts.hasNewCertificate)
@@ -60,8 +65,10 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   }
   host.print(`Waiting until the region sees the ${layout.role} ...`);
   await untilReady(installation, { ...facts, runner }, host);
+  await requireOwnVersion(installation, runner, host);
   await awaitRejoin(installation, host);
-  host.print(`The ${layout.role} ${settings.name} is ready.`);
+  const version = facts.upgrade === undefined ? '' : `, with version ${host.version}`;
+  host.print(`The ${layout.role} ${settings.name} is ready${version}.`);
   if (layout.role === 'server' && answerIn(await fetchStatus(installation, facts.witness, host))?.awaitsVote === true)
     host.print(
       '  It has no vote yet. Keep the other servers running until `steppe operator raft list-peers` shows it as a voter.',

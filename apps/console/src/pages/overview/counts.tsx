@@ -23,7 +23,7 @@ function Tally({ kind, live: { value, problem }, isStale, note }: TallyProps) {
   const parts = (value ?? [])
     .map((each) => ({ ...each, tone: toneIn(each.Status, isStale) }))
     .toSorted((a, b) => WORST_FIRST.indexOf(a.tone) - WORST_FIRST.indexOf(b.tone) || a.Status.localeCompare(b.Status));
-  const missing = value === undefined ? (problem === undefined ? 'Loading\u2026' : 'Unknown') : 'None yet';
+  const missing = value === undefined ? (problem === undefined ? 'Loading\u2026' : 'Unknown') : 'None';
   return (
     <div class="tally" role="group" aria-label={title}>
       <div class="tally-head">

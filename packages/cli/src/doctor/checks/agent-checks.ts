@@ -1,4 +1,4 @@
-import { compareVersionTexts } from '@steppe/domain/internal';
+import { INSTALLED_VERSION, compareVersionTexts } from '@steppe/domain/internal';
 import { offsetBetween } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
@@ -33,10 +33,18 @@ const versionName = (build: string): string => shorten(build.replace(/^.*\+stepp
 function versionFindings({ region }: Facts): readonly Outcome[] {
   const servers = (valueOf(region.servers) ?? [])
     .filter(({ Status }) => Status === 'alive')
-    .map(({ Name, Tags }) => ({ subject: `server ${Name}`, version: versionName(Tags?.['build'] ?? '') }));
+    .map(({ Name, Tags }) => ({
+      subject: `server ${Name}`,
+      version: versionName(Tags?.['build'] ?? ''),
+      installed: Tags?.[INSTALLED_VERSION.tag],
+    }));
   const nodes = (valueOf(region.nodes) ?? [])
     .filter(({ Status }) => Status !== 'down')
-    .map((node) => ({ subject: nodeSubject(node), version: versionName(node.Version) }));
+    .map((node) => ({
+      subject: nodeSubject(node),
+      version: versionName(node.Version),
+      installed: node.InstalledVersion,
+    }));
   const newest = servers
     .map(({ version }) => version)
     .toSorted(compareVersionTexts)
@@ -53,6 +61,11 @@ function versionFindings({ region }: Facts): readonly Outcome[] {
         remedy: 'Finish the upgrade: the servers one at a time, then the client agents.',
       }),
     ),
+    ...[...servers, ...nodes].flatMap(({ subject, version, installed }): readonly Finding[] => {
+      const cause = `It runs version ${version}, and its installed version is ${shorten(installed ?? '')}`;
+      const remedy = 'Run `steppe upgrade` or `steppe-worker upgrade` on its machine, or restart its agent.';
+      return installed === undefined ? [] : [{ severity: 'warning', subject, cause, remedy }];
+    }),
   ];
 }
 

@@ -1,4 +1,7 @@
+import { BUILD } from '@steppe/agent-core';
 import { shellWord } from '@steppe/command-line';
+import { compareVersionTexts } from '@steppe/domain/internal';
+import { commandLine } from '@steppe/setup/internal';
 import { valueOf } from '../facts/fact.js';
 import type { Cgroups, InstalledAgent } from '../facts/machine-facts.js';
 import { given, type Check, type Facts, type Finding, type Outcome } from './check.js';
@@ -7,7 +10,7 @@ import { expiryFindings } from './expiry-findings.js';
 import { isDiagnosed, repeatsOutage } from './health-findings.js';
 import { NO_QUORUM, UNJOINED } from './quorum.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
-import { leftFinding, silenceFinding, SILENCE_KINDS } from './silent-agent.js';
+import { leftFinding, silenceFinding, SILENCE_KINDS, unfinishedFinding } from './silent-agent.js';
 
 const MACHINE = 'this machine';
 const OLDEST_NODE: readonly [major: number, minor: number] = [20, 19];
@@ -73,10 +76,7 @@ function nodeFindings({ machine: { nodeVersion } }: Facts): readonly Outcome[] {
 const configFindings = ({ machine }: Facts): readonly Outcome[] =>
   machine.installations.flatMap(({ paths, loaded, isForbidden }): readonly Outcome[] => {
     const subject = subjectOf({ paths });
-    const remedy =
-      machine.program === 'steppe'
-        ? `Correct it, and check it with \`steppe config validate ${paths.map((path) => shellWord(path)).join(' ')}\`.`
-        : 'Correct it, and run this command again.';
+    const remedy = `Correct it, and check it with \`${machine.program} config validate ${paths.map((path) => shellWord(path)).join(' ')}\`.`;
     if ('missing' in loaded) {
       return [
         isForbidden
@@ -159,6 +159,8 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
   return given(
     agent.health,
     (health): readonly Finding[] => {
+      const unfinished = agent.setup?.departure === undefined ? unfinishedFinding(agent, machine.program) : undefined;
+      if (unfinished !== undefined) return [{ ...unfinished, subject }];
       if ('silence' in health) return [{ ...silenceFinding(agent, health.silence, machine.program), subject }];
       if (agent.setup?.departure === 'left') return [{ ...leftFinding(agent, machine.program), subject }];
       const isReported = (message: string): boolean =>
@@ -177,6 +179,22 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
     },
     subject,
   );
+}
+
+function versionFindings(agent: InstalledAgent, { machine: { program } }: Facts): readonly Outcome[] {
+  const { version, setup } = agent;
+  if (version === undefined || version === BUILD.steppeVersion) return [];
+  const upgrade =
+    setup === undefined ? 'Restart the agent.' : `Run \`${commandLine({ program, dir: setup.dir }, 'upgrade')}\`.`;
+  const isNewer = compareVersionTexts(version, BUILD.steppeVersion) > 0;
+  return [
+    {
+      severity: 'warning',
+      subject: `the agent of ${subjectOf(agent)}`,
+      cause: `It runs version ${version}, and the installed ${program} is ${BUILD.steppeVersion}`,
+      remedy: isNewer ? `Install version ${version} of ${program}.` : upgrade,
+    },
+  ];
 }
 
 function ownClockFindings({ region, machine }: Facts): readonly Outcome[] {
@@ -204,5 +222,6 @@ export const MACHINE_CHECKS: readonly Check[] = [
   ),
   ofInstalled('machine.cgroups', cgroupFindings, ({ cgroups }) => cgroups !== undefined),
   { ...ofInstalled('machine.agent', agentFindings), kinds: SILENCE_KINDS },
+  ofInstalled('machine.version', versionFindings, ({ version }) => version !== undefined),
   { id: 'machine.clock', judge: ownClockFindings },
 ];

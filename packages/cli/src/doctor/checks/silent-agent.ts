@@ -3,7 +3,7 @@ import { commandLine, evictionRemedy } from '@steppe/setup/internal';
 import type { InstalledAgent, MachineFacts } from '../facts/machine-facts.js';
 import type { Finding } from './check.js';
 
-export const SILENCE_KINDS = ['left', 'evicted', 'lost-data', 'moved', 'stopped', 'hung'] as const;
+export const SILENCE_KINDS = ['left', 'evicted', 'unfinished', 'lost-data', 'moved', 'stopped', 'hung'] as const;
 
 /** For an agent that still runs, because `leave` was interrupted. */
 export function leftFinding({ setup }: InstalledAgent, program: MachineFacts['program']): Omit<Finding, 'subject'> {
@@ -13,6 +13,25 @@ export function leftFinding({ setup }: InstalledAgent, program: MachineFacts['pr
     severity: 'warning',
     cause: 'It has left its region, but still runs',
     remedy: `Stop it with \`${leave}\`, or bring it back with \`${start}\`.`,
+  };
+}
+
+/** `undefined` unless the command that sets the agent up was interrupted. */
+export function unfinishedFinding(
+  { setup }: InstalledAgent,
+  program: MachineFacts['program'],
+): Omit<Finding, 'subject'> | undefined {
+  const command = setup?.unfinished;
+  if (command === undefined) return undefined;
+  const line = commandLine(
+    { program: command === 'join' ? program : 'steppe', dir: setup?.dir },
+    command === 'init -restore' ? 'init -restore=FILE' : command,
+  );
+  return {
+    kind: 'unfinished',
+    severity: 'critical',
+    cause: `The \`${command}\` that sets it up has not finished`,
+    remedy: `Repeat \`${line}${command === 'join' ? ' ADDRESS TOKEN' : ''}\`, with the same ${command === 'init -restore' ? 'backup and ' : ''}flags.`,
   };
 }
 

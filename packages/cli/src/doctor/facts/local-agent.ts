@@ -1,7 +1,8 @@
 import { ConnectionFailed } from '@steppe/api';
-import { createClient, type ConnectionOptions } from '@steppe/api/node';
+import { connectionOptions, createClient, NodeTransport, type ConnectionOptions } from '@steppe/api/node';
 import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
+import { fetchRunningVersion } from '@steppe/setup/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { readHealth, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
@@ -28,9 +29,24 @@ export function localConnection(config: AgentConfig): Partial<ConnectionOptions>
   };
 }
 
+/** Requests have no token, and must reach an agent whose certificate has expired. */
+const unverified = (config: AgentConfig): Partial<ConnectionOptions> => ({
+  ...localConnection(config),
+  caCert: '',
+  tlsSkipVerify: true,
+});
+
+/** The version that the agent of a configuration runs; `undefined` if it does not tell. */
+export const askLocalVersion = (config: AgentConfig, signal: AbortSignal | undefined): Promise<string | undefined> =>
+  fetchRunningVersion(async (path) => {
+    const transport = new NodeTransport(connectionOptions(unverified(config), {}));
+    const response = await transport.send({ method: 'GET', path, headers: {}, ...(signal && { signal }) });
+    for await (const _ of response.body);
+    return response;
+  });
+
 export async function askLocalAgent(config: AgentConfig, deadline: Deadline): Promise<LocalAgent> {
-  // The request has no token, and must reach an agent whose certificate has expired.
-  const client = createClient({ ...localConnection(config), caCert: '', tlsSkipVerify: true, retries: 0 }, {});
+  const client = createClient({ ...unverified(config), retries: 0 }, {});
   let unknown: string | undefined;
   const health = await deadline.attempt((options) =>
     readHealth(client, options).catch((error: unknown) => {

@@ -1,6 +1,6 @@
 import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
 import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
-import { findAddressProblem, readDeparture } from '@steppe/setup/internal';
+import { findAddressProblem, findUnfinishedCommand, readDeparture } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -10,7 +10,7 @@ import { jsonField } from '../../shared/json-field.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact } from './fact.js';
 import { isForbidden, isFromSetup, roleOf, type Installation } from './installations.js';
-import { askLocalAgent, localConnection, type LocalAgent } from './local-agent.js';
+import { askLocalAgent, askLocalVersion, localConnection, type LocalAgent } from './local-agent.js';
 import { readTlsFiles, type TlsFiles } from './tls-files.js';
 
 /** The program that runs the command. */
@@ -53,6 +53,8 @@ export interface InstalledAgent {
   /** `undefined` without the client role. */
   readonly cgroups: Cgroups | undefined;
   readonly health: LocalAgent;
+  /** The version that it runs; `undefined` if it does not tell. */
+  readonly version?: string | undefined;
 }
 
 /** Facts about an agent that `init` or `join` has set up. */
@@ -60,6 +62,7 @@ interface SetupFacts {
   /** The `-dir` that `init` or `join` was given, if any. */
   readonly dir: string | undefined;
   readonly hasLostData: boolean;
+  readonly unfinished?: ReturnType<typeof findUnfinishedCommand>;
   readonly departure: ReturnType<typeof readDeparture>;
 }
 
@@ -82,10 +85,11 @@ export async function collectMachineFacts(
   deadline: Deadline,
 ): Promise<MachineFacts> {
   const inspect = async (paths: readonly string[], config: AgentConfig): Promise<InstalledAgent> => {
-    const [etcdProblem, disks, health] = await Promise.all([
+    const [etcdProblem, disks, health, version] = await Promise.all([
       needsEtcd(config) ? deadline.attempt(() => findEtcdProblem(config, caller)) : undefined,
       deadline.attempt(() => readDataDiskSpace(config)),
       askLocalAgent(config, deadline),
+      deadline.attempt(({ signal }) => askLocalVersion(config, signal)),
     ]);
     return {
       paths,
@@ -100,6 +104,7 @@ export async function collectMachineFacts(
       disks,
       cgroups: config.client.enabled ? inspectCgroups(config) : undefined,
       health,
+      version: valueOf(version),
     };
   };
   const agents = installations.flatMap(({ paths, loaded }) =>
@@ -120,6 +125,7 @@ function inspectSetup([file = '']: readonly string[], config: AgentConfig): Setu
   return {
     dir: dirname(dataDir) === dir ? dir : undefined,
     departure: findDeparture(config),
+    unfinished: findUnfinishedCommand(file.replace(/\.hcl$/, '-keys')),
     // The certificate is there before the first start.
     hasLostData: [tls.certFile, join(dataDir, roleOf(config))].every((path) => valueOf(readMode(path)) === null),
   };

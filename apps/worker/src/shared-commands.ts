@@ -1,2 +1,2 @@
 // A dynamic import of the whole entry would bring the server's commands into the worker's bundle.
-export { runWorkerDoctor } from '@steppe/cli/internal';
+export { runWorkerCommand } from '@steppe/cli/internal';

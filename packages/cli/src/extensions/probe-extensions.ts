@@ -1,0 +1,43 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { delimiter } from 'node:path';
+import { BUILT_IN, PROBE_VARIABLE } from '../dispatch/command-table.js';
+import { extendTable } from './extended-table.js';
+
+/** Exit codes. Output would be mixed with that of the extensions. */
+const ANSWERS = { added: 86, builtIn: 87, broken: 88 };
+const TIMEOUT_MS = 15_000;
+
+/**
+ * Finds the paths of `STEPPE_EXTENSIONS` that have a command for this process's command line, which names a built-in one
+ * too. Each is loaded in another process, so that one that exits, crashes or hangs cannot stop the built-in command.
+ */
+export async function probeExtensions(
+  paths: string,
+): Promise<{ readonly usable: string; readonly problems: readonly string[] }> {
+  const all = [...new Set(paths.split(delimiter).filter((path) => path !== ''))];
+  const answers = await Promise.all(all.map(probe));
+  const broken = all.filter((_, at) => answers[at] !== ANSWERS.added && answers[at] !== ANSWERS.builtIn);
+  return {
+    usable: all.filter((_, at) => answers[at] === ANSWERS.added).join(delimiter),
+    problems: broken.map(
+      (path) =>
+        `Ignoring ${path} of STEPPE_EXTENSIONS, which does not load properly; \`steppe help\` loads it too, and shows why`,
+    ),
+  };
+}
+
+async function probe(path: string): Promise<unknown> {
+  const env = { ...process.env, STEPPE_EXTENSIONS: path, [PROBE_VARIABLE]: '1' };
+  const options = { env, stdio: 'ignore', timeout: TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
+  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], options);
+  const [code]: unknown[] = await once(child, 'exit').catch(() => []);
+  return code;
+}
+
+/** @returns the exit code of the other process */
+export async function answerProbe(argv: readonly string[], paths: string): Promise<number> {
+  const { table, problems } = await extendTable([], paths);
+  if (table.find(argv)?.entry !== BUILT_IN.find(argv)?.entry) return ANSWERS.added;
+  return problems.length > 0 ? ANSWERS.broken : ANSWERS.builtIn;
+}

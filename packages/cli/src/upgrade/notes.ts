@@ -1,0 +1,163 @@
+import type { Job, Task, TaskGroup } from '@steppe/api';
+import type { AgentConfig } from '@steppe/config';
+
+/** An upgrade note of the changelog, with a test for whom it concerns. */
+interface Note<Subject> {
+  /** The version that has brought the change. */
+  readonly version: '0.3.0' | '0.4.0';
+  readonly applies: (subject: Subject) => boolean;
+  readonly text: string;
+  /** Whether it concerns nearly everybody, and so is shown only if the earlier version is known to run. */
+  readonly isGeneral?: boolean;
+}
+
+export interface Machine {
+  readonly config: AgentConfig;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+const groupsOf = (job: Job): readonly TaskGroup[] => job.TaskGroups ?? [];
+const anyTask =
+  (test: (task: Task) => boolean) =>
+  (job: Job): boolean =>
+    groupsOf(job).some(({ Tasks }) => Tasks?.some(test));
+const anyTemplate = (pattern: RegExp): ((job: Job) => boolean) =>
+  anyTask(({ Templates }) => Templates?.some(({ EmbeddedTmpl }) => pattern.test(EmbeddedTmpl ?? '')) === true);
+const hasStickyVolume = ({ Volumes }: TaskGroup): boolean =>
+  Object.values(Volumes ?? {}).some((volume) => volume?.Sticky);
+
+/** A module whose source is in the job can be seen to have no default export. */
+function mayExportFunction({ Driver, Config, Templates }: Task): boolean {
+  if (Driver !== 'node' || Config?.['run'] !== undefined) return false;
+  const source = Templates?.find(({ DestPath }) => DestPath === Config?.['module'])?.EmbeddedTmpl;
+  return !source || /\bdefault\b|\bexports\b/.test(source);
+}
+
+/** The most harmful are first. */
+export const JOB_NOTES: readonly Note<Job>[] = [
+  {
+    version: '0.4.0',
+    applies: anyTask(mayExportFunction),
+    text: 'The node driver calls a default function that the module has not called itself, even if it might have. Check modules that export a function. Once all nodes are upgraded, run = "program" or "function" leaves no doubt.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTemplate(/\bsecret\s[^}]{0,500}\s""/),
+    text: 'In a template, `secret PATH ""` writes to Vault, and replaces the secret. Remove the empty argument.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTemplate(/\bsecrets?\s[^}]{0,500}%[\dA-Fa-f]{2}/),
+    text: 'Percent signs in the path of a Vault secret are decoded. Write a literal one as %25.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTask(mayExportFunction),
+    text: 'A node task ends when its default function returns, and its module is the main module. Await the work that the function starts, and check code behind `require.main === module`.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTemplate(/pem_bundle/),
+    text: '.Cert of pkiCert has no key with format=pem_bundle. Add .Key and .CA where a bundle is needed.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTemplate(/\b(?:toJSON|byMeta)\b|\.Weights/),
+    text: 'toJSON, byMeta and .Weights give what they give in Nomad, so a rendered file may change once. Check its change_mode.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTask(
+      ({ Driver, Templates }) =>
+        Driver === 'exec' && Templates?.some(({ ChangeMode }) => ChangeMode === 'signal') === true,
+    ),
+    text: 'An exec task runs under an init, so a signal without a handler ends it. Check change_signal of its templates.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTask(({ Config }) => Config?.['pids_limit'] === -1),
+    text: 'A container may have 4,096 processes even with pids_limit = -1. Name a number, or set pids_limit in the plugin.',
+  },
+  {
+    version: '0.3.0',
+    applies: (job) => groupsOf(job).some((group) => hasStickyVolume(group) && (group.Count ?? 1) > 1),
+    text: 'Sticky volumes are claimed by allocation name. Give the group as many volumes as its count.',
+  },
+  {
+    version: '0.3.0',
+    applies: (job) => groupsOf(job).some((group) => hasStickyVolume(group) && (group.Update?.Canary ?? 0) > 0),
+    text: 'A service with a sticky volume ignores canary, so its updates do not wait for promotion. Remove canary.',
+  },
+  {
+    version: '0.3.0',
+    applies: (job) => groupsOf(job).some(({ Disconnect }) => Boolean(Disconnect?.StopOnClientAfter)),
+    text: 'An allocation that stop_on_client_after stops is lost, and batch work runs again. Upgrade the client agents too.',
+  },
+  {
+    version: '0.3.0',
+    applies: anyTask(({ Vault }) => Boolean(Vault) && Vault?.ChangeMode === 'restart' && !Vault.AllowTokenExpiration),
+    text: 'A task with a batch token of Vault gets a new one when its templates need it, which restarts it. Set change_mode or allow_token_expiration in its vault block.',
+  },
+];
+
+const isClient = ({ config }: Machine): boolean => config.client.enabled;
+const denies = ({ config: { client } }: Machine, driver: string): boolean =>
+  client.enabled && (client.options['driver.denylist'] ?? '').split(',').some((name) => name.trim() === driver);
+const hasVariable =
+  (pattern: RegExp) =>
+  ({ environment }: Machine): boolean =>
+    Object.keys(environment).some((name) => pattern.test(name));
+
+/** The most harmful are first. */
+export const MACHINE_NOTES: readonly Note<Machine>[] = [
+  {
+    version: '0.4.0',
+    applies: ({ config }) => (config.extension ?? []).some(({ strict }) => strict === undefined),
+    text: 'The mistakes of an extension are warnings, and its calls have no time limits. To have errors instead, set strict = true in its block after the upgrade.',
+  },
+  {
+    version: '0.3.0',
+    applies: isClient,
+    isGeneral: true,
+    text: 'Tasks that 0.2.0 has started hold open files of the agent. Restart them after the upgrade. If this is also a server that ran untrusted jobs, replace its ACL tokens.',
+  },
+  {
+    version: '0.3.0',
+    applies: isClient,
+    isGeneral: true,
+    text: 'From its next start, a task may have 4,096 processes, gets no passwords or AWS keys from the agent, and in exec has a seccomp filter. The client settings task_pids_limit and env.allowlist, and seccomp in plugin "exec", change that.',
+  },
+  {
+    version: '0.3.0',
+    applies: ({ config }) => config.server.enabled && config.server.bootstrapExpect > 1,
+    isGeneral: true,
+    text: 'A write above 1.5 MB changes the storage format, which servers of 0.2.0 refuse. Upgrade all servers first, also those that are down.',
+  },
+  {
+    version: '0.3.0',
+    applies: hasVariable(
+      /^(?:CONSUL_(?:HTTP_(?:SSL|TOKEN_FILE|AUTH)|CA|CLIENT|TLS)|VAULT_(?:SKIP_VERIFY|CA|CLIENT|TLS))/,
+    ),
+    text: 'Agents act on the TLS variables of Consul and Vault, which this shell has. Remove those that are not meant for the agent from its environment.',
+  },
+  {
+    version: '0.3.0',
+    applies: (machine) => denies(machine, 'node'),
+    text: '`steppe deploy` needs the node driver, which driver.denylist switches off. Remove it there, and set allowed_isolation = ["sandbox"] in plugin "node".',
+  },
+  {
+    version: '0.3.0',
+    applies: (machine) => denies(machine, 'exec') && !denies(machine, 'java'),
+    text: 'A node with a JVM offers the java driver, which has the sandbox of exec. Add java to driver.denylist.',
+  },
+  {
+    version: '0.3.0',
+    applies: ({ config }) => config.client.enabled && config.dns?.enabled === true,
+    text: "Sandboxes and containers in the node's network use Steppe's DNS from their next start. dns.serve_tasks = false prevents that.",
+  },
+  {
+    version: '0.3.0',
+    applies: ({ config }) => config.auditLog.enabled,
+    text: 'The audit log also records reads of secrets, and has records with "Decision": "omitted". Allow for a larger file, and let its readers accept those.',
+  },
+];

@@ -1,0 +1,45 @@
+import { compareVersionTexts } from '@steppe/domain/internal';
+import { oneLine } from '../format/control-characters.js';
+import type { CliIo } from '../shared/cli-io.js';
+import type { JobsCheck } from './check-jobs.js';
+import type { AgentCheck } from './check-machine.js';
+import { MACHINE_NOTES } from './notes.js';
+
+const MAX_NAMES = 10;
+/** Its notes stay true after the upgrade, so they are always shown. */
+const NEWEST_NOTES = '0.4.0';
+
+type Versioned = Pick<(typeof MACHINE_NOTES)[number], 'version' | 'isGeneral'>;
+
+/** @param from - `undefined` if the earlier version is not known */
+const isDue = ({ version, isGeneral = false }: Versioned, from: string | undefined): boolean =>
+  version === NEWEST_NOTES || (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
+
+export const oldestOf = (versions: readonly (string | undefined)[]): string | undefined =>
+  versions.filter((version) => version !== undefined).toSorted(compareVersionTexts)[0];
+
+const item = (subject: string, text: string): string => `  * ${oneLine(subject)}\n    ${oneLine(text)}\n`;
+
+export const problemItems = (agents: readonly AgentCheck[]): readonly string[] =>
+  agents.flatMap(({ subject, problems }) => problems.map((problem) => item(subject, problem)));
+
+/** @param from - overrides the versions that the agents run */
+export const machineItems = (
+  agents: readonly AgentCheck[],
+  from: string | undefined,
+  { environment }: CliIo,
+): readonly string[] =>
+  agents.flatMap(({ subject, config, runningVersion, warnings }) => [
+    ...warnings.map((warning) => item(subject, warning)),
+    ...MACHINE_NOTES.filter(
+      (note) => config !== undefined && isDue(note, from ?? runningVersion) && note.applies({ config, environment }),
+    ).map(({ version, text }) => item(`${subject} (since ${version})`, text)),
+  ]);
+
+export const jobItems = ({ concerned }: JobsCheck, from: string | undefined): readonly string[] =>
+  [...concerned].flatMap(([note, names]) => {
+    if (names.length === 0 || !isDue(note, from)) return [];
+    const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+    const subject = `job${names.length === 1 ? '' : 's'} ${names.toSorted().slice(0, MAX_NAMES).join(', ')}${more}`;
+    return item(`${subject} (since ${note.version})`, note.text);
+  });

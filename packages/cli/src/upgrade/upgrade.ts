@@ -1,0 +1,133 @@
+import { UnexpectedResponse } from '@steppe/api';
+import { startMachine, type SetupHost } from '@steppe/setup/internal';
+import { errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { findInstallations } from '../doctor/facts/installations.js';
+import type { CliIo } from '../shared/cli-io.js';
+import {
+  CLIENT_FLAGS,
+  connectionOf,
+  createCommandClient,
+  defineCommand,
+  UsageError,
+  type Command,
+} from '../shared/command.js';
+import { positiveDuration } from '../shared/duration-flag.js';
+import { checkJobs, type JobsCheck } from './check-jobs.js';
+import { checkAgent, type AgentCheck } from './check-machine.js';
+import { jobItems, machineItems, oldestOf, problemItems } from './report.js';
+
+const NS_PER_MS = 1e6;
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  check: {
+    kind: 'bool',
+    usage: 'only print the upgrade notes that apply to this machine and, with a token, to the jobs',
+  },
+  config: {
+    kind: 'strings',
+    value: 'file',
+    usage: 'with -check, the configuration of an agent that was set up by hand',
+  },
+  dir: { kind: 'string', value: 'directory', usage: 'the -dir with which this machine was set up' },
+  force: {
+    kind: 'bool',
+    usage: 'restart even if the check fails, the region needs this server, or a newer version runs',
+  },
+  from: { kind: 'string', usage: 'version for which to show the notes; default the one that runs' },
+  timeout: {
+    kind: 'string',
+    value: 'duration',
+    usage: 'time to wait until the region can spare this server; default 2m',
+  },
+} as const satisfies FlagTable;
+
+interface Context {
+  readonly flags: FlagValues<typeof FLAGS>;
+  readonly io: CliIo;
+  readonly host: SetupHost;
+}
+
+/** `upgrade` of either program. */
+export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
+  defineCommand({
+    flags: FLAGS,
+    takes: '',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running. Needs no token. Exit code 1 if the new version would not start, or has not.',
+    hasOwnAdvice: true,
+    run: async ({ flags, io }) => {
+      checkFlags(flags);
+      const waitMs = positiveDuration('-timeout', flags.timeout ?? '2m') / NS_PER_MS;
+      const context = { flags, io, host: hostOf(io) };
+      const found = findInstallations(flags.config ?? (flags.dir === undefined ? [] : [flags.dir]), io.environment);
+      const agents = await Promise.all(found.map((installation) => checkAgent(installation, context.host)));
+      if (flags.check === true) return printCheck(agents, context);
+      const problems = problemItems(agents);
+      if (problems.length > 0 && flags.force !== true)
+        throw new Error(
+          `Nothing was changed, because version ${context.host.version} would not start:\n${problems.join('').trimEnd()}`,
+        );
+      const outdated = agents.filter(({ runningVersion }) => runningVersion !== context.host.version);
+      const notes = machineItems(outdated, flags.from, io);
+      if (notes.length > 0) io.writeOut(`Upgrade notes for this machine:\n${notes.join('')}\n`);
+      await startMachine(flags.dir === undefined ? {} : { dir: flags.dir }, context.host, {
+        force: flags.force,
+        waitMs,
+      });
+      return 0;
+    },
+  });
+
+function checkFlags(flags: Context['flags']): void {
+  if (flags.from !== undefined && !/^\d+\.\d+\.\d+(-\w+)?$/.test(flags.from))
+    throw new UsageError(`-from must be a version such as 0.3.0, got ${goQuote(flags.from)}`);
+  if (flags.config !== undefined && flags.dir !== undefined) throw new UsageError('-config cannot be used with -dir');
+  const idle = (flags.check === true ? (['force', 'timeout'] as const) : []).find((flag) => flags[flag] !== undefined);
+  if (idle !== undefined) throw new UsageError(`-${idle} cannot be used with -check`);
+  if (flags.config !== undefined && flags.check !== true)
+    throw new UsageError(
+      '-config needs -check. Restart an agent that was set up by hand in the way that you have started it',
+    );
+}
+
+async function printCheck(agents: readonly AgentCheck[], context: Context): Promise<number> {
+  const { flags, io, host } = context;
+  const jobs = await readJobs(context);
+  const running = oldestOf([
+    ...agents.map(({ runningVersion }) => runningVersion),
+    ...(typeof jobs === 'string' ? [] : jobs.versions),
+  ]);
+  const from = flags.from ?? running;
+  const problems = problemItems(agents);
+  const notes = [...machineItems(agents, flags.from, io), ...(typeof jobs === 'string' ? [] : jobItems(jobs, from))];
+  const scope = [
+    agents.length === 0
+      ? 'This machine has no agent; -dir or -config names one.'
+      : `Checked ${agents.map(({ subject }) => subject).join(', ')}.`,
+    typeof jobs === 'string'
+      ? `The jobs were not checked: ${jobs}`
+      : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
+  ];
+  const sections = [
+    `Upgrade from ${from ?? 'an unknown version, which -from can name,'} to ${host.version}.\n${scope.join('\n')}\n`,
+    ...(problems.length > 0 ? [`Version ${host.version} would not start:\n${problems.join('')}`] : []),
+    notes.length > 0 ? `Notes that apply:\n${notes.join('')}` : 'No upgrade note applies.\n',
+  ];
+  io.writeOut(sections.join('\n'));
+  return problems.length > 0 ? 1 : 0;
+}
+
+/** @returns the reason, if the jobs cannot be read */
+async function readJobs({ flags, io }: Context): Promise<JobsCheck | string> {
+  const needsToken = 'that needs a token with list-jobs and read-job.';
+  try {
+    const client = createCommandClient({ flags, io });
+    const jobs = await checkJobs(client);
+    // A list of all namespaces is empty, and no error, for a caller who may read none.
+    if (jobs.checked === 0 && connectionOf({ flags, io }).token === '')
+      await client.get('/v1/jobs', { namespace: 'default' });
+    return jobs;
+  } catch (error) {
+    return error instanceof UnexpectedResponse && error.status === 403 ? needsToken : errorMessage(error);
+  }
+}

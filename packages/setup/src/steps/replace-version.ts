@@ -1,0 +1,82 @@
+import { compareVersionTexts } from '@steppe/domain/internal';
+import { sleep } from '@steppe/runtime';
+import { join } from 'node:path';
+import { callAgent } from '../cluster/agent-api.js';
+import { findQuorumProblem } from '../cluster/quorum.js';
+import { fetchRunningVersion } from '../cluster/running-version.js';
+import { parseServers } from '../connection/saved-connection.js';
+import { failure } from '../errors.js';
+import { restartBackground } from '../machine/background.js';
+import { readIfPresent } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { restartUnit, unitOf } from '../machine/systemd.js';
+import { commandLine, invocationOf } from '../plan/advice.js';
+import type { Runner, UpgradeOptions } from '../plan/start-plan.js';
+import { ownApi, type Installation } from './installation.js';
+
+const DEFAULT_WAIT_MS = 120_000;
+const POLL_MS = 1_000;
+
+/** The version of the agent that answers on the installation's port. */
+const versionOf = (installation: Installation): Promise<string | undefined> =>
+  fetchRunningVersion(async (path) => {
+    const { status, headers } = await callAgent(ownApi(installation), path);
+    return { status, header: (name) => headers?.[name] };
+  });
+
+/** Restarts a running agent if it has another version than this program. Its tasks and its etcd member keep running. @throws SETUP_FAILED */
+export async function replaceOtherVersion(
+  installation: Installation,
+  runner: Runner,
+  { force = false, waitMs = DEFAULT_WAIT_MS }: UpgradeOptions,
+  host: SetupHost,
+): Promise<void> {
+  const { layout, settings } = installation;
+  const running = await versionOf(installation);
+  if (running === undefined || running === host.version) return;
+  const differs = `The ${layout.role} ${settings.name} runs version ${running}, and this program is ${host.version}.`;
+  const forced = commandLine(invocationOf(layout, host), 'upgrade -force');
+  if (runner === 'other')
+    throw failure(`${differs}\nIt was started by other means: restart it with this program, and repeat this command.`);
+  if (!force && compareVersionTexts(running, host.version) > 0)
+    throw failure(
+      `${differs}\nAn earlier version may not read its data. Install ${running}, or roll back with \`${forced}\`.`,
+    );
+  host.print(differs);
+  const problem = force || layout.role === 'client' ? undefined : await awaitQuorum(installation, waitMs, host);
+  if (problem !== undefined) {
+    throw failure(
+      `It was not restarted, because the region cannot spare it: ${problem}.\nRepeat this command when the other servers are healthy. \`${forced}\` accepts a short outage instead.`,
+    );
+  }
+  host.print(`Restarting the ${layout.role} ...`);
+  await (runner === 'systemd' ? restartUnit : restartBackground)(layout, host);
+}
+
+/** @returns why the region cannot spare the server, if that is still so after the time */
+async function awaitQuorum(installation: Installation, waitMs: number, host: SetupHost): Promise<string | undefined> {
+  const { layout, settings } = installation;
+  if (settings.isSingle) return undefined;
+  const deadline = host.clock.monotonic() + waitMs;
+  for (let isFirst = true; ; isFirst = false) {
+    const known = parseServers(readIfPresent(join(layout.dataDir, 'server-urls')) ?? '');
+    const problem = await findQuorumProblem(ownApi(installation), settings, known);
+    if (problem === undefined || host.clock.monotonic() >= deadline) return problem;
+    if (isFirst) host.print(`  Waiting until the region can spare it: ${problem}`);
+    await sleep(host.clock, POLL_MS);
+  }
+}
+
+/** @throws SETUP_FAILED if the agent, which is healthy, has another version than this program */
+export async function requireOwnVersion(installation: Installation, runner: Runner, host: SetupHost): Promise<void> {
+  const { layout, settings } = installation;
+  const running = await versionOf(installation);
+  if (running === host.version) return;
+  const remedy =
+    runner === 'systemd'
+      ? `Its unit starts another program: \`systemctl cat ${unitOf(layout)}\` shows which. Install this version there, and repeat this command.`
+      : 'Repeat this command.';
+  throw failure(
+    `The ${layout.role} ${settings.name} runs version ${running ?? 'unknown'}, and this program is ${host.version}.\n${remedy}`,
+  );
+}
