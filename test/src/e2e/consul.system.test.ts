@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { ConsulServer, eventually, hasConsul, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
