@@ -78,6 +78,6 @@ test.each([
   const module = join(writeFiles(createTempDirectory(), { 'acme.cjs': source }), 'acme.cjs');
   const config = devAgentConfig({
     extension: [{ name: 'acme', module, ...(block !== undefined && { strict: block }) }],
-  } as never);
+  });
   expect((await loadConfiguredExtensions(config)).map((each) => each.strict)).toEqual([strict]);
 });
