@@ -65,7 +65,8 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   }
   host.print(`Waiting until the region sees the ${layout.role} ...`);
   await untilReady(installation, { ...facts, runner }, host);
-  await requireOwnVersion(installation, runner, host);
+  // A unit may start another program, and an agent that was still starting has not told its version yet.
+  if (wantsSystemd || running !== undefined) await requireOwnVersion(installation, runner, host);
   await awaitRejoin(installation, host);
   const version = facts.upgrade === undefined ? '' : `, with version ${host.version}`;
   host.print(`The ${layout.role} ${settings.name} is ready${version}.`);
