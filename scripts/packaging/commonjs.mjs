@@ -29,15 +29,16 @@ export const commonJsPath = (path) =>
  * are bundled into `vendor`.
  * @param directory - the package, which `modules` are relative to
  * @param target - directory of the published package, which gets them in `dist/cjs`
+ * @param inlined - the text of some modules, by path, in place of that of their files
  * @returns what esbuild knows about the bundled libraries
  */
-export async function writeCommonJs({ directory, modules, target }) {
+export async function writeCommonJs({ directory, modules, target, inlined = new Map() }) {
   const outdir = join(target, 'dist/cjs');
   const vendored = new Map();
   const apart = {
     name: 'modules stay apart',
     setup({ onResolve, onLoad }) {
-      onLoad({ filter: /\.js$/ }, ({ path }) => ({ contents: readPublishedModule(path) }));
+      onLoad({ filter: /\.js$/ }, ({ path }) => ({ contents: inlined.get(path) ?? readPublishedModule(path) }));
       onResolve({ filter: /.*/ }, ({ path, kind, importer }) => {
         if (kind === 'entry-point') return undefined;
         if (path.startsWith('.')) return { path: path.replace(/\.m?js$/, '.cjs'), external: true };
@@ -45,7 +46,8 @@ export async function writeCommonJs({ directory, modules, target }) {
           return { path, external: true };
         }
         if (!vendored.has(path)) vendored.set(path, { importer, names: new Set() });
-        for (const name of namesImported(importer, path)) vendored.get(path).names.add(name);
+        const text = inlined.get(importer) ?? readFileSync(importer, 'utf8');
+        for (const name of namesImported(text, path)) vendored.get(path).names.add(name);
         const from = dirname(relative(join(directory, 'dist'), importer));
         const library = relative(from, vendorFile(path)).replaceAll('\\', '/');
         return { path: library.startsWith('.') ? library : `./${library}`, external: true };
@@ -80,9 +82,8 @@ const vendorFile = (library) =>
   join('vendor', `${library.replace(/\.js$/, '').replaceAll(/[@/]+/g, '-').replace(/^-/, '')}.cjs`);
 
 /** The names that a compiled module imports or re-exports from a library. */
-function namesImported(module, library) {
-  const text = readFileSync(module, 'utf8');
-  return [...text.matchAll(/\b(?:import|export) \{([^}]*)\} from '([^']+)'/g)]
+function namesImported(text, library) {
+  return [...text.matchAll(/\b(?:import|export) \{([^}]*)\} from ["']([^"']+)["']/g)]
     .filter(([, , from]) => from === library)
     .flatMap(([, names]) => names.split(',').map((name) => name.split(' as ')[0].trim()))
     .filter((name) => name !== '');

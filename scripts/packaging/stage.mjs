@@ -1,6 +1,6 @@
 // Writes the files of a tarball into a directory.
 import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { COMMONJS, commonJsPath, writeCommonJs } from './commonjs.mjs';
 import { inlineOptionalPeers } from './inline-peers.mjs';
@@ -30,8 +30,9 @@ export async function stagePackage({ directory, manifest }, target) {
     const map = `${module}.map`;
     if (existsSync(join(directory, map))) copyFileSync(join(directory, map), join(target, map));
   }
-  const bundled = await writeCommonJs({ directory, modules: await modulesBehind(entries), target });
-  await inlineOptionalPeers({ directory, manifest }, modules, target);
+  const inlined = await inlineOptionalPeers({ directory, manifest }, modules);
+  for (const [file, text] of inlined) writeFileSync(join(target, relative(directory, file)), text);
+  const bundled = await writeCommonJs({ directory, modules: await modulesBehind(entries), target, inlined });
 
   const declarations = entries.map(([, { types }]) => types);
   copyDeclarations({ directory, entries: declarations, target });

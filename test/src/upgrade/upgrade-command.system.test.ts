@@ -188,16 +188,23 @@ for (const [earlier, checkoutOf] of EARLIER) {
     test('a server is not restarted while the region needs it, or if the new version would not start', async () => {
       const pid = await on('s1', 'cat /var/lib/steppe/agent.pid');
       await on('s3', 'systemctl stop steppe');
+      await eventually(async () => expect(await api('/v1/status/peers')).toHaveLength(2));
       const needed = await run('s1', 'steppe upgrade -timeout=1s');
+      await on('s3', 'systemctl boot');
       expect(needed).toEqual({
         code: 1,
-        output: expect.stringContaining(`these are not healthy: ${ADDRESSES.s3}:4647`),
+        output: expect.stringContaining(`2 of its 3 servers must work, and these are not healthy: ${ADDRESSES.s3}`),
       });
-      await on('s3', 'systemctl boot');
       await on('s1', 'mv /usr/local/lib/acme.mjs{,.away}');
-      const broken = await run('s1', 'steppe upgrade');
+      // The agent does not get this variable from the shell.
+      await on(
+        's1',
+        `echo 'if (!process.env.ACME_KEY) process.exit(0); export default () => [];' > /usr/local/lib/acme.mjs`,
+      );
+      const broken = [await run('s1', 'ACME_KEY=1 steppe upgrade'), await run('s1', 'ACME_KEY=1 steppe start')];
       await on('s1', 'mv /usr/local/lib/acme.mjs{.away,}');
-      expect(broken).toEqual({ code: 1, output: expect.stringMatching(/would not start:.*extension "acme"/s) });
+      const refusal = { code: 1, output: expect.stringMatching(/would not start:.*an extension has ended/s) };
+      expect(broken).toEqual([refusal, refusal]);
       expect(await on('s1', 'cat /var/lib/steppe/agent.pid')).toBe(pid);
     });
 

@@ -21,6 +21,7 @@ export async function checkExtensions(
     const agent = create(withoutFiles(config, dataDir));
     for (const problem of START_WARNINGS.get(agent) ?? []) writeOut(`==> EXTENSION: ${problem}\n`);
     await agent.stop();
+    writeOut('==> The agent can be composed.\n');
     return 0;
   } catch (error) {
     writeError(`==> ${errorMessage(error)}\n`);

@@ -7,7 +7,7 @@ import { withProcessIo } from './process-io.js';
 
 /** The commands that `steppe-worker` shares with `steppe`. */
 const COMMANDS = {
-  'config validate': async () => (await import('../agent/config-validate.js')).configValidate,
+  'config validate': async () => (await import('../agent/config-validate.js')).createConfigValidate('steppe-worker'),
   doctor: async () => (await import('../doctor/doctor.js')).createDoctor({ name: 'steppe-worker' }),
   upgrade: async () =>
     (await import('../upgrade/upgrade.js')).createUpgrade(({ environment, writeOut, writeError, input }) =>

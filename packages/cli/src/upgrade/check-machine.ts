@@ -1,9 +1,8 @@
 import type { AgentConfig } from '@steppe/config';
 import { withDeadline } from '@steppe/runtime/internal';
-import type { SetupHost } from '@steppe/setup/internal';
-import { execFile } from 'node:child_process';
-import { statSync } from 'node:fs';
-import type { Installation } from '../doctor/facts/installations.js';
+import { layoutOf, tryVersion, type Layout, type SetupHost } from '@steppe/setup/internal';
+import { dirname, resolve } from 'node:path';
+import { isFromSetup, roleOf, SYSTEM_DIRECTORY, type Installation } from '../doctor/facts/installations.js';
 import { askLocalVersion } from '../doctor/facts/local-agent.js';
 
 /** What the new version makes of an agent's configuration and extensions. */
@@ -18,12 +17,7 @@ export interface AgentCheck {
   readonly warnings: readonly string[];
 }
 
-type Findings = Pick<AgentCheck, 'problems' | 'warnings'>;
-
 const ASK_TIMEOUT_MS = 10_000;
-const START_TIMEOUT_MS = 60_000;
-const MARK = '==> ';
-const EXTENSION_MARK = `${MARK}EXTENSION: `;
 
 export async function checkAgent({ paths, loaded }: Installation, host: SetupHost): Promise<AgentCheck> {
   const subject = paths.join(', ');
@@ -33,31 +27,19 @@ export async function checkAgent({ paths, loaded }: Installation, host: SetupHos
   const runningVersion = await withDeadline({ clock: host.clock, timeoutMs: ASK_TIMEOUT_MS }, (signal) =>
     askLocalVersion(config, signal),
   );
-  return { subject, config, runningVersion, ...(await checkExtensions(paths, config, host)) };
+  const found = { subject, config, runningVersion };
+  if ((config.extension ?? []).length === 0) return { ...found, problems: [], warnings: [] };
+  const candidate = { paths, dataDir: config.dataDir, layout: findLayout(paths, config, host) };
+  const { problem, warnings } = await tryVersion(candidate, host);
+  return { ...found, problems: problem === undefined ? [] : [problem], warnings };
 }
 
-/** Extensions run in a process of their own, as the agent's user: root must not run what that user can change. */
-function checkExtensions(paths: readonly string[], config: AgentConfig, host: SetupHost): Promise<Findings> {
-  const { extension = [], dataDir } = config;
-  if (extension.length === 0) return Promise.resolve({ problems: [], warnings: [] });
-  const [node, ...program] = host.agent;
-  const owner = host.uid === 0 && dataDir !== '' ? statSync(dataDir, { throwIfNoEntry: false }) : undefined;
-  const options = {
-    env: host.environment,
-    timeout: extension.reduce((sum, { timeoutMs }) => sum + timeoutMs, START_TIMEOUT_MS),
-    killSignal: 'SIGKILL',
-    ...(owner && { uid: owner.uid, gid: owner.gid }),
-  } as const;
-  const args = [...program, ...paths.map((path) => `-config=${path}`), '-check-extensions'];
-  return new Promise((resolve) => {
-    execFile(node, args, options, (error, stdout, stderr) => {
-      const cause =
-        after(MARK, stderr).at(-1) ??
-        `an extension has ended the process, with ${error?.signal ?? `exit code ${error?.code}`}`;
-      resolve({ problems: error === null ? [] : [cause], warnings: after(EXTENSION_MARK, stdout) });
-    });
-  });
+function findLayout(
+  [file = '', ...others]: readonly string[],
+  config: AgentConfig,
+  host: SetupHost,
+): Layout | undefined {
+  if (others.length > 0 || !isFromSetup(file)) return undefined;
+  const directory = dirname(resolve(file));
+  return layoutOf(roleOf(config), directory === SYSTEM_DIRECTORY ? undefined : directory, host);
 }
-
-const after = (mark: string, output: string): readonly string[] =>
-  output.split('\n').flatMap((line) => (line.startsWith(mark) ? line.slice(mark.length) : []));

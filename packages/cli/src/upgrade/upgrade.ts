@@ -72,6 +72,7 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
       if (notes.length > 0) io.writeOut(`Upgrade notes for this machine:\n${notes.join('')}\n`);
       await startMachine(flags.dir === undefined ? {} : { dir: flags.dir }, context.host, {
         force: flags.force,
+        isChecked: true,
         waitMs,
       });
       return 0;

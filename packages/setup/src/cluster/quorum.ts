@@ -8,15 +8,22 @@ import { callAgent, printable, type AgentApi } from './agent-api.js';
 const TIMEOUT_MS = 5_000;
 const PEERS = v.array(v.string());
 
+/** What a server has recorded about the others. */
+interface KnownServers {
+  /** Of their APIs. */
+  readonly urls: readonly string[];
+  /** The addresses of their etcd members. Unlike the list of peers, these include servers that are down. */
+  readonly members: readonly string[];
+}
+
 /**
  * Why the region cannot do without a server for a moment; `undefined` if it can. It needs no token, and asks only what
  * servers of 0.2.0 answer too.
- * @param known - the URLs of the servers' APIs, as far as this server has recorded them
  */
 export async function findQuorumProblem(
   own: Required<AgentApi>,
   settings: Settings,
-  known: readonly string[],
+  { urls, members }: KnownServers,
 ): Promise<string | undefined> {
   const reply = await callAgent(own, '/v1/status/peers', { timeoutMs: 3 * TIMEOUT_MS }).catch(errorMessage);
   const peers = typeof reply === 'string' ? undefined : tryDecodeJson(PEERS, reply.body);
@@ -24,10 +31,11 @@ export async function findQuorumProblem(
     return `this server does not know the others: ${printable(typeof reply === 'string' ? reply : reply.body)}`;
   const self = formatEndpoint({ host: settings.address, port: settings.rpcPort });
   const others = peers.filter((peer) => peer !== self);
+  const total = 1 + Math.max(others.length, members.length);
   // Nothing can stand in for the only server.
-  if (others.length === 0) return undefined;
+  if (total === 1) return undefined;
   const isWorking = async (peer: string): Promise<boolean> => {
-    const api = apiOf(peer, settings, known);
+    const api = apiOf(peer, settings, urls);
     const health =
       api &&
       (await callAgent({ ...own, ...api }, '/v1/agent/health?type=server', { timeoutMs: TIMEOUT_MS }).catch(
@@ -36,11 +44,15 @@ export async function findQuorumProblem(
     return health?.status === 200;
   };
   const answers = await Promise.all(others.map(isWorking));
-  const down = others.filter((_, at) => answers[at] !== true);
-  if (2 * (others.length - down.length) > peers.length) return undefined;
-  const needed = `${Math.floor(peers.length / 2) + 1} of its ${peers.length} servers must work`;
-  return down.length === 0 ? needed : `${needed}, and these are not healthy: ${printable(down.join(', '))}`;
+  const working = others.filter((_, at) => answers[at] === true);
+  if (2 * working.length > total) return undefined;
+  const needed = `${Math.floor(total / 2) + 1} of its ${total} servers must work`;
+  const down = new Set([...others, ...members].map(hostOf));
+  for (const peer of working) down.delete(hostOf(peer));
+  return down.size === 0 ? needed : `${needed}, and these are not healthy: ${printable([...down].join(', '))}`;
 }
+
+const hostOf = (address: string): string => parseEndpoint(address)?.host ?? address;
 
 /** Peers are listed by their RPC address. Unless its host has one known API, its ports are as far apart as this server's. */
 function apiOf(peer: string, { httpPort, rpcPort }: Settings, known: readonly string[]): Endpoint | undefined {

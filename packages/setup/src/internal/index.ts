@@ -20,4 +20,6 @@ export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
 export type { BackedUpUpload, Backup } from '../restore/backup.js';
 export { fetchRunningVersion } from '../cluster/running-version.js';
-export { findUnfinishedCommand } from '../plan/layout.js';
+export { findUnfinishedCommand, layoutOf } from '../plan/layout.js';
+export type { Layout } from '../plan/layout.js';
+export { tryVersion } from '../steps/try-version.js';

@@ -17,10 +17,12 @@ export interface AgentData {
   /** The ID of the region that the node follows. */
   readonly regionId: string | undefined;
   readonly etcdClusterId: string | undefined;
+  /** The addresses of the other servers' etcd members. */
+  readonly etcdMembers: readonly string[];
 }
 
 const WITH_ID = v.object({ id: v.pipe(v.string(), v.nonEmpty()) });
-const MEMBER = v.object({ cluster: WITH_ID });
+const MEMBER = v.object({ cluster: WITH_ID, servers: v.optional(v.record(v.string(), v.string()), {}) });
 
 export function readAgentData(layout: Layout, host: SetupHost): AgentData {
   const { role } = layout;
@@ -29,11 +31,13 @@ export function readAgentData(layout: Layout, host: SetupHost): AgentData {
   const directory = configured || join(config?.dataDir ?? layout.dataDir, role);
   const read = (name: string): string => readIfPresent(join(directory, name))?.trim() ?? '';
   const [id, secret] = [read(`${role}-id`), read('secret-id')];
+  const member = tryDecodeJson(MEMBER, read('etcd/member.json'));
   return {
     directory,
     id: id || undefined,
     node: id && secret ? { id, secret } : undefined,
     regionId: tryDecodeJson(WITH_ID, read('region.json'))?.id,
-    etcdClusterId: tryDecodeJson(MEMBER, read('etcd/member.json'))?.cluster.id,
+    etcdClusterId: member?.cluster.id,
+    etcdMembers: Object.values(member?.servers ?? {}),
   };
 }

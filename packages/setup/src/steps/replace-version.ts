@@ -1,7 +1,7 @@
 import { compareVersionTexts } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { join } from 'node:path';
-import { callAgent } from '../cluster/agent-api.js';
+import { callAgent, printable } from '../cluster/agent-api.js';
 import { findQuorumProblem } from '../cluster/quorum.js';
 import { fetchRunningVersion } from '../cluster/running-version.js';
 import { parseServers } from '../connection/saved-connection.js';
@@ -12,7 +12,9 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { restartUnit, unitOf } from '../machine/systemd.js';
 import { commandLine, invocationOf } from '../plan/advice.js';
 import type { Runner, UpgradeOptions } from '../plan/start-plan.js';
+import { readAgentData } from './agent-data.js';
 import { ownApi, type Installation } from './installation.js';
+import { tryVersion } from './try-version.js';
 
 const DEFAULT_WAIT_MS = 120_000;
 const POLL_MS = 1_000;
@@ -28,7 +30,7 @@ const versionOf = (installation: Installation): Promise<string | undefined> =>
 export async function replaceOtherVersion(
   installation: Installation,
   runner: Runner,
-  { force = false, waitMs = DEFAULT_WAIT_MS }: UpgradeOptions,
+  { force = false, isChecked = false, waitMs = DEFAULT_WAIT_MS }: UpgradeOptions,
   host: SetupHost,
 ): Promise<void> {
   const { layout, settings } = installation;
@@ -43,6 +45,12 @@ export async function replaceOtherVersion(
       `${differs}\nAn earlier version may not read its data. Install ${running}, or roll back with \`${forced}\`.`,
     );
   host.print(differs);
+  const trial =
+    force || isChecked
+      ? undefined
+      : await tryVersion({ paths: [layout.config], dataDir: layout.dataDir, layout }, host);
+  if (trial?.problem !== undefined)
+    throw failure(`It was not restarted, because version ${host.version} would not start: ${printable(trial.problem)}`);
   const problem = force || layout.role === 'client' ? undefined : await awaitQuorum(installation, waitMs, host);
   if (problem !== undefined) {
     throw failure(
@@ -59,8 +67,11 @@ async function awaitQuorum(installation: Installation, waitMs: number, host: Set
   if (settings.isSingle) return undefined;
   const deadline = host.clock.monotonic() + waitMs;
   for (let isFirst = true; ; isFirst = false) {
-    const known = parseServers(readIfPresent(join(layout.dataDir, 'server-urls')) ?? '');
-    const problem = await findQuorumProblem(ownApi(installation), settings, known);
+    const urls = parseServers(readIfPresent(join(layout.dataDir, 'server-urls')) ?? '');
+    const problem = await findQuorumProblem(ownApi(installation), settings, {
+      urls,
+      members: readAgentData(layout, host).etcdMembers,
+    });
     if (problem === undefined || host.clock.monotonic() >= deadline) return problem;
     if (isFirst) host.print(`  Waiting until the region can spare it: ${problem}`);
     await sleep(host.clock, POLL_MS);

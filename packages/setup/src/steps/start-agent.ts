@@ -161,7 +161,10 @@ async function hasEnded(layout: Layout, runner: Runner, host: SetupHost): Promis
 async function logExcerpt(layout: Layout, runner: Runner, host: SetupHost): Promise<string> {
   if (runner === 'other') return '';
   const log = runner === 'systemd' ? await readUnitLog(layout, host) : await readTail(layout.log);
-  const lines = log.split('\n').filter((line) => line.trim() !== '');
+  const all = log.split('\n').filter((line) => line.trim() !== '');
+  // After a restart, the log also has the run before.
+  const lastRun = all.slice(all.findLastIndex((line) => line.includes('==> Caught signal: ')) + 1);
+  const lines = lastRun.length > 0 ? lastRun : all;
   const notable = lines.filter(
     (line) => !/\[(?:TRACE|DEBUG|INFO)\]|^ {4}\s*\w[\w ]*[:=]/.test(line) || /waiting/.test(line),
   );

@@ -14,7 +14,7 @@ export interface Installation {
   readonly isForbidden: boolean;
 }
 
-const SYSTEM_DIRECTORY = '/etc/steppe';
+export const SYSTEM_DIRECTORY = '/etc/steppe';
 const FILE_NAMES = ['server.hcl', 'worker.hcl'];
 
 /** @param given - paths that together configure one agent, unless they are those of `init` and `join`; default: their places */

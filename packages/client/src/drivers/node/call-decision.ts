@@ -1,6 +1,6 @@
 import type { CallObserver } from './call-observer.js';
 import { hasServer, hasStopHandler, isServed, type TaskFunction } from './default-export.js';
-import type { ProgramTraits } from './program-source.js';
+import { readsContext, type ProgramTraits } from './program-source.js';
 
 export interface CallDecisionDeps {
   readonly program: ProgramTraits;
@@ -14,12 +14,18 @@ const GRACE_MS = 1_000;
 const REMEDY = 'Set run = "function" to have it called, or run = "program" to leave it to the module';
 const HANDLER = /^[^(]{0,200}\(\s*_?(?:req|request|_)\s*,\s*_?(?:res|response|reply)\b/;
 
+const describe = (name: string): string =>
+  `the default function${['', 'default'].includes(name) ? '' : ` ${name.slice(0, 60)}`}`;
+
+export const refusalOf = (name: string, reason: string): string =>
+  `The node driver does not call ${describe(name)}, because ${reason}. ${REMEDY}`;
+
 /** Whether the driver calls a default function although the job does not say. A note explains each refusal. */
 export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Promise<boolean> {
   const { program, observer, note } = deps;
-  const named = `the default function${['', 'default'].includes(main.name) ? '' : ` ${main.name.slice(0, 60)}`}`;
+  const named = describe(main.name);
   const skip = (reason: string): false => {
-    note(`The node driver does not call ${named}, because ${reason}. ${REMEDY}`);
+    note(refusalOf(main.name, reason));
     return false;
   };
   const hasRun = (): boolean => {
@@ -28,7 +34,9 @@ export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Pr
     return seen === 'yes' || (seen === 'perhaps' && program.namesExport);
   };
   if (hasRun()) return skip('the module has called it');
-  if (program.checksMainModule) return skip('the module checks whether it is the main module, which it is');
+  // A function that reads the context was written for the driver.
+  if (program.checksMainModule && !readsContext(String(main)))
+    return skip('the module checks whether it is the main module, which it is');
   if (isServed(main) || HANDLER.test(String(main))) return skip('it is a request handler');
   if (program.namesExport) {
     const onExit = (): void => void skip(hasRun() ? 'the module has called it' : 'the module has ended the process');

@@ -150,6 +150,8 @@ const PROGRAMS = Object.entries({
     new Promise((resolve) => setTimeout(resolve, 1500, {})).then(main);`,
   'throws-at-once.cjs':
     'const up = () => { console.log("ran"); throw 1; }; module.exports = up; try { up(); } catch {}',
+  'member-later.mjs': `const commands = { up() { console.log('ran'); } }; export default commands.up;
+    setTimeout(() => commands[process.env.COMMAND ?? 'up'](), 1500);`,
   'bound.mjs': `${MAIN} const task = main.bind(null); export default task; await task();`,
   'failed-before.mjs': `export default ${MAIN} Promise.reject(1).then(main).catch(() => { process.exitCode = 2; });`,
   'helper.mjs': 'export default () => 1; setTimeout(() => console.log("ran"), 50);',
@@ -198,6 +200,15 @@ const FUNCTIONS = Object.entries({
   'not-local.mjs': `setInterval(() => {}, 1000); export default ${MAIN} const isLocal = !Date.now(); if (isLocal) await main();`,
   'unused-action.mjs': `setInterval(() => {}, 1000); export default ${MAIN} const actions = { again: () => main() };`,
   'never-later.mjs': `export default ${MAIN} setTimeout(() => Date.now() || main(), 1200);`,
+  'esbuild-pool.cjs': `var __export = (to, all) => { for (var name in all) Object.defineProperty(to, name, { get: all[name] }); };
+    var __toCommonJS = (from) => ({ __esModule: true, default: from.default });
+    var all = {};
+    __export(all, { default: () => main });
+    module.exports = __toCommonJS(all);
+    var pool = setInterval(() => {}, 1000);
+    ${MAIN}`,
+  'guard-beside.cjs':
+    'if (require.main === module) process.title = "by hand"; module.exports = ({ env }) => console.log("ran");',
   'two-parameters.mjs': 'export default function (task, log) { console.log("ran"); }',
   'same-length.mjs': 'const a = () => console.log("ran"), b = () => [].concat("abcdef"); b(); export default a;',
   'shared-wrapper.mjs': `const wrap = (work) => () => work(); wrap(() => 1)(); ${MAIN} export default wrap(main);`,
@@ -263,6 +274,10 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
       `export default ${MAIN} setTimeout(() => process.exit(Date.now() ? 0 : main()), 20); console.log('ran');`,
       /has ended the process/,
     ],
+    [
+      `export default ${MAIN} console.log('ran'); process.exit(0);`,
+      /function main, because the module has ended the process/,
+    ],
     ['export default () => { setTimeout(() => {}, 60_000); console.log("ran"); }', /does not wait for a timer/],
   ])('a task event says what is skipped or cut short: %s', async (source, event) => {
     const task = await startTask(writeProgram('main.mjs', source), isolation);
@@ -276,7 +291,7 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     ['function', 'called one\n'],
   ])('run = "%s" decides what runs', async (run, stdout) => {
     const source = `module.exports = ({ args }) => console.log('called', args[0]);
-      if (require.main === module) console.log('by hand');`;
+      if (require.main === module || !module.parent) console.log('by hand');`;
     const task = await startTask(writeProgram('main.cjs', source), isolation, {}, { run });
     expect([await finish(task), task.events]).toEqual([{ exitCode: 0, stdout, stderr: '' }, []]);
   });

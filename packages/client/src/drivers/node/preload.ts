@@ -4,7 +4,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
-import { shouldCall } from './call-decision.js';
+import { compileFunction } from 'node:vm';
+import { refusalOf, shouldCall } from './call-decision.js';
 import { CallObserver } from './call-observer.js';
 import {
   callFunction,
@@ -20,7 +21,7 @@ import {
 } from './default-export.js';
 import type { PreloadSettings } from './module-task.js';
 import { NOTE_FILES } from './note-files.js';
-import { analyzeProgram, readsContext } from './program-source.js';
+import { analyzeProgram, findExportedFunction, readsContext } from './program-source.js';
 
 /** Every way to export a default leaves one of these in the source. */
 const MAY_EXPORT =
@@ -37,6 +38,8 @@ interface Companion {
   readonly heartbeat: NodeJS.Timeout;
   readonly observer: CallObserver | undefined;
   readonly initialEnv: NodeJS.ProcessEnv;
+  /** Listens for the exit of the process until the module has loaded. */
+  readonly onEarlyExit: (code: number) => void;
 }
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
@@ -54,7 +57,9 @@ export function accompanyProgram(settings: PreloadSettings, beat: () => void): v
   const heartbeat = setInterval(beat, settings.beatMs).unref();
   watchServers();
   const observer = settings.run === undefined && mayExport(settings.module) ? CallObserver.start() : undefined;
-  const companion = { heartbeat, observer, initialEnv: { ...process.env } };
+  const onEarlyExit = (code: number): void => (code === 0 ? noteEarlyExit(settings) : undefined);
+  if (observer !== undefined) process.once('exit', onEarlyExit);
+  const companion = { heartbeat, observer, initialEnv: { ...process.env }, onEarlyExit };
   // By then, Node.js has begun to load the main module.
   setImmediate(() => {
     (settings.run === 'function' ? importAndCall : runDefaultExport)(settings, companion)
@@ -74,10 +79,39 @@ function mayExport(module: string): boolean {
   }
 }
 
+/** An ES module that has not finished loading shows no exports, so its source has to do. */
+function noteEarlyExit(settings: PreloadSettings): void {
+  try {
+    const require = createRequire(settings.module);
+    const file = require.resolve(settings.module);
+    const exported = withoutInterop(require.cache[file]?.exports);
+    const name =
+      isFunction(exported) && !isApp(exported) ? exported.name : findExportedFunction(readFileSync(file, 'utf8'));
+    if (name !== undefined) leaveNote(settings, NOTE_FILES.call, refusalOf(name, 'the module has ended the process'));
+  } catch {
+    // The program has removed its own file.
+  }
+}
+
+/** A CommonJS module is required, because an imported one has no `module.parent`, as if it were the main module. */
+async function loadAsLibrary(module: string): Promise<unknown> {
+  const require = createRequire(module);
+  const file = require.resolve(module);
+  if (/\.c?js$/.test(file) && isScript(readFileSync(file, 'utf8'))) return require(file);
+  return propertyOf(await import(pathToFileURL(file).href), 'default');
+}
+
+function isScript(source: string): boolean {
+  try {
+    compileFunction(source);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 async function importAndCall(settings: PreloadSettings, { heartbeat }: Companion): Promise<void> {
-  const { module } = settings;
-  const namespace: unknown = await import(pathToFileURL(createRequire(module).resolve(module)).href);
-  const exported = withoutInterop(propertyOf(namespace, 'default'));
+  const exported = withoutInterop(await loadAsLibrary(settings.module));
   if (isApp(exported)) return isServed(exported) ? undefined : serveApp(exported, { mayListen: false });
   if (isFunction(exported)) return call(exported, settings, { heartbeat, endsTask: true });
   const problem = 'The task has run = "function", but the default export of its module is not a function';
@@ -87,11 +121,12 @@ async function importAndCall(settings: PreloadSettings, { heartbeat }: Companion
 
 async function runDefaultExport(
   settings: PreloadSettings,
-  { heartbeat, observer, initialEnv }: Companion,
+  { heartbeat, observer, initialEnv, onEarlyExit }: Companion,
 ): Promise<void> {
   const { module, run } = settings;
   // Node.js itself reports a main module that is missing or throws.
   const { file = module, exported } = (await awaitMainModule(module).catch(() => undefined)) ?? {};
+  process.off('exit', onEarlyExit);
   if (!isFunction(exported) || (isApp(exported) ? isServed(exported) : run === 'program')) return;
   const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name, [initialEnv, process.env]);
   if (isApp(exported)) {

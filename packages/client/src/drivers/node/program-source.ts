@@ -36,7 +36,7 @@ export function analyzeProgram(
   exportName: string,
   environments: readonly NodeJS.ProcessEnv[],
 ): ProgramTraits {
-  const statements = splitStatements(source);
+  const statements = withoutIndirection(splitStatements(source));
   const live = statements.filter((each) => !handlesProcessEvent(each) && !isSwitchedOff(each, source, environments));
   const running = runningStatements(live);
   const names = new Set([exportName, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])]);
@@ -76,6 +76,23 @@ const FUNCTION = /^(?:async ?)?(?:function\b|(?:\([^()]*\)(?::[^=]*| )?|[\w$]+ ?
 /** Bundlers wrap each dependency in a function, and label functions with `__name`. */
 const ONLY_EXPORTS = /^(?:export default|(?:module\.)?exports(?:\.default)? ?=|Object\.|__name\()|__commonJS\(/;
 const USES_EXPORTS = /(?:module\.exports|exports\.default)(?! ?[=.:\w])/;
+
+/** How compilers define the default export of a CommonJS module. */
+const EXPORT_GETTER =
+  /(?:\bdefault|"): ?\(\) ?=> ?\(?[\w$]+\)?(?= ?[,}])|\b(?:default: ?function ?|get default)\(\) ?\{ ?return [\w$]+;? ?\}/g;
+const EXPORTED_MEMBER = /^(?:export default |module\.exports ?= ?|exports\.default ?= ?)(([\w$]+)\.[\w$]+);?$/;
+
+/** Removes the getter of the default export, which is no use of it, and lets an object stand for its exported method. */
+function withoutIndirection(statements: readonly Statement[]): readonly Statement[] {
+  const [, member, owner = ''] = statements.map(({ code }) => EXPORTED_MEMBER.exec(code)).find(Boolean) ?? [];
+  const direct = (text: string): string =>
+    member === undefined || owner === 'exports' ? text : text.replaceAll(member, () => owner);
+  return statements.map(({ code, outline, start }) => ({
+    code: direct(code.replaceAll(EXPORT_GETTER, '')),
+    outline: direct(outline),
+    start,
+  }));
+}
 
 function splitStatements(source: string): Statement[] {
   const tokens = new RegExp(`(${COMMENT.source}|^#!.*|\\s+)|(${STRING.source}|${REGEXP.source})|[\\w$]+|[^]`, 'y');
@@ -255,4 +272,16 @@ export function readsContext(source: string): boolean {
   return ['signal', 'args', 'env', 'allocation'].some(
     (key) => pattern.includes(key) || source.includes(`${first}.${key}`),
   );
+}
+
+/** The name of the function that a module declares and exports as its default, which may be empty. */
+export function findExportedFunction(source: string): string | undefined {
+  const statements = splitStatements(source);
+  const names = new Set(statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? []));
+  for (const { outline } of statements) {
+    if (!FUNCTION.test(outline.replace(ASSIGNMENT, '').replace(/^export /, ''))) continue;
+    const name = (DECLARATION.exec(outline) ?? ASSIGNMENT.exec(outline))?.[1] ?? '';
+    if (outline.startsWith('export default') || names.has(name)) return name;
+  }
+  return undefined;
 }
