@@ -218,7 +218,7 @@ for (const [earlier, checkoutOf] of EARLIER) {
       async (name, command) => {
         if (name !== 's1') await install(name, '/run/shared');
         expect(await on(name, command)).toContain(`runs version ${earlier}`);
-        const health = `steppe operator api -verbose -address=https://${ADDRESSES[name as 's1']}:4646 -tls-skip-verify /v1/agent/health 2>&1`;
+        const health = `curl -ski https://${ADDRESSES[name as 's1']}:4646/v1/agent/health`;
         expect((await on('s1', health)).toLowerCase()).toContain(`x-steppe-version: ${version}`);
         await eventually(() => api(`/v1/acme/note/${name}`, '-X PUT'));
         notes.push(name);

@@ -1,4 +1,5 @@
 import { parseJoinToken } from '@steppe/certificates/internal';
+import { rmSync } from 'node:fs';
 import { createJoinToken, type Administration } from '../cluster/administration.js';
 import type { InitFlags, JoinFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
@@ -45,4 +46,6 @@ export async function addLocalClient(
   const token = parseJoinToken(await createJoinToken(administration, 'client', TOKEN_TTL));
   const { host: address, port } = administration.api;
   await enlist({ layout, flags, server: { host: address, port }, token }, host);
+  // The saved connection stays that of the server.
+  rmSync(layout.pendingJoin, { force: true });
 }
