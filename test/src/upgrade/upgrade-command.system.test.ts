@@ -59,7 +59,7 @@ const FILES = {
   'worker.hcl': nodeJob(
     'worker',
     'service',
-    'export default ({ signal }) => new Promise((done) => signal.addEventListener("abort", done));',
+    'import { setTimeout } from "node:timers/promises"; export default ({ signal }) => setTimeout(1e9, 0, { signal }).catch(() => {});',
   ),
   'migrate.hcl': nodeJob(
     'migrate',
