@@ -296,6 +296,12 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect([await finish(task), task.events]).toEqual([{ exitCode: 0, stdout, stderr: '' }, []]);
   });
 
+  test('with run = "function", an event says that the module has exited first', async () => {
+    const module = writeProgram('main.cjs', `${MAIN} module.exports = main; process.exit(0);`);
+    const task = await startTask(module, isolation, {}, { run: 'function' });
+    expect([await task.exitCode, task.events]).toEqual([0, [expect.stringContaining('has ended the process before')]]);
+  });
+
   test('run = "function" fails without one, and run = "program" still serves an app', async () => {
     const none = await startTask(
       writeProgram('main.mjs', 'export const main = () => 1;'),

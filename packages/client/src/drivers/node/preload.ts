@@ -58,7 +58,7 @@ export function accompanyProgram(settings: PreloadSettings, beat: () => void): v
   watchServers();
   const observer = settings.run === undefined && mayExport(settings.module) ? CallObserver.start() : undefined;
   const onEarlyExit = (code: number): void => (code === 0 ? noteEarlyExit(settings) : undefined);
-  if (observer !== undefined) process.once('exit', onEarlyExit);
+  if (observer !== undefined || settings.run === 'function') process.once('exit', onEarlyExit);
   const companion = { heartbeat, observer, initialEnv: { ...process.env }, onEarlyExit };
   // By then, Node.js has begun to load the main module.
   setImmediate(() => {
@@ -81,6 +81,11 @@ function mayExport(module: string): boolean {
 
 /** An ES module that has not finished loading shows no exports, so its source has to do. */
 function noteEarlyExit(settings: PreloadSettings): void {
+  if (settings.run === 'function') {
+    const text =
+      'The task has run = "function", but its module has ended the process before the default function was called';
+    return leaveNote(settings, NOTE_FILES.call, text);
+  }
   try {
     const require = createRequire(settings.module);
     const file = require.resolve(settings.module);
@@ -110,8 +115,9 @@ function isScript(source: string): boolean {
   }
 }
 
-async function importAndCall(settings: PreloadSettings, { heartbeat }: Companion): Promise<void> {
+async function importAndCall(settings: PreloadSettings, { heartbeat, onEarlyExit }: Companion): Promise<void> {
   const exported = withoutInterop(await loadAsLibrary(settings.module));
+  process.off('exit', onEarlyExit);
   if (isApp(exported)) return isServed(exported) ? undefined : serveApp(exported, { mayListen: false });
   if (isFunction(exported)) return call(exported, settings, { heartbeat, endsTask: true });
   const problem = 'The task has run = "function", but the default export of its module is not a function';
