@@ -108,8 +108,9 @@ for (const [earlier, checkoutOf] of EARLIER) {
       if (code !== 0) throw new Error(`${name}: \`${command}\` exited with ${code}:\n${output}`);
       return output.trim();
     }
+    // A warning, such as that of a failover, would be mixed with the reply.
     const api = async (path: string, flags = '') =>
-      JSON.parse(await on('s1', `steppe operator api ${flags} '${path}'`));
+      JSON.parse(await on('s1', `steppe operator api ${flags} '${path}' 2>/dev/null`));
     /** As npm does, it replaces the files under the running agent. */
     const install = (name: string, from: string) =>
       on(
@@ -120,7 +121,8 @@ for (const [earlier, checkoutOf] of EARLIER) {
       );
     const tokenFor = async (role: string) =>
       /steppe1-\S+/.exec(await on('s1', `steppe join-token create -role=${role}`))?.[0];
-    const notesOn = async (name: string) => JSON.parse(await on(name, 'steppe operator api /v1/acme/notes'));
+    const notesOn = async (name: string) =>
+      JSON.parse(await on(name, 'steppe operator api /v1/acme/notes 2>/dev/null'));
     const readTasks = async () =>
       (await api('/v1/allocations?task_states=true'))
         .filter(({ JobID }: { JobID: string }) => JobID !== 'migrate')
@@ -152,7 +154,7 @@ for (const [earlier, checkoutOf] of EARLIER) {
       await on('c1', `${join.replace('%s', '-no-start')}; ${edit}; ${join.replace('%s', '')}`);
       await on('s1', `steppe job run -detach ${files}/worker.hcl`);
       if (!isFirstRelease) await on('s1', `steppe deploy -detach -env-file=${files}/shop.env ${files}/shop`);
-      await api('/v1/acme/note/before', '-X PUT');
+      await eventually(() => api('/v1/acme/note/before', '-X PUT'));
       await eventually(async () => expect(await api('/v1/status/peers')).toHaveLength(3));
       tasks = await eventually(async () => {
         const all = await readTasks();
