@@ -34,7 +34,7 @@ export class YieldedRoutes {
           added?.mayBeBuiltIn(contribution) === true
         ) {
           newer.set(nameOf(route), route);
-        } else if (origin !== undefined && !isCatchAll(route) && !OLDER_PATTERNS.has(route.path)) {
+        } else if (origin !== undefined && !isCatchAll(route) && !isOlder(route)) {
           if (route.path.startsWith(RESERVED)) added?.warnings.nameReserved(`${origin}: route ${route.path}`);
           others.push([origin, new RouteTable([{ routes: [route] }])]);
         }
@@ -73,6 +73,8 @@ export class YieldedRoutes {
 const nameOf = ({ methods, path }: AnyHttpRoute): string => `${methods[0]} ${path}`;
 
 const reservedPath = (path: string): string => RESERVED + path.slice(API.length);
+
+const isOlder = (route: AnyHttpRoute): boolean => OLDER_PATTERNS.has(route.path) && !NEWER_ROUTES.has(nameOf(route));
 
 /** A pattern such as `/v1/*` is meant for what nothing else answers. */
 const isCatchAll = ({ path }: AnyHttpRoute): boolean => /^(\/v1)?\/[:*]/.test(path);

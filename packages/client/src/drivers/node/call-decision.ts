@@ -1,6 +1,6 @@
 import type { CallObserver } from './call-observer.js';
 import { hasServer, hasStopHandler, isServed, type TaskFunction } from './default-export.js';
-import { readsContext, type ProgramTraits } from './program-source.js';
+import type { ProgramTraits } from './program-source.js';
 
 export interface CallDecisionDeps {
   readonly program: ProgramTraits;
@@ -34,9 +34,7 @@ export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Pr
     return seen === 'yes' || (seen === 'perhaps' && program.namesExport);
   };
   if (hasRun()) return skip('the module has called it');
-  // A function that reads the context was written for the driver.
-  if (program.checksMainModule && !readsContext(String(main)))
-    return skip('the module checks whether it is the main module, which it is');
+  if (program.checksMainModule) return skip('the module checks whether it is the main module, which it is');
   if (isServed(main) || HANDLER.test(String(main))) return skip('it is a request handler');
   if (program.namesExport) {
     const onExit = (): void => void skip(hasRun() ? 'the module has called it' : 'the module has ended the process');

@@ -207,8 +207,6 @@ const FUNCTIONS = Object.entries({
     module.exports = __toCommonJS(all);
     var pool = setInterval(() => {}, 1000);
     ${MAIN}`,
-  'guard-beside.cjs':
-    'if (require.main === module) process.title = "by hand"; module.exports = ({ env }) => console.log("ran");',
   'two-parameters.mjs': 'export default function (task, log) { console.log("ran"); }',
   'same-length.mjs': 'const a = () => console.log("ran"), b = () => [].concat("abcdef"); b(); export default a;',
   'shared-wrapper.mjs': `const wrap = (work) => () => work(); wrap(() => 1)(); ${MAIN} export default wrap(main);`,
