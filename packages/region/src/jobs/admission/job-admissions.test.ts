@@ -150,6 +150,14 @@ describe('a broken rule is named, and admits nothing', () => {
     expect([region.job()?.id, problems[0]]).toEqual(['web', expect.stringContaining(text)]);
   });
 
+  test('a priority that JSON would change fails it in strict mode', async () => {
+    const admit = changing({ priority: Number.NaN });
+    const rule = { name: 'a', admit, [contract.PLACE]: { subject: 'acme', path: '' } } as JobAdmission;
+    const text = 'job.priority cannot be stored as JSON';
+    await expect(serverWith(rule).register()).rejects.toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
+    expect([region.job(), region.logger.messages('error')]).toEqual([undefined, ['job admission failed']]);
+  });
+
   test('a timeout aborts its signal', async () => {
     const signals: AbortSignal[] = [];
     const server = serverWith((_, { signal }) => {
