@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { Cluster } from '../kit/cluster.js';
-import { finished, steppe } from '../kit/programs.js';
+import { finished, steppe, steppeWorker } from '../kit/programs.js';
 import { addLoneAgent } from './extended-cluster.js';
 
 const cluster = new Cluster();
@@ -23,6 +23,7 @@ test.each([
   ],
   ['no default export', 'named.mjs', 'export const a = 1;', '', 'FILE has no default export'],
   ['a throw', 'throws.mjs', "export default () => {\nthrow new Error('no\\nway'); };", '', 'no way (at FILE:2:7)'],
+  ['an exit', 'exit.mjs', 'process.exit(1);', '', 'has ended the process while it was loading, with exit code 1'],
   [
     'a stray rejection',
     'stray.mjs',
@@ -94,4 +95,22 @@ test('config validate warns about a missing module, and runs none', async () => 
     0,
     [`WARNING: extension "elsewhere": ${cluster.directory}/nowhere.mjs does not exist`],
   ]);
+});
+
+test('the worker does not call the configuration of a server valid', async () => {
+  const file = cluster.write(
+    'server.hcl',
+    `data_dir = "/var/lib/steppe" bind_addr = "127.0.0.1" server { enabled = true }
+    advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }`,
+  );
+  expect(await finished(steppeWorker('config', 'validate', file))).toEqual({
+    code: 1,
+    text: expect.stringContaining('server'),
+  });
+});
+
+test('upgrade -check does not say that no note applies when it could check nothing', async () => {
+  const nowhere = ['-dir', `${cluster.directory}/none`, '-address', 'http://127.0.0.1:1'];
+  const { text } = await finished(steppe('upgrade', '-check', ...nowhere));
+  expect(text).toContain('Nothing was checked');
 });

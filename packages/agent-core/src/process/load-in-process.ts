@@ -44,6 +44,10 @@ export async function loadInProcess(config: AgentConfig, process: NodeJS.Process
   const onUncaught = (error: unknown): void =>
     fail(extensionError(current, `uncaught error while it was loading: ${errorMessage(error)}`, error));
   const onSignal = (signal: string): void => fail(new Error(`Caught signal: ${signal}`));
+  const onExit = (code: number): void => {
+    const { message } = extensionError(current, `has ended the process while it was loading, with exit code ${code}`);
+    process.stderr.write(`==> ${message}\n`);
+  };
   // The first process of a container does not get signals for which it has no listener.
   const signals = process.pid === 1 ? ['SIGINT', 'SIGTERM'] : [];
   const load = async (): Promise<readonly LoadedExtension[]> => {
@@ -56,13 +60,13 @@ export async function loadInProcess(config: AgentConfig, process: NodeJS.Process
     await new Promise((resolve) => setImmediate(resolve));
     return extensions;
   };
-  process.on('uncaughtException', onUncaught);
+  process.on('uncaughtException', onUncaught).on('exit', onExit);
   for (const signal of signals) process.on(signal, onSignal);
   try {
     return await Promise.race([load(), failed]);
   } finally {
     watchdog.stop();
-    process.off('uncaughtException', onUncaught);
+    process.off('uncaughtException', onUncaught).off('exit', onExit);
     for (const signal of signals) process.off(signal, onSignal);
   }
 }

@@ -109,10 +109,12 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
       ? `The jobs were not checked: ${jobs}`
       : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
   ];
+  const isUnchecked = typeof jobs === 'string' && agents.every(({ config }) => config === undefined);
+  const verdict = isUnchecked ? 'Nothing was checked, so any upgrade note may apply.' : 'No upgrade note applies.';
   const sections = [
     `Upgrade from ${from ?? 'an unknown version, which -from can name,'} to ${host.version}.\n${scope.join('\n')}\n`,
     ...(problems.length > 0 ? [`Version ${host.version} would not start:\n${problems.join('')}`] : []),
-    notes.length > 0 ? `Notes that apply:\n${notes.join('')}` : 'No upgrade note applies.\n',
+    notes.length > 0 ? `Notes that apply:\n${notes.join('')}` : `${verdict}\n`,
   ];
   io.writeOut(sections.join('\n'));
   return problems.length > 0 ? 1 : 0;

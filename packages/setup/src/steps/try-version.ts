@@ -43,7 +43,7 @@ export async function tryVersion({ paths, dataDir, layout }: Candidate, host: Se
       // An extension may end the process with any code.
       const isComposed = error === null && stdout.includes(`${MARK}The agent can be composed.`);
       const ended = `an extension has ended the process, with ${error?.signal ?? `exit code ${error?.code ?? 0}`}`;
-      const cause = error === null ? ended : (after(MARK, stderr).at(-1) ?? ended);
+      const cause = after(MARK, stderr).at(-1) ?? ended;
       finish({ problem: isComposed ? undefined : cause, warnings: after(`${MARK}EXTENSION: `, stdout) });
     });
   });

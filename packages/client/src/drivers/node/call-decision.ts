@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import type { CallObserver } from './call-observer.js';
 import { hasServer, hasStopHandler, isServed, type TaskFunction } from './default-export.js';
 import type { ProgramTraits } from './program-source.js';
@@ -36,6 +37,10 @@ export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Pr
   if (hasRun()) return skip('the module has called it');
   if (program.checksMainModule) return skip('the module checks whether it is the main module, which it is');
   if (isServed(main) || HANDLER.test(String(main))) return skip('it is a request handler');
+  if (types.isGeneratorFunction(main)) {
+    note(`The node driver does not run ${named}, because it is a generator. Export a function that iterates over it`);
+    return false;
+  }
   if (program.namesExport) {
     const onExit = (): void => void skip(hasRun() ? 'the module has called it' : 'the module has ended the process');
     process.once('exit', onExit);

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { Profiler, Runtime, Session } from 'node:inspector';
 import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
-type Range = Pick<Profiler.CoverageRange, 'startOffset' | 'endOffset'>;
+type Range = Pick<Profiler.CoverageRange, 'startOffset' | 'endOffset'> & { readonly name: string };
 
 interface Script {
   readonly url: string;
@@ -71,6 +71,13 @@ export class CallObserver {
     }
   }
 
+  /** For a module that shows no exports yet. */
+  hasRunByName(file: string, name: string): boolean {
+    this.#read();
+    const script = [...this.#scripts.values()].find(({ url }) => url === file || url === pathToFileURL(file).href);
+    return name !== '' && script?.ranges.some((range) => range.name === name) === true;
+  }
+
   stop(): void {
     clearTimeout(this.#timer);
     this.#session.disconnect();
@@ -88,10 +95,10 @@ export class CallObserver {
     for (const { scriptId, url, functions } of taken?.result ?? []) {
       const script = this.#scripts.get(scriptId) ?? { url, ranges: [] };
       this.#scripts.set(scriptId, script);
-      for (const {
-        ranges: [range],
-      } of functions)
-        if (range !== undefined && range.count > 0) script.ranges.push(range);
+      for (const { functionName: name, ranges } of functions) {
+        const [range] = ranges;
+        if (range !== undefined && range.count > 0) script.ranges.push({ ...range, name });
+      }
     }
   }
 

@@ -276,6 +276,8 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
       `export default ${MAIN} console.log('ran'); process.exit(0);`,
       /function main, because the module has ended the process/,
     ],
+    [`export default ${MAIN} await main(); process.exit(0);`, /function main, because the module has called it/],
+    ['export default async function* steps() {} console.log("ran");', /function steps, because it is a generator/],
     ['export default () => { setTimeout(() => {}, 60_000); console.log("ran"); }', /does not wait for a timer/],
   ])('a task event says what is skipped or cut short: %s', async (source, event) => {
     const task = await startTask(writeProgram('main.mjs', source), isolation);

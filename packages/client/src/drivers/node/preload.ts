@@ -57,7 +57,7 @@ export function accompanyProgram(settings: PreloadSettings, beat: () => void): v
   const heartbeat = setInterval(beat, settings.beatMs).unref();
   watchServers();
   const observer = settings.run === undefined && mayExport(settings.module) ? CallObserver.start() : undefined;
-  const onEarlyExit = (code: number): void => (code === 0 ? noteEarlyExit(settings) : undefined);
+  const onEarlyExit = (code: number): void => (code === 0 ? noteEarlyExit(settings, observer) : undefined);
   if (observer !== undefined || settings.run === 'function') process.once('exit', onEarlyExit);
   const companion = { heartbeat, observer, initialEnv: { ...process.env }, onEarlyExit };
   // By then, Node.js has begun to load the main module.
@@ -80,7 +80,7 @@ function mayExport(module: string): boolean {
 }
 
 /** An ES module that has not finished loading shows no exports, so its source has to do. */
-function noteEarlyExit(settings: PreloadSettings): void {
+function noteEarlyExit(settings: PreloadSettings, observer: CallObserver | undefined): void {
   if (settings.run === 'function') {
     const text =
       'The task has run = "function", but its module has ended the process before the default function was called';
@@ -92,7 +92,9 @@ function noteEarlyExit(settings: PreloadSettings): void {
     const exported = withoutInterop(require.cache[file]?.exports);
     const name =
       isFunction(exported) && !isApp(exported) ? exported.name : findExportedFunction(readFileSync(file, 'utf8'));
-    if (name !== undefined) leaveNote(settings, NOTE_FILES.call, refusalOf(name, 'the module has ended the process'));
+    if (name === undefined) return;
+    const reason = observer?.hasRunByName(file, name) ? 'the module has called it' : 'the module has ended the process';
+    leaveNote(settings, NOTE_FILES.call, refusalOf(name, reason));
   } catch {
     // The program has removed its own file.
   }
