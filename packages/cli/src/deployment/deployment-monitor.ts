@@ -16,6 +16,7 @@ import { LiveText } from './live-text.js';
 const FINAL: ReadonlySet<string> = new Set(['successful', 'cancelled', 'blocked', 'failed']);
 /** Time for the servers to auto-revert the job after a failure. */
 const REVERT_MS = 1_000;
+const MAX_REVERT_WAITS = 15;
 /** Backoff between failed reads, in a terminal. */
 const BACKOFF_MS: readonly number[] = Array.from({ length: 10 }, (_, at) =>
   backoffMs({ baseMs: 1_000, maxMs: 12_000 }, at + 1),
@@ -102,8 +103,13 @@ export class DeploymentMonitor {
   async #findRevert(ended: Deployment, signal: AbortSignal): Promise<Deployment | undefined> {
     const mayRevert = Object.values(ended.TaskGroups ?? {}).some(({ AutoRevert }) => AutoRevert);
     if (ended.Status !== 'failed' || !mayRevert) return undefined;
-    await wait(REVERT_MS, undefined, { signal });
-    const newest = await this.#client.get('/v1/job/{id}/deployment', { id: ended.JobID, ...this.#query });
-    return newest === null || newest.ID === ended.ID ? undefined : newest;
+    // Busy servers need longer to create the deployment of a revert that they have announced.
+    const attempts = ended.StatusDescription.includes('rolling back to job version') ? MAX_REVERT_WAITS : 1;
+    for (let attempt = 0; attempt < attempts; attempt += 1) {
+      await wait(REVERT_MS, undefined, { signal });
+      const newest = await this.#client.get('/v1/job/{id}/deployment', { id: ended.JobID, ...this.#query });
+      if (newest?.ID !== ended.ID) return newest ?? undefined;
+    }
+    return undefined;
   }
 }
