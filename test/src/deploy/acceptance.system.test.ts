@@ -16,7 +16,7 @@ const steppe = (host: string, line: string): Promise<string> => reader.on(host, 
 /** The build needs the real npm, and not its stand-in. */
 const DEPLOY = 'env PATH="${PATH#*:}" steppe deploy';
 
-/** Acts as a proxy that polls for healthy instances. It never retries, and always has requests open. */
+/** Acts as a proxy that polls for healthy instances, and keeps the last ones during an election. It never retries, and always has requests open. */
 const LOAD = `
   import { existsSync, writeFileSync } from 'node:fs';
   import { setTimeout as pause } from 'node:timers/promises';
@@ -36,7 +36,7 @@ const LOAD = `
   const send = async () => outcomes.add(await request().catch((error) => pause(50, String(error.cause ?? error))));
   await send();
   writeFileSync(directory + '/started', '');
-  await Promise.all([repeat(async () => (instances = await pause(500).then(discover))), ...[1, 2, 3, 4].map(() => repeat(send))]);
+  await Promise.all([repeat(async () => (instances = await pause(500).then(discover).catch(() => instances))), ...[1, 2, 3, 4].map(() => repeat(send))]);
   console.log(JSON.stringify([...outcomes]));`;
 
 /** @returns the distinct answers and errors */

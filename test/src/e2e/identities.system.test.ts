@@ -8,9 +8,9 @@ afterEach(() => cluster.stop());
 const ACL = 'acl { enabled = true }';
 const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';
 const TTL_SECONDS = 2;
-/** Records the token in its file at the start and after each renewal signal. */
+/** Records the token in its file at the start and after each renewal signal. A trap cannot come between the parts of one command. */
 const NOTES_TOKENS = `
-note() { cat "$NOMAD_SECRETS_DIR/nomad_token" >> "$NOMAD_ALLOC_DIR/data/tokens"; echo >> "$NOMAD_ALLOC_DIR/data/tokens"; }
+note() { echo "$(cat "$NOMAD_SECRETS_DIR/nomad_token")" >> "$NOMAD_ALLOC_DIR/data/tokens"; }
 trap note HUP
 note
 while :; do sleep 0.2; done`;
