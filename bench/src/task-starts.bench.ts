@@ -1,6 +1,7 @@
 // Measures what the isolation of tasks costs: the time for many short tasks, beside another build of Steppe.
 import { steppePath } from '@steppe/test/kit';
-import { createTempDirectory, removeDirectory } from '@steppe/testing';
+import { createTempDirectory, removeDirectory, writeFiles } from '@steppe/testing';
+import { join } from 'node:path';
 import { prepareBaseline } from './baseline-build.js';
 import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
 import { median, table } from './statistics.js';
@@ -16,13 +17,14 @@ const CASES: readonly Case[] = [
   { driver: 'raw_exec', tasks: 200, rounds: 11 },
   { driver: 'raw_exec', tasks: 2_000, rounds: 1 },
   { driver: 'exec', tasks: 200, rounds: 5 },
+  { driver: 'node', tasks: 50, rounds: 5 },
 ];
 const WARM_UP_TASKS = 20;
 
 /** @returns seconds, or `Infinity` after a timeout */
-async function timeBatch(agent: ComparedAgent, name: string, tasks: number): Promise<number> {
+async function timeBatch(agent: ComparedAgent, name: string, tasks: number, more: object): Promise<number> {
   try {
-    return tasks / (await runBatch(agent, name, 1, tasks)).finishedPerSecond;
+    return tasks / (await runBatch(agent, name, 1, tasks, more)).finishedPerSecond;
   } catch (error) {
     if (String(error).includes('not all tasks are complete')) return Infinity;
     throw error;
@@ -35,6 +37,9 @@ const timeCell = (seconds: number): string =>
 /** @returns the median time of each build, in seconds */
 async function measure({ driver, tasks, rounds }: Case, builds: readonly string[]): Promise<readonly number[]> {
   const root = createTempDirectory();
+  // The driver watches a module with a default export, to find out whether that has run.
+  const module = join(writeFiles(root, { 'main.mjs': 'export default () => {};' }), 'main.mjs');
+  const more = driver === 'node' ? { Config: { module }, Resources: { CPU: 1, MemoryMB: 128 } } : {};
   const runs: { readonly agent: ComparedAgent; readonly seconds: number[] }[] = [];
   try {
     for (const main of builds) {
@@ -42,12 +47,12 @@ async function measure({ driver, tasks, rounds }: Case, builds: readonly string[
       const driverConfig = driver === 'raw_exec' ? 'enabled = true' : '';
       const agent = await startComparedAgent('Steppe', { ...options, driverConfig });
       runs.push({ agent, seconds: [] });
-      await runBatch(agent, 'warm-up', 1, WARM_UP_TASKS);
+      await runBatch(agent, 'warm-up', 1, WARM_UP_TASKS, more);
     }
     for (let round = 0; round < rounds; round += 1) {
       // Each build goes first in every other round.
       for (const { agent, seconds } of round % 2 === 0 ? runs : runs.toReversed()) {
-        if (!seconds.includes(Infinity)) seconds.push(await timeBatch(agent, `round-${round}`, tasks));
+        if (!seconds.includes(Infinity)) seconds.push(await timeBatch(agent, `round-${round}`, tasks, more));
       }
     }
     return runs.map(({ seconds }) => (seconds.includes(Infinity) ? Infinity : median(seconds)));
