@@ -126,9 +126,9 @@ await build({
   },
   ...alone,
 });
-// Sharing chunks with the converter would split those that an agent loads at its start.
-const converter = { 'profile-converter': '@steppe/agent-core/programs/profile-converter' };
-await build({ entryPoints: converter, ...alone, ...compact, banner });
+// Sharing chunks with these would split those that an agent loads at its start.
+const rare = ['profile-converter', 'log-writer'].map((name) => [name, `@steppe/agent-core/programs/${name}`]);
+await build({ entryPoints: Object.fromEntries(rare), ...alone, ...compact, banner });
 // The name server is smaller without shared chunks too, and programs that embed an agent copy this one file.
 await build({ entryPoints: { 'name-server': '@steppe/dns/programs/name-server' }, ...alone, ...compact, banner });
 // For programs that cannot load ES modules. The other programs and libraries are those of the ES module beside it.

@@ -22,6 +22,11 @@ function imports(module, names) {
 const member = (object, names) => `MemberExpression[object.name="${object}"][property.name=/^(${names})$/]`;
 const call = (method) => `CallExpression[callee.property.name=/^(${method})$/]`;
 const JSON_PARSE = 'CallExpression[callee.object.name="JSON"][callee.property.name="parse"]';
+const MESSAGES = (path) => [
+  `[${path}.callee.name="errorMessage"]`,
+  `[${path}.property.name=/^(message|body)$/]`,
+  `[${path}.name="message"]`,
+];
 const CAST = 'TSAsExpression[typeAnnotation.type!="TSUnknownKeyword"]';
 
 /** The selectors of each rule, by the replacement for what they match. */
@@ -39,10 +44,34 @@ const BANS = {
       'AssignmentExpression[operator="*="][left.name=/Ms$/]',
     ],
   },
+  'child-process': {
+    [`captureProgram or startProgram of ${RUNTIME}, which pass on no descriptor and no variable by accident`]: imports(
+      'child_process',
+      'exec|execFile|fork|spawn|(exec|execFile|spawn)Sync',
+    ),
+  },
+  duty: {
+    [`Duty or DutyService of ${RUNTIME}, which own the stop, overlap, retries and fault report of background work`]: [
+      `${call('setTicker')} > ArrowFunctionExpression > UnaryExpression[operator="void"] > CallExpression[callee.object.type="ThisExpression"]`,
+      'ClassDeclaration[implements.0.expression.name="Startable"] WhileStatement[test.argument.property.name=/^(aborted|isStop)/]',
+    ],
+  },
+  'error-code': {
+    'the code of the error or result, because a message may be reworded': [
+      ...MESSAGES('callee.object').map((text) => `${call('includes|startsWith|endsWith')}${text}`),
+      ...MESSAGES('arguments.0').map((text) => `${call('test')}${text}`),
+    ],
+  },
   'file-replacement': {
     [`replaceFile or renameDurably of ${RUNTIME}, which flush the file and its directory`]: imports(
       'fs|fs.promises',
       'rename|renameSync|promises',
+    ),
+  },
+  'host-lookup': {
+    [`lookUpHost or sharedLookup of ${RUNTIME}, with which a name that hangs does not hold up the others`]: imports(
+      'dns|dns.promises',
+      'lookup|promises',
     ),
   },
   'http-request': {

@@ -23,8 +23,8 @@ export const MACHINE_COMMANDS = {
   join: (argv) => run(argv, JOIN_COMMAND, joinCluster),
   leave: (argv) =>
     run(argv, LEAVE_COMMAND, async (flags, _, host) => {
-      const { readMountpoints, uninstallNode } = await import('./node-cleanup.js');
-      await leaveCluster(flags, { ...host, readMountpoints, uninstallNode });
+      const { readMountpoints, removePath, uninstallNode } = await import('./node-cleanup.js');
+      await leaveCluster(flags, { ...host, readMountpoints, removePath, uninstallNode });
     }),
   start: (argv) => run(argv, START_COMMAND, (flags, _, host) => startMachine(flags, host)),
 } satisfies Record<string, (argv: readonly string[]) => Promise<number>>;

@@ -12,6 +12,7 @@ import { findContainerPidsCgroup, watchRefusedForks } from '@steppe/client/inter
 import type { DriverInfo } from '@steppe/domain';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
+import { requireMounts } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import type { Container, Engine } from './engine/engine.js';
@@ -28,6 +29,7 @@ import { logConfig, logFileBytes } from './request/log-config.js';
 import { MountSources } from './request/mount-sources.js';
 import { containerName } from './request/names.js';
 import { containerNetwork } from './request/network.js';
+import { seccompFiles } from './request/security.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
 import type { Fields } from './settings/settings-reader.js';
 import type { TaskSettings } from './settings/task-settings.js';
@@ -195,6 +197,7 @@ export class ContainerDriver implements TaskDriver {
     });
     // An image from an archive has no name that the job knows.
     const settings = asked.archive === '' ? asked : { ...asked, image: imageId };
+    await requireMounts(...seccompFiles(settings.securityOpt, task.taskFolder));
     const name = containerName(task);
     const sources = new MountSources({ taskFolder: task.taskFolder, canMount: task.surroundings?.canMount === true });
     this.#collector.use(imageId, name);

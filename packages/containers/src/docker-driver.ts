@@ -1,5 +1,6 @@
 import type { TaskExit } from '@steppe/client';
 import type { Clock, Logger } from '@steppe/runtime';
+import { requireMounts } from '@steppe/runtime/internal';
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { ContainerDriver, type ContainerDriverOptions } from './container-driver.js';
@@ -102,7 +103,10 @@ export function createContainerDriver(
   return new ContainerDriver(options, {
     engine,
     health: new EngineHealth({ texts, attributesOf: describe, isConfigured }, { engine, logger }),
-    credentials: { readFile: (path) => readFile(path, 'utf8'), run: createHelperRunner({ environment, clock }) },
+    credentials: {
+      readFile: (path) => requireMounts(path).then(() => readFile(path, 'utf8')),
+      run: createHelperRunner({ environment, clock }),
+    },
     sharedCores: readSharedCores,
     clock,
     logger,

@@ -5,6 +5,7 @@ import type { AgentConfig } from '@steppe/config';
 import { dnsServerSettings } from '@steppe/config/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { resolve } from 'node:path';
 import { ApiSource } from './catalog/api-source.js';
@@ -52,7 +53,7 @@ export class DnsServer {
   readonly #unsubscribe: ((() => void) | undefined)[] = [];
   #token: Secret;
   #recursors: readonly Recursor[] = [];
-  #refresh: Timer | undefined;
+  #refresh: Duty | undefined;
   #listener: Listener | undefined;
   #opening: Promise<void> | undefined;
   #retry: Timer | undefined;
@@ -93,7 +94,11 @@ export class DnsServer {
 
   /** A port that cannot be opened is a fault, and is tried again. */
   async start(): Promise<void> {
-    this.#refresh = this.#deps.clock.setTicker(REFRESH_MS, () => void this.#readRecursors());
+    this.#refresh = new Duty(
+      { task: 'read the recursors', intervalMs: REFRESH_MS, delayMs: REFRESH_MS, round: () => this.#readRecursors() },
+      this.#deps,
+    );
+    this.#refresh.start();
     this.#opening = this.#readRecursors().then(() => this.#open());
     await this.#opening;
     await this.#taskPort?.resume();
@@ -115,7 +120,7 @@ export class DnsServer {
     for (const unsubscribe of this.#unsubscribe) unsubscribe?.();
     this.#catalog.stop();
     this.#forwarder.stop();
-    this.#refresh?.cancel();
+    void this.#refresh?.stop();
     await this.#opening;
     this.#retry?.cancel();
     await Promise.all([this.#listener?.close(), this.#taskPort?.stop()]);

@@ -13,6 +13,12 @@ const BANNED = [
   ["import https from 'node:https';", 'httpRequest'],
   ["import { request } from 'http';", 'httpRequest'],
   ['fetch(url);', 'httpRequest'],
+  ["import { execFile } from 'node:child_process';", 'captureProgram'],
+  ["import { lookup } from 'node:dns/promises';", 'lookUpHost'],
+  ['class A { start() { clock.setTicker(1, () => void this.check()); } }', 'Duty'],
+  ['class A implements Startable { async run() { while (!signal.aborted) await work(); } }', 'Duty'],
+  ["use(errorMessage(error).includes('gone'));", 'the code'],
+  ['use(/disk/.test(result.message));', 'the code'],
   ['cache.delete(cache.keys().next().value);', 'LRUCache'],
   ['class A { run() { this.last = this.last.then(work); } }', 'SerialQueue'],
   ['Promise.all(Array.from({ length: 4 }, work));', 'mapLimit'],
@@ -50,7 +56,7 @@ test.each(BANNED)('the linter refuses %j, and names %s', (source, replacement) =
 
 test('tests and listed exceptions pass, and an unneeded exception does not', () => {
   expect([...problemsIn('a.test.ts'), ...problemsIn('fetch-transport.ts')]).toEqual([]);
-  expect(problemsIn('retry.ts')).toEqual([expect.stringContaining('Remove this file')]);
+  expect(problemsIn('retry.ts')).toContainEqual(expect.stringMatching(/Remove this file.*backoff/));
 });
 
 test('every exception names a file that exists', () => {

@@ -5,6 +5,7 @@ import { authenticatedLabel, type AuditedCall, type AuditedRequest, type Audited
 import { logFilePath, RotatingLogFile } from '@steppe/log-stream';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { SteppeError } from '@steppe/values';
+import { openLogFile, type LogFile } from '../log-files/open-log-file.js';
 import { AuditQuota, type RequestOrigin } from './audit-quota.js';
 import { CHAIN_START, chainRecord, verifyRecord, type AuditEntry, type ChainEnd } from './audit-record.js';
 import { FileFlusher } from './file-flusher.js';
@@ -50,7 +51,7 @@ interface RecoveredChain {
 export class AuditLog implements Startable {
   readonly name = 'audit-log';
   readonly phase: Phase = 'storage';
-  readonly #file: RotatingLogFile | undefined;
+  readonly #file: LogFile | undefined;
   readonly #flusher: FileFlusher | undefined;
   readonly #clock: Clock;
   readonly #logger: Logger | undefined;
@@ -88,14 +89,14 @@ export class AuditLog implements Startable {
       // The request has already taken effect, so its reply must not wait for a disk that may stay full.
       else this.#release();
     };
-    this.#file = new RotatingLogFile(
-      { path, rotateDurationMs: 0 },
+    this.#file = openLogFile(
+      { path, rotateDurationMs: 0, flushes: true },
       { clock, onStatus, onError, onDrained: () => this.#release() },
     );
-    const flusher = new FileFlusher(this.#file.currentPath, (hasSucceeded) =>
-      logger?.faults?.set(flusher, hasSucceeded ? undefined : 'the audit log cannot be flushed to the disk'),
-    );
-    this.#flusher = flusher;
+    const onFlushed = (hasSucceeded: boolean): void =>
+      logger?.faults?.set(onFlushed, hasSucceeded ? undefined : 'the audit log cannot be flushed to the disk');
+    // A writer process flushes by itself.
+    if (this.#file instanceof RotatingLogFile) this.#flusher = new FileFlusher(this.#file.currentPath, onFlushed);
     this.#end = end;
     if (discardedBytes > 0) this.#writeGap({ discardedBytes });
   }

@@ -4,7 +4,7 @@ import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
-import { SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
+import { Duty, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { Reloadable, Reloader } from '../reload/reloader.js';
@@ -42,18 +42,17 @@ export class CertificateRenewal implements Startable, Reloadable {
   readonly phase: Phase;
   readonly #deps: CertificateRenewalDeps;
   readonly #isServer: boolean;
-  readonly #sleep: WakeableSleep;
+  readonly #duty: Duty;
   readonly #stopping = new AbortController();
   #jitter: number | undefined;
   #failures = 0;
   /** On the monotonic clock. */
   #notBeforeMs = 0;
-  #loop: Promise<void> | undefined;
   readonly #renewals = new SerialQueue();
 
   constructor(deps: CertificateRenewalDeps) {
     this.#deps = deps;
-    this.#sleep = new WakeableSleep(deps);
+    this.#duty = new Duty({ task: 'renew the certificate', round: () => this.#renewIfDue() }, deps);
     this.#isServer = deps.reloader.config.server.enabled;
     // A server needs nobody for a new certificate, and needs that to reach the others. A client needs its servers.
     this.phase = this.#isServer ? 'storage' : 'listen';
@@ -73,13 +72,12 @@ export class CertificateRenewal implements Startable, Reloadable {
         throw new Error(`tls.cert_file has expired and cannot be renewed: ${errorMessage(error)}`, { cause: error });
       });
     }
-    this.#loop = this.#run();
+    this.#duty.start();
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the agent is stopping'));
-    this.#sleep.wake();
-    await this.#loop;
+    await this.#duty.stop();
     await this.#renewals.waitUntilDrained();
   }
 
@@ -88,21 +86,19 @@ export class CertificateRenewal implements Startable, Reloadable {
     this.#deps.logger.faults?.set(this, undefined);
     await this.#warnIfReadOnly(config);
     this.#notBeforeMs = 0;
-    this.#sleep.wake();
+    this.#duty.wake();
   }
 
   /** Renews the certificate now, after any renewal in progress. @returns when the new one expires */
   renew(): Promise<number> {
-    return this.#renewals.run(() => this.#attempt().finally(() => this.#sleep.wake()));
+    return this.#renewals.run(() => this.#attempt().finally(() => this.#duty.wake()));
   }
 
-  async #run(): Promise<void> {
-    while (!this.#stopping.signal.aborted) {
-      const waitMs = this.#waitMs();
-      // The attempt has logged its failure.
-      if (waitMs <= 0) await this.renew().catch(() => undefined);
-      else await this.#sleep.wait(this.isEnabled ? Math.min(waitMs, MAX_SLEEP_MS) : undefined);
-    }
+  /** @returns the time until the next look */
+  async #renewIfDue(): Promise<number> {
+    // The attempt has logged its failure.
+    if (this.#waitMs() <= 0) await this.renew().catch(() => undefined);
+    return this.isEnabled ? Math.min(this.#waitMs(), MAX_SLEEP_MS) : Number.POSITIVE_INFINITY;
   }
 
   #waitMs(): number {

@@ -24,5 +24,9 @@ test.each([
   [undefined, 'ok'],
   ['connection refused', 'the heartbeat is overdue, because no server accepts it: connection refused'],
 ])('a node whose heartbeat has the problem %s stays healthy', (problem, message) => {
-  expect(new HeartbeatCheck({ heartbeatProblem: () => problem }).check()).toEqual({ ok: true, message });
+  expect(new HeartbeatCheck({ heartbeatProblem: () => problem }).check()).toEqual({
+    ok: true,
+    message,
+    code: problem && 'HEARTBEAT_OVERDUE',
+  });
 });

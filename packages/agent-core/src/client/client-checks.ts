@@ -87,6 +87,10 @@ export class HeartbeatCheck implements HealthCheck {
   check(): HealthResult {
     const problem = this.#client.heartbeatProblem?.();
     if (problem === undefined) return HEALTHY;
-    return { ok: true, message: `the heartbeat is overdue, because no server accepts it: ${problem}` };
+    return {
+      ok: true,
+      message: `the heartbeat is overdue, because no server accepts it: ${problem}`,
+      code: 'HEARTBEAT_OVERDUE',
+    };
   }
 }

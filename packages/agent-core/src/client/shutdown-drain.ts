@@ -1,7 +1,7 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { DrainSettings } from '@steppe/config/internal';
 import type { DrainStatus } from '@steppe/domain';
-import { EVICTION_REFUSAL } from '@steppe/domain/internal';
+import { isEvictionRefusal } from '@steppe/domain/internal';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
@@ -124,4 +124,4 @@ export async function callServers<Request, Reply>(
 const isPermanent = (error: unknown): boolean =>
   isSteppeError(error, 'NODE_NOT_FOUND') ||
   isSteppeError(error, 'NODE_SECRET_MISMATCH') ||
-  errorMessage(error).includes(EVICTION_REFUSAL);
+  isEvictionRefusal(errorMessage(error));

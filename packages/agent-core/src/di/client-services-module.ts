@@ -22,6 +22,7 @@ import { ClientStats } from '../client/client-stats.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
 import { UsageReporter } from '../client/usage-reporter.js';
+import { progressCheck } from '../health/progress-check.js';
 import { clientDir } from '../identity/create-identity.js';
 import { InstalledVersion } from '../identity/installed-version.js';
 import { ClientDeparture } from '../leave/client-departure.js';
@@ -97,6 +98,9 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new HeartbeatCheck(client));
+  provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) =>
+    progressCheck('client', () => client.stall?.()),
+  );
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new FingerprintCheck(client));
   provide(
     bind(HealthCheck),

@@ -10,6 +10,7 @@ import { faultsCheck } from '../health/faults-check.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { OpenFileCounter } from '../health/open-files.js';
 import { ProcessLimits } from '../health/process-limits.js';
+import { StuckMounts } from '../health/stuck-mounts.js';
 import { findBackgroundLog } from '../lifecycle/background-log.js';
 import { LogOutput } from '../lifecycle/log-output.js';
 import { LogLevelReload } from '../reload/log-level-reload.js';
@@ -72,6 +73,9 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
       }),
   );
   bind(Startable).toService(ProcessLimits);
+  provide(bind(StuckMounts), { clock: Clock, logger: namedLogger('agent') }, (deps) => new StuckMounts(deps));
+  bind(Startable).toService(StuckMounts);
+  bind(StatsSection).toService(StuckMounts);
   for (const role of ['server', 'client'] as const) {
     provide(bind(HealthCheck), { logger: namedLogger('agent') }, ({ logger }) => faultsCheck(role, logger));
     provide(bind(HealthCheck), { limits: ProcessLimits }, ({ limits }) => ({

@@ -1,5 +1,5 @@
-import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import type { LiveHeap } from '@steppe/runtime/internal';
+import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import { abortable, Duty, type LiveHeap } from '@steppe/runtime/internal';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import { HEALTHY, type HealthResult } from './health-check.js';
 import { LimitWarning } from './limit-warning.js';
@@ -38,11 +38,13 @@ export class ProcessLimits implements Startable {
   readonly #deps: ProcessLimitsDeps;
   readonly #warnings: Readonly<Record<'heap' | 'thread' | 'files', LimitWarning>>;
   #health = HEALTHY;
-  #ticker: Timer | undefined;
+  readonly #duty: Duty;
   #stopMeasuring: (() => void) | undefined;
 
   constructor(deps: ProcessLimitsDeps) {
     this.#deps = deps;
+    const round = (signal: AbortSignal): Promise<void> => abortable(this.#check(), signal);
+    this.#duty = new Duty({ task: 'check the limits of the process', intervalMs: CHECK_MS, round }, deps);
     this.#warnings = {
       heap: new LimitWarning({ ...HEAP, subject: 'the heap' }, deps),
       thread: new LimitWarning({ ...HEAP, subject: 'the heap of a scheduler thread' }, deps),
@@ -57,12 +59,12 @@ export class ProcessLimits implements Startable {
 
   async start(): Promise<void> {
     this.#stopMeasuring = this.#deps.heap.measure();
-    this.#ticker = this.#deps.clock.setTicker(CHECK_MS, () => void this.#check());
-    await this.#check();
+    this.#duty.start();
+    await this.#duty.attempted();
   }
 
   async stop(): Promise<void> {
-    this.#ticker?.cancel();
+    await this.#duty.stop();
     this.#stopMeasuring?.();
   }
 

@@ -1,3 +1,4 @@
+import { listStuckMounts } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { machine, networkInterfaces, release, type, version, hostname } from 'node:os';
@@ -13,6 +14,8 @@ export interface HostData {
   readonly Network: readonly Readonly<Record<string, string>>[];
   readonly OS: string;
   readonly ResolvConf: string;
+  /** The mounts that `Disk` lacks because they do not answer; absent if there are none. */
+  readonly StuckMounts?: readonly string[];
 }
 
 export interface HostDataOptions {
@@ -27,7 +30,9 @@ export async function readHostData({ environment }: HostDataOptions): Promise<Ho
     readContentsOrError('/etc/hosts'),
     readContentsOrError('/etc/resolv.conf'),
   ]);
+  const stuck = listStuckMounts().map(({ mountpoint }) => mountpoint);
   return {
+    ...(stuck.length > 0 && { StuckMounts: stuck }),
     Disk: disk,
     Environment: redactEnvironment(environment),
     Hosts: hosts,

@@ -1,5 +1,5 @@
-import type { Clock, Logger, Startable, Timer } from '@steppe/runtime';
-import { CoalescingRunner } from '@steppe/runtime/internal';
+import type { Clock, Logger } from '@steppe/runtime';
+import { abortable, DutyService } from '@steppe/runtime/internal';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -15,30 +15,28 @@ interface InstalledVersionDeps {
 }
 
 /** Notices that an installation has replaced the files of the running program. */
-export class InstalledVersion implements Startable {
+export class InstalledVersion extends DutyService {
   readonly name = 'installed version';
-  readonly phase = 'listen';
+  override readonly phase = 'listen';
   readonly #file: string;
   readonly #deps: InstalledVersionDeps;
   readonly #listeners = new Set<(other: string | undefined) => void>();
-  readonly #checking = new CoalescingRunner(() => this.#check());
   #other: string | undefined;
-  #ticker: Timer | undefined;
 
   constructor(deps: InstalledVersionDeps, file = fileURLToPath(new URL(VERSION_FILE, import.meta.url))) {
+    super({ task: 'read the installed version', intervalMs: CHECK_INTERVAL_MS, delayMs: CHECK_INTERVAL_MS }, deps);
     this.#deps = deps;
     this.#file = file;
   }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     // A program that has bundled the agent itself has no such file.
-    if (existsSync(this.#file))
-      this.#ticker = this.#deps.clock.setTicker(CHECK_INTERVAL_MS, () => void this.#checking.request());
+    if (existsSync(this.#file)) await super.start();
   }
 
-  async stop(): Promise<void> {
-    this.#ticker?.cancel();
+  override stop(): Promise<void> {
     this.#listeners.clear();
+    return super.stop();
   }
 
   /** @param listener - gets the installed version, or `undefined` when that is the running one again */
@@ -46,8 +44,11 @@ export class InstalledVersion implements Startable {
     this.#listeners.add(listener);
   }
 
-  async #check(): Promise<void> {
-    const text = await readFile(this.#file, 'utf8').catch(() => '');
+  protected async round(signal: AbortSignal): Promise<void> {
+    const text = await abortable(
+      readFile(this.#file, 'utf8').catch(() => ''),
+      signal,
+    );
     // The file is missing during an installation, and in releases up to 0.3.0.
     const installed = /"([\w.+-]{1,40})"/.exec(text)?.[1] ?? 'unknown';
     const other = installed === BUILD.steppeVersion ? undefined : installed;

@@ -34,7 +34,7 @@ export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc
 export { NodeDrainSelf, NodeGetDrain, NodeRejoin } from '../rpc/drain-methods.js';
 export { LeaveRequests } from '../leave/leave-requests.js';
 export type { Departure } from '../leave/leave-requests.js';
-export { readMountpoints, uninstallNode } from '@steppe/client/internal';
+export { readMountpoints, removePath, uninstallNode } from '@steppe/client/internal';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export { nodeRequest, type NodeProof } from '../rpc/node-request.js';
 export { clientDir } from '../identity/create-identity.js';
@@ -56,3 +56,4 @@ export { NodeReportUsage } from '../rpc/usage-methods.js';
 export { UploadRead } from '../rpc/upload-methods.js';
 export { CsiCallNode, CsiClaimVolume } from '../rpc/csi-methods.js';
 export { InstalledVersion } from '../identity/installed-version.js';
+export { progressCheck } from '../health/progress-check.js';

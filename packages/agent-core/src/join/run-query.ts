@@ -50,7 +50,8 @@ async function discover(query: JoinQuery, context: QueryContext, signal: AbortSi
   const { stdout, stderr, failure } = await captureProgram(query.program, query.args, {
     env,
     signal,
-    keepsStderr: true,
+    timeoutMs: Number.POSITIVE_INFINITY,
+    hasOwnGroup: true,
   });
   if (failure !== undefined) throw new Error(stderr === '' ? failure : `${failure}: ${stderr}`);
   return decodeText(stdout).match(/[^\s"]+/g) ?? [];

@@ -2,7 +2,6 @@ import type { AgentConfig } from '@steppe/config';
 import {
   LogRing,
   MemoryRing,
-  RotatingLogFile,
   SyslogSink,
   type BoundSinks,
   type LogHistory,
@@ -11,6 +10,7 @@ import {
 } from '@steppe/log-stream';
 import { parseLogLevel, type Clock, type Faults, type Metrics } from '@steppe/runtime';
 import { join } from 'node:path';
+import { openLogFile, type LogFile } from '../log-files/open-log-file.js';
 import type { AgentHost } from './agent-host.js';
 
 interface LogOutputDeps {
@@ -27,7 +27,7 @@ interface LogOutputDeps {
 export class LogOutput {
   readonly #host: AgentHost;
   readonly #bound: BoundSinks;
-  readonly #file: RotatingLogFile | undefined;
+  readonly #file: LogFile | undefined;
   readonly #ring: (LogHistory & RecordSink) | undefined;
   readonly #openSyslog: ((hub: LogHub) => SyslogSink) | undefined;
   #syslog: SyslogSink | undefined;
@@ -62,7 +62,7 @@ export class LogOutput {
       logRotateDurationMs: rotateDurationMs,
       logRotateMaxFiles: maxFiles,
     } = config;
-    this.#file = new RotatingLogFile(
+    this.#file = openLogFile(
       { path, rotateBytes, rotateDurationMs, maxFiles },
       { clock, onStatus: reportOn('log_file') },
     );

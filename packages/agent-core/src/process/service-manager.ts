@@ -1,5 +1,4 @@
-import { SerialQueue } from '@steppe/runtime/internal';
-import { execFile, spawn } from 'node:child_process';
+import { captureProgram, SerialQueue, startProgram } from '@steppe/runtime/internal';
 
 export type ServiceState = 'READY=1' | 'RELOADING=1' | 'STOPPING=1';
 
@@ -27,18 +26,19 @@ export class ServiceManager {
 }
 
 /** Whether systemd is shutting the machine down or rebooting it; false if it does not answer. */
-export function isSystemStopping(): Promise<boolean> {
-  return new Promise((resolve) => {
-    // The exit code is 1 in every state but `running`.
-    execFile('systemctl', ['is-system-running'], { timeout: QUERY_TIMEOUT_MS }, (_error, state) =>
-      resolve(state.trim() === 'stopping'),
-    );
-  });
-}
+export const isSystemStopping = (): Promise<boolean> =>
+  // The exit code is 1 in every state but `running`.
+  captureProgram('systemctl', ['is-system-running'], { env: process.env, timeoutMs: QUERY_TIMEOUT_MS }).then(
+    ({ stdout }) => stdout.toString().trim() === 'stopping',
+    () => false,
+  );
 
 function send(message: readonly string[]): Promise<void> {
   return new Promise((resolve) => {
-    const program = spawn('systemd-notify', message, { stdio: 'ignore' });
+    const program = startProgram('systemd-notify', message, {
+      env: process.env,
+      stdio: ['ignore', 'ignore', 'ignore'],
+    });
     // Without the program, the service manager times out and reports that itself.
     program.once('error', () => resolve());
     program.once('exit', () => resolve());

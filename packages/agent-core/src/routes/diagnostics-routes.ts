@@ -3,6 +3,7 @@ import { readDataDiskSpace } from '@steppe/config/internal';
 import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
+import { FairSemaphore, raceDeadline } from '@steppe/runtime/internal';
 import { HEALTHY, type HealthCheck } from '../health/health-check.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
@@ -10,13 +11,15 @@ import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 const DIAGNOSTICS = named(
   'AgentDiagnostics',
   objectOf({
-    Checks: listOf(objectOf({ Message: TEXT, Name: TEXT, OK: FLAG, Role: oneOf('client', 'server') })),
+    Checks: listOf(objectOf({ Message: TEXT, Name: TEXT, OK: FLAG, Role: oneOf('client', 'server') }, { Code: TEXT })),
     Disks: listOf(
       objectOf({ AvailableBytes: INTEGER, FreeInodes: INTEGER, Inodes: INTEGER, Path: TEXT, SizeBytes: INTEGER }),
     ),
     Time: TIME,
   }),
 );
+
+const DISKS_TIMEOUT_MS = 2_000;
 
 interface DiagnosticsDeps {
   readonly checks: readonly HealthCheck[];
@@ -29,11 +32,18 @@ export class DiagnosticsRoutes implements HttpRouteContribution {
 
   constructor(config: AgentConfig, { checks, clock }: DiagnosticsDeps) {
     const roles = { server: config.server.enabled, client: config.client.enabled };
+    const disks = new FairSemaphore([1]);
     const run = async (check: HealthCheck): Promise<object> => {
       const monitor = new HealthMonitor(roles, { checks: [check], clock });
       const report = await monitor.report({ roles: [check.role], stale: true });
-      const { ok, message } = report[check.role] ?? HEALTHY;
-      return { Name: check.name, Role: check.role, OK: ok, Message: message };
+      const { ok, message, code } = report[check.role] ?? HEALTHY;
+      return {
+        Name: check.name,
+        Role: check.role,
+        OK: ok,
+        Message: message,
+        ...(code !== undefined && { Code: code }),
+      };
     };
     this.routes = [
       defineRoute({
@@ -44,14 +54,16 @@ export class DiagnosticsRoutes implements HttpRouteContribution {
         ...NAMED_AGENT,
         acl: { requires: ['AgentRead'], tokenErrors: 'explained' },
         handle: async () => {
-          const [results, disks] = await Promise.all([
+          const [results, spaces] = await Promise.all([
             Promise.all(checks.filter(({ role }) => roles[role]).map(run)),
-            // A failing disk must not hide the checks.
-            readDataDiskSpace(config).catch(() => []),
+            // A failing disk must not hide the checks, nor may one that hangs.
+            raceDeadline({ clock, timeoutMs: DISKS_TIMEOUT_MS }, (signal) =>
+              disks.run([], () => readDataDiskSpace(config), signal),
+            ).catch(() => []),
           ]);
           return json({
             Checks: results,
-            Disks: disks.map(({ path, sizeBytes, availableBytes, inodes, freeInodes }) => ({
+            Disks: spaces.map(({ path, sizeBytes, availableBytes, inodes, freeInodes }) => ({
               Path: path,
               SizeBytes: sizeBytes,
               AvailableBytes: availableBytes,

@@ -89,7 +89,7 @@ class HealthReplies {
 }
 
 const isSame = (a: HealthResult | undefined, b: HealthResult | undefined): boolean =>
-  a?.ok === b?.ok && a?.message === b?.message;
+  a?.ok === b?.ok && a?.message === b?.message && a?.code === b?.code;
 
 function replyTo(report: HealthReport): Reply {
   const parts = (['client', 'server'] as const).flatMap((role) => {
@@ -99,7 +99,7 @@ function replyTo(report: HealthReport): Reply {
   if (parts.every(({ health }) => health.ok)) return json(new JsonSnapshot(report), WITH_VERSION);
   // Nomad: the reply to an unhealthy check is a 500 of type text, with a JSON body in fixed key order.
   const body = parts.map(
-    ({ role, health }) => `"${role}":{"ok":${health.ok},"message":${JSON.stringify(health.message)}}`,
+    ({ role, health: { ok, message, code } }) => `"${role}":${JSON.stringify({ ok, message, code })}`,
   );
   const reply = plainText(500, `{${body.join(',')}}`);
   return { ...reply, headers: { ...reply.headers, ...WITH_VERSION } };

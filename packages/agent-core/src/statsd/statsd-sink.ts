@@ -1,5 +1,5 @@
+import { lookUpHost, sharedLookup } from '@steppe/runtime/internal';
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { StatsdTarget } from '@steppe/config/internal';
@@ -62,7 +62,7 @@ export class StatsdSink implements Omit<MetricSink, 'name'> {
 
 async function openUdpSocket({ host, port }: StatsdTarget): Promise<Socket> {
   // UDP cannot try both families, and most StatsD servers listen only on IPv4.
-  const addresses = await lookup(host, { all: true });
+  const addresses = await lookUpHost(host);
   const { address = host, family = 4 } = addresses.find((each) => each.family === 4) ?? addresses[0] ?? {};
   const socket = createSocket(family === 4 ? 'udp4' : 'udp6');
   socket.connect(port, address);
@@ -70,7 +70,7 @@ async function openUdpSocket({ host, port }: StatsdTarget): Promise<Socket> {
 }
 
 function tcpSocket({ host, port }: StatsdTarget): Socket {
-  const socket = connect({ host, port }).resume();
+  const socket = connect({ host, port, lookup: sharedLookup }).resume();
   return { events: socket, send: (packet, done) => socket.write(packet, done), close: () => socket.destroy() };
 }
 

@@ -18,9 +18,17 @@ export interface DeliveryDeps {
   readonly metrics: Metrics;
 }
 
+interface Waiting {
+  readonly owner: AllocationOutput;
+  readonly stream: OutputStream;
+  readonly turn: number;
+}
+
 const DEFAULT_TIMEOUT_MS = 30_000;
 const RETRY = { baseMs: 1_000, maxMs: 30_000 };
 const POLL_MS = 1_000;
+/** The time after which a batch reads no further stream of a job. */
+const JOB_SHARE_MS = 100;
 const MAX_LINES = 4_096;
 /** Further gaps are only logged and counted. */
 const MAX_WAITING_GAPS = 1_024;
@@ -34,7 +42,8 @@ export class Delivery {
   readonly #finishing = new AbortController();
   readonly #ending = new AbortController();
   readonly #gaps: TaskLogGap[] = [];
-  /** Index of the stream that the next batch begins with, so that a busy one cannot starve the others. */
+  /** When each stream was last looked at, so that a busy one cannot starve the others. */
+  readonly #turns = new WeakMap<OutputStream, number>();
   #turn = 0;
   #running: Promise<void> | undefined;
 
@@ -87,24 +96,45 @@ export class Delivery {
 
   async #readBatch(slices: TimeSlicer): Promise<{ readonly reads: readonly StreamRead[]; readonly hasMore: boolean }> {
     const { signal } = this.#ending;
-    const all = [...this.#deps.allocations.values()].flatMap((owner) =>
-      owner.streams.map((stream) => ({ owner, stream })),
-    );
-    const first = this.#turn;
+    const { clock } = this.#deps;
     const reads: StreamRead[] = [];
-    let [lines, bytes] = [0, 0];
-    for (const [i, { owner, stream }] of [...all.slice(first), ...all.slice(0, first)].entries()) {
-      if (slices.isOver) await slices.next({ signal });
-      const read = await this.#read(owner, stream, MAX_LINES - lines);
-      if (read === undefined) continue;
-      reads.push(read);
-      lines += read.lines.length;
-      bytes += read.bytes;
-      if (lines < MAX_LINES && bytes < CHUNK_BYTES) continue;
-      this.#turn = (Math.min(first, all.length) + i + 1) % all.length;
-      return { reads, hasMore: true };
+    let [lines, bytes, isCutShort] = [0, 0, false];
+    for (const job of this.#listJobs()) {
+      const endMs = clock.monotonic() + JOB_SHARE_MS;
+      for (const [i, { owner, stream }] of job.entries()) {
+        if (i > 0 && clock.monotonic() > endMs) {
+          isCutShort = true;
+          break;
+        }
+        if (slices.isOver) await slices.next({ signal });
+        this.#turns.set(stream, (this.#turn += 1));
+        const read = await this.#read(owner, stream, MAX_LINES - lines);
+        if (read === undefined) continue;
+        reads.push(read);
+        lines += read.lines.length;
+        bytes += read.bytes;
+        if (lines >= MAX_LINES || bytes >= CHUNK_BYTES) return { reads, hasMore: true };
+      }
     }
-    return { reads, hasMore: reads.some(({ hasMore }) => hasMore) };
+    // A job whose reads are slow and find nothing waits for the next poll, unless that never comes.
+    const goesOn = isCutShort && (lines > 0 || this.#finishing.signal.aborted);
+    return { reads, hasMore: goesOn || reads.some(({ hasMore }) => hasMore) };
+  }
+
+  /** The streams of each job. Among jobs, and within each, the one that has waited longest comes first. */
+  #listJobs(): readonly (readonly Waiting[])[] {
+    const jobs = new Map<string, Waiting[]>();
+    for (const owner of this.#deps.allocations.values()) {
+      for (const stream of owner.streams) {
+        // The launches of a job count as that job.
+        const key = `${stream.source.namespace}/${stream.source.jobId.split('/', 1)[0]}`;
+        const job = jobs.get(key) ?? [];
+        job.push({ owner, stream, turn: this.#turns.get(stream) ?? 0 });
+        jobs.set(key, job);
+      }
+    }
+    const sorted = Array.from(jobs.values(), (job) => job.toSorted((a, b) => a.turn - b.turn));
+    return sorted.toSorted((a, b) => (a.at(-1)?.turn ?? 0) - (b.at(-1)?.turn ?? 0));
   }
 
   /** A stream that cannot be read is tried again with the next batch, and does not hold up the others. */

@@ -1,14 +1,12 @@
 import { AllocFiles, type FilePosition } from '@steppe/client';
-import { Directory, listNamesSync, openBelow, using } from '@steppe/client/files';
-import { ifPresent, logNumbers, SHARED_DIR } from '@steppe/client/internal';
+import { Directory, openBelow, using } from '@steppe/client/files';
+import { findLogNumbers, ifPresent, isCrowded, SHARED_DIR } from '@steppe/client/internal';
 import type { TaskLogSource } from '@steppe/extension';
 import type { Clock } from '@steppe/runtime';
 import { join } from 'node:path';
 import { readChunk, type LogChunk } from './log-chunk.js';
 
 const LOGS = [SHARED_DIR, 'logs'];
-/** As many as the writer of the logs looks at. */
-const MAX_ENTRIES = 20_000;
 
 /** The files of one output stream. The task can change them at any time, so they are only reached through handles. */
 export class LogFiles {
@@ -30,8 +28,11 @@ export class LogFiles {
 
   /** A text that changes when there is more to read in or after a file. Much cheaper than a read. */
   version(number: number): string {
-    const describe = (logs: Directory): string =>
-      [number, logs.stats.mtimeMs, ...[number, number + 1].map((n) => logs.lstat(this.#prefix + n)?.size)].join();
+    const describe = (logs: Directory): string => {
+      // In a crowded directory, a change by one task must not make every stream due.
+      const files = isCrowded(logs) ? findLogNumbers(logs, this.#prefix).at(-1) : logs.stats.mtimeMs;
+      return [number, files, ...[number, number + 1].map((n) => logs.lstat(this.#prefix + n)?.size)].join();
+    };
     return this.#withDirectory(describe) ?? '';
   }
 
@@ -42,7 +43,7 @@ export class LogFiles {
   /** The end of each file, oldest first. */
   list(): readonly FilePosition[] {
     const list = (logs: Directory): readonly FilePosition[] =>
-      logNumbers(listNamesSync(logs, MAX_ENTRIES), this.#prefix).flatMap((number) => {
+      findLogNumbers(logs, this.#prefix).flatMap((number) => {
         const stats = logs.lstat(this.#prefix + number);
         return stats?.isFile() === true ? [{ number, size: stats.size }] : [];
       });

@@ -1,6 +1,5 @@
 import type { AllocHookContext, AttachedHook, TaskHook, TaskHookContext } from '@steppe/client';
-import { Directory, removeTree, using } from '@steppe/client/files';
-import { ifPresent } from '@steppe/client/internal';
+import { removePath } from '@steppe/client/internal';
 import type { TaskLogSink } from '@steppe/extension';
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { raceDeadline, rateLimitedLogger } from '@steppe/runtime/internal';
@@ -218,8 +217,7 @@ export class TaskLogShipper {
 
   async #deleteFiles(allocId: string): Promise<void> {
     try {
-      const parent = ifPresent(() => Directory.open(this.#options.retainedDirectory));
-      if (parent !== undefined) await using(parent, () => removeTree(parent, allocId));
+      await removePath(join(this.#options.retainedDirectory, allocId));
     } catch (error) {
       this.#deps.logger.warn('failed to delete task output', { alloc_id: allocId, error: errorMessage(error) });
     }

@@ -3,13 +3,9 @@ import type { Allocation } from '@steppe/domain';
 import type { ProfileResult, StackFormat } from '@steppe/profiling';
 import { describeFormat } from '@steppe/profiling/internal';
 import { programFile, type Clock } from '@steppe/runtime';
-import { readBody } from '@steppe/runtime/http/internal';
-import { abortable, AbortScope, FairQuota, withoutOomProtection } from '@steppe/runtime/internal';
+import { abortable, AbortScope, captureProgram, FairQuota } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { agentError } from '../routes/errors.js';
 import { EXIT_REFUSED, SAMPLING_INTERVALS, type TaskProfileKind } from './conversion.js';
 
@@ -25,7 +21,7 @@ const MAX_CAPTURES = 4;
 const GRACE_SECONDS = 60;
 const CONVERTER_HEAP_MB = 384;
 const MAX_PROFILE_BYTES = 64 * 1_024 * 1_024;
-const MAX_REASON_BYTES = 4_096;
+const MAX_REASON_LENGTH = 4_096;
 
 /** Takes profiles of the tasks of this node. The agent only passes their replies on to a converter process. */
 export class TaskProfiler {
@@ -81,24 +77,22 @@ export class TaskProfiler {
 
 async function convert(reply: Readable, { kind, format, signal }: TaskCapture): Promise<Buffer> {
   const program = programFile({ packageName: '@steppe/agent-core', name: 'profile-converter', from: import.meta.url });
-  const converter = withoutOomProtection(() =>
-    spawn(process.execPath, [`--max-old-space-size=${CONVERTER_HEAP_MB}`, program, kind, format], {
-      argv0: 'steppe-profile-converter',
-      env: {},
-      signal,
-      killSignal: 'SIGKILL',
-    }),
-  );
-  await once(converter, 'spawn');
-  // The converter reports a reply that breaks off, or that it stops reading.
-  void pipeline(reply, converter.stdin).catch(() => undefined);
-  const [bytes, reason] = await Promise.all([
-    readBody(converter.stdout, MAX_PROFILE_BYTES),
-    readBody(converter.stderr, MAX_REASON_BYTES, { truncate: true }),
-    once(converter, 'close'),
-  ]);
-  if (converter.exitCode === 0) return bytes;
-  if (converter.exitCode === EXIT_REFUSED) throw new Error(reason.toString());
-  const status = converter.signalCode ?? `exit code ${converter.exitCode}`;
+  const args = [`--max-old-space-size=${CONVERTER_HEAP_MB}`, program, kind, format];
+  const {
+    stdout,
+    stderr,
+    code,
+    signal: killedBy,
+  } = await captureProgram(process.execPath, args, {
+    argv0: 'steppe-profile-converter',
+    env: {},
+    input: reply,
+    maxOutputBytes: MAX_PROFILE_BYTES,
+    timeoutMs: Number.POSITIVE_INFINITY,
+    signal,
+  });
+  if (code === 0) return stdout;
+  if (code === EXIT_REFUSED) throw new Error(stderr.slice(0, MAX_REASON_LENGTH));
+  const status = killedBy ?? `exit code ${code}`;
   throw new Error(`the converter ended with ${status}; the capture may be too large for ${CONVERTER_HEAP_MB} MiB`);
 }

@@ -380,12 +380,13 @@ export interface AgentCertificateRenewal {
 }
 
 export interface AgentDiagnostics {
-  Checks: readonly { Message: string; Name: string; OK: boolean; Role: 'client' | 'server' }[];
+  Checks: readonly { Code?: string; Message: string; Name: string; OK: boolean; Role: 'client' | 'server' }[];
   Disks: readonly { AvailableBytes: number; FreeInodes: number; Inodes: number; Path: string; SizeBytes: number }[];
   Time: string;
 }
 
 export interface AgentHealth {
+  code?: string;
   message: string;
   ok: boolean;
 }
@@ -1757,6 +1758,7 @@ export interface HostData {
   Network: readonly Readonly<Record<string, string>>[];
   OS: string;
   ResolvConf: string;
+  StuckMounts?: readonly string[];
 }
 
 export interface HostDataResponse {

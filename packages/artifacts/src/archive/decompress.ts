@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { startProgram } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import type { Transform } from 'node:stream';
@@ -55,7 +55,7 @@ async function* pipeThroughZlib(format: string, decoder: Transform, input: Chunk
 }
 
 async function* pipeThroughProgram(program: string, input: Chunks): AsyncGenerator<Buffer> {
-  const child = spawn(program, ['-dc'], { stdio: 'pipe' });
+  const child = startProgram(program, ['-dc'], { env: process.env, stdio: ['pipe', 'pipe', 'pipe'] });
   const ended = once(child, 'close').catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'ENOENT' ? new Error(`this node has no program ${program}`) : error;
   });

@@ -1,5 +1,5 @@
 import { programFile, type Clock, type Logger } from '@steppe/runtime';
-import { userDirectory } from '@steppe/runtime/internal';
+import { captureProgram, userDirectory, type Captured } from '@steppe/runtime/internal';
 import { TRUST_VARIABLES } from '@steppe/runtime/tls/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -10,7 +10,6 @@ import { findCovers, type Cover } from './covers.js';
 import type { DownloadReply, DownloadRequest } from './download-request.js';
 import type { DownloadSettings } from './download-settings.js';
 import { isolatedCommand, userMappings, type Isolation } from './isolation.js';
-import { runProcess, type ProcessResult } from './run-process.js';
 import { findSshConfigFiles } from './ssh-config-files.js';
 
 export interface DownloadProgramDeps {
@@ -35,6 +34,7 @@ interface DownloadContext {
   readonly signal: AbortSignal;
 }
 
+const GRACE_MS = 3_000;
 const MINUTE_MS = 60_000;
 const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
 
@@ -67,10 +67,10 @@ export class DownloadProgram {
     const mapping = await this.#mapping;
     // The failure may be transient, such as a lack of memory.
     if (mapping === undefined) this.#mapping = undefined;
-    const options = { environment: this.#environment(request), signal, clock };
+    const options = { env: this.#environment(request), hasOwnGroup: true, graceMs: GRACE_MS, signal, clock };
     const needsSshConfig = mapping !== undefined && mapping.length > 0 && isRepository(request);
-    const owned = needsSshConfig ? await findSshConfigFiles({ ...options, input: '', timeoutMs: MINUTE_MS }) : [];
-    const command =
+    const owned = needsSshConfig ? await findSshConfigFiles({ ...options, timeoutMs: MINUTE_MS }) : [];
+    const [file, ...args] =
       mapping === undefined
         ? plain
         : isolatedCommand(plain, mapping, {
@@ -79,7 +79,12 @@ export class DownloadProgram {
             covers: this.#findCovers(request, isolation, program),
           });
     const input = `${JSON.stringify({ credentialHosts: this.#deps.settings.credentialHosts, ...request })}\n`;
-    const result = await runProcess(command, { ...options, input, timeoutMs: longestMs(request) });
+    const result = await captureProgram(file, args, {
+      ...options,
+      input,
+      keepsInputOpen: true,
+      timeoutMs: longestMs(request),
+    });
     const { problem, staged } = parseReply(result);
     if (problem !== undefined) throw new Error(problem);
     if (staged !== undefined) await placeDownload(staged, request);
@@ -92,13 +97,14 @@ export class DownloadProgram {
   async #tryIsolation(isolation: Isolation): Promise<readonly string[] | undefined> {
     const { settings, clock, logger } = this.#deps;
     if (process.platform !== 'linux' || settings.disableIsolation) return undefined;
-    const options = { environment: { PATH: PROGRAMS }, input: '', timeoutMs: MINUTE_MS, clock };
+    const options = { env: { PATH: PROGRAMS }, hasOwnGroup: true, timeoutMs: MINUTE_MS, clock };
     let problem: string | undefined;
     for (const mapping of userMappings()) {
       const before = problem;
-      problem = await runProcess(isolatedCommand(['true'], mapping, isolation), options).then(
-        ({ code, problems }) => (code === 0 ? undefined : problems.trim()),
-        (error: Error) => error.message,
+      const [file, ...args] = isolatedCommand(['true'], mapping, isolation);
+      problem = await captureProgram(file, args, options).then(
+        ({ code, stderr }) => (code === 0 ? undefined : stderr),
+        (error: Error) => `${file}: ${error.message}`,
       );
       if (problem !== undefined) continue;
       if (before !== undefined)
@@ -161,8 +167,8 @@ function isRepository({ source }: DownloadRequest): boolean {
   }
 }
 
-function parseReply({ output, problems }: ProcessResult): DownloadReply {
-  if (output !== '') return JSON.parse(output) as DownloadReply;
-  const reason = problems.trim().slice(-1_000);
+function parseReply({ stdout, stderr }: Captured): DownloadReply {
+  if (stdout.length > 0) return JSON.parse(stdout.toString()) as DownloadReply;
+  const reason = stderr.slice(-1_000);
   return { problem: `the download process exited unexpectedly${reason === '' ? '' : `: ${reason}`}` };
 }

@@ -1,16 +1,16 @@
+import { captureProgram, type CaptureOptions } from '@steppe/runtime/internal';
 import { realpathSync, statSync } from 'node:fs';
-import { runProcess, type ProcessOptions } from './run-process.js';
 
 /**
  * The files of root that ssh reads as its configuration. ssh requires that they belong to root or to its user, but in a
  * user namespace root's files belong to nobody.
  */
-export async function findSshConfigFiles(options: ProcessOptions): Promise<readonly string[]> {
+export async function findSshConfigFiles(options: CaptureOptions): Promise<readonly string[]> {
   // `-G` connects nowhere, and reads every included file, whatever the host.
-  const command = ['ssh', '-G', '-v', '-o', 'CanonicalizeHostname=no', 'localhost'] as const;
+  const args = ['-G', '-v', '-o', 'CanonicalizeHostname=no', 'localhost'];
   // A node without ssh can still clone over HTTP.
-  const log = await runProcess(command, options).then(
-    ({ problems }) => problems,
+  const log = await captureProgram('ssh', args, options).then(
+    ({ stderr }) => stderr,
     () => '',
   );
   const paths = [...log.matchAll(/^debug1: Reading configuration data (.+)$/gm)].map(([, path = '']) => path);

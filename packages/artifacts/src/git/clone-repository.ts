@@ -1,13 +1,11 @@
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
-import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { promisify } from 'node:util';
-import { errorMessage } from '@steppe/values';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import type { CredentialHosts } from '../source/credential-hosts.js';
 import { createRestrictedEnvironment } from './restricted-environment.js';
+import { runGit } from './run-git.js';
 import { createSshVariables } from './ssh-command.js';
 
 export interface CloneOptions {
@@ -30,9 +28,7 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   mkdirSync(clone.privateDirectory, { mode: 0o700 });
   const ssh = await createSshVariables(sshkey, clone);
   const inherited = clone.hosts.isRestricted
-    ? await createRestrictedEnvironment(url, clone.hosts, clone.privateDirectory).catch((error: unknown) => {
-        throw gitError(error);
-      })
+    ? await createRestrictedEnvironment(url, clone.hosts, clone.privateDirectory)
     : process.env;
   const env = {
     ...inherited,
@@ -43,14 +39,10 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
     // Neither the repository nor its submodules may come from the node itself.
     GIT_ALLOW_PROTOCOL: 'http:https:ssh:git',
   };
-  const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: clone.timeoutMs });
-  const git = async (...args: readonly string[]): Promise<void> => {
-    try {
-      await promisify(execFile)('git', args, { cwd: clone.directory, env, signal: deadline.signal });
-    } catch (error) {
-      throw deadline.isExpired ? new Error('the download took longer than git_timeout') : gitError(error);
-    }
-  };
+  const reason = (): Error => new Error('the download took longer than git_timeout');
+  const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: clone.timeoutMs, reason });
+  const git = (...args: readonly string[]): Promise<string> =>
+    runGit(args, { cwd: clone.directory, env, signal: deadline.signal, timeoutMs: Number.POSITIVE_INFINITY });
   const shallow = isShallow ? ['--depth', depth, ...(ref === '' ? [] : ['--branch', ref])] : [];
   try {
     await git('clone', '--quiet', ...shallow, '--', url.href, '.');
@@ -76,10 +68,4 @@ function headerSettings(url: URL, headers: CloneOptions['headers'], first: numbe
     settings[`GIT_CONFIG_VALUE_${first + index}`] = line;
   }
   return settings;
-}
-
-function gitError(error: unknown): Error {
-  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return new Error('this node has no program git');
-  const { stderr } = error as { readonly stderr?: string };
-  return new Error(`git: ${stderr?.trim().slice(-1_000) || errorMessage(error)}`);
 }

@@ -1,11 +1,10 @@
-import { execFile } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { readNetrc, withDefaultFor } from '../http/netrc.js';
 import type { CredentialHosts } from '../source/credential-hosts.js';
+import { readGitConfig } from './run-git.js';
 
 type Setting = readonly [key: string, value: string];
 
@@ -47,12 +46,8 @@ export async function createRestrictedEnvironment(
   };
 }
 
-/** With `GIT_DIR`, git does not search the parent directories for a repository. */
 async function readSettings(directory: string): Promise<readonly Setting[]> {
-  const { stdout } = await promisify(execFile)('git', ['config', '--list', '-z'], {
-    env: { ...process.env, GIT_DIR: directory },
-  });
-  const settings = stdout
+  const settings = (await readGitConfig(directory, '--list', '-z'))
     .split('\0')
     .slice(0, -1)
     .map((entry): Setting => {

@@ -1,9 +1,8 @@
 import { shellQuote } from '@steppe/runtime/internal';
-import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { CREDENTIALS_HINT, type CredentialHosts } from '../source/credential-hosts.js';
+import { readGitConfig } from './run-git.js';
 
 /** Nobody can answer a prompt, and ssh exits if it cannot create the socket of a shared connection. */
 const DEFAULT_COMMAND = 'ssh -o BatchMode=yes -o ControlPath=none';
@@ -68,11 +67,6 @@ else
 fi
 `;
 
-/** Empty if there is none. With `GIT_DIR`, git does not search the parent directories for a repository. */
-const readConfiguredCommand = (directory: string): Promise<string> =>
-  promisify(execFile)('git', ['config', '--get', 'core.sshCommand'], {
-    env: { ...process.env, GIT_DIR: directory },
-  }).then(
-    ({ stdout }) => stdout.trim(),
-    () => '',
-  );
+/** Empty if there is none. */
+const readConfiguredCommand = async (directory: string): Promise<string> =>
+  (await readGitConfig(directory, '--get', 'core.sshCommand').catch(() => '')).trim();

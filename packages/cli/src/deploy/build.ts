@@ -1,5 +1,5 @@
+import { startProgram } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { CliIo } from '../shared/cli-io.js';
 import { findPackageManager, type Installation } from './packages.js';
@@ -12,7 +12,7 @@ export async function runBuilds({ project, local }: Installation, io: CliIo): Pr
   for (const { directory: cwd } of local.filter(({ manifest }) => Boolean(manifest.scripts['build']))) {
     io.writeError(`Running \`${manager} run build\` in ${cwd}\n`);
     const shell = process.platform === 'win32';
-    const child = spawn(manager, ['run', 'build'], { cwd, env, shell, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = startProgram(manager, ['run', 'build'], { cwd, env, shell, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr]) stream.on('data', io.writeError);
     await once(child, 'close').catch((error: unknown) => {
       const advice = 'Install it, or build the project yourself and use -skip-build.';

@@ -1,4 +1,4 @@
-import { UnexpectedResponse, type ApiClient, type Deployment, type JobRegisterResponse } from '@steppe/api';
+import type { ApiClient, Deployment, JobRegisterResponse } from '@steppe/api';
 import { parseJobFile, readJobDocument, type JobDocument } from '@steppe/domain';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -6,6 +6,7 @@ import { placementFailures } from '../eval/placement-failure.js';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
+import { isRefusal } from '../shared/is-refusal.js';
 import { buildFailureReport } from './failure-report.js';
 import { jobText, type ServiceJob } from './job-text.js';
 
@@ -33,7 +34,7 @@ export async function registerService(client: ApiClient, job: ServiceJob, index:
       { Job: parse(Source), Submission, EnforceIndex: true, JobModifyIndex: index },
     );
   } catch (error) {
-    const isConflict = error instanceof UnexpectedResponse && error.body.includes('Enforcing job modify index');
+    const isConflict = isRefusal(error, 'JOB_INDEX_ENFORCED');
     const problem = isConflict ? 'it has changed since this command started; run it again' : errorMessage(error);
     throw new Error(`Error submitting job: ${problem}`, { cause: error });
   }

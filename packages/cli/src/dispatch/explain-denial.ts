@@ -2,6 +2,7 @@ import { ApiClient, UnexpectedResponse, type ACLToken } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope, withDeadline } from '@steppe/runtime/internal';
 import { oneLine } from '../format/control-characters.js';
+import { isRefusal } from '../shared/is-refusal.js';
 import { DENIED, type Exchange } from './exchange.js';
 
 const TIMEOUT_MS = 5_000;
@@ -60,8 +61,7 @@ async function findCause(secret: string, inquiry: Inquiry): Promise<readonly str
     throw error;
   });
   const isRefused = self instanceof UnexpectedResponse;
-  if (isRefused ? self.body.includes('ACL support disabled') : self.AccessorID === 'acls-disabled')
-    return needs(missing);
+  if (isRefused ? isRefusal(self, 'ACL_DISABLED') : self.AccessorID === 'acls-disabled') return needs(missing);
   if (secret === '') return [`No ACL token was sent. ${SET_TOKEN}`, ...(await loginAdvice(inquiry)), ...needs(missing)];
   if (isRefused) return missing === undefined && UUID.test(secret) && self.status === 403 ? UNKNOWN : needs(missing);
   if (self.Type === 'management') return needs(missing);

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { startProgram } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { delimiter } from 'node:path';
 import { BUILT_IN, PROBE_VARIABLE } from '../dispatch/command-table.js';
@@ -29,9 +29,12 @@ export async function probeExtensions(
 
 async function probe(path: string): Promise<unknown> {
   const env = { ...process.env, STEPPE_EXTENSIONS: path, [PROBE_VARIABLE]: '1' };
-  const options = { env, stdio: 'ignore', timeout: TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
-  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], options);
+  const args = [...process.execArgv, ...process.argv.slice(1)];
+  // No pipes, because a process that the extension has started would keep them open.
+  const child = startProgram(process.execPath, args, { env, stdio: ['ignore', 'ignore', 'ignore'] });
+  const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS);
   const [code]: unknown[] = await once(child, 'exit').catch(() => []);
+  clearTimeout(timer);
   return code;
 }
 

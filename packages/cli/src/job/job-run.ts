@@ -1,7 +1,8 @@
-import { UnexpectedResponse, type ApiClient, type JobRegisterResponse } from '@steppe/api';
+import type { ApiClient, JobRegisterResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import { encodeJson, errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { isRefusal } from '../shared/is-refusal.js';
 import { clientForJob, scopeOfJob } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob, type JobSource } from './job-input.js';
 import { packLocalArtifacts } from './local-artifacts.js';
@@ -72,8 +73,9 @@ async function register(
   try {
     return await client.put('/v1/jobs', {}, request);
   } catch (error) {
-    const conflict =
-      error instanceof UnexpectedResponse ? /Enforcing job modify index .*/.exec(error.body)?.[0] : undefined;
+    const conflict = isRefusal(error, 'JOB_INDEX_ENFORCED')
+      ? /Enforcing job modify index .*/.exec(error.body)?.[0]
+      : undefined;
     const problem =
       conflict === undefined ? `Error submitting job: ${errorMessage(error)}` : `${conflict}\nJob not updated`;
     throw new Error(problem, { cause: error });

@@ -1,4 +1,4 @@
-import { ConnectionFailed, UnexpectedResponse, type JobValidateResponse } from '@steppe/api';
+import { ConnectionFailed, type JobValidateResponse } from '@steppe/api';
 import {
   canonicalReadJob,
   fillJob,
@@ -12,6 +12,7 @@ import {
 import { supportWarnings } from '@steppe/domain/internal';
 import { errorMessage, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
+import { isRefusal } from '../shared/is-refusal.js';
 import { clientForRegion } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
 import { packLocalArtifacts } from './local-artifacts.js';
@@ -56,8 +57,7 @@ export const jobValidate = defineCommand({
 
 /** Whether no server of the job's region has seen the request. */
 const isUnreachable = (error: unknown): boolean =>
-  error instanceof ConnectionFailed ||
-  (error instanceof UnexpectedResponse && error.body.includes('No path to region'));
+  error instanceof ConnectionFailed || isRefusal(error, 'REGION_UNKNOWN');
 
 /** Validates a job without servers, so without the limits of the cluster. */
 function validated(document: JobDocument): Validation {

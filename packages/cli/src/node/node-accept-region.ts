@@ -3,6 +3,7 @@ import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { isRefusal } from '../shared/is-refusal.js';
 import { resolveChosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 /** A node is listed as soon as it has registered, and opens the connection for its server's requests after that. */
@@ -41,8 +42,7 @@ export const nodeAcceptRegion = defineCommand({
 });
 
 async function accept(client: ApiClient, id: string, deadline: number): Promise<boolean> {
-  const isRetryable = (error: unknown): boolean =>
-    errorMessage(error).includes('No path to node') && performance.now() < deadline;
+  const isRetryable = (error: unknown): boolean => isRefusal(error, 'NODE_UNREACHABLE') && performance.now() < deadline;
   const options = { clock: new SystemClock(), backoff: { baseMs: RETRY_MS, maxMs: RETRY_MS }, isRetryable };
   return (await retry(options, () => client.put('/v1/client/accept-region', { node_id: id }))).Changed;
 }

@@ -1,4 +1,4 @@
-import { execFileSync, type ExecFileSyncOptions } from 'node:child_process';
+import { runProgramSync } from '@steppe/runtime/internal';
 import { isatty } from 'node:tty';
 import type { CliIo, UserTerminal } from '../shared/cli-io.js';
 
@@ -56,11 +56,12 @@ export async function withProcessIo(
  * moves the cursor of full-screen programs.
  */
 function enableRawMode(stdin: NodeJS.ReadStream): void {
-  const inherited: ExecFileSyncOptions = { stdio: ['inherit', 'pipe', 'ignore'] };
+  const stty = (...args: readonly string[]): string =>
+    runProgramSync('stty', args, { env: process.env, stdin: 'inherit' });
   try {
-    const settings = execFileSync('stty', ['-g'], inherited).toString('ascii').trim();
-    execFileSync('stty', ['raw', '-echo'], inherited);
-    restoreTerminal = () => void execFileSync('stty', [settings], inherited);
+    const settings = stty('-g').trim();
+    stty('raw', '-echo');
+    restoreTerminal = () => void stty(settings);
   } catch {
     stdin.setRawMode(true);
     restoreTerminal = () => void stdin.setRawMode(false);

@@ -6,6 +6,7 @@ import { LiveText } from '../deployment/live-text.js';
 import { formatBytes } from '../format/bytes.js';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
+import { isRefusal } from '../shared/is-refusal.js';
 import { sendSteppeOnly } from '../shared/steppe-only.js';
 import type { Upload } from './upload.js';
 
@@ -47,8 +48,7 @@ async function renew(client: ApiClient, { digest, size }: Upload): Promise<boole
     await client.put('/v1/upload/{digest}/renew', { digest, size });
     return true;
   } catch (error) {
-    if (error instanceof UnexpectedResponse && error.status === 404 && error.body.includes('upload not found'))
-      return false;
+    if (isRefusal(error, 'UPLOAD_NOT_FOUND')) return false;
     throw error;
   }
 }

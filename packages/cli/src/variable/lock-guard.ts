@@ -1,4 +1,5 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { startProgram, killGroup } from '@steppe/runtime/internal';
+import type { ChildProcess } from 'node:child_process';
 import {
   guardScript,
   type CommandExit,
@@ -19,7 +20,7 @@ export class GuardedCommand {
   #pid: number | undefined;
 
   constructor(command: GuardedProgram, deadlines: LockDeadlines) {
-    const guard = spawn(process.execPath, ['--input-type=commonjs', '-e', guardScript()], {
+    const guard = startProgram(process.execPath, ['--input-type=commonjs', '-e', guardScript()], {
       stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
       // NODE_OPTIONS is meant for the command.
       env: { ...process.env, NODE_OPTIONS: '' },
@@ -51,13 +52,5 @@ export class GuardedCommand {
   send(request: GuardMessage): void {
     // If the guard is gone, `exit` says so.
     if (this.#guard.connected) this.#guard.send(request, () => undefined);
-  }
-}
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(process.platform === 'win32' ? pid : -pid, 'SIGKILL');
-  } catch {
-    // It has already ended.
   }
 }

@@ -1,3 +1,4 @@
+import { requireMountsBelow } from '@steppe/runtime/internal';
 import { readFileSync } from 'node:fs';
 import { Directory, hasCode, using, type Entry } from './directory.js';
 import { Slices } from './listing.js';
@@ -56,7 +57,10 @@ export async function measureTree(path: string, { maxEntries, signal }: MeasureO
     }
   }
 
-  await visit(() => Directory.open(path), 0);
+  await requireMountsBelow(path).then(
+    () => visit(() => Directory.open(path), 0),
+    () => (size.isPartial = true),
+  );
   return size;
 }
 

@@ -1,5 +1,5 @@
+import { parseMountInfo, mountOf } from '@steppe/runtime/internal';
 import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
-import { parseMountInfo, mountOf } from '../host/mount-table.js';
 import { runProgram } from '../host/run-program.js';
 
 const CAP_SYS_ADMIN = 1n << 21n;

@@ -1,5 +1,7 @@
+import { requireMountsBelow } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
-import { hasCode, ifPresent, systemError, using, type Directory, type EntryName } from './directory.js';
+import { basename, dirname } from 'node:path';
+import { Directory, hasCode, ifPresent, systemError, using, type EntryName } from './directory.js';
 import { Slices } from './listing.js';
 
 /** Directories that are open at once. Deeper ones are moved to the top first, so any depth can be removed. */
@@ -15,8 +17,12 @@ interface Removal {
   readonly slices: Slices;
 }
 
-/** Removes an entry with everything below it, if it exists. @throws EBUSY at a mount point, which it does not enter */
+/**
+ * Removes an entry with everything below it, if it exists.
+ * @throws EBUSY at a mount point, which it does not enter; MOUNT_NOT_ANSWERING
+ */
 export async function removeTree(parent: Directory, name: EntryName): Promise<void> {
+  await requireMountsBelow(`${parent.shownPath}/${name.toString()}`);
   for (let attempts = 0; !(await removeLeaf(parent, name)); attempts += 1) {
     if (attempts === ATTEMPTS) {
       throw systemError('ENOTEMPTY', `a program keeps writing to ${parent.shownPath}/${name.toString()}`);
@@ -73,4 +79,10 @@ async function withDirectory(
     if ((directory.stats.mode & OWNER_ALL) !== OWNER_ALL) directory.chmod(OWNER_ALL);
     return action(directory);
   });
+}
+
+/** {@link removeTree} for a path whose parents no task can change. */
+export async function removePath(path: string): Promise<void> {
+  const parent = ifPresent(() => Directory.open(dirname(path)));
+  if (parent !== undefined) await using(parent, () => removeTree(parent, basename(path)));
 }

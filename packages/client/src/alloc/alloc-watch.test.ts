@@ -1,5 +1,6 @@
 import type { AssignedAllocation } from '@steppe/domain';
 import { describe, expect, test } from '@jest/globals';
+import { abortable } from '@steppe/runtime/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -174,4 +175,31 @@ test('polls, pauses and resets leave nothing on the signal of the agent', async 
   // A finished round that still followed the agent's signal would have been aborted with it.
   expect([...signals].map(({ aborted }) => aborted)).toEqual(Array.from({ length: 20 }, () => false));
   expect(clock.pending).toBe(0);
+});
+
+describe('a stream that has stopped while heartbeats succeed', () => {
+  test.each([
+    ['fails', 0, () => Promise.reject(new Error('too large'))],
+    ['hangs', 99, (signal: AbortSignal) => abortable(new Promise<never>(() => undefined), signal)],
+  ])('is a stall if it %s, until a list arrives', async (_, allocIndex, broken) => {
+    const { clock, link, start, watch } = create();
+    const { stop } = await start();
+    const list = link.clientAllocs.bind(link);
+    link.clientAllocs = (_server, _node, _query, { signal }) => broken(signal);
+    watch.reset();
+    const beatAfter = async (ms: number) => {
+      await clock.advance(ms);
+      watch.compare(allocIndex);
+      return watch.stall?.code;
+    };
+    // An outage of the servers, in which no heartbeat succeeds, does not count.
+    expect([await beatAfter(600_000), await beatAfter(10_000)]).toEqual([undefined, undefined]);
+    expect(await beatAfter(10_000)).toBe('ALLOCATIONS_STALLED');
+    link.clientAllocs = list;
+    await beatAfter(10_000);
+    await clock.advance(40_000);
+    expect(watch.stall).toBeUndefined();
+    await stop();
+    expect(clock.pending).toBe(0);
+  });
 });

@@ -1,5 +1,5 @@
 import type { AllocationIndexes, AssignedAllocation } from '@steppe/domain';
-import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
+import { Backoff, sleep, type Clock, type Logger, type Random, type Timer } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { NodeIdentity } from '../identity/node-identity.js';
@@ -29,6 +29,8 @@ export interface AllocWatchDeps {
   readonly region?: Pick<RegionGuard, 'admits' | 'advance' | 'seenEpoch'>;
   /** Called when a server does not know the node, which only a heartbeat can confirm. */
   readonly onUnknownNode?: () => void;
+  /** Called when {@link AllocWatch.stall} has changed, or when a heartbeat should decide on it. */
+  readonly onStallChange?: () => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -43,6 +45,8 @@ interface Cursor {
 }
 
 const MAX_WAIT_MS = 300_000;
+/** How long the node may be behind its servers while they accept its heartbeats. */
+const STALL_MS = 20_000;
 const MIN_POLL_INTERVAL_MS = 1_000;
 const MISSING_RETRY_MS = 2_000;
 const RETRY = { baseMs: 1_000, maxMs: 30_000, spread: [1, 1.25] } as const;
@@ -51,15 +55,44 @@ const RETRY = { baseMs: 1_000, maxMs: 30_000, spread: [1, 1.25] } as const;
 export class AllocWatch {
   readonly #deps: AllocWatchDeps;
   #cursor: Cursor = { minIndex: 0 };
+  /** The index of the last list. */
+  #knownIndex = 0;
   readonly #backoff: Backoff;
   /** When a list was last refused, in monotonic milliseconds. */
   #refusedMs = Number.NEGATIVE_INFINITY;
   /** The current poll and the pause after it. */
   #round: AbortScope | undefined;
+  /** Why the last poll has failed. */
+  #failure: string | undefined;
+  /** Since the first heartbeat that found the node behind. */
+  #behind: { readonly sinceMs: number; readonly timer: Timer } | undefined;
+  #stall: { readonly code: string; readonly message: string } | undefined;
 
   constructor(deps: AllocWatchDeps) {
     this.#deps = deps;
     this.#backoff = new Backoff(RETRY, deps.random);
+  }
+
+  /** Set while the servers accept heartbeats, but the node gets no allocations from them. */
+  get stall(): { readonly code: string; readonly message: string } | undefined {
+    return this.#stall;
+  }
+
+  /** Called after each accepted heartbeat. @param allocIndex - of the node's newest allocation, if the leader tells it */
+  compare(allocIndex = 0): void {
+    const { clock, logger, onStallChange } = this.#deps;
+    const isBehind = this.#failure !== undefined || this.#cursor.count === undefined || allocIndex > this.#knownIndex;
+    if (!isBehind || this.#round === undefined) return;
+    this.#behind ??= { sinceMs: clock.monotonic(), timer: clock.setTimer(STALL_MS, () => onStallChange?.()) };
+    if (clock.monotonic() - this.#behind.sinceMs < STALL_MS) return;
+    // A poll that hangs may work on a new stream.
+    if (this.#failure === undefined) this.reset();
+    if (this.#stall !== undefined) return;
+    const message =
+      'the node cannot receive allocations, although the servers accept its heartbeats; its log has the cause';
+    this.#stall = { code: 'ALLOCATIONS_STALLED', message };
+    logger.error('the node cannot receive allocations', { error: this.#failure ?? 'its server sends no news' });
+    onStallChange?.();
   }
 
   /** Starts again from index 0 at once, because the servers' indexes may have changed. */
@@ -77,6 +110,7 @@ export class AllocWatch {
       try {
         pauseMs = await this.#poll(round.signal, signal);
         this.#backoff.reset();
+        this.#noteAnswer();
       } catch (error) {
         if (round.signal.aborted) this.#backoff.reset();
         else pauseMs = this.#reportFailure(error);
@@ -84,6 +118,8 @@ export class AllocWatch {
       if (pauseMs > 0) await sleep(this.#deps.clock, pauseMs, round).catch(() => undefined);
       round.release();
     }
+    this.#behind?.timer.cancel();
+    this.#round = undefined;
   }
 
   /** @returns milliseconds to wait before the next poll, as do the methods that handle its outcomes */
@@ -91,7 +127,8 @@ export class AllocWatch {
     const { caller, clock, identity, link, region } = this.#deps;
     const query = {
       ...this.#cursor,
-      maxWaitMs: MAX_WAIT_MS,
+      // After a failure, a prompt answer shows that the stream works again.
+      maxWaitMs: this.#failure === undefined ? MAX_WAIT_MS : MIN_POLL_INTERVAL_MS,
       withChanged: true,
       ...this.#tokenOptions,
       ...(region && { epoch: region.seenEpoch }),
@@ -117,6 +154,7 @@ export class AllocWatch {
     allocations.apply(reply.allocs, changed);
     // The server may not have some of them yet, or may have deleted them.
     const isIncomplete = changed.length < ids.length;
+    this.#knownIndex = reply.index;
     this.#cursor = { ...cursorAfter(reply), ...(isIncomplete && { minIndex: 0 }) };
     return isIncomplete ? MISSING_RETRY_MS * (1 + random.next()) : 0;
   }
@@ -132,7 +170,15 @@ export class AllocWatch {
     return MIN_POLL_INTERVAL_MS;
   }
 
+  #noteAnswer(): void {
+    const wasStalled = this.#stall !== undefined;
+    this.#behind?.timer.cancel();
+    [this.#failure, this.#behind, this.#stall] = [undefined, undefined, undefined];
+    if (wasStalled) this.#deps.onStallChange?.();
+  }
+
   #reportFailure(error: unknown): number {
+    this.#failure = errorMessage(error);
     if (isSteppeError(error, 'NODE_SECRET_MISMATCH')) this.#deps.onUnknownNode?.();
     const pauseMs = this.#backoff.next();
     const fields = { error: errorMessage(error), retry_ms: Math.round(pauseMs) };

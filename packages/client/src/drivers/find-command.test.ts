@@ -32,11 +32,11 @@ test.each([
   ['ls', 'machine/ls'],
   ['tool', 'own/tool'],
   ['go', 'machine/go'],
-])('resolves %s to %s', (command, file) => {
+])('resolves %s to %s', async (command, file) => {
   const task = { taskFolder: join(directory, 'task'), env: { PATH: `relative:${join(directory, 'own')}` } };
-  expect(findCommand(command, task, join(directory, 'machine'))).toBe(join(directory, file));
+  expect(await findCommand(command, task, join(directory, 'machine'))).toBe(join(directory, file));
 });
 
-test.each(['/bin/sh', 'bin', 'none', 'machine/tool'])('leaves %s unchanged', (command) => {
-  expect(findCommand(command, { taskFolder: join(directory, 'task'), env: {} }, directory)).toBe(command);
+test.each(['/bin/sh', 'bin', 'none', 'machine/tool'])('leaves %s unchanged', async (command) => {
+  expect(await findCommand(command, { taskFolder: join(directory, 'task'), env: {} }, directory)).toBe(command);
 });

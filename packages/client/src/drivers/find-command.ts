@@ -1,3 +1,4 @@
+import { requireMounts } from '@steppe/runtime/internal';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { isExecutable, isFile } from '../host/file-checks.js';
 import type { TaskStart } from './task-driver.js';
@@ -7,15 +8,25 @@ import type { TaskStart } from './task-driver.js';
  * absolute path. Returns the command unchanged if there is none, so that the system reports the error.
  * @param searchPath - the agent's `PATH`, searched after the task's own
  */
-export function findCommand(
+export async function findCommand(
   command: string,
   { taskFolder, env }: Pick<TaskStart, 'taskFolder' | 'env'>,
   searchPath = process.env['PATH'] ?? '',
-): string {
-  const ofTask = [join(taskFolder, 'local', command), join(taskFolder, command)].find(isFile);
-  if (ofTask !== undefined || command.includes('/')) return ofTask ?? command;
-  const ofMachine = [env['PATH'] ?? '', searchPath].flatMap((path) => path.split(delimiter)).filter(isAbsolute);
-  const files = ofMachine.map((directory) => join(directory, command)).filter(isFile);
-  // A non-executable file does not shadow a program, but is the fallback: it may be the task's, and be made executable.
-  return files.find(isExecutable) ?? files[0] ?? command;
+): Promise<string> {
+  const exists = async (path: string): Promise<boolean> => {
+    await requireMounts(path);
+    return isFile(path);
+  };
+  for (const path of [join(taskFolder, 'local', command), join(taskFolder, command)])
+    if (await exists(path)) return path;
+  if (command.includes('/')) return command;
+  let fallback: string | undefined;
+  for (const directory of [env['PATH'] ?? '', searchPath].flatMap((path) => path.split(delimiter)).filter(isAbsolute)) {
+    const file = join(directory, command);
+    if (!(await exists(file))) continue;
+    if (isExecutable(file)) return file;
+    // A non-executable file does not shadow a program, but is the fallback: it may be the task's, and be made executable.
+    fallback ??= file;
+  }
+  return fallback ?? command;
 }

@@ -1,7 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { taskProcessTitle } from '@steppe/runtime/internal';
+import { requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { createRequire } from 'node:module';
 import { isAbsolute, join, resolve } from 'node:path';
@@ -121,6 +121,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       if (this.#sandbox === undefined) throw clientError({ code: 'DRIVER_START_REFUSED' }, WITHOUT_CGROUPS);
       return this.#withPreload(await this.#sandbox.start(start, settings, this.#programs().task), start);
     }
+    await requireMounts(workDir(config), resolve(start.taskFolder, config.text('module')));
     const task: ModuleTask = { ...settings, module: moduleOf(config.text('module'), start), root: start.taskFolder };
     const { network, cores = [] } = start.surroundings ?? {};
     if (mode === 'thread') {

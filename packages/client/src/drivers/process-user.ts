@@ -1,8 +1,6 @@
-import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { captureProgram, withoutServiceVariables } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { execFile } from 'node:child_process';
 import { userInfo } from 'node:os';
-import { promisify } from 'node:util';
 import { deniedIdOf, type DeniedIds } from './denied-ids.js';
 import type { DriverConfig } from './driver-config.js';
 import type { TaskStart } from './task-driver.js';
@@ -79,21 +77,25 @@ export function findUser(user: string): Promise<ProcessUser | undefined> {
 /** Lookups in progress, which tasks that start together share. */
 const lookups = new Map<string, Promise<ProcessUser | undefined>>();
 
+/** A directory service that is down can make `id` wait for ever. */
+const LOOKUP_TIMEOUT_MS = 120_000;
+
 async function lookUp(user: string): Promise<ProcessUser | undefined> {
-  try {
-    const [[uid], [gid], groups] = await Promise.all([
-      lookUpIds('-u', user),
-      lookUpIds('-g', user),
-      lookUpIds('-G', user),
-    ]);
-    return uid === undefined || gid === undefined ? undefined : { uid, gid, groups };
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return undefined;
-    throw new Error('this node has no program "id"', { cause: error });
-  }
+  const [[uid], [gid], groups] = await Promise.all([
+    lookUpIds('-u', user),
+    lookUpIds('-g', user),
+    lookUpIds('-G', user),
+  ]);
+  return uid === undefined || gid === undefined ? undefined : { uid, gid, groups };
 }
 
+/** Empty if there is no such user. */
 async function lookUpIds(which: string, user: string): Promise<readonly number[]> {
-  const { stdout } = await promisify(execFile)('id', [which, '--', user], { env: withoutServiceVariables() });
-  return stdout.trim().split(/\s+/).map(Number);
+  if (user.includes('\0')) return [];
+  const options = { env: withoutServiceVariables(), timeoutMs: LOOKUP_TIMEOUT_MS };
+  const { stdout, failure } = await captureProgram('id', [which, '--', user], options).catch((error: unknown) => {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    throw new Error(isMissing ? 'this node has no program "id"' : `id: ${errorMessage(error)}`, { cause: error });
+  });
+  return failure === undefined ? stdout.toString().trim().split(/\s+/).map(Number) : [];
 }

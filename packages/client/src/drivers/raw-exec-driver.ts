@@ -1,6 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
-import { isAbsolute } from 'node:path';
+import { requireMounts } from '@steppe/runtime/internal';
+import { isAbsolute, resolve } from 'node:path';
 import { makeExecutable } from '../alloc-fs/make-executable.js';
 import { limitsOf, type TaskCgroups } from '../cgroups/task-cgroups.js';
 import { clientError } from '../errors.js';
@@ -84,7 +85,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
     }
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const command = {
-      command: findCommand(config.text('command'), task),
+      command: await findCommand(config.text('command'), task),
       args: config.texts('args'),
       env: this.#environment(task, config),
       folder: workDir(config) || task.taskFolder,
@@ -95,6 +96,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
       heartbeatMs: 0,
       notes: CGROUP_SETTINGS.filter((name) => config.has(name)).map((name) => `Started without ${name}: not supported`),
     };
+    await requireMounts(command.folder, resolve(command.folder, command.command));
     makeExecutable(task.taskFolder, command.command);
     return this.withCommands(await this.tasks.start(task, command), task);
   }

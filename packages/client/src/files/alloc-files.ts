@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { requireMountsBelow } from '@steppe/runtime/internal';
 import { isSteppeError } from '@steppe/values';
 import type { Stats } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
@@ -12,6 +13,7 @@ import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
 import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import { BINARY, detectContentType, SNIFFED_BYTES } from './content-type.js';
 import { eventFrame, readFileFrames, type FileFrame } from './file-frames.js';
+import { findLogNumbers } from './log-numbers.js';
 import { LogReader, type LogQuery } from './log-reader.js';
 
 /** A file or directory of an allocation. */
@@ -45,7 +47,7 @@ export interface StreamQuery {
 }
 
 const CHUNK_BYTES = 64 * 1024;
-/** Entries of one directory that are listed or searched for logs. */
+/** Entries of one directory that are listed. */
 const MAX_ENTRIES = 100_000;
 
 /**
@@ -66,6 +68,7 @@ export class AllocFiles {
 
   /** Lists a directory, sorted by name. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
   async list(path: string): Promise<readonly AllocFile[]> {
+    await requireMountsBelow(this.#root);
     return this.#withDirectory(path, async (directory) => {
       const names = await listNames(directory, MAX_ENTRIES + 1);
       if (names.length > MAX_ENTRIES) {
@@ -84,6 +87,7 @@ export class AllocFiles {
 
   /** @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
   async stat(path: string): Promise<AllocFile> {
+    await requireMountsBelow(this.#root);
     const { entry, names } = this.#resolve(path);
     entry.close();
     const name = names.at(-1) ?? '';
@@ -111,6 +115,7 @@ export class AllocFiles {
   async *read(path: string, { offset = 0, limit = Number.MAX_SAFE_INTEGER }: ReadRange = {}): AsyncGenerator<Buffer> {
     assertCount('offset', offset);
     assertCount('limit', limit);
+    await requireMountsBelow(this.#root);
     const file = await this.#open(path);
     try {
       let position = offset;
@@ -136,6 +141,7 @@ export class AllocFiles {
     { signal }: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<FileFrame> {
     assertCount('offset', offset);
+    await requireMountsBelow(this.#root);
     const file = await this.#open(path);
     try {
       const { size } = await file.stat();
@@ -165,9 +171,9 @@ export class AllocFiles {
     const logsPath = join(SHARED_DIR, 'logs');
     const reader = new LogReader(
       {
-        names: async () => {
+        numbers: async (prefix) => {
           try {
-            return await this.#withDirectory(logsPath, (directory) => listNames(directory, MAX_ENTRIES));
+            return await this.#withDirectory(logsPath, async (directory) => findLogNumbers(directory, prefix));
           } catch (error) {
             // The allocation has not been set up yet.
             if ((error as ClientError).code === 'CLIENT_FILE_NOT_FOUND') return [];

@@ -25,7 +25,8 @@ export interface LogQuery {
 
 /** Access to the log directory. */
 export interface LogDir {
-  names(): Promise<readonly string[]>;
+  /** The numbers of the files `<prefix><n>`, ascending. */
+  numbers(prefix: string): Promise<readonly number[]>;
   open(name: string): Promise<FileHandle>;
 }
 
@@ -83,9 +84,9 @@ export class LogReader {
       const path = join(this.#path, prefix + number);
       let isGone = false;
       const atEnd = async () => {
-        const numbers = await this.#listNumbers(prefix);
+        const numbers = await this.#directory.numbers(prefix);
         // Once the next file exists, this one is complete.
-        if (numbers.some((each) => each > number)) return 'last';
+        if ((numbers.at(-1) ?? number) > number) return 'last';
         if (!follow) return 'stop';
         // The whole log is deleted when the allocation is garbage collected.
         isGone = !numbers.includes(number);
@@ -104,7 +105,7 @@ export class LogReader {
     prefix: string,
     { offset = 0, origin = 'start', from }: LogQuery,
   ): Promise<{ readonly number: number; readonly position: number }> {
-    const numbers = await this.#listNumbers(prefix);
+    const numbers = await this.#directory.numbers(prefix);
     if (from !== undefined) {
       // The numbers begin again after a task has deleted its logs.
       const isReset = from.number > (numbers.at(-1) ?? from.number);
@@ -148,17 +149,6 @@ export class LogReader {
 
   /** The lowest existing file number that is at least `number`. */
   async #findNextNumber(prefix: string, number: number): Promise<number | undefined> {
-    return (await this.#listNumbers(prefix)).find((each) => each >= number);
-  }
-
-  async #listNumbers(prefix: string): Promise<readonly number[]> {
-    return logNumbers(await this.#directory.names(), prefix);
+    return (await this.#directory.numbers(prefix)).find((each) => each >= number);
   }
 }
-
-/** The numbers of the files `<prefix><n>` among the names, ascending. */
-export const logNumbers = (names: readonly string[], prefix: string): readonly number[] =>
-  names
-    .filter((name) => name.startsWith(prefix) && /^\d{1,9}$/.test(name.slice(prefix.length)))
-    .map((name) => Number(name.slice(prefix.length)))
-    .toSorted((a, b) => a - b);

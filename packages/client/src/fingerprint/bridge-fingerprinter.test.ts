@@ -21,7 +21,7 @@ test.each([
 });
 
 test.each([
-  new Error('sh -c ...: ended with SIGKILL'),
+  Object.assign(new Error('sh -c ...: the program was killed by SIGKILL'), { code: 'SIGKILL' }),
   Object.assign(new Error('spawn sh EAGAIN'), { code: 'EAGAIN' }),
 ])('fails after %s, so that it is repeated', async (reason) => {
   const fingerprinter = new BridgeFingerprinter({}, { run: () => Promise.reject(reason), isRoot: true });

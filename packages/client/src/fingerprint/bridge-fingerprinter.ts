@@ -47,7 +47,7 @@ const isDone = (): boolean => true;
 
 /** A probe that was killed or could not be started says nothing about the machine, so the fingerprint fails. */
 function isNotDone(error: NodeJS.ErrnoException): boolean {
-  const isInterrupted = /ended with SIG\w+$/.test(error.message) || (error.code ?? 'ENOENT') !== 'ENOENT';
+  const isInterrupted = (error.code ?? 'ENOENT') !== 'ENOENT';
   if (isInterrupted) throw new Error(`cannot probe for bridge networking: ${error.message.split(': ').at(-1)}`);
   return false;
 }

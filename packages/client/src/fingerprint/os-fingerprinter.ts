@@ -1,5 +1,5 @@
+import { parseMounts } from '@steppe/runtime/internal';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
-import { parseMounts } from '../host/mount-table.js';
 import { readText, type TextReader } from '../host/text-reader.js';
 import { unlessAbsent } from './unless-absent.js';
 

@@ -1,5 +1,5 @@
+import { mountOf, parseMounts } from '@steppe/runtime/internal';
 import { statfs } from 'node:fs/promises';
-import { mountOf, parseMounts } from '../host/mount-table.js';
 import { findNearestExisting } from '../host/nearest-existing.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import { readText, type TextReader } from '../host/text-reader.js';

@@ -77,7 +77,7 @@ test('logs a failed disk check and tries again', async () => {
   const running = collector.run({ signal: abort.signal });
   await clock.advance(2_000);
   expect(looks).toBe(2);
-  expect(logger.lines.filter(({ level }) => level === 'warn')).toHaveLength(2);
+  expect(logger.lines.filter(({ level }) => level === 'warn')).toHaveLength(1);
   abort.abort();
   await running;
   expect(clock.pending).toBe(0);

@@ -1,5 +1,5 @@
-import { sleep, type Clock, type Logger } from '@steppe/runtime';
-import { errorMessage } from '@steppe/values';
+import type { Clock, Logger } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import type { FileSystemUsage } from '../host/file-systems.js';
 
 export interface GarbageCollectorOptions {
@@ -32,21 +32,10 @@ export class GarbageCollector {
 
   /** Checks the disk periodically until the signal aborts. Never rejects. */
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const { clock, logger } = this.#deps;
     const { intervalMs } = this.#options;
-    if (intervalMs <= 0) return;
-    for (;;) {
-      try {
-        await sleep(clock, intervalMs, { signal });
-      } catch {
-        return;
-      }
-      try {
-        await this.#check(signal);
-      } catch (error) {
-        logger.warn('failed to check disk usage of allocations', { error: errorMessage(error) });
-      }
-    }
+    const round = (signal: AbortSignal): Promise<void> => this.#check(signal);
+    const options = { task: 'check disk usage of allocations', intervalMs, delayMs: intervalMs, round };
+    if (intervalMs > 0) await new Duty(options, this.#deps).runUntil(signal);
   }
 
   async #check(signal: AbortSignal): Promise<void> {

@@ -9,7 +9,13 @@ import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 import type { ServerDiscovery } from '../servers/server-discovery.js';
-import { isNodeNotFound, isNoLeader, isNotAdmitted, isPermanentlyRejected } from '../servers/server-failure.js';
+import {
+  isNodeNotFound,
+  isNoLeader,
+  isNotAdmitted,
+  isPermanentlyRejected,
+  isUnreached,
+} from '../servers/server-failure.js';
 import type { ServerLink } from '../servers/server-link.js';
 import type { HeartbeatDelays } from './heartbeat-delays.js';
 
@@ -268,8 +274,9 @@ export class HeartbeatLoop {
     }
     logger.warn(wasRegistered ? 'heartbeat failed' : 'node registration failed', {
       error: errorMessage(error),
-      ...(/^dial tcp \S+ (?:connect|i\/o timeout|getaddrinfo)(?!ion)/.test(errorMessage(error)) && {
-        advice: 'check that a server runs at this address of client.servers, and that no firewall blocks it',
+      ...(isUnreached(error) && {
+        advice:
+          'check that a server runs at this address, which is from client.servers or from advertise.rpc of a server, and that no firewall blocks it',
       }),
       retry_ms: Math.round(delayMs),
     });

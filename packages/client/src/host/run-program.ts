@@ -1,30 +1,21 @@
-import { spawn } from 'node:child_process';
+import { captureProgram } from '@steppe/runtime/internal';
 import { TOOL_PATH } from './system-tools.js';
 
 /**
- * Runs a system program and resolves with its stdout. Rejects with its stderr.
+ * Runs a system program and resolves with its stdout. Rejects with its stderr; the error has a `code` if the program could
+ * not be started, has timed out, or was killed.
  * @param input - its stdin
  */
 export type RunProgram = (program: string, args: readonly string[], input?: string) => Promise<string>;
 
-const TIMEOUT_MS = 30_000;
+const OPTIONS = { env: { PATH: TOOL_PATH }, timeoutMs: 30_000, maxOutputBytes: 64 * 1_024 * 1_024 };
 
-export const runProgram: RunProgram = (program, args, input = '') =>
-  new Promise((resolve, reject) => {
-    const child = spawn(program, args, { env: { PATH: TOOL_PATH }, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
-    const out: Buffer[] = [];
-    const problems: Buffer[] = [];
-    child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
-    child.stderr.on('data', (chunk: Buffer) => problems.push(chunk));
-    // A program that fails at once does not read its input.
-    child.stdin.on('error', () => undefined);
-    child.once('error', reject);
-    child.once('close', (code, signal) => {
-      if (code === 0) resolve(Buffer.concat(out).toString());
-      else {
-        const reason = Buffer.concat(problems).toString().trim() || `ended with ${signal ?? `code ${code}`}`;
-        reject(new Error(`${program} ${args.join(' ')}: ${reason}`));
-      }
-    });
-    child.stdin.end(input);
-  });
+export const runProgram: RunProgram = async (program, args, input = '') => {
+  const { stdout, stderr, failure, signal } = await captureProgram(program, args, { ...OPTIONS, input }).catch(
+    (error: Error) => {
+      throw Object.assign(error, { message: `${program}: ${error.message}` });
+    },
+  );
+  if (failure === undefined) return stdout.toString();
+  throw Object.assign(new Error(`${program} ${args.join(' ')}: ${stderr || failure}`), signal && { code: signal });
+};

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { runProgramSync } from '@steppe/runtime/internal';
 import { isAbsolute, join } from 'node:path';
 import { isFile } from './file-checks.js';
 
@@ -31,8 +31,13 @@ export function toolPath(name: string, searchPath = TOOL_PATH): string {
 
 /** Detects the features by running the tools. */
 export function findSystemTools(): SystemTools {
-  const run = (command: string, args: readonly string[]): string =>
-    spawnSync(command, args, { env: { PATH: TOOL_PATH, A: 'echo', B: 'x  y' }, encoding: 'utf8' }).stdout ?? '';
+  const run = (command: string, args: readonly string[]): string => {
+    try {
+      return runProgramSync(command, args, { env: { PATH: TOOL_PATH, A: 'echo', B: 'x  y' } });
+    } catch {
+      return '';
+    }
+  };
   return {
     hasEnvTemplates: run('env', ['-i', '-S', 'C=${B} "${A}" "${B}"']) === 'x  y\n',
     hasUserSwitch:

@@ -1,5 +1,5 @@
-import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { errorMessage } from '@steppe/values';
+import type { Clock, Logger } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 
 const INTERVAL_MS = 10_000;
 
@@ -12,37 +12,26 @@ export interface NetworkWatchDeps {
 
 /** Checks the networks of groups periodically, for as long as there are any. */
 export class NetworkWatch {
-  readonly #deps: NetworkWatchDeps;
   readonly #checks = new Set<() => void>();
-  #ticker: Timer | undefined;
-  #isBusy = false;
+  readonly #duties: readonly Duty[];
 
   constructor(deps: NetworkWatchDeps) {
-    this.#deps = deps;
+    const every = { intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS, retry: { baseMs: INTERVAL_MS, maxMs: INTERVAL_MS } };
+    // A slow repair does not hold up the checks.
+    this.#duties = [
+      new Duty({ ...every, task: 'check group networks', round: () => this.#checks.forEach((check) => check()) }, deps),
+      new Duty({ ...every, task: 'repair group networks', round: () => deps.reconcile() }, deps),
+    ];
   }
 
   /** @param check - called in every round, until it is deleted */
   add(check: () => void): void {
+    if (this.#checks.size === 0) for (const duty of this.#duties) duty.start();
     this.#checks.add(check);
-    this.#ticker ??= this.#deps.clock.setTicker(INTERVAL_MS, () => void this.#runChecks());
   }
 
   delete(check: () => void): void {
     this.#checks.delete(check);
-    if (this.#checks.size > 0) return;
-    this.#ticker?.cancel();
-    this.#ticker = undefined;
-  }
-
-  async #runChecks(): Promise<void> {
-    for (const check of this.#checks) check();
-    if (this.#isBusy) return;
-    this.#isBusy = true;
-    try {
-      await this.#deps.reconcile();
-    } catch (error) {
-      this.#deps.logger.warn('failed to repair group networks', { error: errorMessage(error) });
-    }
-    this.#isBusy = false;
+    if (this.#checks.size === 0) for (const duty of this.#duties) void duty.stop();
   }
 }

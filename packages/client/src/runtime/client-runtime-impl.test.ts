@@ -326,7 +326,7 @@ describe('server list', () => {
     expect(client.servers()).toEqual(['10.0.0.1:4647']);
     link.reply = { ...link.reply, servers: ['10.0.0.2:4647', '10.0.0.3:4647'] };
     await clock.advance(5_000);
-    expect(link.timeline()).toEqual(['register@0', 'updateStatus@5000']);
+    expect(link.timeline()).toEqual(['register@0', 'updateStatus@5000', 'ping@5000', 'ping@5000']);
     expect(client.servers().toSorted()).toEqual(['10.0.0.2:4647', '10.0.0.3:4647']);
     link.reply = { ...link.reply, servers: [] };
     await clock.advance(12_000);

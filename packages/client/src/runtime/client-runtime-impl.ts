@@ -217,6 +217,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#parts.clock.monotonic() >= lastContact.atMs + lastContact.heartbeatTtlMs ? lastFailure : undefined;
   }
 
+  stall(): { readonly code: string; readonly message: string } | undefined {
+    return this.#parts.session.stall;
+  }
+
   onDidContact(listener: () => void): () => void {
     return this.#parts.session.onDidContact(listener);
   }

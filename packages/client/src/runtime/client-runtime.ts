@@ -32,6 +32,8 @@ export interface ClientRuntime {
   pendingRegistration?(): { readonly failure: string | undefined } | undefined;
   /** Why no server has accepted the heartbeat that is due; `undefined` if none is due, or the node has not registered. */
   heartbeatProblem?(): string | undefined;
+  /** Why the node can take no work: its thread pool, its disk or its stream of allocations has stopped. */
+  stall?(): { readonly code: string; readonly message: string } | undefined;
   /** Calls `listener` whenever a server has accepted a registration or heartbeat. Returns a function that removes it. */
   onDidContact?(listener: () => void): () => void;
   /** The servers that this client knows, as `ip:port` in calling order, the current one first. */

@@ -1,6 +1,6 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import { Deferred, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
-import { withSignals } from '@steppe/runtime/internal';
+import { ProgressProbe, withSignals } from '@steppe/runtime/internal';
 import { AllocWatch } from '../alloc/alloc-watch.js';
 import type { Allocations } from '../alloc/allocations.js';
 import type { DiskPressure } from '../gc/disk-pressure.js';
@@ -24,7 +24,7 @@ import type { NodeStorage } from './node-storage.js';
 export interface NodeSessionDeps {
   readonly identity: NodeIdentity;
   /** Without it, the node's signed identity is kept in memory. */
-  readonly storage?: Pick<NodeStorage, 'statePath'>;
+  readonly storage?: Pick<NodeStorage, 'statePath' | 'allocRoot'>;
   readonly link: ServerLink;
   readonly allocLink: AllocLink | undefined;
   readonly caller: ServerCaller;
@@ -55,11 +55,13 @@ export class NodeSession {
   readonly #deps: NodeSessionDeps;
   readonly #heartbeats: HeartbeatLoop;
   readonly #allocWatch: AllocWatch | undefined;
+  readonly #progress: ProgressProbe;
   readonly #signedIdentity: SignedIdentity;
   readonly #registered = new Deferred<void>();
   readonly #contactListeners = new Set<() => void>();
   /** Ends the waits for the first identity. Unlike a promise, it retains none that have timed out. */
   readonly #identified = new AbortController();
+  #lifetime: Lifetime = { signal: AbortSignal.abort() };
   #state: NodeState = { status: 'initializing', schedulingEligibility: 'eligible' };
 
   constructor(options: IntroductionTokenOptions & { readonly devMode?: boolean }, deps: NodeSessionDeps) {
@@ -68,13 +70,15 @@ export class NodeSession {
     this.#deps = deps;
     const file = deps.storage?.statePath('identity.jwt');
     this.#signedIdentity = new SignedIdentity({ nodeId: deps.identity.id, file }, deps);
+    const directories = [deps.storage?.statePath(''), deps.storage?.allocRoot].filter((path) => path !== undefined);
+    this.#progress = new ProgressProbe({ directories, onChange: () => this.#heartbeats.wake() }, deps);
     this.#heartbeats = new HeartbeatLoop({
       ...deps,
       signedIdentity: this.#signedIdentity,
       introToken: new IntroductionToken(options, deps),
       delays: new HeartbeatDelays({ devMode }, deps),
       prepare: (lifetime) => discovery.seed(lifetime),
-      whyNotReady: () => region.mismatch ?? localNode.whyNotReady,
+      whyNotReady: () => region.mismatch ?? this.stall?.message ?? localNode.whyNotReady,
       warning: () => deps.diskPressure?.description,
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
@@ -85,6 +89,7 @@ export class NodeSession {
         link: allocLink,
         onlyDeclaredTokens: deps.hooks.every((hook) => hook.onlyDeclaredTokens === true),
         onUnknownNode: () => this.#heartbeats.wake(),
+        onStallChange: () => this.#heartbeats.wake(),
       });
     region.attach({
       allocationIds: () => allocations.ids(),
@@ -111,6 +116,11 @@ export class NodeSession {
 
   get lastFailure(): string | undefined {
     return this.#heartbeats.lastFailure;
+  }
+
+  /** See {@link ClientRuntime.stall}. */
+  get stall(): { readonly code: string; readonly message: string } | undefined {
+    return this.#progress.problem ?? this.#allocWatch?.stall;
   }
 
   onDidContact(listener: () => void): () => void {
@@ -142,6 +152,8 @@ export class NodeSession {
   run(registration: NodeRegistration, lifetime: Lifetime): Promise<unknown> {
     const { discovery, localNode, rebalancer } = this.#deps;
     const onChange = (): void => this.refresh();
+    this.#lifetime = lifetime;
+    this.#progress.start();
     return Promise.all([
       this.#heartbeats
         .run(registration, lifetime)
@@ -179,6 +191,7 @@ export class NodeSession {
 
   /** Releases everything that still waits for the first registration. */
   stop(): void {
+    this.#progress.stop();
     this.#registered.resolve();
     this.#identified.abort();
   }
@@ -205,6 +218,11 @@ export class NodeSession {
     this.#heartbeats.wake();
   }
 
+  /** Another server may have the state of the node's region. */
+  async #leaveForeignServer(): Promise<void> {
+    if (await this.#deps.discovery.avoidCurrent(this.#lifetime)) this.#heartbeats.wake();
+  }
+
   #applyReply(reply: HeartbeatReply, contact: ContactKind): void {
     const { allocations, discovery, rebalancer, region } = this.#deps;
     const { servers, nodeCount, status = 'ready', schedulingEligibility = 'eligible' } = reply;
@@ -220,8 +238,10 @@ export class NodeSession {
     if (region.mismatch === undefined) allocations.contact(contact, reply.heartbeatTtlMs);
     if (contact.isReconnect) this.#allocWatch?.reset();
     rebalancer.observe({ nodeCount });
-    if (servers.length > 0) discovery.replace(servers);
-    if (servers.length > 0 && region.mismatch === undefined) discovery.remembered.remember(servers);
+    if (region.mismatch === undefined) {
+      this.#allocWatch?.compare(reply.allocIndex);
+      if (servers.length > 0) void discovery.adopt(servers, this.#lifetime);
+    } else if (contact.isHeartbeat && reply.region?.epoch === region.seenEpoch) void this.#leaveForeignServer();
     for (const listener of this.#contactListeners) listener();
   }
 }

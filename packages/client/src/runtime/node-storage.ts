@@ -1,9 +1,9 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { AllocParents } from '../alloc-fs/alloc-parents.js';
+import { removePath } from '../alloc-fs/remove-tree.js';
 import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
 import { createStateDirectory, type NodeIdentity } from '../identity/node-identity.js';
 import type { ClientRuntimeOptions } from '../options.js';
@@ -63,7 +63,7 @@ export class NodeStorage {
     if (!this.isTransient) return;
     await this.reader?.close();
     if (this.#options.allocFolder === undefined) await this.directories.removeAll();
-    if (this.#options.volumesFolder === undefined) await rm(this.volumesRoot, { recursive: true, force: true });
+    if (this.#options.volumesFolder === undefined) await removePath(this.volumesRoot);
   }
 
   #createAllocParents({ identity, logger }: NodeStorageDeps): AllocParents {

@@ -32,6 +32,7 @@ interface Lifetime {
 
 /** Minimum time between two searches for other servers. */
 const SEARCH_INTERVAL_MS = 5_000;
+const ASK_AGAIN_MS = 60_000;
 const MAX_UNUSABLE = 1_000;
 
 /** Fills the server list: from the configuration, from an operator, from heartbeat replies, from the last run, and from finders. */
@@ -42,6 +43,10 @@ export class ServerDiscovery {
   readonly #failed = new Set<string>();
   /** The addresses that have been logged as unusable since they last resolved. */
   readonly #unusable = new LRUCache<string, true>({ maxSize: MAX_UNUSABLE, sizeCalculation: () => 1 });
+  /** The server that has answered last. */
+  #working = '';
+  /** The advertised addresses, while none of them has answered. */
+  #unreachable: { readonly key: string; readonly askAgainMs: number } | undefined;
   /** On the monotonic clock. */
   #nextSearchMs = Number.NEGATIVE_INFINITY;
 
@@ -69,18 +74,59 @@ export class ServerDiscovery {
     return this.replace(await findReachableServers(addresses, this.#deps, lifetime));
   }
 
+  /**
+   * Takes the addresses that the servers advertise, but moves to one only once it has answered. Until then the node keeps
+   * the address that works, which may be that of a NAT gateway or a load balancer. Never rejects.
+   */
+  async adopt(advertised: readonly string[], lifetime: Lifetime): Promise<void> {
+    const { clock, link, logger, remembered, servers } = this.#deps;
+    remembered.remember(advertised);
+    const ping = (server: string): Promise<string> => link.ping(server, lifetime).then(() => server);
+    const rebalance = (): Promise<void> => servers.rebalance((server) => ping(server).then(Boolean, () => false));
+    if (advertised.includes(this.#working)) {
+      this.#unreachable = undefined;
+      if (this.replace(advertised, this.#working)) await rebalance();
+      return;
+    }
+    const [key, known, before] = [advertised.toSorted().join(','), servers.all(), this.#unreachable];
+    if (before?.key === key && clock.monotonic() < before.askAgainMs) return;
+    const unreachable = { key, askAgainMs: clock.monotonic() + ASK_AGAIN_MS };
+    this.#unreachable = unreachable;
+    const found = await Promise.any(advertised.map(ping)).catch(() => undefined);
+    if (this.#unreachable !== unreachable || lifetime.signal.aborted) return;
+    if (found !== undefined) {
+      this.#unreachable = undefined;
+      // An operator or a search may have changed the list meanwhile. The next heartbeat then asks again.
+      if (known.every((server) => servers.all().includes(server)) && this.replace(advertised, found)) await rebalance();
+    } else if (before?.key !== key) {
+      logger.warn('no server answers at its advertised address; keeping the address that works', {
+        advertised: key,
+        address: this.#working,
+        advice: 'behind NAT or a load balancer this is expected; otherwise correct advertise.rpc of the servers',
+      });
+    }
+  }
+
+  /** Turns away from the server that has just answered, for another region. @returns whether a search has found another */
+  avoidCurrent(lifetime: Lifetime): Promise<boolean> {
+    this.#failed.add(this.#working);
+    this.#deps.servers.failed(this.#working);
+    return this.search(lifetime);
+  }
+
   /** @returns whether the list changed */
-  replace(addresses: readonly string[]): boolean {
+  replace(addresses: readonly string[], working?: string): boolean {
     this.#failed.clear();
-    if (!this.#deps.servers.replace(addresses)) return false;
+    if (!this.#deps.servers.replace(addresses, working)) return false;
     this.#reportChange();
     return true;
   }
 
   /** Records the outcome of a registration or heartbeat. */
   observe(server: string, { isWorking }: { readonly isWorking: boolean }): void {
-    if (isWorking) this.#failed.clear();
-    else this.#failed.add(server);
+    if (!isWorking) return void this.#failed.add(server);
+    this.#failed.clear();
+    this.#working = server;
   }
 
   /**

@@ -21,3 +21,10 @@ export const isPermanentlyRejected = (error: unknown): boolean =>
 /** The log level of a failed call. A node that the servers do not know is reported once, by its heartbeat loop. */
 export const levelOfFailure = (error: unknown): 'debug' | 'warn' =>
   isSteppeError(error, 'NODE_SECRET_MISMATCH') ? 'debug' : 'warn';
+
+const NO_CONNECTION = /^(?:ECONNREFUSED|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|ENOTFOUND|EAI_AGAIN)$/;
+
+/** Whether nothing has answered at the address. */
+export const isUnreached = (error: unknown): boolean =>
+  isSteppeError(error, 'RPC_UNREACHABLE') &&
+  NO_CONNECTION.test(`${(error.cause as NodeJS.ErrnoException | undefined)?.code}`);

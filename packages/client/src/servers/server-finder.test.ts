@@ -60,3 +60,28 @@ test('a slow finder does not delay the configured servers', async () => {
   expect(await discovery.search(lifetime)).toBe(true);
   expect(servers.first).toBe(A);
 });
+
+const NO_FINDER: ServerFinder['find'] = async function* () {};
+
+test.each([
+  [[B, C], [A], [A]],
+  [
+    [B, C],
+    [A, C],
+    [C, B],
+  ],
+  [[A, B, C], [A], [A, expect.any(String), expect.any(String)]],
+])('of the advertised servers %j, a node moves only to one of %j', async (advertised, alive, expected) => {
+  const { discovery, servers } = create([A], alive, NO_FINDER);
+  await discovery.seed(lifetime);
+  discovery.observe(A, { isWorking: true });
+  await discovery.adopt(advertised, lifetime);
+  expect(servers.all()).toEqual(expected);
+});
+
+test('a node that has reached a server of another region returns to a configured one', async () => {
+  const { discovery, servers } = create([A], [A, B], NO_FINDER);
+  discovery.replace([B]);
+  discovery.observe(B, { isWorking: true });
+  expect([await discovery.avoidCurrent(lifetime), servers.first]).toEqual([true, A]);
+});

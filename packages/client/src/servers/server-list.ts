@@ -38,9 +38,10 @@ export class ServerList {
   /**
    * Replaces the list. If it contains the same servers in any order, nothing changes, so that the client keeps its
    * current server. New servers get a random rank, so that they attract their share of the clients and no others move.
+   * @param working - stays first, until `rebalance` finds that a preferred one answers
    * @returns whether the list changed
    */
-  replace(servers: readonly string[]): boolean {
+  replace(servers: readonly string[], working?: string): boolean {
     const unique = [...new Set(servers)];
     if (this.#holdsExactly(unique)) return false;
     const order = this.#preferred.filter((server) => unique.includes(server));
@@ -50,7 +51,7 @@ export class ServerList {
       order.splice(rank, 0, server);
     }
     this.#preferred = order;
-    this.#reorder(order);
+    this.#reorder([...order.filter((server) => server === working), ...order.filter((server) => server !== working)]);
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { abortable, requireMounts } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { TASK_EVENTS } from '../task-events.js';
 import { checkConfig } from '../drivers/check-config.js';
@@ -48,6 +49,7 @@ export class TaskLauncher {
     }
     try {
       if (driver.configSchema !== undefined) await checkConfig(driver, start.config);
+      await abortable(requireMounts(...(start.surroundings?.mounts ?? []).map(({ source }) => source)), start.signal);
       return await driver.start(start);
     } catch (error) {
       if (start.signal?.aborted === true && error === start.signal.reason) throw error;

@@ -1,9 +1,9 @@
 import { isUuid } from '@steppe/domain';
 import { silentLogger, type Clock } from '@steppe/runtime';
+import { parseMountInfo } from '@steppe/runtime/internal';
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { unmount } from '../alloc-fs/mount-programs.js';
-import { parseMountInfo } from '../host/mount-table.js';
 import { runProgram } from '../host/run-program.js';
 import type { BridgeOptions } from '../networks/bridge-options.js';
 import { CNI_RECORDS } from '../networks/cni/cni-port.js';

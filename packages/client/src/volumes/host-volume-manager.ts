@@ -1,7 +1,7 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
-import { makeDirectoryDurably, rateLimitedLogger, replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, rateLimitedLogger, replaceFile, requireMounts } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -145,6 +145,7 @@ export class HostVolumeManager {
 
   async #do(volume: StoredVolume): Promise<Partial<VolumeReport>> {
     const { pluginId, hostPath, name, step } = volume;
+    await requireMounts(hostPath);
     if (pluginId === '') {
       const found = await stat(hostPath).catch((error: NodeJS.ErrnoException) => {
         const reason = error.code === 'ENOENT' ? 'no such file or directory' : error.message;

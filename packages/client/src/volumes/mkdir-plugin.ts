@@ -1,11 +1,21 @@
 import type { StoredVolume } from '@steppe/domain';
-import { makeDirectoryDurably, syncDirectory } from '@steppe/runtime/internal';
-import { chmod, chown, rm } from 'node:fs/promises';
+import {
+  captureProgram,
+  findRemoteMount,
+  makeDirectoryDurably,
+  requireMounts,
+  syncDirectory,
+} from '@steppe/runtime/internal';
+import { existsSync } from 'node:fs';
+import { chmod, chown } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removePath } from '../alloc-fs/remove-tree.js';
+import { TOOL_PATH } from '../host/system-tools.js';
 import type { VolumePlugin } from './volume-plugin.js';
 
 const PARAMETERS: ReadonlySet<string> = new Set(['mode', 'uid', 'gid']);
 const DEFAULT_MODE = 0o700;
+const DELETE_TIMEOUT_MS = 3_600_000;
 
 /** Creates each volume as a directory named after its id. */
 export class MkdirPlugin implements VolumePlugin {
@@ -21,6 +31,7 @@ export class MkdirPlugin implements VolumePlugin {
   async create({ id, parameters }: StoredVolume) {
     const path = join(this.#directory, id);
     const { mode, uid, gid } = settingsOf(parameters);
+    await requireMounts(path);
     await makeDirectoryDurably(path);
     await chmod(path, mode);
     if (uid !== undefined || gid !== undefined) await chown(path, uid ?? -1, gid ?? -1);
@@ -30,7 +41,13 @@ export class MkdirPlugin implements VolumePlugin {
   }
 
   async delete({ id }: StoredVolume): Promise<void> {
-    await rm(join(this.#directory, id), { recursive: true, force: true });
+    const path = join(this.#directory, id);
+    if (findRemoteMount(path) === undefined) return removePath(path);
+    // The mount could begin to hang at any of the many calls.
+    await requireMounts(path);
+    const options = { env: { PATH: TOOL_PATH }, timeoutMs: DELETE_TIMEOUT_MS };
+    const { stderr, failure } = await captureProgram('find', [path, '-xdev', '-delete'], options);
+    if (failure !== undefined && existsSync(path)) throw new Error(stderr.slice(0, 1_000) || failure);
   }
 }
 

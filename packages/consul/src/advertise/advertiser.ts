@@ -1,6 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
-import { Backoff, type Clock, type Logger, type Random } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import type { Clock, Logger, Random } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { ConsulClient } from '../client/consul-client.js';
 import { statusIn } from '../client/read-consul.js';
@@ -24,61 +24,58 @@ export class Advertiser {
   readonly #logger: Logger;
   readonly #client: NonNullable<AdvertiserDeps['client']>;
   readonly #registrations: Registrations;
-  readonly #pause: WakeableSleep;
-  readonly #backoff: Backoff;
+  readonly #duty: Duty;
   #services: readonly AgentService[];
-  #running: Promise<void> | undefined;
   /** The statuses of the failures that have been logged since the last success. */
   readonly #failures = new Set<string>();
-  #isStopping = false;
+  /** A log line for each attempt would follow if the token could register services, but not read their checks. */
+  #isAnnounced = false;
 
   constructor(advertised: AdvertisedAgent, deps: AdvertiserDeps) {
     this.#advertised = advertised;
     this.#logger = deps.logger;
     this.#client = deps.client ?? new ConsulClient(advertised.settings, deps);
     this.#registrations = new Registrations({ ...deps, client: this.#client });
-    this.#pause = new WakeableSleep(deps);
-    this.#backoff = new Backoff({ baseMs: RETRY_MS, maxMs: PERIOD_MS }, deps.random);
+    const options = {
+      task: 'register in Consul',
+      intervalMs: PERIOD_MS,
+      retry: { baseMs: RETRY_MS, maxMs: PERIOD_MS },
+    };
+    // Failures are logged here, once for each kind and with a remedy.
+    this.#duty = new Duty(
+      { ...options, round: (signal) => this.#register(signal) },
+      { clock: deps.clock, random: deps.random },
+    );
     this.#services = agentServices(advertised);
   }
 
   start(): void {
-    this.#running = this.#run();
+    this.#duty.start();
   }
 
   /** A reload can turn TLS on or off, which changes the HTTP checks. */
   reload(config: AgentConfig): void {
     this.#services = agentServices({ ...this.#advertised, config });
-    this.#pause.wake();
+    this.#duty.wake();
   }
 
   /** Deregisters the agent, unless Consul is too slow. */
   async stop(): Promise<void> {
-    this.#isStopping = true;
-    this.#pause.wake();
+    const stopped = this.#duty.stop();
     await this.#client.closeAfter(this.#withdraw());
-    await this.#running;
+    await stopped;
   }
 
-  async #run(): Promise<void> {
-    // A log line for each attempt would follow if the token could register services, but not read their checks.
-    let isAnnounced = false;
-    while (!this.#isStopping) {
-      try {
-        const registered = await this.#registrations.reconcile(this.#services);
-        const isNews = this.#failures.size > 0 || (registered.length > 0 && !isAnnounced);
-        if (isNews && !this.#isStopping)
-          this.#logger.info('registered this agent in Consul', { services: this.#names() });
-        isAnnounced = registered.length > 0;
-        this.#failures.clear();
-        this.#logger.faults?.set(this, undefined);
-        this.#backoff.reset();
-        await this.#pause.wait(PERIOD_MS);
-      } catch (error) {
-        if (!this.#isStopping) this.#reportFailure(errorMessage(error));
-        await this.#pause.wait(this.#backoff.next());
-      }
-    }
+  async #register(signal: AbortSignal): Promise<void> {
+    const registered = await this.#registrations.reconcile(this.#services).catch((error: unknown) => {
+      if (!signal.aborted) this.#reportFailure(errorMessage(error));
+      throw error;
+    });
+    const isNews = this.#failures.size > 0 || (registered.length > 0 && !this.#isAnnounced);
+    if (isNews && !signal.aborted) this.#logger.info('registered this agent in Consul', { services: this.#names() });
+    this.#isAnnounced = registered.length > 0;
+    this.#failures.clear();
+    this.#logger.faults?.set(this, undefined);
   }
 
   async #withdraw(): Promise<void> {

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { startRefused } from '../errors.js';
 import { matchesAny } from '../glob.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
@@ -5,6 +6,10 @@ import type { TaskSettings } from '../settings/task-settings.js';
 import { seccompProfile } from './seccomp-profile.js';
 
 const OWN_SECCOMP = /^seccomp[=:](?!unconfined$)(.+)$/;
+
+/** The files that {@link securityOptions} reads. */
+export const seccompFiles = (options: readonly string[], taskDir: string): readonly string[] =>
+  options.flatMap((option) => OWN_SECCOMP.exec(option)?.[1] ?? []).map((file) => resolve(taskDir, file));
 
 /** @throws DRIVER_START_REFUSED for an option in another form, or an unreadable seccomp profile */
 export const securityOptions = (options: readonly string[], taskDir: string): readonly string[] =>

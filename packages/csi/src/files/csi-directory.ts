@@ -1,11 +1,12 @@
+import { mountOf, requireMounts } from '@steppe/runtime/internal';
 import { realpathSync, rmdirSync, symlinkSync } from 'node:fs';
 import { lstat, rmdir, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { Directory, openBelow, removeTree, using } from '@steppe/client/files';
-import { ifPresent, mountOf, type CsiHost } from '@steppe/client/internal';
+import { Directory, openBelow, using } from '@steppe/client/files';
+import { removePath, type CsiHost } from '@steppe/client/internal';
 import { makePrivateFolder, type Clock } from '@steppe/runtime';
-import { FuseProbe, MountReader, readMounts } from './mount-table.js';
+import { isDeadMount, MountReader, readMounts } from './mount-table.js';
 import { safeName } from './paths.js';
 
 export const SOCKET_NAME = 'csi.sock';
@@ -28,7 +29,6 @@ export class CsiDirectory {
   /** Without symlinks, as the mount table shows it. */
   readonly #root: string;
   readonly #temporary: string;
-  readonly #fuse: FuseProbe;
   readonly #mounts: MountReader;
 
   constructor({ directory, nodeId }: Pick<CsiHost, 'directory' | 'nodeId'>, clock: Clock) {
@@ -36,7 +36,6 @@ export class CsiDirectory {
     if (directory === undefined) makePrivateFolder(this.#temporary);
     else using(Directory.open(directory, { createWithMode: 0o700 }), (root) => root.chmod(0o700));
     this.#root = realpathSync(directory ?? this.#temporary);
-    this.#fuse = new FuseProbe(clock);
     this.#mounts = new MountReader(clock);
   }
 
@@ -114,7 +113,7 @@ export class CsiDirectory {
   async inspect(pluginId: string, path: string): Promise<MountState> {
     const absolute = join(this.base(pluginId), path);
     const mounts = await this.#mounts.read(absolute);
-    const dead = await Promise.all(mounts.map((mount) => this.#fuse.isDead(mount)));
+    const dead = await Promise.all(mounts.map(isDeadMount));
     return {
       isMounted: mounts.some(({ mountpoint }) => mountpoint === absolute),
       hasMounts: mounts.length > 0,
@@ -132,6 +131,7 @@ export class CsiDirectory {
   }
 
   async isBlockDevice(mountpoint: string): Promise<boolean> {
+    await requireMounts(mountpoint);
     return (await lstat(mountpoint)).isBlockDevice();
   }
 
@@ -145,6 +145,5 @@ export class CsiDirectory {
 async function removeUnmounted(path: string): Promise<void> {
   const [mount] = readMounts(path);
   if (mount !== undefined) throw new Error(`${mount.mountpoint} is still mounted`);
-  const parent = ifPresent(() => Directory.open(dirname(path)));
-  if (parent !== undefined) await using(parent, () => removeTree(parent, basename(path)));
+  await removePath(path);
 }

@@ -1,9 +1,10 @@
 import type { TaskApi } from '@steppe/client';
-import { isHealthyService } from '@steppe/domain/internal';
+import { isEvictionRefusal, isHealthyService } from '@steppe/domain/internal';
 import type { Secret } from '@steppe/values';
 import * as v from 'valibot';
 import {
   AccessDenied,
+  NOT_ADMITTED,
   WAIT_MS,
   type BlockingRead,
   type Instance,
@@ -81,6 +82,7 @@ export class ApiSource implements ServiceSource {
     const token = secret.isEmpty ? undefined : secret.reveal();
     const reply = await this.#deps.api.get(`${path}?${query.toString()}`, { token, signal });
     if (reply.status === 200) return { index: reply.index, value: JSON.parse(reply.body) };
+    if (isEvictionRefusal(reply.body)) throw new AccessDenied(NOT_ADMITTED);
     const text = reply.body.slice(0, 200);
     if (reply.status !== 403) throw new Error(`status ${reply.status}: ${text}`);
     const needed = `a token with read-job in the namespace "${parameters.namespace}"`;

@@ -161,6 +161,16 @@ export class Catalog {
   #watchChanges(namespace: string): Watch<unknown> {
     const { source, clock, random } = this.#deps;
     const { baseMs, perServiceMs, maxMs } = MIRROR_PAUSE;
+    const onRead = (error?: unknown): void => {
+      // The watch of the names reports an outage.
+      const isAlone = this.#namespaces.some(([each, names]) => each === namespace && !names.isStale);
+      if (error === undefined || !isAlone || !wasStale) return void (wasStale = error !== undefined);
+      this.#limitedLogger.warn('failed to copy services to the name server of tasks', {
+        namespace,
+        error: errorMessage(error),
+      });
+    };
+    let wasStale = false;
     const watch: Watch<number> = new Watch(
       async (read) => {
         const { value, index } = await source.changes(namespace, read);
@@ -169,7 +179,7 @@ export class Catalog {
         }
         return { index, value: value.length };
       },
-      { clock, random, pauseMs: () => Math.min(maxMs, baseMs + perServiceMs * (watch.value ?? 0)) },
+      { clock, random, onRead, pauseMs: () => Math.min(maxMs, baseMs + perServiceMs * (watch.value ?? 0)) },
     );
     return watch;
   }

@@ -37,3 +37,5 @@ export interface ServiceSource {
 
 /** The agent may not read the services, and so must not answer from its cache either. */
 export class AccessDenied extends Error {}
+
+export const NOT_ADMITTED = 'the servers do not admit this node';

@@ -20,6 +20,11 @@ import {
 
 /** Bounds the work for one read of changes. */
 const PAGE_INSTANCES = 2_000;
+const PAGE_TAG_BYTES = 256 * 1_024;
+/** Further tags are left out, so that a reply fits into an RPC message. */
+const MAX_TAG_BYTES = 2 * 1_024 * 1_024;
+/** No DNS name is longer. */
+const MAX_TAG_LENGTH = 253;
 
 /** Reads services from a server's own copy of the state. */
 export class StateSource implements ServiceSource {
@@ -37,7 +42,7 @@ export class StateSource implements ServiceSource {
 
   instances(namespace: string, serviceName: string, read: BlockingRead): Promise<Versioned<readonly Instance[]>> {
     const key = serviceKey({ namespace, serviceName });
-    return this.#read({ table: SERVICES, key }, read, (snapshot) => healthyInstances(snapshot, key));
+    return this.#read({ table: SERVICES, key }, read, (snapshot) => healthyInstances(snapshot, key, { bytes: 0 }));
   }
 
   async changes(namespace: string, read: BlockingRead): Promise<Versioned<readonly Service[]>> {
@@ -46,10 +51,12 @@ export class StateSource implements ServiceSource {
       .filter(({ modifyIndex }) => modifyIndex > read.index)
       .toSorted((a, b) => a.modifyIndex - b.modifyIndex);
     const value: Service[] = [];
+    const used = { bytes: 0 };
     let [count, lastIndex] = [0, 0];
     for (const row of changed) {
-      if (count >= PAGE_INSTANCES && row.modifyIndex > lastIndex) return { index: lastIndex, value };
-      value.push({ name: row.serviceName, instances: healthyInstances(snapshot, serviceKey(row)) });
+      const isFull = count >= PAGE_INSTANCES || used.bytes >= PAGE_TAG_BYTES;
+      if (isFull && row.modifyIndex > lastIndex) return { index: lastIndex, value };
+      value.push({ name: row.serviceName, instances: healthyInstances(snapshot, serviceKey(row), used) });
       count += row.instances;
       lastIndex = row.modifyIndex;
     }
@@ -69,8 +76,14 @@ export class StateSource implements ServiceSource {
   }
 }
 
-/** Nodes get the result, so it has only what DNS shows. */
-const healthyInstances = (snapshot: StateSnapshot, key: string): readonly Instance[] =>
-  [...snapshot.find(SERVICE_INSTANCES, 'service', key)]
+/** Nodes get the result, so it has only what DNS shows. @param used - counts the tags of the reply */
+function healthyInstances(snapshot: StateSnapshot, key: string, used: { bytes: number }): readonly Instance[] {
+  const fits = (tag: string): boolean => {
+    if (tag.length > MAX_TAG_LENGTH || used.bytes >= MAX_TAG_BYTES) return false;
+    used.bytes += Buffer.byteLength(JSON.stringify(tag)) + 1;
+    return true;
+  };
+  return [...snapshot.find(SERVICE_INSTANCES, 'service', key)]
     .filter((row) => !row.isDeleted && isHealthyService(serviceHealth(row, snapshot.get(NODES, row.nodeId))))
-    .map(({ address, port, datacenter, tags }) => ({ address, port, datacenter, tags }));
+    .map(({ address, port, datacenter, tags }) => ({ address, port, datacenter, tags: tags.filter(fits) }));
+}

@@ -1,8 +1,10 @@
 import type { ClientRuntime } from '@steppe/client';
+import { isEvictionRefusal } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
-import { isSteppeError } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import {
   AccessDenied,
+  NOT_ADMITTED,
   WAIT_MS,
   type BlockingRead,
   type Instance,
@@ -21,8 +23,6 @@ interface NodeSourceDeps {
 }
 
 type Query = Pick<ServicesRequest, 'read' | 'namespace' | 'service'>;
-
-const NOT_ADMITTED = 'the servers do not admit this node';
 
 /** Reads services with the identity of the node, where the servers allow that and no token is configured. */
 export class NodeSource implements ServiceSource {
@@ -67,6 +67,7 @@ export class NodeSource implements ServiceSource {
       .call(server, NodeGetServices, request, { signal, timeoutMs: 2 * WAIT_MS })
       .catch((error: unknown) => {
         if (isSteppeError(error, 'RPC_METHOD_UNKNOWN')) return undefined;
+        if (isEvictionRefusal(errorMessage(error))) throw new AccessDenied(NOT_ADMITTED);
         if (!signal.aborted) this.#failed = server;
         throw error;
       });

@@ -33,11 +33,11 @@ async function create() {
     } as Node);
     tx.put(NODE_SECRETS, { nodeId: 'n', digest: secretDigest(new Secret('s')) });
   });
-  const add = (namespace: string, serviceName: string, instances = 1) =>
+  const add = (namespace: string, serviceName: string, instances = 1, tags: readonly string[] = []) =>
     state.transact((tx) => {
       tx.put(SERVICES, { namespace, serviceName, instances });
       const owner = { id: serviceName, nodeId: 'n', allocId: 'alloc', jobId: 'job' };
-      tx.put(SERVICE_INSTANCES, { ...instance('192.0.2.1'), ...owner, namespace, serviceName } as StoredService);
+      tx.put(SERVICE_INSTANCES, { ...instance('192.0.2.1'), ...owner, namespace, serviceName, tags } as StoredService);
     });
   const ask = (changes: Partial<ServicesRequest> = {}) =>
     serveNode(
@@ -72,4 +72,17 @@ test('many changes come in pages', async () => {
   await add('a', 'db');
   expect(await ask()).toMatchObject({ index, value: [{ name: 'web' }] });
   expect(await ask({ minIndex: index })).toMatchObject({ value: [{ name: 'db' }] });
+});
+
+test('the tags of one service cannot make a page too large for a message, nor hide later services', async () => {
+  const { add, ask } = await create();
+  const many = Array.from({ length: 40_000 }, (_, n) => `${n}`.padEnd(200, 'x'));
+  await add('a', 'greedy', 1, ['y'.repeat(64_000), ...many]);
+  await add('a', 'later', 1, ['blue']);
+  const first = await ask();
+  expect(JSON.stringify(first).length).toBeLessThan(3 * 2 ** 20);
+  expect(first).toHaveProperty('value.0.instances.0.tags.0', many[0]);
+  expect(await ask({ minIndex: 'index' in first ? first.index : 0 })).toMatchObject({
+    value: [{ name: 'later', instances: [{ tags: ['blue'] }] }],
+  });
 });

@@ -62,7 +62,10 @@ export class UdpSockets {
     const added = addresses.filter((address) => !this.#sockets.has(address));
     for (const result of await Promise.allSettled(added.map((address) => this.#bind(address, port)))) {
       // Other errors pass: the address may be gone again, or still be tentative.
-      if (result.status === 'rejected' && /EADDRINUSE|EACCES|EMFILE/.test(errorMessage(result.reason)))
+      if (
+        result.status === 'rejected' &&
+        /EADDRINUSE|EACCES|EMFILE/.test(`${(result.reason as NodeJS.ErrnoException).code}`)
+      )
         throw result.reason;
     }
   }

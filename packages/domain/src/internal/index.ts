@@ -131,7 +131,7 @@ export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth } from '../service/service-health.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
-export { EVICTION_REFUSAL } from '../node/eviction-refusal.js';
+export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts } from '../values/version.js';

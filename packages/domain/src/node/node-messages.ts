@@ -41,6 +41,8 @@ export interface HeartbeatReply {
   readonly firstHeartbeatWithinMs?: number;
   /** Index of the write; 0 if nothing was written. */
   readonly index: number;
+  /** The highest `allocModifyIndex` of the node's allocations; missing without any, and in replies of earlier versions. */
+  readonly allocIndex?: number;
   /** RPC addresses of the region's servers, `host:port`. */
   readonly servers: readonly string[];
   /** The time by the majority of the servers, Unix milliseconds; missing if it is unknown, and in replies of earlier versions. */

@@ -16,7 +16,15 @@ export interface MemberReport {
     readonly isWorking: boolean;
     /** Index of the newest entry in the member's log. */
     readonly logIndex: number;
+    /** Absent while the state is not open, and in reports of earlier releases. */
+    readonly holdings?: Holdings | undefined;
   };
+}
+
+/** What the state of a cluster contains. */
+export interface Holdings {
+  readonly nodes: number;
+  readonly jobs: number;
 }
 
 /** Another live server of the region. */
@@ -34,9 +42,9 @@ export type BootstrapStep =
   | { readonly kind: 'join'; readonly cluster: Cluster }
   /** Server ids of the initial members, including the local one. */
   | { readonly kind: 'bootstrap'; readonly members: readonly string[] }
-  | { readonly kind: 'wait'; readonly reason: string };
+  | { readonly kind: 'wait'; readonly reason: string; readonly code?: string };
 
-const wait = (reason: string): BootstrapStep => ({ kind: 'wait', reason });
+const wait = (reason: string, code?: string): BootstrapStep => ({ kind: 'wait', reason, ...(code && { code }) });
 
 /**
  * Decides how a server without a member gets one: it joins the cluster of its peers, or the server with the smallest id
@@ -66,8 +74,10 @@ export function nextBootstrapStep(
   if (self.expect === 0)
     return wait(
       'no cluster to join: name a server of the region with `steppe join` or in retry_join; only a new region needs server.bootstrap_expect',
+      'UNJOINED',
     );
-  if (ids.length < self.expect) return wait(`waiting for servers to bootstrap: found ${ids.length} of ${self.expect}`);
+  if (ids.length < self.expect)
+    return wait(`waiting for servers to bootstrap: found ${ids.length} of ${self.expect}`, 'GATHERING');
   const other = others.find(({ report }) => report?.expect !== self.expect && report?.expect !== 0);
   if (other !== undefined) {
     return wait(`server.bootstrap_expect is ${self.expect} here, and ${other.report?.expect} on server ${other.name}`);

@@ -1,5 +1,6 @@
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import type { EtcdMember } from '@steppe/state';
+import { SteppeError } from '@steppe/values';
 import { peerUrl, serverIdOf } from './etcd-arguments.js';
 import { nextBootstrapStep, type Peer } from './bootstrap.js';
 import type { Cluster, MemberRecord } from './member-state-file.js';
@@ -73,7 +74,8 @@ export class ClusterDiscovery {
       };
     }
     const step = nextBootstrapStep({ id: serverId, expect }, others);
-    if (step.kind === 'wait') throw new Error(step.reason);
+    if (step.kind === 'wait')
+      throw step.code === undefined ? new Error(step.reason) : new SteppeError({ code: step.code }, step.reason);
     return step.kind === 'join' ? this.#join(step.cluster, others) : this.#propose(step.members);
   }
 

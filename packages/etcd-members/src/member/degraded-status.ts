@@ -12,6 +12,7 @@ export class DegradedStatus {
   readonly #clock: Clock;
   readonly #logger: Logger;
   #reason: string | undefined;
+  #code: string | undefined;
   #isRefusal = false;
   #sinceMs = 0;
   /** When the reason was logged; `undefined` if it was not. */
@@ -27,6 +28,10 @@ export class DegradedStatus {
     return this.#reason;
   }
 
+  get code(): string | undefined {
+    return this.#code;
+  }
+
   get isRefusal(): boolean {
     return this.#isRefusal;
   }
@@ -35,7 +40,11 @@ export class DegradedStatus {
    * @param options - `isRefusal`: the installed etcd version is refused, which is logged immediately and repeated less
    * often
    */
-  begin(reason: string, { isRefusal = false } = {}): void {
+  begin(
+    reason: string,
+    { isRefusal = false, code }: { readonly isRefusal?: boolean; readonly code?: string | undefined } = {},
+  ): void {
+    this.#code = code;
     const nowMs = this.#clock.monotonic();
     if (this.#reason !== reason) {
       this.#reason = reason;

@@ -1,7 +1,7 @@
 import { Deferred, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { Duty } from '@steppe/runtime/internal';
 import { EtcdMembership, type EngineFault, type EtcdMemberStatus } from '@steppe/state';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import { SupervisorClient } from '../supervisor/supervisor-client.js';
 import {
@@ -15,7 +15,8 @@ import { VersionGuard, VersionRefused } from '../versions/version-guard.js';
 import { ClusterDiscovery, type BootstrapProposal } from './cluster-discovery.js';
 import { etcdArguments, type EtcdOptions } from './etcd-arguments.js';
 import { findEtcd } from './etcd-program.js';
-import type { MemberReport, Peer } from './bootstrap.js';
+import type { Holdings, MemberReport, Peer } from './bootstrap.js';
+import { describeForeign, isForeign, nameOf } from './foreign-servers.js';
 import { MemberStateFile, type Cluster, type MemberRecord, type SeenServer } from './member-state-file.js';
 import { forceNewCluster } from './force-new-cluster.js';
 import { RecoveryRequest } from './recovery-request.js';
@@ -64,6 +65,8 @@ export interface LocalMemberDeps {
   readonly earlier: EarlierState;
   /** Whether this server is leaving the region. */
   readonly isLeaving: () => boolean;
+  /** `undefined` while the state is not open. */
+  readonly holdings?: (() => Holdings | undefined) | undefined;
 }
 
 /** Check interval in milliseconds: until the member is healthy, and afterwards. */
@@ -86,24 +89,24 @@ export class LocalMember {
   readonly #recovery: RecoveryRequest;
   readonly #guard: VersionGuard;
   readonly #degraded: DegradedStatus;
-  readonly #pause: WakeableSleep;
+  readonly #duty: Duty;
   readonly #joined = new Deferred<void>();
   /** Cached, so that a package upgrade on all machines does not restart all members at once. */
   #program: Program | undefined;
   /** Whether `#program` may open the data, or join the cluster if there is no data. */
   #isApproved = false;
-  #isStopping = false;
   #wasRemoved = false;
-  #running: Promise<void> = Promise.resolve();
   /** The cluster that a server without a member is about to join. */
   #target: Cluster | undefined;
   #status = NOT_RUNNING;
+  #foreignIds: readonly string[] = [];
+  #foreignWarning: EngineFault | undefined;
 
   /** @throws an `Error` if `member.json` is unreadable */
   constructor(options: LocalMemberOptions, deps: LocalMemberDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new WakeableSleep(deps);
+    this.#duty = new Duty({ task: 'check the etcd member', round: () => this.#attempt() }, deps);
     this.#degraded = new DegradedStatus(deps);
     this.#stateFile = new MemberStateFile(options.folder);
     this.#recovery = new RecoveryRequest(options.folder);
@@ -152,13 +155,20 @@ export class LocalMember {
 
   /** Why the member is not healthy; `undefined` if it is. */
   get trouble(): EngineFault | undefined {
-    const { reason, isRefusal } = this.#degraded;
-    return reason === undefined ? undefined : { message: reason, isWritable: false, needsOperator: isRefusal };
+    const { reason, code, isRefusal } = this.#degraded;
+    if (reason === undefined) return this.#foreignWarning;
+    return { message: reason, isWritable: false, needsOperator: isRefusal, ...(code !== undefined && { code }) };
+  }
+
+  /** Whether a report is that of a server with another state. */
+  isForeign(report: MemberReport | undefined): boolean {
+    return isForeign(report, this.#stateFile.record?.cluster);
   }
 
   /** Client addresses of all members, the local one first. */
   get clientAddresses(): readonly string[] {
-    return [this.serverId, ...this.#peers.withMember].map((id) => this.addressOf(id));
+    const others = this.#peers.withMember.filter((id) => !this.#foreignIds.includes(id));
+    return [this.serverId, ...others].map((id) => this.addressOf(id));
   }
 
   /** Resolves when the server knows the cluster, and can read its data. */
@@ -174,7 +184,7 @@ export class LocalMember {
   start(): void {
     // A rolling upgrade must not see a healthy server before its etcd has been checked.
     this.#degraded.begin('the member is starting');
-    this.#running = this.#run();
+    this.#duty.start();
   }
 
   /** Leaves etcd running for the next agent. */
@@ -192,7 +202,7 @@ export class LocalMember {
 
   /** Called when the servers have changed. */
   wake(): void {
-    this.#pause.wake();
+    this.#duty.wake();
   }
 
   /** Requests the report of another server. */
@@ -201,23 +211,23 @@ export class LocalMember {
   }
 
   async #end(): Promise<void> {
-    this.#isStopping = true;
-    this.#pause.wake();
-    await this.#running;
+    await this.#duty.stop();
     this.#membership.close();
   }
 
-  async #run(): Promise<void> {
-    while (!this.#isStopping) {
-      try {
-        await this.#check();
-        // A member that has only just been configured does not run yet.
-        if (this.#status.isWorking || this.#deps.isLeaving()) this.#degraded.end();
-      } catch (error) {
-        this.#degraded.begin(errorMessage(error), { isRefusal: error instanceof VersionRefused });
-      }
-      await this.#pause.wait(this.#status.isWorking || this.#degraded.isRefusal ? CHECK_MS.later : CHECK_MS.soon);
+  /** @returns the time until the next check */
+  async #attempt(): Promise<number> {
+    try {
+      await this.#check();
+      // A member that has only just been configured does not run yet.
+      if (this.#status.isWorking || this.#deps.isLeaving()) this.#degraded.end();
+    } catch (error) {
+      this.#degraded.begin(errorMessage(error), {
+        isRefusal: error instanceof VersionRefused,
+        code: isSteppeError(error) ? error.code : undefined,
+      });
     }
+    return this.#status.isWorking || this.#degraded.isRefusal ? CHECK_MS.later : CHECK_MS.soon;
   }
 
   /** @throws an `Error` that says what is missing */
@@ -241,7 +251,7 @@ export class LocalMember {
     const initial = await this.#discovery.next(others);
     this.#stateFile.write({ ...initial, version: 1, hasWorked: false, servers: {} });
     this.#target = undefined;
-    this.#pause.wake();
+    this.#duty.wake();
   }
 
   /** Searches again after a version was refused, so that installing the right etcd needs no restart. */
@@ -271,14 +281,16 @@ export class LocalMember {
   }
 
   /** Keeps the member running. @throws an `Error` if it is not healthy */
-  async #keepRunning(program: Program, record: MemberRecord, others: readonly Peer[]): Promise<void> {
-    const better = others.find(
+  async #keepRunning(program: Program, record: MemberRecord, all: readonly Peer[]): Promise<void> {
+    const better = all.find(
       ({ report }) => report?.cluster !== undefined && this.#isSupersededBy(report.cluster, record),
     );
     if (better !== undefined) {
       await this.#rejoin(`server ${better.name} has newer data`);
       return;
     }
+    this.#noteForeign(all.filter(({ report }) => isForeign(report, record.cluster)));
+    const others = all.filter(({ id }) => !this.#foreignIds.includes(id));
     await this.#approve(program, others);
     const command = { ...program, args: etcdArguments(this.serverId, record, this.#options) };
     await this.#supervisor.run(command).catch((error: unknown) => {
@@ -294,20 +306,26 @@ export class LocalMember {
     if (this.#status.isWorking) this.#guard.recordSuccess(program.version);
     if (this.isMember) this.#joined.resolve();
     if (this.#recovery.accept(this.#deps.clock.now())) {
-      await this.#recover(record, command, others);
+      await this.#recover(
+        record,
+        command,
+        all.filter(({ report }) => (report?.cluster ?? record.cluster).id === record.cluster.id),
+      );
       return;
     }
-    const foreign = others.find(
-      ({ report }) => report?.cluster !== undefined && nameOf(report.cluster) !== nameOf(record.cluster),
-    );
-    if (foreign !== undefined) {
-      throw new Error(
-        `server ${foreign.name} belongs to a different etcd cluster: stop one of the two servers, and delete its data_dir`,
-      );
-    }
     if (this.#status.isWorking) return;
-    const isAlone = others.some(({ report }) => report?.cluster?.isWorking === true);
-    throw new Error(isAlone ? 'etcd is failing on this server only: see its log' : 'the etcd cluster has no quorum');
+    if (others.some(({ report }) => report?.cluster?.isWorking === true))
+      throw new SteppeError({ code: 'ETCD_MEMBER_FAILING' }, 'etcd is failing on this server only: see its log');
+    throw new SteppeError({ code: 'NO_QUORUM' }, 'the etcd cluster has no quorum');
+  }
+
+  #noteForeign(foreign: readonly Peer[]): void {
+    const [first] = foreign;
+    const warning = first && describeForeign(first, this.#deps.holdings?.());
+    if (warning !== undefined && warning.message !== this.#foreignWarning?.message)
+      this.#deps.logger.warn(warning.message);
+    this.#foreignWarning = warning;
+    this.#foreignIds = foreign.map(({ id }) => id);
   }
 
   /** Leaves a member running that still uses the previous binary. @throws VersionRefused */
@@ -351,6 +369,7 @@ export class LocalMember {
     this.#deps.logger.warn('discarding local data and rejoining the cluster', { reason });
     await this.#supervisor.halt();
     this.#stateFile.forget();
+    this.#noteForeign([]);
     this.#wasRemoved = false;
     this.#isApproved = false;
     this.#status = NOT_RUNNING;
@@ -367,7 +386,7 @@ export class LocalMember {
 
   #onExit({ wasRemoved, reason }: EtcdExit): void {
     this.#wasRemoved = wasRemoved;
-    if (wasRemoved) this.#pause.wake();
+    if (wasRemoved) this.#duty.wake();
     else if (this.#degraded.isRefusal) {
       this.#deps.logger.error('etcd exited', { reason });
       // The supervisor of an earlier release would restart the refused binary.
@@ -384,13 +403,9 @@ export class LocalMember {
     const report: MemberReport =
       record === undefined || record.isEmpty
         ? { ...local, isHeldBack: !this.#isApproved }
-        : { ...local, cluster: { ...record.cluster, ...this.#status } };
+        : { ...local, cluster: { ...record.cluster, ...this.#status, holdings: this.#deps.holdings?.() } };
     return report;
   }
 }
 
 const hasLeader = (status: EtcdMemberStatus | undefined): boolean => status !== undefined && status.leader !== 0n;
-
-/** Tunnels only connect members whose clusters have the same name. */
-const nameOf = (cluster: Cluster | undefined): string =>
-  cluster === undefined ? '' : `${cluster.id}/${cluster.epoch}`;

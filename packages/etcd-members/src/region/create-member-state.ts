@@ -41,6 +41,8 @@ export interface MemberStateSources {
   /** Whether this server is leaving the region. */
   readonly isLeaving: () => boolean;
   readonly rules: () => MembershipRules;
+  /** Tells which of two states of a region is the newcomer; `undefined` while the state is not open. */
+  readonly holdings?: () => { readonly nodes: number; readonly jobs: number } | undefined;
 }
 
 /** Lease TTL in seconds, scaled by the Raft multiplier. A shorter one expires spuriously on overloaded machines. */
@@ -89,6 +91,7 @@ export function createMemberState(
       logger: logger.named('etcd'),
       servers,
       isLeaving: sources.isLeaving,
+      holdings: sources.holdings,
       tls: sources.tls,
       earlier: {
         exists: () => (hasEarlierState ??= single.exists()),

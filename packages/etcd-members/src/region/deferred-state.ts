@@ -73,7 +73,8 @@ class DeferredEngine implements StateEngine {
   }
 
   get trouble(): EngineFault | undefined {
-    return this.#deps.trouble() ?? this.#state?.engine.trouble;
+    const ofMember = this.#deps.trouble();
+    return ofMember?.isWritable === false ? ofMember : (this.#state?.engine.trouble ?? ofMember);
   }
 
   async open(sink: EngineSink): Promise<void> {

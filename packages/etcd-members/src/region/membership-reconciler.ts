@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { retry, SerialQueue, WakeableSleep } from '@steppe/runtime/internal';
+import { Duty, retry } from '@steppe/runtime/internal';
 import {
   EtcdMembership,
   storagePeerNeeded,
@@ -48,29 +48,25 @@ const fragmentationOf = (status: EtcdMemberStatus | undefined): number =>
 export class MembershipReconciler implements StoragePeers {
   readonly #deps: MembershipReconcilerDeps;
   readonly #membership: EtcdMembership;
-  readonly #pause: WakeableSleep;
+  readonly #duty: Duty;
   /** Condition of each server, and since when, in monotonic milliseconds. */
   readonly #since = new Map<string, { readonly condition: string; readonly atMs: number }>();
-  #isLeading = false;
-  readonly #runs = new SerialQueue();
 
   constructor(deps: MembershipReconcilerDeps) {
     this.#deps = deps;
-    this.#pause = new WakeableSleep(deps);
+    this.#duty = new Duty({ task: 'change etcd membership', round: () => this.#reconcile() }, deps);
     this.#membership = new EtcdMembership({ addresses: () => deps.member.clientAddresses }, deps);
   }
 
   /** Starts or stops the loop when leadership changes. */
   lead(isLeading: boolean): void {
-    if (isLeading === this.#isLeading) return;
-    this.#isLeading = isLeading;
-    this.#pause.wake();
-    if (isLeading) void this.#runs.run(() => this.#run());
+    if (isLeading) this.#duty.start();
+    else void this.#duty.stop();
   }
 
   /** Called when the servers have changed. */
   wake(): void {
-    this.#pause.wake();
+    this.#duty.wake();
   }
 
   async list(): Promise<readonly StoragePeer[]> {
@@ -101,23 +97,20 @@ export class MembershipReconciler implements StoragePeers {
   }
 
   async close(): Promise<void> {
-    this.lead(false);
-    await this.#runs.waitUntilDrained();
+    await this.#duty.stop();
     this.#membership.close();
   }
 
-  async #run(): Promise<void> {
-    while (this.#isLeading) {
-      let waitMs = CHECK_MS;
-      try {
-        const members = await this.#inspectMembers();
-        const change = nextChange(members, await this.#listServers(members), this.#deps.rules());
-        if (change !== undefined) await this.#make(change, members);
-      } catch (error) {
-        waitMs = REFUSED_MS;
-        this.#deps.logger.debug('failed to change etcd membership', { error: errorMessage(error) });
-      }
-      await this.#pause.wait(waitMs);
+  async #reconcile(): Promise<number> {
+    try {
+      const members = await this.#inspectMembers();
+      const change = nextChange(members, await this.#listServers(members), this.#deps.rules());
+      if (change !== undefined) await this.#make(change, members);
+      return CHECK_MS;
+    } catch (error) {
+      // etcd refuses changes as a matter of course while a member is down.
+      this.#deps.logger.debug('failed to change etcd membership', { error: errorMessage(error) });
+      return REFUSED_MS;
     }
   }
 
@@ -196,7 +189,8 @@ export class MembershipReconciler implements StoragePeers {
     const reports = await Promise.all(all.map((server) => this.#fetchReport(server)));
     const left = new Set(reports.flatMap((report) => report?.leftServers ?? []));
     return all.map((server, index) => {
-      const status = server.status === 'failed' && left.has(server.id) ? 'left' : server.status;
+      const isGone = (server.status === 'failed' && left.has(server.id)) || this.#deps.member.isForeign(reports[index]);
+      const status = isGone ? 'left' : server.status;
       return this.#server({ ...server, status }, reports[index]);
     });
   }

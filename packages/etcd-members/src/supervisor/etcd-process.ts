@@ -1,8 +1,8 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { Backoff, isSameProcess, processId, sleep, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
-import { SerialQueue, titledShell } from '@steppe/runtime/internal';
+import { SerialQueue, startProgram, titledShell } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';
@@ -94,7 +94,11 @@ export class EtcdProcess {
     if (command === undefined) return;
     for (const socket of this.#deps.sockets()) rmSync(socket, { force: true });
     const env = etcdEnvironment(command.version);
-    const child = spawn(command.program, command.args, { stdio: ['ignore', 'pipe', 'pipe'], env });
+    const child = startProgram(command.program, command.args, {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env,
+      keepsOomProtection: true,
+    });
     this.#child = child;
     for (const output of [child.stdout, child.stderr]) {
       createInterface({ input: output }).on('line', (line) => this.#deps.onLine(line));
@@ -139,7 +143,7 @@ function spawnWatchdog(pid: number): ChildProcess {
   const stdio = ['pipe', 'ignore', 'ignore'] as const;
   const watchdog = { title: `steppe-etcd-watchdog ${pid}`, script: 'read -r _; kill -KILL "$1"' };
   const { words, env } = titledShell(watchdog, [`${pid}`]);
-  const guard = spawn(words[0], words.slice(1), { env, stdio: [...stdio], detached: true });
+  const guard = startProgram(words[0], words.slice(1), { env, stdio, detached: true, keepsOomProtection: true });
   guard.once('error', () => undefined);
   return guard;
 }

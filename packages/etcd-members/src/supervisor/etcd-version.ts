@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { captureProgram } from '@steppe/runtime/internal';
 
 const VERSION_TIMEOUT_MS = 10_000;
 
@@ -16,12 +15,10 @@ export function etcdEnvironment(version: string | undefined, arch: string = proc
 
 /** Runs `--version`; `unknown` if the binary is not etcd. @throws an `Error` if it cannot be run */
 export async function readEtcdVersion(program: string): Promise<string> {
-  const options = { env: etcdEnvironment(undefined), timeout: VERSION_TIMEOUT_MS };
-  const { stdout } = await promisify(execFile)(program, ['--version'], options).catch(
-    (error: Error & { readonly killed?: boolean }) => {
-      if (error.killed !== true) throw error;
-      throw new Error(`${program} --version timed out after ${VERSION_TIMEOUT_MS / 1_000} s`, { cause: error });
-    },
-  );
-  return /etcd Version: (\d+\.\d+\S*)/.exec(stdout)?.[1] ?? 'unknown';
+  const options = { env: etcdEnvironment(undefined), timeoutMs: VERSION_TIMEOUT_MS };
+  const { stdout, stderr, failure } = await captureProgram(program, ['--version'], options).catch((error: Error) => {
+    throw Object.assign(error, { message: `${program} --version: ${error.message}` });
+  });
+  if (failure !== undefined) throw new Error(`${program} --version: ${stderr || failure}`);
+  return /etcd Version: (\d+\.\d+\S*)/.exec(stdout.toString())?.[1] ?? 'unknown';
 }

@@ -5,6 +5,8 @@ export interface HealthResult {
   readonly ok: boolean;
   /** `ok`, or a short description of the problem; with `ok: true`, a warning. */
   readonly message: string;
+  /** Names the problem for programs, such as `NO_QUORUM`, because messages may change. */
+  readonly code?: string | undefined;
 }
 
 /**

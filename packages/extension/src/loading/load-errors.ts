@@ -1,5 +1,5 @@
+import { captureProgram } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { execFile } from 'node:child_process';
 import { inspect } from 'node:util';
 
 const CHECK_TIMEOUT_MS = 10_000;
@@ -37,8 +37,7 @@ export async function describeSyntaxError(error: unknown, file: string): Promise
 }
 
 const checkSyntax = (file: string): Promise<string> =>
-  new Promise((resolve) => {
-    execFile(process.execPath, ['--check', file], { timeout: CHECK_TIMEOUT_MS, env: {} }, (_error, _out, stderr) =>
-      resolve(stderr),
-    );
-  });
+  captureProgram(process.execPath, ['--check', file], { env: {}, timeoutMs: CHECK_TIMEOUT_MS }).then(
+    ({ stderr }) => stderr,
+    () => '',
+  );

@@ -1,6 +1,6 @@
-import { withoutServiceVariables } from '@steppe/runtime/internal';
+import { startProgram, withoutServiceVariables } from '@steppe/runtime/internal';
 import { errorMessage, formatGoDuration } from '@steppe/values';
-import { spawn, type ChildProcessByStdio } from 'node:child_process';
+import type { ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { logStreamError } from '../errors.js';
@@ -53,7 +53,10 @@ export class JournalSource implements LogSource {
       `${formatGoDuration(sinceNanoseconds)} ago`,
       ...(follow ? ['-f'] : []),
     ];
-    const child = spawn(COMMAND, args, { stdio: ['ignore', 'pipe', 'pipe'], env: env ?? withoutServiceVariables() });
+    const child = startProgram(COMMAND, args, {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: env ?? withoutServiceVariables(),
+    });
     try {
       await once(child, 'spawn');
     } catch (error) {

@@ -1,3 +1,4 @@
+import { requireMounts } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { open, type FileHandle } from 'node:fs/promises';
 import { logStreamError } from '../errors.js';
@@ -39,6 +40,7 @@ export async function openLogFile(
 ): Promise<AsyncIterable<Uint8Array>> {
   let file: FileHandle | undefined;
   try {
+    await requireMounts(path);
     file = await open(path);
     const stat = await file.stat();
     if (stat.isFile() && !signal.aborted) return readUpTo(file, stat.size, signal);

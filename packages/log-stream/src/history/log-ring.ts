@@ -1,4 +1,4 @@
-import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, requireMounts } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { noMetrics, TimeSlicer, type Clock, type LogLevel, type Metrics, type Timer } from '@steppe/runtime';
 import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
@@ -128,7 +128,7 @@ export class LogRing implements RecordSink, LogHistory {
 
   async *read(from: number, options: { readonly signal: AbortSignal }): AsyncGenerator<readonly StoredRecord[]> {
     const end = this.#next;
-    await this.#flush();
+    await this.#prepareRead();
     this.#forget();
     const oldestTime = this.#oldestTime();
     for (const { path } of this.#segments.filter(({ last }) => last >= from)) {
@@ -143,7 +143,7 @@ export class LogRing implements RecordSink, LogHistory {
   }
 
   async sequenceAt(unixMs: number, options: { readonly signal: AbortSignal }): Promise<number> {
-    await this.#flush();
+    await this.#prepareRead();
     const end = this.#next;
     const start = this.#segments.find(({ lastTime }) => lastTime >= unixMs)?.first ?? end;
     for await (const batch of this.read(start, options)) {
@@ -160,7 +160,7 @@ export class LogRing implements RecordSink, LogHistory {
   ): Promise<number> {
     if (count <= 0) return to + 1;
     const slicer = new TimeSlicer(this.#clock, SLICE_MS);
-    await this.#flush();
+    await this.#prepareRead();
     this.#forget();
     const oldestTime = this.#oldestTime();
     let missing = count;
@@ -243,6 +243,12 @@ export class LogRing implements RecordSink, LogHistory {
     const segment = { path, first, last: first - 1, begunAt: now, lastTime: now, bytes: 0 };
     this.#segments.push(segment);
     return segment;
+  }
+
+  /** @throws MOUNT_NOT_ANSWERING */
+  async #prepareRead(): Promise<void> {
+    await requireMounts(this.#options.path);
+    await this.#flush();
   }
 
   /** Resolves when the pending records are on disk or lost. */

@@ -1,6 +1,6 @@
 import { noMetrics, type Clock, type Metrics, type RecordLevel, type Timer } from '@steppe/runtime';
-import { withoutServiceVariables } from '@steppe/runtime/internal';
-import { spawn, type ChildProcessByStdio } from 'node:child_process';
+import { startProgram, withoutServiceVariables } from '@steppe/runtime/internal';
+import type { ChildProcessByStdio } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';
@@ -99,7 +99,7 @@ export class SyslogSink implements LogSink {
 
   #start(): void {
     const { env } = this.#options;
-    const program = spawn(COMMAND, ['--prio-prefix', '--tag', TAG], {
+    const program = startProgram(COMMAND, ['--prio-prefix', '--tag', TAG], {
       stdio: ['pipe', 'ignore', 'ignore'],
       env: env ?? withoutServiceVariables(),
     });

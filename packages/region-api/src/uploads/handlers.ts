@@ -42,13 +42,13 @@ export class UploadHandlers implements HandlersOf<typeof UPLOADS_API> {
 
   async store(request: WriteRequest): Promise<Reply> {
     const upload = { ...identify(request), ...request.parameters };
-    await this.#deps.registry.store(upload, await UPLOAD_BODY.read(request));
+    await this.#deps.registry.store(upload, await UPLOAD_BODY.read(request), request.signal);
     return json(encodeUpload(upload));
   }
 
   async renew(request: WriteRequest): Promise<Reply> {
     const upload = { ...identify(request), ...request.parameters };
-    await this.#deps.registry.renew(upload);
+    await this.#deps.registry.renew(upload, request.signal);
     return json(encodeUpload(upload));
   }
 
@@ -58,7 +58,7 @@ export class UploadHandlers implements HandlersOf<typeof UPLOADS_API> {
     const row = (await readRows(reads, request, [{ table: UPLOADS, key }])).value.get(UPLOADS, key);
     if (row === undefined) throw regionError('UPLOAD_NOT_FOUND');
     // Before the headers, so that a corrupt copy is replaced, and lost content gets an error status.
-    await replica.verify(row);
+    await replica.verify(row, request.signal);
     return chunks(replica.readOwn(row), { 'Content-Type': 'application/octet-stream' });
   }
 

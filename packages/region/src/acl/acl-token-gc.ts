@@ -1,7 +1,8 @@
 import { isExpired } from '@steppe/acl';
-import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
+import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import { ACL_TOKENS, ONE_TIME_TOKENS, type Leadership, type StateStore } from '@steppe/state';
-import { errorMessage, msToNanoseconds } from '@steppe/values';
+import { msToNanoseconds } from '@steppe/values';
 import { nowNs } from './acl-clock.js';
 
 export interface AclTokenGcOptions {
@@ -28,26 +29,30 @@ export class AclTokenGc implements Startable {
   readonly phase: Phase = 'work';
   readonly #options: AclTokenGcOptions;
   readonly #deps: AclTokenGcDeps;
-  #tickers: readonly Timer[] = [];
+  readonly #duties: readonly Duty[];
 
   constructor(options: AclTokenGcOptions, deps: AclTokenGcDeps) {
     this.#options = options;
     this.#deps = deps;
-  }
-
-  async start(): Promise<void> {
-    const { clock } = this.#deps;
-    this.#tickers = [
-      clock.setTicker(TOKENS_INTERVAL_MS, () => void this.#runAsLeader('expired tokens', () => this.collectTokens())),
-      clock.setTicker(
-        ONE_TIME_INTERVAL_MS,
-        () => void this.#runAsLeader('one-time tokens', () => this.collectOneTime()),
-      ),
+    const duty = (what: string, intervalMs: number, collect: () => Promise<number>): Duty => {
+      const round = async (): Promise<void> => {
+        const count = deps.leadership.isLeader ? await collect() : 0;
+        if (count > 0) deps.logger.info('removed expired records', { what, count });
+      };
+      return new Duty({ task: `remove ${what}`, intervalMs, delayMs: intervalMs, round }, deps);
+    };
+    this.#duties = [
+      duty('expired tokens', TOKENS_INTERVAL_MS, () => this.collectTokens()),
+      duty('one-time tokens', ONE_TIME_INTERVAL_MS, () => this.collectOneTime()),
     ];
   }
 
+  async start(): Promise<void> {
+    for (const duty of this.#duties) duty.start();
+  }
+
   async stop(): Promise<void> {
-    for (const ticker of this.#tickers) ticker.cancel();
+    await Promise.all(this.#duties.map((duty) => duty.stop()));
   }
 
   /** @returns the number of tokens removed */
@@ -78,16 +83,5 @@ export class AclTokenGc implements Startable {
       return expired.length;
     });
     return value;
-  }
-
-  async #runAsLeader(what: string, collect: () => Promise<number>): Promise<void> {
-    const { leadership, logger } = this.#deps;
-    if (!leadership.isLeader) return;
-    try {
-      const removed = await collect();
-      if (removed > 0) logger.info('removed expired records', { what, count: removed });
-    } catch (error) {
-      logger.warn('failed to remove expired records', { what, error: errorMessage(error) });
-    }
   }
 }

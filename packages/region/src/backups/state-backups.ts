@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { makeDirectoryDurably, replaceFile, WakeableSleep } from '@steppe/runtime/internal';
+import { Duty, makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
 import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
@@ -34,9 +34,7 @@ export class StateBackups implements Startable, MetricSource {
   readonly phase: Phase = 'work';
   readonly #options: StateBackupsOptions;
   readonly #deps: StateBackupsDeps;
-  readonly #pause: WakeableSleep;
-  readonly #stopping = new AbortController();
-  #running: Promise<void> = Promise.resolve();
+  #duty: Duty | undefined;
   /** Index of the newest snapshot. */
   #index = 0;
   /** When the newest snapshot last matched the state, or else when this server started; monotonic milliseconds. */
@@ -47,7 +45,6 @@ export class StateBackups implements Startable, MetricSource {
   constructor(options: StateBackupsOptions, deps: StateBackupsDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new WakeableSleep(deps);
   }
 
   async start(): Promise<void> {
@@ -56,7 +53,19 @@ export class StateBackups implements Startable, MetricSource {
     const ageMs = await this.#readAgeMs();
     this.#hasSnapshot = Number.isFinite(ageMs);
     this.#currentAt = this.#deps.clock.monotonic() - (this.#hasSnapshot ? ageMs : 0);
-    this.#running = this.#run(Math.max(MIN_DELAY_MS, intervalMs - ageMs));
+    const retryMs = Math.min(intervalMs, MIN_DELAY_MS);
+    this.#duty = new Duty(
+      {
+        task: 'save a snapshot of the state',
+        fault: 'automatic snapshots of the state cannot be saved',
+        delayMs: Math.max(MIN_DELAY_MS, intervalMs - ageMs),
+        intervalMs,
+        retry: { baseMs: retryMs, maxMs: retryMs },
+        round: (signal) => this.#attempt(signal),
+      },
+      this.#deps,
+    );
+    this.#duty.start();
   }
 
   /** For the statistics of the agent. `backup_age` is the time for which changes may have gone unsaved. */
@@ -79,36 +88,22 @@ export class StateBackups implements Startable, MetricSource {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(new Error('the agent is stopping'));
-    this.#pause.wake();
-    await this.#running;
+    await this.#duty?.stop();
   }
 
   get #ageSeconds(): number {
     return Math.floor((this.#deps.clock.monotonic() - this.#currentAt) / 1_000);
   }
 
-  async #run(firstMs: number): Promise<void> {
-    const { signal } = this.#stopping;
-    const { intervalMs } = this.#options;
-    await this.#pause.wait(firstMs);
-    while (!signal.aborted) {
-      let waitMs = intervalMs;
-      try {
-        await this.#save();
-        this.#currentAt = this.#deps.clock.monotonic();
-        this.#failure = undefined;
-      } catch (error) {
-        this.#failure = errorMessage(error);
-        waitMs = Math.min(intervalMs, MIN_DELAY_MS);
-        if (!signal.aborted) {
-          const fields = { folder: this.#options.folder, error: this.#failure };
-          this.#deps.logger.warn('failed to save a snapshot of the state', fields);
-        }
-      }
-      this.#deps.logger.faults?.set(this, this.#failure && 'automatic snapshots of the state cannot be saved');
-      await this.#pause.wait(waitMs);
+  async #attempt(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#save(signal);
+    } catch (error) {
+      this.#failure = errorMessage(error);
+      throw error;
     }
+    this.#currentAt = this.#deps.clock.monotonic();
+    this.#failure = undefined;
   }
 
   /** Age of the newest snapshot in milliseconds. */
@@ -119,7 +114,7 @@ export class StateBackups implements Startable, MetricSource {
     return stats === undefined ? Number.POSITIVE_INFINITY : Math.max(0, this.#deps.clock.now() - stats.mtimeMs);
   }
 
-  async #save(): Promise<void> {
+  async #save(signal: AbortSignal): Promise<void> {
     const { state, leadership, clock, logger } = this.#deps;
     const { folder, keep } = this.#options;
     const snapshot = state.snapshot();
@@ -129,7 +124,7 @@ export class StateBackups implements Startable, MetricSource {
     for (const name of await this.#list(`${EXTENSION}${UNFINISHED}`)) await rm(join(folder, name), { force: true });
     const createdMs = Math.floor(clock.now());
     const file = join(folder, `${new Date(createdMs).toISOString().replaceAll(':', '')}${EXTENSION}`);
-    const options = { signal: this.#stopping.signal, made: { term: leadership.term, createdMs } };
+    const options = { signal, made: { term: leadership.term, createdMs } };
     await replaceFile(file, (out) => saveState({ snapshot: () => snapshot }, out, options), {
       temporary: `${file}${UNFINISHED}`,
     });

@@ -1,11 +1,11 @@
-import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
+import type { Clock, Logger } from '@steppe/runtime';
+import { DutyService } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
-import { errorMessage } from '@steppe/values';
 
 interface AbandonedDeletionsDeps {
   readonly state: StateStore;
-  readonly leadership: Pick<Leadership, 'isLeader'>;
+  readonly leadership: Leadership;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -18,31 +18,24 @@ const ABANDONED_AFTER_MS = 10 * 60_000;
  * Makes a volume usable again if its deletion timed out or lost its leader, and nobody repeated it. The deletion is
  * not resumed: its caller got an error, and the mark may come from a restored backup.
  */
-export class AbandonedDeletions implements Startable {
+export class AbandonedDeletions extends DutyService {
   readonly name = 'csi-abandoned-deletions';
-  readonly phase: Phase = 'work';
   readonly #deps: AbandonedDeletionsDeps;
-  #ticker: Timer | undefined;
 
   constructor(deps: AbandonedDeletionsDeps) {
+    super(
+      {
+        task: 'end an abandoned volume deletion',
+        intervalMs: INTERVAL_MS,
+        delayMs: INTERVAL_MS,
+        whileLeading: deps.leadership,
+      },
+      deps,
+    );
     this.#deps = deps;
   }
 
-  async start(): Promise<void> {
-    const { clock, leadership, logger } = this.#deps;
-    this.#ticker = clock.setTicker(INTERVAL_MS, () => {
-      if (!leadership.isLeader) return;
-      this.#unmark().catch((error: unknown) =>
-        logger.warn('failed to end an abandoned volume deletion', { error: errorMessage(error) }),
-      );
-    });
-  }
-
-  async stop(): Promise<void> {
-    this.#ticker?.cancel();
-  }
-
-  async #unmark(): Promise<void> {
+  protected async round(): Promise<void> {
     const { state, clock, logger } = this.#deps;
     for (const volume of state.snapshot().find(CSI_VOLUMES, 'deleting', 'true')) {
       const { namespace, id, modifyTimeMs, modifyIndex } = volume;

@@ -78,3 +78,4 @@ export type { UploadPeer, UploadPeers } from '../uploads/upload-peers.js';
 export { UploadRegistry } from '../uploads/upload-registry.js';
 export { UploadReplica } from '../uploads/upload-replica.js';
 export { versionsWith, type Upload } from '../uploads/upload-rows.js';
+export { deleteUploadsOf } from '../uploads/upload-rows.js';

@@ -4,6 +4,7 @@ import { goQuote } from '@steppe/values';
 import { hasCsiVolumes } from '../csi/volume-status.js';
 import { regionError } from '../errors.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
+import { deleteUploadsOf } from '../uploads/upload-rows.js';
 import { MAX_DESCRIPTION, withBuiltIn } from './named-rows.js';
 
 const NAMESPACE_NAME = /^[a-zA-Z0-9-]{1,128}$/;
@@ -64,6 +65,7 @@ export class Namespaces {
       for (const _ of tx.range(VARIABLES, { prefix: `${name}/` })) {
         throw refused(`namespace ${goQuote(name)} has variables associated with it in regions: [${region}]`);
       }
+      deleteUploadsOf(tx, name);
     });
   }
 }

@@ -1,6 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { Duty } from '@steppe/runtime/internal';
 import {
   jobKey,
   JOBS,
@@ -37,54 +37,40 @@ export class PeriodicLauncher implements Startable {
   readonly name = 'periodic-launcher';
   readonly phase: Phase = 'work';
   readonly #deps: PeriodicLauncherDeps;
-  readonly #pause: WakeableSleep;
-  readonly #unlisten: (() => void)[] = [];
+  readonly #duty: Duty;
+  #unlisten: (() => void) | undefined;
   /** The current leadership term, and when the launcher first saw it. */
   #lead: { readonly term: number; readonly sinceMs: number } | undefined;
-  #isStopped = false;
-  #done: Promise<void> | undefined;
 
   constructor(deps: PeriodicLauncherDeps) {
     this.#deps = deps;
-    this.#pause = new WakeableSleep(deps);
+    this.#duty = new Duty(
+      {
+        task: 'find periodic jobs that are due',
+        retry: { baseMs: RETRY_MS, maxMs: RETRY_MS },
+        whileLeading: deps.leadership,
+        onEnd: () => (this.#lead = undefined),
+        round: () => this.#check(),
+      },
+      deps,
+    );
   }
 
   async start(): Promise<void> {
-    const { state, leadership } = this.#deps;
-    this.#unlisten.push(
-      leadership.onDidChange(() => this.#pause.wake()),
-      state.onDidCommit((commit) => {
-        const isRelevant = commit?.mutations.some(({ table }) => table === PERIODIC_LAUNCHES.name) ?? true;
-        if (isRelevant && leadership.isLeader) this.#pause.wake();
-      }),
-    );
-    this.#done = this.#run();
+    this.#unlisten = this.#deps.state.onDidCommit((commit) => {
+      if (commit?.mutations.some(({ table }) => table === PERIODIC_LAUNCHES.name) ?? true) this.#duty.wake();
+    });
+    this.#duty.start();
   }
 
-  async stop(): Promise<void> {
-    for (const unlisten of this.#unlisten.splice(0)) unlisten();
-    this.#isStopped = true;
-    this.#pause.wake();
-    await this.#done;
-  }
-
-  async #run(): Promise<void> {
-    while (!this.#isStopped) {
-      const waitMs = await this.#check().catch((error: unknown) => {
-        this.#warn('failed to find periodic jobs that are due', error);
-        return RETRY_MS;
-      });
-      if (!this.#isStopped) await this.#pause.wait(waitMs);
-    }
+  stop(): Promise<void> {
+    this.#unlisten?.();
+    return this.#duty.stop();
   }
 
   /** Launches what is due. @returns how long to wait for the next launch, in milliseconds */
   async #check(): Promise<number> {
     const { state, leadership, clock } = this.#deps;
-    if (!leadership.isLeader) {
-      this.#lead = undefined;
-      return Infinity;
-    }
     const { term } = leadership;
     if (this.#lead?.term !== term) {
       const sinceMs = clock.now();
@@ -133,7 +119,8 @@ export class PeriodicLauncher implements Startable {
   /** Stays silent after losing leadership, because the next leader retries. */
   #warn(message: string, error: unknown, fields = {}): void {
     const { leadership, logger } = this.#deps;
-    if (leadership.isLeader && !this.#isStopped) logger.warn(message, { ...fields, error: errorMessage(error) });
+    if (leadership.isLeader && this.#lead !== undefined)
+      logger.warn(message, { ...fields, error: errorMessage(error) });
   }
 }
 

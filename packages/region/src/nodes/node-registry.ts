@@ -226,9 +226,13 @@ export class NodeRegistry implements Startable {
     if (node?.status !== 'down') this.#arm(nodeId, heartbeatTtlMs + this.#options.heartbeatGraceMs);
     const { status = 'initializing', schedulingEligibility = 'eligible' } = node ?? {};
     const nodeCount = snapshot.count(NODES);
+    let allocIndex = 0;
+    for (const row of snapshot.find(ALLOCATIONS, 'node', nodeId))
+      allocIndex = Math.max(allocIndex, row.allocModifyIndex);
     return {
       heartbeatTtlMs,
       index,
+      ...(allocIndex > 0 && { allocIndex }),
       servers: servers(),
       nodeCount,
       status,

@@ -12,12 +12,12 @@ class Fixture {
   readonly copies: string[] = [];
   failures = 0;
   running = 0;
-  #lead: (leads: boolean) => void = () => undefined;
+  readonly #listeners: ((leads: boolean) => void)[] = [];
   readonly leadership: Leadership & { isLeader: boolean } = {
     ...this.region.leadership,
     isLeader: false,
     onDidChange: (listener) => {
-      this.#lead = listener;
+      this.#listeners.push(listener);
       return () => undefined;
     },
   };
@@ -30,7 +30,7 @@ class Fixture {
   });
 
   async lead(leads: boolean): Promise<void> {
-    this.#lead(leads);
+    for (const listener of this.#listeners) listener(leads);
     await this.region.clock.advance(0);
   }
 

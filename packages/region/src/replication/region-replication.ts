@@ -1,6 +1,6 @@
-import { Backoff, sleep, type Clock, type Phase, type Startable } from '@steppe/runtime';
+import type { Clock, Phase, Startable } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import type { Leadership } from '@steppe/state';
-import { errorMessage } from '@steppe/values';
 import type { Replica, ReplicaDeps } from './replica.js';
 
 export interface RegionReplicationDeps extends ReplicaDeps {
@@ -17,67 +17,41 @@ const RETRIES = { baseMs: 1_000, maxMs: 30_000 };
 export class RegionReplication implements Startable {
   readonly name = 'region-replication';
   readonly phase: Phase = 'work';
-  readonly #replicas: readonly Replica[];
-  readonly #deps: RegionReplicationDeps;
-  #running: AbortController | undefined;
-  #loops: readonly Promise<void>[] = [];
-  readonly #unlisten: (() => void)[] = [];
+  readonly #state: ReplicaDeps['state'];
+  readonly #duties: readonly Duty[];
+  #unlisten: (() => void) | undefined;
 
   /** @param replicas - empty in the authoritative region */
   constructor(replicas: readonly Replica[], deps: RegionReplicationDeps) {
-    this.#replicas = replicas;
-    this.#deps = deps;
+    this.#state = deps.state;
+    this.#duties = replicas.map((replica) => createDuty(replica, deps));
   }
 
   async start(): Promise<void> {
-    const { leadership, state } = this.#deps;
-    this.#unlisten.push(
-      leadership.onDidChange((leads) => (leads ? this.#startLoops() : this.#stopLoops())),
-      state.onDidCommit((commit) => {
-        // A restore can bring back rows that the other region has deleted, such as revoked tokens.
-        if (commit !== undefined || this.#running === undefined) return;
-        this.#stopLoops();
-        this.#startLoops();
-      }),
-    );
-    if (leadership.isLeader) this.#startLoops();
+    this.#unlisten = this.#state.onDidCommit((commit) => {
+      // A restore can bring back rows that the other region has deleted, such as revoked tokens.
+      if (commit === undefined) for (const duty of this.#duties) duty.restart();
+    });
+    for (const duty of this.#duties) duty.start();
   }
 
   async stop(): Promise<void> {
-    for (const unlisten of this.#unlisten.splice(0)) unlisten();
-    this.#stopLoops();
-    await Promise.all(this.#loops);
+    this.#unlisten?.();
+    await Promise.all(this.#duties.map((duty) => duty.stop()));
   }
+}
 
-  #startLoops(): void {
-    if (this.#running !== undefined) return;
-    this.#running = new AbortController();
-    const { signal } = this.#running;
-    this.#loops = this.#replicas.map((replica) => this.#replicate(replica, signal));
-  }
-
-  #stopLoops(): void {
-    this.#running?.abort(new Error('no longer the leader'));
-    this.#running = undefined;
-    for (const replica of this.#replicas) this.#deps.logger.faults?.set(replica, undefined);
-  }
-
-  /** Replicates until aborted. Never rejects. */
-  async #replicate(replica: Replica, signal: AbortSignal): Promise<void> {
-    let index = 0;
-    const backoff = new Backoff(RETRIES);
-    while (!signal.aborted) {
-      try {
-        index = await replica.copy(index, this.#deps, signal);
-        backoff.reset();
-        this.#deps.logger.faults?.set(replica, undefined);
-      } catch (error) {
-        if (signal.aborted) return;
-        this.#deps.logger.error('failed to replicate', { what: replica.what, error: errorMessage(error) });
-        this.#deps.logger.faults?.set(replica, 'replication from the authoritative region fails');
-        index = 0;
-        await sleep(this.#deps.clock, backoff.next(), { signal }).catch(() => undefined);
-      }
-    }
-  }
+function createDuty(replica: Replica, deps: RegionReplicationDeps): Duty {
+  /** A new term, and a round after a failure, compare everything again. */
+  let last: { readonly index: number; readonly signal: AbortSignal } | undefined;
+  const round = async (signal: AbortSignal): Promise<void> => {
+    const index = last?.signal === signal ? last.index : 0;
+    last = undefined;
+    last = { index: await replica.copy(index, deps, signal), signal };
+  };
+  const fault = 'replication from the authoritative region fails';
+  return new Duty(
+    { task: `replicate ${replica.what}`, intervalMs: 0, retry: RETRIES, fault, whileLeading: deps.leadership, round },
+    deps,
+  );
 }

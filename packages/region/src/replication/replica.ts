@@ -1,5 +1,5 @@
 import type { Logger } from '@steppe/runtime';
-import type { RowIndexes, StateReader, StateStore, Table, Unindexed } from '@steppe/state';
+import type { RowIndexes, StateReader, StateStore, StateTransaction, Table, Unindexed } from '@steppe/state';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 
 /** The result of a read in another region, and the index for the next blocking query. */
@@ -31,6 +31,8 @@ export interface SharedRows<Row extends RowIndexes> {
   readonly isShared: (row: Row) => boolean;
   /** Whether this region still uses the row with this key, so that it must not be deleted. */
   readonly isUsed: (reader: StateReader, key: string) => boolean;
+  /** Deletes what belongs to a row, in the same transaction. */
+  readonly onDelete?: (tx: StateTransaction, key: string) => void;
 }
 
 export interface ReplicaDeps {
@@ -101,12 +103,15 @@ export class TableReplica<Row extends RowIndexes> implements Replica {
 
   /** @returns the number of deleted rows */
   async #delete(keys: readonly string[], { state, logger }: ReplicaDeps): Promise<number> {
-    const { table, isUsed } = this.#shared;
+    const { table, isUsed, onDelete } = this.#shared;
     const kept: string[] = [];
     for (const batch of batches(keys)) {
       const { value: used } = await state.transact((tx) => {
         const needed = new Set(batch.filter((key) => isUsed(tx, key)));
-        for (const key of batch) if (!needed.has(key)) tx.delete(table, key);
+        for (const key of batch.filter((each) => !needed.has(each))) {
+          tx.delete(table, key);
+          onDelete?.(tx, key);
+        }
         return needed;
       });
       kept.push(...used);

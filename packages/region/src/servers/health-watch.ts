@@ -1,14 +1,6 @@
-import {
-  sleep,
-  type Clock,
-  type Logger,
-  type Metrics,
-  type MetricSource,
-  type Phase,
-  type Startable,
-} from '@steppe/runtime';
+import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
+import { abortable, Duty } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
-import { errorMessage } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { REGION_METRICS } from '../metrics.js';
 import { autopilotSettings } from './autopilot-settings.js';
@@ -53,27 +45,33 @@ export class HealthWatch implements Startable, MetricSource {
   readonly #deps: HealthWatchDeps;
   /** By server. */
   #records: ReadonlyMap<string, ServerRecord> = new Map();
-  /** Stops the polling; `undefined` while this server is not the leader. */
-  #term: AbortController | undefined;
+  readonly #duty: Duty;
   /** Result of the last successful poll, or of the first one of a term. */
   #latest: Promise<RegionHealth> | undefined;
   #last: RegionHealth | undefined;
-  #unlisten: (() => void) | undefined;
 
   constructor(options: HealthWatchOptions, deps: HealthWatchDeps) {
     this.#options = options;
     this.#deps = deps;
+    const round = (signal: AbortSignal): Promise<void> => this.#watch(signal);
+    this.#duty = new Duty(
+      {
+        task: 'list servers',
+        intervalMs: INTERVAL_MS,
+        whileLeading: deps.leadership,
+        onEnd: () => this.#forget(),
+        round,
+      },
+      deps,
+    );
   }
 
   async start(): Promise<void> {
-    const { leadership } = this.#deps;
-    this.#unlisten = leadership.onDidChange((isLeader) => this.#onLeadership(isLeader));
-    this.#onLeadership(leadership.isLeader);
+    this.#duty.start();
   }
 
-  async stop(): Promise<void> {
-    this.#unlisten?.();
-    this.#onLeadership(false);
+  stop(): Promise<void> {
+    return this.#duty.stop();
   }
 
   /** The result of the last poll, at most a few seconds old. @throws NO_LEADER unless this server is the leader */
@@ -89,32 +87,19 @@ export class HealthWatch implements Startable, MetricSource {
     metrics.setGauge(REGION_METRICS.failureTolerance, this.#last.failureTolerance);
   }
 
-  #onLeadership(isLeader: boolean): void {
-    if (isLeader === (this.#term !== undefined)) return;
-    this.#term?.abort();
-    this.#term = undefined;
+  #forget(): void {
     this.#latest = undefined;
     this.#last = undefined;
     this.#records = new Map();
-    if (isLeader) void this.#watch((this.#term = new AbortController()).signal);
   }
 
-  /** Never rejects. */
   async #watch(signal: AbortSignal): Promise<void> {
-    const { clock, logger } = this.#deps;
-    while (!signal.aborted) {
-      const round = this.#poll(signal);
-      this.#latest ??= round;
-      try {
-        const health = await round;
-        if (signal.aborted) return;
-        this.#latest = round;
-        this.#last = health;
-      } catch (error) {
-        logger.debug('failed to list servers', { error: errorMessage(error) });
-      }
-      await sleep(clock, INTERVAL_MS, { signal }).catch(() => undefined);
-    }
+    const poll = this.#poll(signal);
+    this.#latest ??= poll;
+    const health = await abortable(poll, signal);
+    signal.throwIfAborted();
+    this.#latest = poll;
+    this.#last = health;
   }
 
   async #poll(signal: AbortSignal): Promise<RegionHealth> {

@@ -1,6 +1,6 @@
-import type { Clock, Logger, Timer } from '@steppe/runtime';
+import type { Clock, Logger } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import type { Leadership, RowIndexes, StateReader, StateStore, Table } from '@steppe/state';
-import { errorMessage } from '@steppe/values';
 
 export interface InitialRowOptions<Row extends RowIndexes> {
   readonly table: Table<Row>;
@@ -18,43 +18,28 @@ export interface InitialRowDeps {
 }
 
 /** Delay before a failed write is retried; the defaults apply meanwhile. */
-const RETRY_MS = 5_000;
+const RETRY = { baseMs: 5_000, maxMs: 5_000 };
 
 /** Creates a row from the configuration of a region's first leader. Later leaders keep it. */
 export class InitialRow<Row extends RowIndexes> {
-  readonly #options: InitialRowOptions<Row>;
-  readonly #deps: InitialRowDeps;
-  #unlisten: (() => void) | undefined;
-  #retry: Timer | undefined;
+  readonly #duty: Duty;
 
-  constructor(options: InitialRowOptions<Row>, deps: InitialRowDeps) {
-    this.#options = options;
-    this.#deps = deps;
+  constructor({ table, key, row, what }: InitialRowOptions<Row>, deps: InitialRowDeps) {
+    const { state, leadership } = deps;
+    const isThere = (reader: StateReader): boolean => reader.get(table, key) !== undefined;
+    const round = async () => {
+      if (!isThere(state.snapshot())) await state.transact((tx) => void (isThere(tx) || tx.put(table, row)));
+    };
+    this.#duty = new Duty({ task: `create ${what}`, retry: RETRY, whileLeading: leadership, round }, deps);
   }
 
+  /** A leader has made its first attempt by then. */
   async start(): Promise<void> {
-    this.#unlisten = this.#deps.leadership.onDidChange(() => void this.#create());
-    await this.#create();
+    this.#duty.start();
+    await this.#duty.attempted();
   }
 
   stop(): void {
-    this.#unlisten?.();
-    this.#retry?.cancel();
-  }
-
-  async #create(): Promise<void> {
-    const { state, leadership, clock, logger } = this.#deps;
-    const { table, key, row, what } = this.#options;
-    this.#retry?.cancel();
-    const isThere = (reader: StateReader): boolean => reader.get(table, key) !== undefined;
-    if (!leadership.isLeader || isThere(state.snapshot())) return;
-    try {
-      await state.transact((tx) => {
-        if (!isThere(tx)) tx.put(table, row);
-      });
-    } catch (error) {
-      logger.warn(`failed to create ${what}`, { error: errorMessage(error) });
-      this.#retry = clock.setTimer(RETRY_MS, () => void this.#create());
-    }
+    void this.#duty.stop();
   }
 }

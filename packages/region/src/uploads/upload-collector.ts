@@ -1,8 +1,7 @@
-import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import type { Clock, Logger } from '@steppe/runtime';
+import { DutyService } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
-import { errorMessage } from '@steppe/values';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { isInUse } from './upload-rows.js';
 
@@ -14,7 +13,7 @@ interface UploadCollectorOptions {
 
 interface UploadCollectorDeps {
   readonly state: StateStore;
-  readonly leadership: Pick<Leadership, 'isLeader'>;
+  readonly leadership: Leadership;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -22,29 +21,16 @@ interface UploadCollectorDeps {
 const MIN_INTERVAL_MS = 1_000;
 
 /** On the leader, deletes the uploads that no job version names. */
-export class UploadCollector implements Startable {
+export class UploadCollector extends DutyService {
   readonly name = 'upload-collector';
-  readonly phase: Phase = 'work';
   readonly #options: UploadCollectorOptions;
   readonly #deps: UploadCollectorDeps;
-  readonly #pause: WakeableSleep;
-  #running: Promise<void> | undefined;
-  #isStopped = false;
 
   constructor(options: UploadCollectorOptions, deps: UploadCollectorDeps) {
+    const intervalMs = Math.max(MIN_INTERVAL_MS, options.intervalMs);
+    super({ task: 'collect uploads', intervalMs, delayMs: intervalMs, whileLeading: deps.leadership }, deps);
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new WakeableSleep(deps);
-  }
-
-  async start(): Promise<void> {
-    this.#running = this.#run();
-  }
-
-  async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#pause.wake();
-    await this.#running;
   }
 
   /** Ignores the threshold, but not the leases. */
@@ -52,16 +38,8 @@ export class UploadCollector implements Startable {
     return this.#collect(0);
   }
 
-  async #run(): Promise<void> {
-    const { leadership, logger } = this.#deps;
-    for (;;) {
-      await this.#pause.wait(Math.max(MIN_INTERVAL_MS, this.#options.intervalMs));
-      if (this.#isStopped) return;
-      if (!leadership.isLeader) continue;
-      await this.#collect(this.#options.thresholdMs).catch((error: unknown) =>
-        logger.warn('failed to collect uploads', { error: errorMessage(error) }),
-      );
-    }
+  protected round(): Promise<void> {
+    return this.#collect(this.#options.thresholdMs);
   }
 
   async #collect(thresholdMs: number): Promise<void> {

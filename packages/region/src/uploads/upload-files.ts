@@ -1,7 +1,7 @@
 import { UPLOAD_DIGEST } from '@steppe/domain/internal';
 import { makeDirectoryDurably, replaceFile, verifyDigest } from '@steppe/runtime/internal';
 import { isSteppeError } from '@steppe/values';
-import { createReadStream, existsSync, mkdtempSync } from 'node:fs';
+import { createReadStream, existsSync, mkdtempSync, statSync } from 'node:fs';
 import { readdir, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,6 +14,7 @@ export interface UploadContent {
 }
 
 const UNFINISHED = '.unfinished';
+const SETTLED_MS = 20;
 const READ_BYTES = 256 * 1_024;
 /** Uploads share their disk with the state, which must not run out of space. */
 const RESERVED_BYTES = 256 * 1_024 * 1_024;
@@ -48,6 +49,13 @@ export class UploadFiles {
 
   has(digest: string): boolean {
     return this.#directory !== undefined && existsSync(this.#resolve(digest));
+  }
+
+  /** A text that changes with the file; `undefined` if it is missing, or so new that a change could have the same time. */
+  readStamp(digest: string): string | undefined {
+    const stats = this.has(digest) ? statSync(this.#resolve(digest), { throwIfNoEntry: false }) : undefined;
+    if (stats === undefined || Math.abs(Date.now() - stats.ctimeMs) < SETTLED_MS) return undefined;
+    return `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
   }
 
   /** @throws UPLOAD_INVALID, UPLOAD_NO_SPACE, and what `chunks` throws; nothing is left then */

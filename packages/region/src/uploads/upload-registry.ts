@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
+import { FairSemaphore, verifyDigest } from '@steppe/runtime/internal';
+import type { StateReader, StateStore } from '@steppe/state';
 import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
@@ -18,7 +19,7 @@ interface UploadLimits {
 interface UploadRegistryDeps {
   readonly state: StateStore;
   readonly files: Pick<UploadFiles, 'write'>;
-  readonly replica: Pick<UploadReplica, 'pin' | 'verify'>;
+  readonly replica: Pick<UploadReplica, 'pin' | 'verify' | 'isIntact'>;
   readonly collector: Pick<UploadCollector, 'collectNow'>;
   readonly peers: Pick<UploadPeers, 'listVoters' | 'replicate'>;
   readonly clock: Clock;
@@ -34,6 +35,7 @@ export class UploadRegistry {
   readonly #deps: UploadRegistryDeps;
   /** These count towards the total, so that concurrent uploads cannot exceed it. */
   readonly #incoming = new Set<Upload>();
+  readonly #repairs = new FairSemaphore([Infinity, 1]);
 
   constructor(limits: UploadLimits, deps: UploadRegistryDeps) {
     this.#limits = limits;
@@ -44,11 +46,11 @@ export class UploadRegistry {
    * Reads the content even if another namespace has it, because knowing a digest must not give access to it.
    * @throws UPLOAD_INVALID, UPLOAD_TOO_LARGE, UPLOAD_NO_SPACE, UPLOAD_NO_QUORUM, and what a transaction throws
    */
-  store(upload: Upload, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  store(upload: Upload, chunks: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
     const { replica, files } = this.#deps;
-    return this.#reserve(upload, async () => {
+    return this.#reserve(upload, async (isRecorded) => {
       await replica.pin(upload.digest, async () => {
-        await files.write(upload, chunks);
+        await (isRecorded ? this.#takeAgain(upload, chunks, signal) : files.write(upload, chunks));
         await this.#commit(upload);
       });
     });
@@ -58,12 +60,14 @@ export class UploadRegistry {
    * Gives an upload that the region has the same guarantees as a new one.
    * @throws UPLOAD_NOT_FOUND if it must be stored, unless that would be refused; and as {@link store}
    */
-  renew(upload: Upload): Promise<void> {
+  renew(upload: Upload, signal?: AbortSignal): Promise<void> {
     const { replica } = this.#deps;
     return this.#reserve(upload, async () => {
       if (this.#find(upload) === undefined) throw regionError('UPLOAD_NOT_FOUND');
       await replica.pin(upload.digest, async () => {
-        await replica.verify(upload).catch(() => Promise.reject(regionError('UPLOAD_NOT_FOUND')));
+        await replica
+          .verify(upload, signal)
+          .catch(() => Promise.reject(signal?.reason ?? regionError('UPLOAD_NOT_FOUND')));
         await this.#commit(upload);
       });
     });
@@ -80,30 +84,40 @@ export class UploadRegistry {
     });
   }
 
-  async #reserve(upload: Upload, work: () => Promise<void>): Promise<void> {
+  /** A recorded upload has no room for a second copy, so its content is written only to replace a lost file. */
+  async #takeAgain(upload: Upload, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal | undefined): Promise<void> {
+    const { replica, files } = this.#deps;
+    const repair = async (): Promise<boolean> => {
+      if (await replica.isIntact(upload, signal)) return false;
+      await files.write(upload, chunks);
+      return true;
+    };
+    if (await this.#repairs.run([uploadKey(upload)], repair, signal)) return;
+    for await (const _ of verifyDigest(chunks, upload, (reason) => regionError('UPLOAD_INVALID', reason)));
+  }
+
+  async #reserve(upload: Upload, work: (isRecorded: boolean) => Promise<void>): Promise<void> {
     const { namespace, size } = upload;
     const known = this.#find(upload);
     // No limit applies to a recorded upload, so that a restore does not depend on the new server's settings.
     if (known === undefined) {
-      if (readNamespace(this.#deps.state.snapshot(), namespace) === undefined)
-        throw regionError('UPLOAD_INVALID', `nonexistent namespace ${goQuote(namespace)}`);
+      requireNamespace(this.#deps.state.snapshot(), namespace);
       if (size > this.#limits.maxSizeBytes) throw regionError('UPLOAD_TOO_LARGE', size, this.#limits.maxSizeBytes);
       if (this.#findShortage(size) !== undefined) await this.#deps.collector.collectNow();
       const shortage = this.#findShortage(size);
       if (shortage !== undefined) throw regionError('UPLOAD_NO_SPACE', shortage);
     } else if (known.size !== size) throw regionError('UPLOAD_INVALID', `this digest has ${known.size} bytes`);
     const reservation = { ...upload };
-    this.#incoming.add(reservation);
+    if (known === undefined) this.#incoming.add(reservation);
     try {
-      await work();
+      await work(known !== undefined);
     } finally {
       this.#incoming.delete(reservation);
     }
   }
 
   #findShortage(size: number): string | undefined {
-    const incoming = [...this.#incoming].filter((upload) => this.#find(upload) === undefined);
-    const all = [...this.#deps.state.snapshot().rows(UPLOADS), ...incoming];
+    const all = [...this.#deps.state.snapshot().rows(UPLOADS), ...this.#incoming];
     if (all.length >= MAX_UPLOADS) return `the region has ${MAX_UPLOADS} uploads`;
     const used = all.reduce((sum, each) => sum + each.size, 0);
     const limit = this.#limits.maxTotalSizeBytes;
@@ -115,7 +129,11 @@ export class UploadRegistry {
     const { state, clock } = this.#deps;
     await this.#replicate(upload);
     const row = { ...upload, leaseEndMs: Math.floor(clock.now()) + LEASE_MS, unusedSinceMs: 0 };
-    await state.transact((tx) => tx.put(UPLOADS, row));
+    await state.transact((tx) => {
+      // It may have been deleted during the transfer.
+      if (tx.get(UPLOADS, uploadKey(row)) === undefined) requireNamespace(tx, row.namespace);
+      tx.put(UPLOADS, row);
+    });
   }
 
   /** Settles as soon as a majority is reached or out of reach. The other copies continue. */
@@ -145,4 +163,9 @@ export class UploadRegistry {
   #find(upload: Upload): UploadRow | undefined {
     return this.#deps.state.snapshot().get(UPLOADS, uploadKey(upload));
   }
+}
+
+function requireNamespace(reader: StateReader, name: string): void {
+  if (readNamespace(reader, name) === undefined)
+    throw regionError('UPLOAD_INVALID', `nonexistent namespace ${goQuote(name)}`);
 }

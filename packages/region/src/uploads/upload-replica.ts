@@ -1,15 +1,9 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import {
-  abortable,
-  FairSemaphore,
-  rateLimitedLogger,
-  retry,
-  WakeableSleep,
-  withDeadline,
-} from '@steppe/runtime/internal';
+import { abortable, Duty, FairSemaphore, rateLimitedLogger, retry, withDeadline } from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
+import { LRUCache } from '@steppe/values/internal';
 import { regionError } from '../errors.js';
 import { UPLOAD_METRICS } from '../metrics.js';
 import type { UploadContent, UploadFiles } from './upload-files.js';
@@ -30,6 +24,8 @@ const RETRY_MS = 5_000;
 const COPY_TIMEOUT_MS = 3_600_000;
 /** A file whose row was not seen to be deleted may belong to a state that is about to be restored. */
 const ORPHAN_TTL_MS = 24 * 3_600_000;
+/** A disk can change a file without changing its times. */
+const VERIFIED_MS = 600_000;
 const MAX_CORRUPT_COPIES = 7;
 /** A restore delivers the uploads after the state. They count as lost if none has arrived for this long. */
 const DELIVERY_GRACE_MS = 60_000;
@@ -42,15 +38,23 @@ export class UploadReplica implements Startable, MetricSource {
   readonly phase: Phase = 'work';
   readonly #deps: UploadReplicaDeps;
   readonly #logger: Logger;
-  readonly #pause: WakeableSleep;
+  readonly #duty: Duty;
   readonly #stopping = new AbortController();
   /** One copy or removal at a time for each digest. */
   readonly #locks = new FairSemaphore([Infinity, 1]);
+  /** In all, for a namespace, and for a digest. */
+  readonly #verifications = new FairSemaphore([3, 2, 1]);
+  readonly #verified = new LRUCache<
+    string,
+    { readonly stamp: string; readonly size: number; readonly untilMs: number }
+  >({
+    maxSize: 10_000,
+    sizeCalculation: () => 1,
+  });
   /** When a file is removed unless it has a row, by digest; monotonic milliseconds. */
   readonly #expiries = new Map<string, number>();
   /** Uploads that this server is taking as the leader. */
   readonly #pinned = new Set<{ readonly digest: string }>();
-  #running: Promise<void> | undefined;
   #unlisten: (() => void) | undefined;
   #missing = 0;
   /** When the state was last replaced, or an upload has last arrived after that; monotonic milliseconds. */
@@ -59,20 +63,22 @@ export class UploadReplica implements Startable, MetricSource {
   constructor(deps: UploadReplicaDeps) {
     this.#deps = deps;
     this.#logger = rateLimitedLogger(deps.logger, deps.clock);
-    this.#pause = new WakeableSleep(deps);
+    this.#duty = new Duty(
+      { task: 'reconcile uploads', retry: { baseMs: RETRY_MS, maxMs: RETRY_MS }, round: () => this.#reconcile() },
+      deps,
+    );
   }
 
   async start(): Promise<void> {
     await this.#deps.files.open();
     this.#unlisten = this.#deps.state.onDidCommit((commit) => this.#observe(commit));
-    this.#running = this.#run();
+    this.#duty.start();
   }
 
   async stop(): Promise<void> {
     this.#unlisten?.();
     this.#stopping.abort(new Error('the agent is stopping'));
-    this.#pause.wake();
-    await this.#running;
+    await this.#duty.stop();
     await this.#deps.files.close();
   }
 
@@ -96,7 +102,7 @@ export class UploadReplica implements Startable, MetricSource {
       this.#pinned.delete(pin);
       if (isAwaited) this.#deliveredAtMs = this.#deps.clock.monotonic();
       if (!this.#hasRow(digest)) this.#expiries.set(digest, 0);
-      this.#pause.wake();
+      this.#duty.wake();
     }
   }
 
@@ -107,7 +113,7 @@ export class UploadReplica implements Startable, MetricSource {
     await state.catchUp();
     this.#expiries.set(content.digest, clock.monotonic() + COPY_TIMEOUT_MS);
     await this.verify(content);
-    this.#pause.wake();
+    this.#duty.wake();
   }
 
   /** Copies a file from a peer, unless this server has it. @throws UPLOAD_UNAVAILABLE, and as `UploadFiles.write` */
@@ -129,14 +135,33 @@ export class UploadReplica implements Startable, MetricSource {
     });
   }
 
-  /** Like {@link fetch}, but also reads this server's copy, and replaces a corrupt one. */
-  async verify(content: UploadContent): Promise<void> {
-    try {
-      for await (const _ of this.readOwn(content));
-    } catch (error) {
-      if (!isCorrupt(error) && !isSteppeError(error, 'UPLOAD_NOT_FOUND')) throw error;
-      await this.fetch(content);
-    }
+  /** Like {@link fetch}, but also checks this server's copy, and replaces a corrupt one. */
+  async verify(content: UploadContent, signal?: AbortSignal): Promise<void> {
+    // A copy goes on without its caller, because this server needs the file anyway.
+    if (!(await this.isIntact(content, signal))) await abortable(this.fetch(content), signal);
+  }
+
+  /** Reads this server's copy, unless that has been done recently and the file is unchanged. */
+  async isIntact(content: UploadContent & { readonly namespace?: string }, signal?: AbortSignal): Promise<boolean> {
+    const { files, clock } = this.#deps;
+    const { digest, size, namespace = '' } = content;
+    const isKnown = (): boolean => {
+      const known = this.#verified.get(digest);
+      return known?.size === size && known.stamp === files.readStamp(digest) && clock.monotonic() < known.untilMs;
+    };
+    const read = async (): Promise<boolean> => {
+      if (isKnown()) return true;
+      const stamp = files.readStamp(digest);
+      try {
+        for await (const _ of this.readOwn(content)) signal?.throwIfAborted();
+      } catch (error) {
+        if (isCorrupt(error) || isSteppeError(error, 'UPLOAD_NOT_FOUND')) return false;
+        throw error;
+      }
+      if (stamp !== undefined) this.#verified.set(digest, { stamp, size, untilMs: clock.monotonic() + VERIFIED_MS });
+      return true;
+    };
+    return isKnown() || this.#verifications.run([namespace, digest], read, signal);
   }
 
   /** Streams this server's copy, or else that of a peer. @throws UPLOAD_UNAVAILABLE, UPLOAD_CORRUPT */
@@ -152,7 +177,7 @@ export class UploadReplica implements Startable, MetricSource {
       yield* files.read(content);
     } catch (error) {
       this.#logger.error('failed to read an upload', { digest: content.digest, error: errorMessage(error) });
-      this.#pause.wake();
+      this.#duty.wake();
       throw error;
     }
   }
@@ -187,25 +212,14 @@ export class UploadReplica implements Startable, MetricSource {
   #observe(commit: Commit | undefined): void {
     if (commit === undefined) {
       this.#deliveredAtMs = this.#deps.clock.monotonic();
-      this.#pause.wake();
+      this.#duty.wake();
     }
     for (const { table, op, key } of commit?.mutations ?? []) {
       if (table !== UPLOADS.name) continue;
       const digest = key.slice(key.indexOf('/') + 1);
       if (op === 'delete' && !this.#hasRow(digest)) this.#expiries.set(digest, 0);
       else this.#expiries.delete(digest);
-      this.#pause.wake();
-    }
-  }
-
-  async #run(): Promise<void> {
-    while (!this.#stopping.signal.aborted) {
-      const waitMs = await this.#reconcile().catch((error: unknown) => {
-        if (!this.#stopping.signal.aborted)
-          this.#logger.warn('failed to reconcile uploads', { error: errorMessage(error) });
-        return RETRY_MS;
-      });
-      await this.#pause.wait(waitMs);
+      this.#duty.wake();
     }
   }
 

@@ -38,3 +38,8 @@ export function adoptUploads(tx: StateTransaction, job: Job): void {
   const waiting = requireUploads(tx, job).filter((row) => row.leaseEndMs !== 0 || row.unusedSinceMs !== 0);
   for (const row of waiting.slice(0, MAX_ENDED_LEASES)) tx.put(UPLOADS, { ...row, leaseEndMs: 0, unusedSinceMs: 0 });
 }
+
+/** A new namespace of the same name must not get them. */
+export function deleteUploadsOf(tx: StateTransaction, namespace: string): void {
+  for (const key of Array.from(tx.range(UPLOADS, { prefix: `${namespace}/` }), uploadKey)) tx.delete(UPLOADS, key);
+}

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE } from '@steppe/domain';
 import { imageOf, imagePieces } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
@@ -9,6 +9,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { Namespaces } from '../jobs/namespaces.js';
 import { putJob } from '../jobs/put-job.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
 import { RegionFixture } from '../testing/region-fixture.js';
@@ -236,4 +237,40 @@ test('a node may read only the uploads of the groups that it runs', async () => 
   expect(() => read('b', 'mine')).toThrow('upload not found');
   expect(() => read('a', 'mine', 'guess')).toThrow(/secret/i);
   await own.stop();
+});
+
+test('an unchanged file is read once for all renewals, and not for a caller who has left', async () => {
+  await store('one');
+  const { digest } = uploadOf('one');
+  await eventually(() => expect(leader.files.readStamp(digest)).toBeDefined());
+  const reads = jest.spyOn(leader.files, 'read');
+  await expect(registry.renew(uploadOf('one'), AbortSignal.abort(new Error('gone')))).rejects.toThrow('gone');
+  expect(reads).toHaveBeenCalledTimes(0);
+  await Promise.all(Array.from({ length: 20 }, () => registry.renew(uploadOf('one'))));
+  expect(reads).toHaveBeenCalledTimes(1);
+  writeFileSync(join(leader.address, fileOf('one')), 'eno');
+  await expect(registry.renew(uploadOf('one'))).rejects.toMatchObject({ code: 'UPLOAD_NOT_FOUND' });
+});
+
+test('repeating an upload writes no second copy, except one to replace a lost file', async () => {
+  await store('one');
+  const writes = jest.spyOn(leader.files, 'write');
+  await Promise.all([store('one'), store('one')]);
+  expect(writes).toHaveBeenCalledTimes(0);
+  await leader.replica.stop();
+  await leader.files.remove(uploadOf('one').digest);
+  await Promise.all([store('one'), store('one'), store('one')]);
+  expect(writes).toHaveBeenCalledTimes(1);
+});
+
+test('uploads end with their namespace, also one that is still arriving', async () => {
+  const namespaces = new Namespaces({ region: 'global' }, region.state);
+  await namespaces.upsert({ name: 'team', description: '' } as never);
+  await registry.store({ ...uploadOf('one'), namespace: 'team' }, Readable.from([Buffer.from('one')]));
+  const arriving = new PassThrough();
+  const stored = registry.store({ ...uploadOf('two'), namespace: 'team' }, arriving);
+  await namespaces.delete('team');
+  arriving.end('two');
+  await expect(stored).rejects.toThrow('nonexistent namespace');
+  expect(rowCount()).toBe(0);
 });

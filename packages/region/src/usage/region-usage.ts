@@ -7,8 +7,8 @@ import {
   type UsagePoint,
   type UsageReport,
 } from '@steppe/domain/internal';
-import { sleep, TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
-import type { Steps } from '@steppe/runtime/internal';
+import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
+import { abortable, Duty, type Steps } from '@steppe/runtime/internal';
 import { jobKey, type JobRow, type Leader, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { ownNode } from '../nodes/node-secrets.js';
@@ -42,22 +42,22 @@ export class RegionUsage implements Startable {
   readonly #deps: RegionUsageDeps;
   readonly #region = new UsageRing();
   #books: Books | undefined;
-  /** Ends the work for the current leader. */
-  #term = new AbortController();
+  readonly #duty: Duty;
   #unlisten: (() => void) | undefined;
 
   constructor(deps: RegionUsageDeps) {
     this.#deps = deps;
+    this.#duty = new Duty({ task: 'update the history of usage', round: (signal) => this.#update(signal) }, deps);
   }
 
   async start(): Promise<void> {
-    this.#unlisten = this.#deps.leadership.onDidChange(() => this.#beginTerm());
-    this.#beginTerm();
+    this.#unlisten = this.#deps.leadership.onDidChange(() => this.#duty.restart());
+    this.#duty.start();
   }
 
   async stop(): Promise<void> {
     this.#unlisten?.();
-    this.#term.abort();
+    await this.#duty.stop();
     this.#closeBooks();
   }
 
@@ -101,26 +101,18 @@ export class RegionUsage implements Startable {
       : { firstSlot, points: [...points.slice(0, -1), now] };
   }
 
-  #beginTerm(): void {
-    this.#term.abort();
-    this.#term = new AbortController();
-    void this.#run(this.#term.signal);
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  /** @returns the time until the next slot */
+  async #update(signal: AbortSignal): Promise<number> {
     const { leadership, clock, logger } = this.#deps;
-    while (!signal.aborted) {
-      const { isLeader } = leadership;
-      try {
-        await (isLeader ? this.#record(signal) : this.#copy(signal));
-      } catch (error) {
-        // The leader may be gone, or of an earlier release.
-        if (!signal.aborted)
-          logger[isLeader ? 'warn' : 'debug']('failed to update the history of usage', { error: errorMessage(error) });
-      }
-      const waitMs = USAGE_INTERVAL_MS - (clock.now() % USAGE_INTERVAL_MS) + (isLeader ? RECORD_AT_MS : COPY_AT_MS);
-      await sleep(clock, waitMs, { signal }).catch(() => undefined);
+    const { isLeader } = leadership;
+    if (isLeader) await this.#record(signal);
+    else {
+      // The leader may be gone, or of an earlier release.
+      await abortable(this.#copy(signal), signal).catch((error: unknown) =>
+        logger.debug('failed to update the history of usage', { error: errorMessage(error) }),
+      );
     }
+    return USAGE_INTERVAL_MS - (clock.now() % USAGE_INTERVAL_MS) + (isLeader ? RECORD_AT_MS : COPY_AT_MS);
   }
 
   async #record(signal: AbortSignal): Promise<void> {

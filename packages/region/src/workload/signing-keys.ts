@@ -1,14 +1,7 @@
 import { identitiesOf, isClientTerminal, type Allocation } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
-import {
-  TimeSlicer,
-  type Clock,
-  type Logger,
-  type Phase,
-  type Random,
-  type Startable,
-  type Timer,
-} from '@steppe/runtime';
+import { TimeSlicer, type Clock, type Logger, type Phase, type Random, type Startable } from '@steppe/runtime';
+import { abortable, Duty } from '@steppe/runtime/internal';
 import {
   ALLOCATIONS,
   SIGNING_KEYS,
@@ -73,33 +66,34 @@ export class SigningKeys implements Startable {
   readonly #deps: SigningKeysDeps;
   #isStopped = false;
   #isRekeying = false;
-  #ticker: Timer | undefined;
-  readonly #unlisten: (() => void)[] = [];
+  readonly #duty: Duty;
+  #unlisten: (() => void) | undefined;
 
   constructor(options: SigningKeysOptions, deps: SigningKeysDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#duty = new Duty(
+      {
+        task: 'maintain the root keys',
+        fault: 'root keys cannot be rotated or collected',
+        intervalMs: options.intervalMs,
+        whileLeading: deps.leadership,
+        round: (signal) => this.#check(signal),
+      },
+      deps,
+    );
   }
 
   async start(): Promise<void> {
-    const { clock, leadership, state } = this.#deps;
-    const check = (): void => {
-      if (leadership.isLeader) void this.#check();
-      else this.#deps.logger.faults?.set(this, undefined);
-    };
-    this.#ticker = clock.setTicker(this.#options.intervalMs, check);
-    this.#unlisten.push(
-      leadership.onDidChange(check),
-      // A restored state may have no key.
-      state.onDidCommit((commit) => void (commit === undefined && check())),
-    );
-    check();
+    // A restored state may have no key.
+    this.#unlisten = this.#deps.state.onDidCommit((commit) => void (commit === undefined && this.#duty.wake()));
+    this.#duty.start();
   }
 
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
     this.#isStopped = true;
-    this.#ticker?.cancel();
-    for (const unlisten of this.#unlisten.splice(0)) unlisten();
+    this.#unlisten?.();
+    return this.#duty.stop();
   }
 
   /**
@@ -153,22 +147,14 @@ export class SigningKeys implements Startable {
     });
   }
 
-  async #check(): Promise<void> {
-    const { state, clock, logger } = this.#deps;
-    try {
-      await this.#publish();
-      const active = activeKey(state.snapshot());
-      const sinceMs = active?.publishTimeMs ?? active?.createTimeMs ?? 0;
-      if (active === undefined || clock.now() - sinceMs >= this.#options.rotationThresholdMs) await this.rotate();
-      await this.#rekey();
-      await this.#collect();
-      logger.faults?.set(this, undefined);
-    } catch (error) {
-      // A check also fails when the leadership ends.
-      if (this.#deps.leadership.isLeader) logger.faults?.set(this, 'root keys cannot be rotated or collected');
-      // The state may close while the last check is still running.
-      if (!this.#isStopped) logger.warn('root key maintenance failed', { error: errorMessage(error) });
-    }
+  async #check(signal: AbortSignal): Promise<void> {
+    const { state, clock } = this.#deps;
+    await this.#publish();
+    const active = activeKey(state.snapshot());
+    const sinceMs = active?.publishTimeMs ?? active?.createTimeMs ?? 0;
+    if (active === undefined || clock.now() - sinceMs >= this.#options.rotationThresholdMs) await this.rotate();
+    await abortable(this.#rekey(), signal);
+    await this.#collect();
   }
 
   /** Activates the first prepublished key that is due. */

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { sharedLookup } from '@steppe/runtime/internal';
 import { expiredOn } from '@steppe/runtime/tls/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, type Socket } from 'node:net';
@@ -74,7 +75,8 @@ export class Dialler {
       this.#dialling.add(socket);
       socket.setNoDelay(true);
       const opened = socket;
-      timer = clock.setTimer(this.#options.dialTimeoutMs, () => opened.destroy(new Error('i/o timeout')));
+      const expire = (): unknown => opened.destroy(Object.assign(new Error('i/o timeout'), { code: 'ETIMEDOUT' }));
+      timer = clock.setTimer(this.#options.dialTimeoutMs, expire);
       await waitUntilConnected(socket, now.tls === undefined ? 'connect' : 'secureConnect');
       const proof = nodeSecret === undefined ? {} : { nodeSecret };
       const handshake = { self, direction, security: now, region: expected, canStandBy, ...proof };
@@ -115,10 +117,11 @@ export class Dialler {
 
 function openSocket(address: string, region: string, { tls }: ConnectionSecurity): Socket {
   const { host, port } = splitAddress(address);
-  if (tls === undefined) return connectTcp({ host, port });
+  if (tls === undefined) return connectTcp({ host, port, lookup: sharedLookup });
   return connectTls({
     host,
     port,
+    lookup: sharedLookup,
     ...contextOptions(tls),
     // Node.js would drop the certificate and tell the peer nothing. `greetListener` refuses it before the hello.
     rejectUnauthorized: false,

@@ -10,6 +10,7 @@ import {
   type Startable,
   type Timer,
 } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
 import type { RpcSecurity } from '../handshake/security.js';
@@ -73,7 +74,7 @@ export class ReverseLink implements Startable {
   readonly #former = new Set<ServeSession>();
   #isRenewing = false;
   #retry: Timer | undefined;
-  #following: Timer | undefined;
+  #following: Duty | undefined;
   #round: Promise<void> | undefined;
   #isRunning = false;
   #isDialling = false;
@@ -104,14 +105,23 @@ export class ReverseLink implements Startable {
   async start(): Promise<void> {
     this.#isRunning = true;
     this.#dialSoon(0);
-    this.#following = this.#deps.clock.setTicker(FOLLOW_INTERVAL_MS, () => void this.#follow());
+    this.#following = new Duty(
+      {
+        task: 'follow the server of the node',
+        intervalMs: FOLLOW_INTERVAL_MS,
+        delayMs: FOLLOW_INTERVAL_MS,
+        round: () => this.#follow(),
+      },
+      this.#deps,
+    );
+    this.#following.start();
   }
 
   async stop(): Promise<void> {
     this.#isRunning = false;
     this.#dialler.close();
     this.#retry?.cancel();
-    this.#following?.cancel();
+    void this.#following?.stop();
     for (const session of [this.#current?.session, ...this.#former]) session?.close();
     await this.#round;
   }

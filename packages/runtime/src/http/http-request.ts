@@ -9,6 +9,7 @@ import { request as secureRequest } from 'node:https';
 import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
+import { sharedLookup } from '../net/host-lookup.js';
 import { clientTls, nameOptions, withTrustProblems, type ClientTlsOptions } from '../tls/client-tls.js';
 import { onAbort, withDeadline, type Deadline } from '../waiting/abort-scope.js';
 
@@ -67,7 +68,7 @@ export function openHttpRequest({
     const host = url?.hostname.replace(/^\[|\]$/g, '') ?? '';
     // Proxy agents do not pass an IP address on to TLS, so Node.js would expect the proxy's name, or `localhost`.
     const name = options.agent && isIP(host) !== 0 && tls?.servername === undefined ? nameOptions(host) : {};
-    const settings = isSecure ? { ...options, ...name, ...(tls ?? clientTls()) } : options;
+    const settings = { lookup: sharedLookup, ...options, ...(isSecure && { ...name, ...(tls ?? clientTls()) }) };
     const request = url === undefined ? start(settings) : start(url, settings);
     let response: IncomingMessage | undefined;
     const unsubscribe = onAbort(signal, (reason) => {

@@ -6,14 +6,15 @@ const O_CLOEXEC = 0o2_000_000;
 const STDERR = 2;
 
 let devNull: number | undefined;
+let areClosed = false;
 
 /**
  * Extends the `stdio` of `spawn`, so that the child gets no other open file of this process. Node.js cannot close
  * descriptors in a child, so the child has `/dev/null` in their place.
  */
-export function exclusiveStdio<const Stdio extends Exclude<StdioOptions, string>>(stdio: Stdio): Stdio {
-  const extended = stdio.slice() as Stdio;
-  for (const descriptor of listInheritable()) {
+export function exclusiveStdio(stdio: Exclude<StdioOptions, string>): StdioOptions {
+  const extended = [...stdio];
+  for (const descriptor of areClosed ? [] : listInheritable()) {
     while (extended.length <= descriptor) extended.push('ignore');
     devNull ??= openSync('/dev/null', 'r');
     if (extended[descriptor] === 'ignore') extended[descriptor] = devNull;
@@ -21,9 +22,10 @@ export function exclusiveStdio<const Stdio extends Exclude<StdioOptions, string>
   return extended;
 }
 
-/** For a helper that starts many children: one call at its start saves {@link exclusiveStdio} for each. */
+/** For a helper that starts many children: one call at its start saves the search for each. */
 export function closeInheritableDescriptors(): void {
   for (const descriptor of listInheritable()) closeSync(descriptor);
+  areClosed = true;
 }
 
 /** Node.js sets close-on-exec on its own descriptors, but not on all that it inherits or that native libraries open. */
@@ -38,12 +40,15 @@ function isInheritable(descriptor: number): boolean {
   return flags !== undefined && (Number.parseInt(flags, 8) & O_CLOEXEC) === 0;
 }
 
-/** Only Linux has the directory, and another thread may close a descriptor at any time. */
+/**
+ * Only Linux has the directory, and another thread may close a descriptor at any time. Without a free descriptor, the
+ * start fails too, and reports that.
+ */
 function unlessMissing<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if (['ENOENT', 'EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
     throw error;
   }
 }

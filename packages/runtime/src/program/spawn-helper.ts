@@ -1,7 +1,7 @@
-import { spawn, type ChildProcessByStdio } from 'node:child_process';
+import type { ChildProcessByStdio } from 'node:child_process';
 import { resolve } from 'node:path';
 import type { Readable } from 'node:stream';
-import { exclusiveStdio } from './inheritable-descriptors.js';
+import { startProgram } from './start-program.js';
 
 interface Helper {
   /** The name in process lists. */
@@ -22,11 +22,12 @@ interface Helper {
 export function spawnHelper(helper: Helper): ChildProcessByStdio<null, Readable, Readable | null> {
   const { title, nodeFlags, program, env = {}, stderr = 'ignore' } = helper;
   const directory = resolve(helper.directory);
-  return spawn(process.execPath, [...nodeFlags, resolve(program), directory], {
+  return startProgram(process.execPath, [...nodeFlags, resolve(program), directory], {
     argv0: title,
     cwd: directory,
     detached: true,
-    stdio: exclusiveStdio(['ignore', 'pipe', stderr]),
+    stdio: ['ignore', 'pipe', stderr],
     env,
-  }) as ChildProcessByStdio<null, Readable, Readable | null>;
+    keepsOomProtection: true,
+  });
 }

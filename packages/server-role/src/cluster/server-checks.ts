@@ -1,5 +1,5 @@
 import { HEALTHY, type HealthCheck, type HealthResult } from '@steppe/agent-core';
-import type { Leadership, StateEngine } from '@steppe/state';
+import type { EngineFault, Leadership, StateEngine } from '@steppe/state';
 import type { ServerStartup } from '../state/server-startup.js';
 
 /** A server is healthy while it has the state and knows a leader. */
@@ -25,9 +25,10 @@ export class LeaderCheck implements HealthCheck {
     if (!isStarting && this.#leadership.leader() !== undefined) return HEALTHY;
     const trouble = this.#engine?.trouble;
     // The report shows one failed check, and the cause is more useful than its effect.
-    if (trouble?.needsOperator === true) return { ok: false, message: trouble.message };
-    if (isStarting) return { ok: false, message: this.#startup.message };
-    if (stale && trouble?.isWritable === false) return { ok: false, message: `no leader: ${trouble.message}` };
+    if (trouble?.needsOperator === true) return resultOf(trouble, false);
+    if (isStarting) return resultOf({ ...trouble, message: this.#startup.message }, false);
+    if (stale && trouble?.isWritable === false)
+      return resultOf({ ...trouble, message: `no leader: ${trouble.message}` }, false);
     // Differs from Nomad: without `stale`, Nomad waits for a leader first; the text is the one after that wait.
     return { ok: false, message: stale ? 'no leader' : 'No cluster leader' };
   }
@@ -45,6 +46,12 @@ export class StorageCheck implements HealthCheck {
 
   check(): HealthResult {
     const { trouble } = this.#engine;
-    return trouble === undefined ? HEALTHY : { ok: trouble.isWritable, message: trouble.message };
+    return trouble === undefined ? HEALTHY : resultOf(trouble, trouble.isWritable);
   }
 }
+
+const resultOf = ({ message, code }: Pick<EngineFault, 'message' | 'code'>, ok: boolean): HealthResult => ({
+  ok,
+  message,
+  ...(code !== undefined && { code }),
+});

@@ -1,5 +1,6 @@
 import type { Member } from '@steppe/domain';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
+import type { Leadership } from '@steppe/state';
 
 /** Whether a server runs Steppe, which the build metadata of its version shows. */
 export const isSteppeServer = ({ build }: ServerMember): boolean => /\+steppe\b/.test(build);
@@ -22,6 +23,13 @@ export class ServerPeers {
   /** Alive servers of a region, except this one. */
   alive(region: string): readonly ServerMember[] {
     return this.#all().filter((peer) => peer.region === region);
+  }
+
+  /** Those of them that have shown that they share this server's state. Any server can claim a region in its tags. */
+  sharingState(region: string, leadership: Pick<Leadership, 'peers'>): readonly ServerMember[] {
+    const alive = this.alive(region);
+    const sharing = alive.length === 0 ? [] : leadership.peers();
+    return alive.filter(({ peerAddress }) => sharing.includes(peerAddress));
   }
 
   /** Finds an alive server of a region by UUID or member name. */

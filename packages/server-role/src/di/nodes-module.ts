@@ -52,7 +52,10 @@ export const nodesModule = new ContainerModule(({ bind }) => {
         {
           state,
           leadership,
-          servers: () => [addresses.rpc, ...peers.alive(identity.region).map(({ clientAddress }) => clientAddress)],
+          servers: () => [
+            addresses.rpc,
+            ...peers.sharingState(identity.region, leadership).map(({ clientAddress }) => clientAddress),
+          ],
           clock,
           random,
           logger,

@@ -1,10 +1,11 @@
 import { AgentAddresses, AgentIdentity, HealthCheck } from '@steppe/agent-core/di';
-import { RequestAdmission, RpcCertificates } from '@steppe/agent-core/internal';
+import { progressCheck, RequestAdmission, RpcCertificates, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { ProgressProbe } from '@steppe/runtime/internal';
 import { Leadership, SingleServerOptions, StateEngine, StateOptions, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
@@ -72,4 +73,18 @@ export const storageModule = new ContainerModule(({ bind }) => {
   bind(HealthCheck).toService(LeaderCheck);
   provide(bind(StorageCheck), { engine: StateEngine }, ({ engine }) => new StorageCheck(engine));
   bind(HealthCheck).toService(StorageCheck);
+  provide(bind(ProgressProbe), { config: AgentConfig, logger: namedLogger('nomad') }, ({ config, logger }) => {
+    return new ProgressProbe({ directories: [serverDir(config) ?? []].flat() }, { logger });
+  });
+  provide(
+    bind(Startable),
+    { probe: ProgressProbe },
+    ({ probe }): Startable => ({
+      name: 'progress probe',
+      phase: 'storage',
+      start: async () => probe.start(),
+      stop: async () => probe.stop(),
+    }),
+  );
+  provide(bind(HealthCheck), { probe: ProgressProbe }, ({ probe }) => progressCheck('server', () => probe.problem));
 });

@@ -1,5 +1,6 @@
 import { SCHEDULER_TYPES } from '@steppe/domain';
-import { sleep, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
+import type { Clock, Logger } from '@steppe/runtime';
+import { abortable, DutyService } from '@steppe/runtime/internal';
 import type { WorkerPool } from '@steppe/scheduler';
 
 interface SchedulingMonitorDeps {
@@ -16,25 +17,16 @@ interface SchedulingMonitorDeps {
 const INTERVAL_MS = 2_000;
 
 /** Warns about settings with which evaluations stay pending in the whole region. */
-export class SchedulingMonitor implements Startable {
+export class SchedulingMonitor extends DutyService {
   readonly name = 'scheduling-monitor';
-  readonly phase: Phase = 'work';
   readonly #deps: SchedulingMonitorDeps;
-  readonly #stopped = new AbortController();
   /** The answers of the other servers in the last poll, by address. */
   #answers: ReadonlyMap<string, readonly string[] | undefined> = new Map();
   #logged: readonly string[] = [];
 
   constructor(deps: SchedulingMonitorDeps) {
+    super({ task: 'ask the servers for their schedulers', intervalMs: INTERVAL_MS }, deps);
     this.#deps = deps;
-  }
-
-  async start(): Promise<void> {
-    void this.#watch(this.#stopped.signal);
-  }
-
-  async stop(): Promise<void> {
-    this.#stopped.abort();
   }
 
   /** The evaluation types that the workers of this server process. */
@@ -67,16 +59,12 @@ export class SchedulingMonitor implements Startable {
     return missingFrom(this.ownTypes).length === 0 ? undefined : this.#deps.others();
   }
 
-  async #watch(signal: AbortSignal): Promise<void> {
-    const { ask, clock } = this.#deps;
-    while (!signal.aborted) {
-      const others = this.#othersToAsk() ?? [];
-      const answers = await Promise.all(others.map((address) => ask(address, { signal }).catch(() => undefined)));
-      if (signal.aborted) return;
-      this.#answers = new Map(others.map((address, index) => [address, answers[index]]));
-      this.#logNewWarnings();
-      await sleep(clock, INTERVAL_MS, { signal }).catch(() => undefined);
-    }
+  protected async round(signal: AbortSignal): Promise<void> {
+    const others = this.#othersToAsk() ?? [];
+    const asked = others.map((address) => this.#deps.ask(address, { signal }).catch(() => undefined));
+    const answers = await abortable(Promise.all(asked), signal);
+    this.#answers = new Map(others.map((address, index) => [address, answers[index]]));
+    this.#logNewWarnings();
   }
 
   #logNewWarnings(): void {

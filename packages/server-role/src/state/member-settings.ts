@@ -78,6 +78,7 @@ export function memberSettings(config: AgentConfig, sources: MemberSources): Sta
           isLeaving: () => isLeaving(membership, identity),
           tls: () => tunnelTls(config, sources),
           rules: () => rules.current,
+          holdings: () => rules.holdings,
         },
         single,
         deps,

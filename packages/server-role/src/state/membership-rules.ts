@@ -1,7 +1,7 @@
 import type { MembershipRules } from '@steppe/etcd-members';
 import { autopilotSettings } from '@steppe/region';
 import type { Startable } from '@steppe/runtime';
-import type { StateStore } from '@steppe/state';
+import { JOBS, NODES, type StateStore } from '@steppe/state';
 
 /**
  * Rules for the members of etcd. They are part of the state that the members store, so the storage exists before the rules
@@ -9,7 +9,7 @@ import type { StateStore } from '@steppe/state';
  */
 export class StoredMembershipRules {
   readonly #initial: MembershipRules;
-  #state: Pick<StateStore, 'snapshot'> | undefined;
+  #state: Pick<StateStore, 'snapshot' | 'isLoaded'> | undefined;
 
   /** @param initial - applies until the state is open, when no member is changed anyway */
   constructor(initial: MembershipRules) {
@@ -22,8 +22,14 @@ export class StoredMembershipRules {
     return { cleanupDeadServers, minQuorum, stabilizationMs: serverStabilizationTimeMs };
   }
 
+  get holdings(): { readonly nodes: number; readonly jobs: number } | undefined {
+    if (this.#state === undefined || this.#state.isLoaded === false) return undefined;
+    const snapshot = this.#state.snapshot();
+    return { nodes: snapshot.count(NODES), jobs: snapshot.count(JOBS) };
+  }
+
   /** Reads the rules from the state while the agent runs. */
-  readFrom(state: Pick<StateStore, 'snapshot'>): Startable {
+  readFrom(state: Pick<StateStore, 'snapshot' | 'isLoaded'>): Startable {
     return {
       name: 'membership-rules',
       phase: 'membership',

@@ -1,5 +1,5 @@
 import type { ServiceCheck } from '@steppe/domain';
-import { onAbort } from '@steppe/runtime/internal';
+import { onAbort, sharedLookup } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -20,6 +20,7 @@ function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<
   let unsubscribe: (() => void) | undefined;
   return new Promise<CheckOutcome>((resolve) => {
     const session = connect(`${scheme}://${authority}`, {
+      lookup: sharedLookup,
       ...(check.grpcUseTls && clientTls({ verify: !check.tlsSkipVerify })),
       ...(check.tlsServerName === '' ? {} : { servername: check.tlsServerName }),
     });

@@ -1,6 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { ServiceCheck } from '@steppe/domain';
-import { onAbort } from '@steppe/runtime/internal';
+import { onAbort, sharedLookup } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -80,12 +80,13 @@ async function exchange(request: HttpRequest, check: ServiceCheck, signal: Abort
 function open(request: HttpRequest, { tlsServerName, tlsSkipVerify }: ServiceCheck): Socket {
   const { hostname, port, protocol } = request.url;
   const host = bareHost(hostname);
-  if (protocol === 'http:') return connect({ host, port: Number(port || 80) });
+  if (protocol === 'http:') return connect({ host, port: Number(port || 80), lookup: sharedLookup });
   // Without `tls_server_name`, the certificate may be for the `Host` header or for the address.
   const name = tlsServerName || bareHost(headerOf(request, 'host') ?? hostname);
   return connectTls({
     host,
     port: Number(port || 443),
+    lookup: sharedLookup,
     ...clientTls({ verify: !tlsSkipVerify }),
     ...(isIP(name) === 0 && { servername: name }),
     checkServerIdentity: (_, certificate) => {

@@ -1,4 +1,4 @@
-import { abortable } from '@steppe/runtime/internal';
+import { abortable, sharedLookup } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { failed, succeeded, type CheckOutcome, type CheckTarget } from './check-
 /** Opens a connection and closes it again. */
 export async function runTcpCheck({ host, port, signal }: CheckTarget): Promise<CheckOutcome> {
   // Not the `signal` option of `connect`, whose listener outlives the socket.
-  const socket = connect({ host, port });
+  const socket = connect({ host, port, lookup: sharedLookup });
   try {
     await abortable(once(socket, 'connect'), signal);
     return succeeded('nomad: tcp ok');

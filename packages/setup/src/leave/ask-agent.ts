@@ -1,5 +1,5 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { EVICTION_REFUSAL } from '@steppe/domain/internal';
+import { isEvictionRefusal } from '@steppe/domain/internal';
 import { LEAVE_FILES, LEAVE_REPLY, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/schema/internal';
 import { sleep } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
@@ -24,7 +24,7 @@ export const hasBegunToLeave = (directory: string): boolean =>
   ['pending', 'left', 'failed'].includes(readReply(directory)?.status ?? '');
 
 /** An evicted client has no node to drain, so its failure to leave needs no -force. */
-export const isEvicted = ({ reason = '' }: LeaveOutcome): boolean => reason.includes(EVICTION_REFUSAL);
+export const isEvicted = ({ reason = '' }: LeaveOutcome): boolean => isEvictionRefusal(reason);
 
 /** Why the agent is out of its region, if `leave` has found that since its last start. */
 export function readDeparture(directory: string): 'left' | 'evicted' | undefined {

@@ -1,31 +1,24 @@
-import { chmodSync, lstatSync, readdirSync, rmSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemCode } from '../errors.js';
 
 /**
  * Deletes a directory without following links, except the paths to keep and the directories above them.
  * @param root - a real path. If it is among the paths to keep, it is emptied.
+ * @param removePath - deletes a whole tree, whatever tasks have left in it
  * @returns those of the paths to keep that are below it
  */
-export function deleteTree(root: string, keep: readonly string[]): readonly string[] {
+export async function deleteTree(
+  root: string,
+  keep: readonly string[],
+  removePath: (path: string) => Promise<void>,
+): Promise<readonly string[]> {
   const below = [...new Set(keep)].filter((path) => path.startsWith(`${root}/`));
-  if ((below.length === 0 && !keep.includes(root)) || !lstatSync(root).isDirectory()) deleteAll(root);
+  const isEntered = below.length > 0 || keep.includes(root);
+  if (!isEntered || !lstatSync(root).isDirectory()) await removePath(root);
   else {
     for (const name of readdirSync(root)) {
-      if (!below.includes(join(root, name))) deleteTree(join(root, name), below);
+      if (!below.includes(join(root, name))) await deleteTree(join(root, name), below, removePath);
     }
   }
   return below;
-}
-
-function deleteAll(path: string): void {
-  try {
-    rmSync(path, { recursive: true, force: true });
-  } catch (error) {
-    if (!['EACCES', 'ENOTEMPTY'].includes(systemCode(error) ?? '') || !lstatSync(path).isDirectory()) throw error;
-    // Tasks can leave read-only directories, which stop every user but root.
-    chmodSync(path, 0o700);
-    for (const name of readdirSync(path)) deleteAll(join(path, name));
-    rmSync(path, { recursive: true });
-  }
 }

@@ -15,6 +15,7 @@ import { deleteTree } from './delete-tree.js';
 /** The app provides these functions from the client's code, which knows what a node creates. */
 export interface NodeCleanup {
   readonly readMountpoints: () => Promise<readonly string[]>;
+  readonly removePath: (path: string) => Promise<void>;
   readonly uninstallNode: (
     node: {
       readonly id: string;
@@ -82,27 +83,45 @@ export async function listData(agent: Installation, host: SetupHost & NodeCleanu
   ];
 }
 
-/** Deletes the files that `init` or `join` has laid out. Other configured directories may be shared. @returns what was kept */
+/** Deletes the files that `init` or `join` has laid out. Configured volumes stay, and other configured directories may be shared. @returns what was kept */
 export async function deleteData(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
   const { layout } = agent;
   const config = readConfig(agent, host);
   const mounts = await host.readMountpoints();
   const csiMounts = await findCsiMounts(agent, host);
   const connections = forgetConnection(`https://${formatEndpoint(ownApi(agent))}`, host);
-  const remove = (directory: string, ...except: readonly string[]): readonly string[] =>
-    realPaths([directory]).flatMap((root) => deleteTree(root, [...mounts, ...realPaths(except)]));
+  const remove = async (directory: string, ...except: readonly string[]): Promise<readonly string[]> => {
+    const [root] = realPaths([directory]);
+    return root === undefined ? [] : deleteTree(root, [...mounts, ...realPaths(except)], host.removePath);
+  };
+  const { id, directory } = readAgentData(layout, host);
+  // An interrupted run has deleted the configuration after the data, so what is left are the volumes that it named.
+  const isEmptied = config === undefined && id === undefined;
+  const volumes = isEmptied
+    ? listOthers(layout.dataDir, directory)
+    : (config?.client.hostVolume ?? []).map(({ path }) => path);
   // The files that an interrupted run needs in order to resume are deleted last.
-  remove(layout.dataDir, join(readAgentData(layout, host).directory, LEAVE_FILES.reply));
-  remove(layout.keysDir, layout.record, layout.ca, layout.key);
+  await remove(layout.dataDir, join(directory, LEAVE_FILES.reply), ...volumes);
+  await remove(layout.keysDir, layout.record, layout.ca, layout.key, ...volumes);
   for (const file of [layout.config, layout.record]) rmSync(file, { force: true });
-  const mounted = [...remove(layout.keysDir), ...remove(layout.dataDir)];
-  host.print(`Deleted ${layout.config}, the keys in ${layout.keysDir} and the data in ${layout.dataDir}.`);
+  const kept = [...(await remove(layout.keysDir, ...volumes)), ...(await remove(layout.dataDir, ...volumes))];
+  const mounted = kept.filter((path) => mounts.includes(path));
+  const except = kept.length === 0 ? '' : ', except what is listed below';
+  host.print(`Deleted ${layout.config}, the keys in ${layout.keysDir} and the data in ${layout.dataDir}${except}.`);
   return [
     ...[...new Set([...mounted, ...csiMounts])].map(describeMount),
+    ...(isEmptied ? volumes.map((path) => `${path}: an earlier run has kept it`) : []),
     ...describeConfigured(agent, config),
     ...connections.map((file) => `${file}: the saved connection, with its token`),
   ];
 }
+
+const listOthers = (parent: string, own: string): readonly string[] =>
+  realPaths([parent]).length === 0
+    ? []
+    : readdirSync(parent)
+        .map((name) => join(parent, name))
+        .filter((path) => path !== own);
 
 const describeMount = (path: string): string => `${path}: a mount, with all its files`;
 

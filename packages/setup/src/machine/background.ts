@@ -1,6 +1,5 @@
 import { sleep } from '@steppe/runtime';
-import { exclusiveStdio } from '@steppe/runtime/internal';
-import { spawn } from 'node:child_process';
+import { startProgram } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { closeSync, constants, existsSync, openSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -45,11 +44,12 @@ export async function startBackground(layout: Layout, host: SetupHost): Promise<
   }
   rmSync(layout.pid, { force: true });
   const command = ['-c', WITH_PID_FILE, layout.pid, ...host.agent, `-config=${layout.config}`];
-  const agent = spawn('/bin/sh', command, {
+  const agent = startProgram('/bin/sh', command, {
     cwd: '/',
     env,
     detached: true,
-    stdio: exclusiveStdio(['ignore', log, log]),
+    stdio: ['ignore', log, log],
+    keepsOomProtection: true,
   });
   closeSync(log);
   await once(agent, 'spawn');

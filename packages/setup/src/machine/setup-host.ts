@@ -1,8 +1,7 @@
 import { machineInterfaces } from '@steppe/config';
 import { SystemClock, type Clock } from '@steppe/runtime';
-import { withoutServiceVariables, type Environment } from '@steppe/runtime/internal';
+import { captureProgram, withoutServiceVariables, type Environment } from '@steppe/runtime/internal';
 import type { Interfaces } from '@steppe/values';
-import { execFile } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { hostname } from 'node:os';
 
@@ -51,10 +50,12 @@ export function createProcessHost({ writeOut, writeError, ...program }: ProgramH
     print: (line) => writeOut(`${line}\n`),
     warn: (line) => writeError(`WARNING: ${line}\n`),
     run: (name, ...args) =>
-      new Promise((resolve) => {
-        execFile(name, args, { env, timeout: COMMAND_TIMEOUT_MS }, (error, stdout, stderr) =>
-          resolve({ isOk: error === null, output: `${stdout}${stderr}`.trim() || (error?.message ?? '') }),
-        );
-      }),
+      captureProgram(name, args, { env, timeoutMs: COMMAND_TIMEOUT_MS }).then(
+        ({ stdout, stderr, failure }) => ({
+          isOk: failure === undefined,
+          output: `${stdout}${stderr}`.trim() || (failure === undefined ? '' : `${name}: ${failure}`),
+        }),
+        (error: Error) => ({ isOk: false, output: `${name}: ${error.message}` }),
+      ),
   };
 }

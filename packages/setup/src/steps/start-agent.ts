@@ -1,6 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { EVICTION_REFUSAL } from '@steppe/domain/internal';
+import { EVICTION_REFUSAL, isEvictionRefusal } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { createReadStream, statSync } from 'node:fs';
@@ -138,7 +138,7 @@ async function untilReady(
     const isSlow = waitedMs > NOTICE_AFTER_MS;
     const pathProblem = isSlow && layout.role === 'client' ? await findPathProblem(installation) : undefined;
     const reason = pathProblem ?? problem;
-    if (reason.includes(EVICTION_REFUSAL))
+    if (isEvictionRefusal(reason))
       throw failure(`The servers refuse this client: ${EVICTION_REFUSAL}.\n${evictionRemedy(invocation)}`);
     if (isSlow && !hasNotified) host.print(`  Still waiting: ${printable(reason)}`);
     hasNotified = isSlow;

@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process';
+import { captureProgram } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -32,21 +33,21 @@ export async function tryVersion({ paths, dataDir, layout }: Candidate, host: Se
   const owner = host.uid === 0 && dataDir !== '' ? statSync(dataDir, { throwIfNoEntry: false }) : undefined;
   const options = {
     env: layout === undefined ? host.environment : await readAgentEnvironment(layout, host),
-    timeout: TIMEOUT_MS,
-    killSignal: 'SIGKILL',
+    timeoutMs: TIMEOUT_MS,
     ...(layout && { cwd: '/' }),
     ...(owner && { uid: owner.uid, gid: owner.gid }),
-  } as const;
+  };
   const args = [...program, ...paths.map((path) => `-config=${resolve(path)}`), '-check-extensions'];
-  return new Promise((finish) => {
-    execFile(node, args, options, (error, stdout, stderr) => {
-      // An extension may end the process with any code.
-      const isComposed = error === null && stdout.includes(`${MARK}The agent can be composed.`);
-      const ended = `an extension has ended the process, with ${error?.signal ?? `exit code ${error?.code ?? 0}`}`;
-      const cause = after(MARK, stderr).at(-1) ?? ended;
-      finish({ problem: isComposed ? undefined : cause, warnings: after(`${MARK}EXTENSION: `, stdout) });
-    });
-  });
+  try {
+    const { stdout, stderr, code, signal } = await captureProgram(node, args, options);
+    // An extension may end the process with any code.
+    const isComposed = code === 0 && stdout.includes(`${MARK}The agent can be composed.`);
+    const ended = `an extension has ended the process, with ${signal ?? `exit code ${code}`}`;
+    const problem = isComposed ? undefined : (after(MARK, stderr).at(-1) ?? ended);
+    return { problem, warnings: after(`${MARK}EXTENSION: `, stdout.toString()) };
+  } catch (error) {
+    return { problem: `the extensions cannot be checked: ${errorMessage(error)}`, warnings: [] };
+  }
 }
 
 /** The variables that the agent gets at its next start. A unit may set any, so its running process tells best. */

@@ -16,6 +16,8 @@ export interface EngineFault {
   readonly isWritable: boolean;
   /** Whether the fault persists until an operator intervenes. */
   readonly needsOperator?: boolean;
+  /** Names the fault for programs, such as `DISK_FULL`. */
+  readonly code?: string;
 }
 
 /** Receives every commit, whichever server made it. Calls come one at a time, in the order of the log. */

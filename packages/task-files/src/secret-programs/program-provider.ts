@@ -4,7 +4,7 @@ import { describeFailure } from '@steppe/extension/internal';
 import { basename } from 'node:path';
 import * as v from 'valibot';
 import { stringsIn } from '../calls/task-caller.js';
-import { runProgram, type ProgramResult } from './run-program.js';
+import { askProgram, type ProgramResult } from './ask-program.js';
 
 const FINGERPRINT = v.object({
   type: v.literal('secrets'),
@@ -35,7 +35,7 @@ export interface ProgramProvider extends Required<SecretProvider> {
 /** Asks a program for its fingerprint. Rejects if it is not a secret provider. */
 export async function loadProgramProvider(file: string, signal: AbortSignal): Promise<ProgramProvider> {
   const env = { ...inherited(), CPI_OPERATION: 'fingerprint' };
-  const { reply, failure } = await runProgram(file, ['fingerprint'], { env, signal });
+  const { reply, failure } = await askProgram(file, ['fingerprint'], { env, signal });
   if (failure !== undefined) throw new Error(failure);
   const { version, env: accepted } = decodeValue(FINGERPRINT, reply, {
     describe: ([key]) => FINGERPRINT_PROBLEMS.get(key) ?? 'its fingerprint is not a JSON object with "type": "secrets"',
@@ -53,7 +53,7 @@ export async function loadProgramProvider(file: string, signal: AbortSignal): Pr
         NOMAD_JOB_ID: call.jobId,
         NOMAD_JOB_PARENT_ID: call.parentJobId,
       };
-      return secretIn(await runProgram(file, ['fetch', path], { env: variables, signal: call.signal }));
+      return secretIn(await askProgram(file, ['fetch', path], { env: variables, signal: call.signal }));
     },
   };
 }

@@ -1,7 +1,7 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import type { SecretProvider, SecretRequest } from '@steppe/extension';
 import type { Clock, Logger } from '@steppe/runtime';
-import { findExposure, raceDeadline } from '@steppe/runtime/internal';
+import { findExposure, raceDeadline, requireMounts } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -93,7 +93,8 @@ export class SecretPrograms implements Fingerprinter {
     const { directory } = this.#options;
     if (directory === undefined) return new Map();
     const { logger } = this.#deps;
-    const entries = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
+    const listing = requireMounts(directory).then(() => readdir(directory));
+    const entries = await listing.catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') logger.warn('cannot list secret providers', { error: errorMessage(error) });
       return [];
     });

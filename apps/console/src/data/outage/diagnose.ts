@@ -12,6 +12,7 @@ export type Evidence =
       readonly quorum?: Quorum | undefined;
       /** Why the server that answers is unhealthy. */
       readonly trouble?: string | undefined;
+      readonly code?: string;
     }
   | {
       readonly state: 'leader';
@@ -19,6 +20,7 @@ export type Evidence =
       readonly isReachable: boolean;
       readonly quorum?: Quorum | undefined;
       readonly trouble?: string | undefined;
+      readonly code?: string;
     };
 
 /** Something that is wrong with the whole region, or with the way to it. */
@@ -45,8 +47,11 @@ const RECOVER =
 const GATHER = 'Start the other servers. If they run, check `retry_join`, `encrypt`, and port 4648 for TCP and UDP.';
 /** Messages of a server's health checks. */
 const OF_STORAGE = /\b(etcd|disk|storage)\b/i;
-const NO_QUORUM = 'has no quorum';
 const STARTING = /^the server is starting/;
+
+/** Servers up to 0.3.0 send no code. */
+const hasNoQuorum = (trouble: string, code: string | undefined): boolean =>
+  code === undefined ? trouble.includes('has no quorum') : code === 'NO_QUORUM';
 
 /** Whether a server's health message says that it has not loaded the state yet. */
 export const isStarting = (trouble: string | undefined): boolean => STARTING.test(trouble ?? '');
@@ -88,7 +93,7 @@ export function diagnose(evidence: Evidence, { host, region }: Place): Outage | 
         'Reload the page. If that does not help, read the logs of the agent, and of a proxy in front of it.',
       );
     case 'no-leader':
-      return withoutLeader(evidence.quorum, evidence.trouble);
+      return withoutLeader(evidence);
     case 'leader':
       return withLeader(evidence);
   }
@@ -119,8 +124,8 @@ function lostQuorum(quorum: Quorum | undefined, trouble: string): Outage {
   return stale('The region has lost its quorum', `${cause} ${FROZEN}${empty}`, RECOVER);
 }
 
-function withoutLeader(quorum: Quorum | undefined, trouble = ''): Outage {
-  if (trouble.includes(NO_QUORUM) || (quorum !== undefined && isShort(quorum))) return lostQuorum(quorum, trouble);
+function withoutLeader({ quorum, trouble = '', code }: Evidence & { state: 'no-leader' }): Outage {
+  if (hasNoQuorum(trouble, code) || (quorum !== undefined && isShort(quorum))) return lostQuorum(quorum, trouble);
   if (isStarting(trouble)) {
     const remedy = trouble.includes('bootstrap') ? GATHER : "If this lasts, read the server's log.";
     return stale('The server is starting', `It has no copy of the state yet, and reports: ${quoted(trouble)}`, remedy);
@@ -153,6 +158,7 @@ function withLeader({
   isReachable,
   quorum,
   trouble = '',
+  code,
 }: Evidence & { state: 'leader' }): Outage | undefined {
   if (!isReachable) {
     return stale(
@@ -161,7 +167,7 @@ function withLeader({
       'If this lasts, check that port 4647 is open between the servers.',
     );
   }
-  if (trouble.includes(NO_QUORUM)) return lostQuorum(quorum, trouble);
+  if (hasNoQuorum(trouble, code)) return lostQuorum(quorum, trouble);
   if (OF_STORAGE.test(trouble)) return storageOutage(trouble, false);
   // The etcd member of a stopped server keeps voting for a while.
   if (quorum === undefined || !isShort(quorum)) return undefined;

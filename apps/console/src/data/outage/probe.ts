@@ -41,9 +41,11 @@ function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-type Health = { readonly server?: { readonly ok: boolean; readonly message: string } };
+type Health = { readonly server?: { readonly ok: boolean; readonly message: string; readonly code?: string } };
+type Trouble = { readonly trouble?: string; readonly code?: string };
 
-const troubleIn = ({ server }: Health): string | undefined => (server?.ok === false ? server.message : undefined);
+const troubleIn = ({ server }: Health): Trouble =>
+  server?.ok === false ? { trouble: server.message, ...(server.code !== undefined && { code: server.code }) } : {};
 const asReport = (error: unknown): Health => healthReportIn(error) as Health;
 /** The health message of an agent that is not a server. */
 const NO_SERVER = 'server not enabled';
@@ -71,19 +73,23 @@ export class Probe {
     } catch (error) {
       return this.#explain(error);
     }
-    const ownTrouble = async (): Promise<string | undefined> =>
-      region === homeRegion && !this.#isClientAgent ? this.#findOwnTrouble().catch(() => undefined) : undefined;
+    const ownTrouble = async (): Promise<Trouble> =>
+      region === homeRegion && !this.#isClientAgent ? this.#findOwnTrouble().catch(() => ({})) : {};
     if (address === '') {
       onLeaderInDoubt();
-      const trouble = await ownTrouble();
+      const own = await ownTrouble();
       // A starting server cannot check tokens, and keeps such requests waiting.
-      return { state: 'no-leader', trouble, quorum: isStarting(trouble) ? undefined : await this.#fetchQuorum(false) };
+      return {
+        state: 'no-leader',
+        ...own,
+        quorum: isStarting(own.trouble) ? undefined : await this.#fetchQuorum(false),
+      };
     }
     if (doubtsLeader && !(await this.#canReachLeader())) return { state: 'leader', address, isReachable: false };
     const quorum = await this.#fetchQuorum(true);
     const health = await this.#fetchLeaderHealth();
     const trouble = health === undefined ? await ownTrouble() : troubleIn(health);
-    return { state: 'leader', address, isReachable: true, quorum, trouble };
+    return { state: 'leader', address, isReachable: true, quorum, ...trouble };
   }
 
   /** Tells a failure of the agent from one behind it. The second request also rules out a single lost connection. */
@@ -108,13 +114,13 @@ export class Probe {
   }
 
   /** Why the server that serves the page is unhealthy. @throws if the agent does not tell */
-  async #findOwnTrouble(): Promise<string | undefined> {
+  async #findOwnTrouble(): Promise<Trouble> {
     const { anonymous, timeout, homeRegion } = this.#options;
     const asked = { type: ['server'], stale: true, region: homeRegion } as const;
     const signal = timeout(SECOND_CHANCE_MS);
-    const trouble = troubleIn(await anonymous.get('/v1/agent/health', asked, { signal }).catch(asReport));
-    this.#isClientAgent = trouble === NO_SERVER;
-    return this.#isClientAgent ? undefined : trouble;
+    const own = troubleIn(await anonymous.get('/v1/agent/health', asked, { signal }).catch(asReport));
+    this.#isClientAgent = own.trouble === NO_SERVER;
+    return this.#isClientAgent ? {} : own;
   }
 
   /** Only the leader writes, so only it notices some faults of the storage. */

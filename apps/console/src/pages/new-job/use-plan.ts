@@ -43,7 +43,7 @@ async function register({ job, file, format, plan: { JobModifyIndex } }: Planned
 }
 
 const isOutdated = (error: unknown): boolean =>
-  error instanceof UnexpectedResponse && error.body.startsWith('Enforcing job modify index');
+  error instanceof UnexpectedResponse && error.code === 'JOB_INDEX_ENFORCED';
 
 /** Plans and submits job files. @param report - gets what a plan has found in the file */
 export function usePlan(report: (check: JobCheck) => void): Planning {

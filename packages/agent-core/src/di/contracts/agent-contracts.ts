@@ -25,7 +25,7 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
       name: is.text,
       order: number,
       role: is.oneOf('server', 'client'),
-      check: is.reported(is.eitherMethod(is.object({ ok: is.flag, message: is.text }))),
+      check: is.reported(is.eitherMethod(is.object({ ok: is.flag, message: is.text, code: is.newer(is.text) }))),
     }),
     '@steppe/agent/StatsSection': is.object<StatsSection>({ name: is.text, read: is.method(is.record(is.text)) }),
     '@steppe/agent/Reloadable': is.object<Reloadable>({

@@ -10,7 +10,7 @@ export const AGENT_SELF = named(
   ),
 );
 
-const HEALTH_OF_ROLE = named('AgentHealth', objectOf({ message: TEXT, ok: FLAG }));
+const HEALTH_OF_ROLE = named('AgentHealth', objectOf({ message: TEXT, ok: FLAG }, { code: TEXT }));
 export const AGENT_HEALTH = named(
   'AgentHealthResponse',
   objectOf({}, { client: HEALTH_OF_ROLE, server: HEALTH_OF_ROLE }),
@@ -18,14 +18,17 @@ export const AGENT_HEALTH = named(
 
 const HOST_DATA = named(
   'HostData',
-  objectOf({
-    Disk: mapOf(objectOf({ DiskMB: INTEGER, UsedMB: INTEGER })),
-    Environment: mapOf(TEXT),
-    Hosts: TEXT,
-    Network: listOf(mapOf(TEXT)),
-    OS: TEXT,
-    ResolvConf: TEXT,
-  }),
+  objectOf(
+    {
+      Disk: mapOf(objectOf({ DiskMB: INTEGER, UsedMB: INTEGER })),
+      Environment: mapOf(TEXT),
+      Hosts: TEXT,
+      Network: listOf(mapOf(TEXT)),
+      OS: TEXT,
+      ResolvConf: TEXT,
+    },
+    { StuckMounts: listOf(TEXT) },
+  ),
 );
 /** Without a target, only the data. */
 export const HOST = { anyOf: [named('HostDataResponse', objectOf({ AgentID: TEXT, HostData: HOST_DATA })), HOST_DATA] };

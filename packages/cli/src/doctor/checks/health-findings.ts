@@ -1,5 +1,6 @@
 import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
+import { hasCode, saysNoLeader } from '../facts/health-codes.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import type { Finding } from './check.js';
 import { explainsOutage } from './quorum.js';
@@ -18,9 +19,9 @@ export const healthFinding = (
 });
 
 /** Whether a result only repeats that the region has no leader, or that no server is reached. */
-export const repeatsOutage = ({ leader }: RegionFacts, { message }: CheckResult): boolean =>
-  (valueOf(leader)?.address === '' && (/^no (cluster )?leader(:|$)/i.test(message) || explainsOutage(message))) ||
-  (!valueOf(leader)?.address && message.startsWith('the heartbeat is overdue'));
+export const repeatsOutage = ({ leader }: RegionFacts, result: CheckResult): boolean =>
+  (valueOf(leader)?.address === '' && (saysNoLeader(result) || explainsOutage(result))) ||
+  (!valueOf(leader)?.address && hasCode(result, 'HEARTBEAT_OVERDUE'));
 
 /** Whether an agent's diagnostics have this result, so that another check reports it. */
 export const isDiagnosed = ({ agents }: RegionFacts, { message }: CheckResult): boolean =>

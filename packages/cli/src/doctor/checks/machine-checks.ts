@@ -3,12 +3,12 @@ import { shellWord } from '@steppe/command-line';
 import { compareVersionTexts } from '@steppe/domain/internal';
 import { commandLine } from '@steppe/setup/internal';
 import { valueOf } from '../facts/fact.js';
+import { hasCode } from '../facts/health-codes.js';
 import type { Cgroups, InstalledAgent } from '../facts/machine-facts.js';
 import { given, type Check, type Facts, type Finding, type Outcome } from './check.js';
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
 import { isDiagnosed, repeatsOutage } from './health-findings.js';
-import { NO_QUORUM, UNJOINED } from './quorum.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
 import { leftFinding, silenceFinding, SILENCE_KINDS, unfinishedFinding } from './silent-agent.js';
 
@@ -166,15 +166,15 @@ function agentFindings(agent: InstalledAgent, { region, machine }: Facts): reado
       const isReported = (message: string): boolean =>
         valueOf(region.health)?.some((other) => other.message === message) === true;
       return health
-        .filter(({ message }) => !message.includes(UNJOINED))
+        .filter((result) => !hasCode(result, 'UNJOINED'))
         .filter(
           (result) => !repeatsOutage(region, result) && !isDiagnosed(region, result) && !isReported(result.message),
         )
-        .map(({ isFailed, message }) => ({
-          severity: isFailed ? 'critical' : 'warning',
+        .map((result) => ({
+          severity: result.isFailed ? 'critical' : 'warning',
           subject,
-          cause: message,
-          remedy: `${hasLeader && message.includes(NO_QUORUM) ? CUT_OFF : 'Remove the cause.'} ${log}`,
+          cause: result.message,
+          remedy: `${hasLeader && hasCode(result, 'NO_QUORUM') ? CUT_OFF : 'Remove the cause.'} ${log}`,
         }));
     },
     subject,

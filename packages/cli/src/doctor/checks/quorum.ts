@@ -1,15 +1,11 @@
 import type { AgentMember } from '@steppe/api';
+import type { CheckResult } from '../facts/agent-facts.js';
+import { hasCode } from '../facts/health-codes.js';
 
 export const REGION = 'the region';
-/** Part of the health message of a server whose etcd member knows no leader. */
-export const NO_QUORUM = 'has no quorum';
-/** Part of the health message of a server that has no state, and knows no other server. */
-export const UNJOINED = 'no cluster to join';
-export const GATHERING = 'waiting for servers to bootstrap';
 
-/** Whether `region.leader` has the remedy for a health message. */
-export const explainsOutage = (message: string): boolean =>
-  [NO_QUORUM, UNJOINED, GATHERING].some((text) => message.includes(text));
+/** Whether `region.leader` has the remedy for a health result. */
+export const explainsOutage = (result: CheckResult): boolean => hasCode(result, 'NO_QUORUM', 'UNJOINED', 'GATHERING');
 
 export const isAlive = ({ Status }: AgentMember): boolean => Status === 'alive';
 export const expectedOf = (servers: readonly AgentMember[]): number =>

@@ -1,11 +1,12 @@
 import { shellWord } from '@steppe/command-line';
-import { EVICTION_REFUSAL } from '@steppe/domain/internal';
+import { isEvictionRefusal } from '@steppe/domain/internal';
 import { evictionRemedy } from '@steppe/setup/internal';
 import { valueOf } from '../facts/fact.js';
+import { hasCode, type HealthCode } from '../facts/health-codes.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
-import { expectedOf, GATHERING, isAlive, needQuorum, NO_QUORUM, REGION, UNJOINED } from './quorum.js';
+import { expectedOf, isAlive, needQuorum, REGION } from './quorum.js';
 
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';
@@ -68,7 +69,7 @@ function evictionSteps(facts: Facts): string {
 const unjoinedFindings = ({ agents }: Facts['machine']): readonly LeaderDiagnosis[] =>
   agents.flatMap(({ health, paths }): readonly LeaderDiagnosis[] => {
     const results = valueOf(health) ?? [];
-    return 'silence' in results || !results.some(({ message }) => message.includes(UNJOINED))
+    return 'silence' in results || !results.some((result) => hasCode(result, 'UNJOINED'))
       ? []
       : [{ kind: 'unjoined', severity: 'critical', subject: `the agent of ${paths.join(', ')}`, cause: NO_STATE }];
   });
@@ -82,15 +83,14 @@ function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
     cause: string,
     values: LeaderDiagnosis['values'] = {},
   ): readonly LeaderDiagnosis[] => [{ kind, severity: 'critical', subject: `the agent at ${address}`, cause, values }];
-  if ('missing' in leader && leader.missing.includes(EVICTION_REFUSAL))
+  if ('missing' in leader && isEvictionRefusal(leader.missing))
     return ofAgent('evicted', 'The servers refuse it, because it was evicted', { STEPS: evictionSteps(facts) });
   if ('missing' in leader) return ofAgent('no-server', `It reaches no server of the region: ${leader.missing}`);
   if (leader.value.address !== '') return [];
-  const healthText = health.value.map(({ message }) => message).join('\n');
-  if (healthText.includes(UNJOINED)) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
-  if (healthText.includes('on this server only'))
-    return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
-  const { kind, cause } = outageOf(region, healthText);
+  const reports = (code: HealthCode): boolean => health.value.some((result) => hasCode(result, code));
+  if (reports('UNJOINED')) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
+  if (reports('ETCD_MEMBER_FAILING')) return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
+  const { kind, cause } = outageOf(region, reports);
   const dataDir = machine.agents.find(({ role }) => role === 'server')?.dataDir;
   return [
     {
@@ -103,14 +103,14 @@ function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
   ];
 }
 
-function outageOf({ servers: members, voters }: RegionFacts, healthText: string): Outage {
+function outageOf({ servers: members, voters }: RegionFacts, reports: (code: HealthCode) => boolean): Outage {
   const servers = valueOf(members);
   const gathering: Outage = { kind: 'gathering', cause: 'Fewer servers than bootstrap_expect have found each other' };
   const uncounted: Outage = {
     kind: 'lost-quorum',
     cause: 'Usually, a majority of the voters is down, or cannot be reached on port 4649',
   };
-  if (healthText.includes(GATHERING)) return gathering;
+  if (reports('GATHERING')) return gathering;
   if (servers === undefined) return uncounted;
   // Gossip omits voters that were forced to leave, or that it has not seen since a restart.
   const isCounted = needQuorum(servers) && voters !== undefined && voters.length > 0;
@@ -122,7 +122,7 @@ function outageOf({ servers: members, voters }: RegionFacts, healthText: string)
     const cause = `The quorum is lost: ${share} are alive, and ${quorum} are needed. Failed: ${failed.join(', ')}`;
     return { kind: 'lost-quorum', cause };
   }
-  if (!isCounted && healthText.includes(NO_QUORUM)) return uncounted;
+  if (!isCounted && reports('NO_QUORUM')) return uncounted;
   if (!isCounted && servers.length < expectedOf(servers)) return gathering;
   return {
     kind: 'no-storage',

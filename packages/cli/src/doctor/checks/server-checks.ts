@@ -1,8 +1,9 @@
 import { shellWord } from '@steppe/command-line';
 import { parseGoDuration } from '@steppe/values';
 import { formatSpan } from '../../format/time.js';
-import type { AgentSettings } from '../facts/agent-facts.js';
+import type { AgentSettings, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
+import { hasCode } from '../facts/health-codes.js';
 import { serverName, type RegionFacts } from '../facts/region-facts.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
 import {
@@ -136,9 +137,9 @@ const STORAGE_REMEDIES = {
   etcd: 'Check that it reaches etcd (the members of the servers use port 4649). Its log has the details: `steppe monitor -tail=100 -follow=false SERVER_FLAG`.',
 };
 
-function storageKind(message: string): keyof typeof STORAGE_REMEDIES {
-  if (/etcd is (nearly )?full/.test(message)) return 'quota';
-  return /\bdisk\b/.test(message) ? 'disk' : 'etcd';
+function storageKind(result: CheckResult): keyof typeof STORAGE_REMEDIES {
+  if (hasCode(result, 'ETCD_FULL')) return 'quota';
+  return hasCode(result, 'DISK_FULL') ? 'disk' : 'etcd';
 }
 
 const storageFindings = ({ region }: Facts): Outcomes<typeof STORAGE_REMEDIES> =>
@@ -146,15 +147,15 @@ const storageFindings = ({ region }: Facts): Outcomes<typeof STORAGE_REMEDIES> =
     checks
       .filter(({ name }) => name === 'storage')
       .flatMap(
-        ({ isFailed, message: cause }): Outcomes<typeof STORAGE_REMEDIES> =>
-          valueOf(region.leader)?.address === '' && explainsOutage(cause)
+        (result): Outcomes<typeof STORAGE_REMEDIES> =>
+          valueOf(region.leader)?.address === '' && explainsOutage(result)
             ? [{ subject: '', reason: 'the region has no leader' }]
             : [
                 {
-                  kind: storageKind(cause),
-                  severity: isFailed ? 'critical' : 'warning',
+                  kind: storageKind(result),
+                  severity: result.isFailed ? 'critical' : 'warning',
                   subject,
-                  cause,
+                  cause: result.message,
                   values: { SERVER_FLAG: flag },
                 },
               ],

@@ -65,6 +65,8 @@ export interface CheckResult {
   readonly name: string;
   readonly isFailed: boolean;
   readonly message: string;
+  /** Read it with `hasCode`. */
+  readonly code?: string | undefined;
 }
 
 export type AgentTarget = { readonly server_id?: string; readonly node_id?: string };
@@ -72,7 +74,7 @@ export type AgentTarget = { readonly server_id?: string; readonly node_id?: stri
 const { flag, object } = lenient;
 const { list, number, text } = untrusted;
 
-const ROLE_HEALTH = v.nullish(object({ ok: flag, message: text }));
+const ROLE_HEALTH = v.nullish(object({ ok: flag, message: text, code: v.optional(v.string()) }));
 const HEALTH = object({ server: ROLE_HEALTH, client: ROLE_HEALTH });
 
 const TLS_STATS = object({ cert_file: text, cert_expires: text, ca_file: text, ca_expires: text, auto_renew: text });
@@ -105,7 +107,7 @@ const SELF = object({
 
 const DIAGNOSTICS = object({
   Time: text,
-  Checks: list(object({ Name: text, OK: flag, Message: text })),
+  Checks: list(object({ Name: text, OK: flag, Message: text, Code: v.optional(v.string()) })),
   Disks: list(object({ Path: text, SizeBytes: number, AvailableBytes: number, Inodes: number, FreeInodes: number })),
 });
 
@@ -114,7 +116,9 @@ export async function readHealth(client: ApiClient, options: RequestOptions): Pr
   const report = await client.get('/v1/agent/health', { stale: true }, options).catch(reportIn);
   const roles = Object.values(decodeValue(HEALTH, report)).flatMap((role) => role ?? []);
   if (roles.length === 0) throw new Error('the response is not the health report of an agent');
-  return roles.map((role) => ({ name: '', isFailed: !role.ok, message: role.message })).filter(isProblem);
+  return roles
+    .map((role) => ({ name: '', isFailed: !role.ok, message: role.message, code: role.code }))
+    .filter(isProblem);
 }
 
 export async function readSettings(
@@ -164,6 +168,7 @@ export async function readDiagnostics(
       name: check.Name,
       isFailed: !check.OK,
       message: check.Message,
+      code: check.Code,
     })).filter(isProblem),
     disks: reply.Disks.map((disk) => ({
       path: disk.Path,

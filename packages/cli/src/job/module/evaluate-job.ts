@@ -1,6 +1,6 @@
 import { programFile } from '@steppe/runtime';
+import { startProgram } from '@steppe/runtime/internal';
 import { isObject } from '@steppe/values/internal';
-import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import type { CliIo } from '../../shared/cli-io.js';
@@ -17,9 +17,8 @@ export async function evaluateJob(
   { environment, onInterrupt }: Pick<CliIo, 'environment' | 'onInterrupt'>,
 ): Promise<string> {
   const program = programFile({ packageName: '@steppe/cli', name: 'job-evaluator', from: import.meta.url });
-  const child = fork(program, [resolve(path)], {
+  const child = startProgram(process.execPath, [program, resolve(path)], {
     env: environment,
-    execArgv: [],
     stdio: ['ignore', STDERR, STDERR, 'ipc'],
   });
   let outcome: Readonly<Record<string, unknown>> = {};

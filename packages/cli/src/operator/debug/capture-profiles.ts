@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/values';
+import { isRefusal } from '../../shared/is-refusal.js';
 import type { DebugSession } from './debug-session.js';
 import type { DebugTarget } from './debug-targets.js';
 
@@ -34,7 +34,7 @@ export async function captureProfiles(
     } catch (error) {
       session.report(`Failed to retrieve pprof ${file(round)} of ${id}`, error);
       // Nomad: the other profiles would be denied too.
-      if (i === 0 && errorMessage(error).includes('Permission denied')) {
+      if (i === 0 && isRefusal(error, 'PERMISSION_DENIED')) {
         session.progress('Profiles require a token with agent:write, or enable_debug = true if ACLs are disabled');
         return;
       }

@@ -1,12 +1,13 @@
 import {
-  exclusiveStdio,
+  killGroup,
+  requireMounts,
   shellQuote,
+  startProgram,
   taskProcessTitle,
   titledShell,
-  withoutOomProtection,
 } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { delimiter, resolve } from 'node:path';
@@ -14,7 +15,7 @@ import { joinFiles } from '../../cgroups/task-cgroup.js';
 import { clientError } from '../../errors.js';
 import { isFile } from '../../host/file-checks.js';
 import { launchOf, type Launch } from '../supervisor/launch.js';
-import { findChild, killGroup } from '../supervisor/process-group.js';
+import { findChild } from '../supervisor/process-group.js';
 import { findSystemTools, TOOL_PATH, type SystemTools } from '../../host/system-tools.js';
 import type { RunningCommand, TaskCommand, TaskStart } from '../task-driver.js';
 import type { ExecContext } from './exec-context.js';
@@ -28,7 +29,9 @@ export async function execInTask(
   { command, hasTerminal }: TaskCommand,
   place: ExecContext,
 ): Promise<RunningCommand> {
-  if (!hasTerminal && isMissing(command[0] ?? '', place)) throw startFailure(task, `spawn ${command[0]} ENOENT`);
+  await requireMounts(place.folder ?? '');
+  if (!hasTerminal && (await isMissing(command[0] ?? '', place)))
+    throw startFailure(task, `spawn ${command[0]} ENOENT`);
   tools ??= findSystemTools();
   const { env, words, cwd } = launchOf(
     // The command needs a search path, even if the task has none.
@@ -37,15 +40,13 @@ export async function execInTask(
   );
   const title = taskProcessTitle('command', { taskName: task, allocId });
   const line = hasTerminal ? inTerminal(words, title) : { words, env: {} };
-  const child = withoutOomProtection(() =>
-    spawn('/bin/sh', ['-c', joining(place), title, ...line.words], {
-      cwd,
-      env: { ...env, ...line.env },
-      stdio: exclusiveStdio(['pipe', 'pipe', 'pipe']),
-      // Signals then reach everything that the command starts.
-      detached: true,
-    }),
-  );
+  const child = startProgram('/bin/sh', ['-c', joining(place), title, ...line.words], {
+    cwd,
+    env: { ...env, ...line.env },
+    stdio: ['pipe', 'pipe', 'pipe'],
+    // Signals then reach everything that the command starts.
+    detached: true,
+  });
   // The command may end before it has read everything.
   child.stdin.on('error', () => undefined);
   try {
@@ -69,10 +70,14 @@ const startFailure = (task: string, reason: string, cause?: unknown): Error =>
   clientError({ code: 'DRIVER_START_FAILED', task }, `failed to start command: ${reason}`, cause);
 
 /** Behind a launcher, the program may see a different filesystem than the agent, so it exits with 127 instead. */
-function isMissing(program: string, { launcher, env, folder = '/' }: ExecContext): boolean {
+async function isMissing(program: string, { launcher, env, folder = '/' }: ExecContext): Promise<boolean> {
   if (launcher.length > 0) return false;
   const directories = program.includes('/') ? ['.'] : (env['PATH'] ?? TOOL_PATH).split(delimiter);
-  return !directories.some((directory) => isFile(resolve(folder, directory, program)));
+  for (const file of directories.map((directory) => resolve(folder, directory, program))) {
+    await requireMounts(file);
+    if (isFile(file)) return false;
+  }
+  return true;
 }
 
 /** `script` runs a command in a pseudo-terminal, waits for it and passes its exit code on. */

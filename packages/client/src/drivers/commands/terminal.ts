@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { findChild } from '../supervisor/process-group.js';
-import { TOOL_PATH } from '../../host/system-tools.js';
+import { runProgram } from '../../host/run-program.js';
 
 /** Number of attempts to find a terminal, and the delay between them in milliseconds. */
 const ATTEMPTS = 50;
@@ -17,9 +15,7 @@ export async function resizeTerminal(
   const terminal = await waitForTerminal(pid);
   if (terminal === undefined) return;
   // The terminal has just been closed.
-  await promisify(execFile)('stty', ['-F', terminal, 'rows', `${height}`, 'cols', `${width}`], {
-    env: { PATH: TOOL_PATH },
-  }).catch(() => undefined);
+  await runProgram('stty', ['-F', terminal, 'rows', `${height}`, 'cols', `${width}`]).catch(() => undefined);
 }
 
 /** Waits until the command has its terminal. */

@@ -21,6 +21,7 @@ export class ExecDriver extends SandboxDriver implements TaskDriver {
   async start(task: TaskStart): Promise<RunningTask> {
     const config = this.readConfig(task);
     const command = config.text('command');
+    await this.requireSystem();
     return this.startInSandbox(task, this.readSystemView(), (root) => {
       const found = findInRoot(command, root);
       if (found === undefined) {

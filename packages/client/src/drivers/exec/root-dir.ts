@@ -1,6 +1,5 @@
-import { shellQuote } from '@steppe/runtime/internal';
+import { escapeMount, shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
-import { escapeMount } from '../../host/mount-table.js';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
 import { Submounts } from './submounts.js';

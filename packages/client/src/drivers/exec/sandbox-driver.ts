@@ -1,9 +1,7 @@
 import type { Clock } from '@steppe/runtime';
-import { taskProcessTitle } from '@steppe/runtime/internal';
+import { captureProgram, requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { execFile } from 'node:child_process';
 import { dirname, isAbsolute, join } from 'node:path';
-import { promisify } from 'node:util';
 import { openBelow } from '../../alloc-fs/directory.js';
 import { recordsDirectory } from '../../alloc-fs/records.js';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
@@ -16,7 +14,7 @@ import { ProcessDriver } from '../process-driver.js';
 import { resolveProcessUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
 import { SupervisedTasks, type TaskCommand as MainCommand } from '../supervisor/supervised-task.js';
-import { TOOL_PATH } from '../../host/system-tools.js';
+import { SYSTEM_PATH, TOOL_PATH } from '../../host/system-tools.js';
 import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
@@ -55,7 +53,7 @@ for tool in ${ISOLATION_TOOLS.join(' ')}; do
 done
 env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
 /** Drivers are fingerprinted together, and share one run. */
-let runningCheck: Promise<unknown> | undefined;
+let runningCheck: Promise<string | undefined> | undefined;
 
 /**
  * A driver that runs each task in its own root filesystem, with the system's programs but without the node's other
@@ -90,6 +88,11 @@ export abstract class SandboxDriver extends ProcessDriver {
     return SystemView.ofTask(this.#options.chrootEnv);
   }
 
+  /** Must precede {@link readSystemView}, which looks these paths up. @throws MOUNT_NOT_ANSWERING */
+  protected requireSystem(): Promise<void> {
+    return requireMounts(...Object.keys(this.#options.chrootEnv ?? {}));
+  }
+
   /** @param findCommand - returns the command with the paths that the task sees */
   protected async startInSandbox(
     task: TaskStart,
@@ -102,6 +105,9 @@ export abstract class SandboxDriver extends ProcessDriver {
     const confinement = await this.#buildConfinement(task, config, system);
     const { surroundings, taskFolder } = task;
     if (surroundings === undefined) throw refused('the allocation directories are unknown');
+    const named = ['command', 'module'].flatMap((key) => (config.has(key) ? config.text(key) : []));
+    const searched = named.flatMap((path) => (path.includes('/') ? path : SYSTEM_PATH.split(':')));
+    await requireMounts(...searched.flatMap((path) => system.onNode(path) ?? []));
     const binds = bindsOf(taskFolder, surroundings, system);
     const hasReadOnlyDevice = binds.some(({ isDevice, readOnly }) => isDevice === true && readOnly === true);
     if (hasReadOnlyDevice && hasCapability(confinement.capabilities, 'dac_override')) {
@@ -146,6 +152,7 @@ export abstract class SandboxDriver extends ProcessDriver {
   }
 
   protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
+    await this.requireSystem();
     const confinement = await this.#buildConfinement(task, this.readConfig(task), this.readSystemView());
     const filter = await this.seccomp.buildPrefix(confinement.capabilities);
     const shell = await waitForIsolatedShell(pid, this.#clock);
@@ -196,13 +203,11 @@ export abstract class SandboxDriver extends ProcessDriver {
     if (process.platform !== 'linux') return 'Driver needs Linux';
     if (process.getuid?.() !== 0) return 'Driver must run as root';
     if (this.#cgroups.problem !== undefined) return `Driver cannot limit tasks: ${this.#cgroups.problem}`;
-    try {
-      runningCheck ??= promisify(execFile)('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH } });
-      await runningCheck.finally(() => (runningCheck = undefined));
-    } catch (error) {
-      const { stderr = '' } = error as { readonly stderr?: string };
-      return `Driver cannot isolate tasks: ${stderr.trim() || errorMessage(error)}`;
-    }
+    runningCheck ??= captureProgram('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH }, timeoutMs: 60_000 })
+      .then(({ stderr, failure }) => failure && (stderr || failure), errorMessage)
+      .finally(() => (runningCheck = undefined));
+    const problem = await runningCheck;
+    if (problem !== undefined) return `Driver cannot isolate tasks: ${problem}`;
     this.#canIsolate = true;
     return undefined;
   }

@@ -1,6 +1,5 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { TOOL_PATH, toolPath } from '../../host/system-tools.js';
+import { runProgram } from '../../host/run-program.js';
+import { toolPath } from '../../host/system-tools.js';
 import type { ExecOptions } from './exec-options.js';
 import { seccompCall, seccompFilter } from './seccomp-filter.js';
 
@@ -33,7 +32,7 @@ export class SeccompLoader {
     if (this.#mode === 'off' || this.#canLoad) return this.#mode;
     try {
       const [program, ...args] = loaderCommand(this.#mode, []);
-      await promisify(execFile)(program, [...args, 'true'], { env: { PATH: TOOL_PATH } });
+      await runProgram(program, [...args, 'true']);
     } catch {
       return 'unavailable';
     }

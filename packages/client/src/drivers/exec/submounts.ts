@@ -1,6 +1,6 @@
+import { mountOf, parseMountInfo, type MountInfo } from '@steppe/runtime/internal';
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { mountOf, parseMountInfo, type MountInfo } from '../../host/mount-table.js';
 import { isAtOrBelow, resolveRealPaths, type Bind } from './system-view.js';
 
 /** These show the node's processes, devices and namespaces, for example in a chroot below `/usr/local`. */

@@ -13,6 +13,7 @@ export class JavaDriver extends SandboxDriver implements TaskDriver {
   readonly #installation = new JavaInstallation();
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
+    await this.requireSystem();
     const java = (await this.findProblem()) ?? this.#locate();
     if (typeof java === 'string') return { attributes: {}, detected: false, healthy: false, healthDescription: java };
     const attributes = await this.#installation.readAttributes(java.program);
@@ -22,6 +23,7 @@ export class JavaDriver extends SandboxDriver implements TaskDriver {
   async start(task: TaskStart): Promise<RunningTask> {
     const { javaArguments } = await import('./java-arguments.js');
     const args = javaArguments(this.readConfig(task), task);
+    await this.requireSystem();
     const java = this.#locate();
     if (typeof java === 'string') throw clientError({ code: 'DRIVER_START_FAILED', task: task.taskName }, java);
     return this.startInSandbox(task, java.system, () => ({

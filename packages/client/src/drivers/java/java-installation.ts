@@ -1,8 +1,6 @@
-import { withoutOomProtection } from '@steppe/runtime/internal';
-import { execFile } from 'node:child_process';
+import { captureProgram } from '@steppe/runtime/internal';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { isFile } from '../../host/file-checks.js';
 import { TOOL_PATH } from '../../host/system-tools.js';
 import type { SystemView } from '../exec/system-view.js';
@@ -44,16 +42,17 @@ export function withJavaHome(system: SystemView, program: string): SystemView {
 }
 
 async function askVersion(program: string): Promise<Attributes> {
-  const options = { env: { PATH: TOOL_PATH }, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
-  const run = (flag: string) => withoutOomProtection(() => promisify(execFile)(program, [flag], options));
+  const run = (flag: string) => captureProgram(program, [flag], { env: { PATH: TOOL_PATH }, timeoutMs: TIMEOUT_MS });
   // OpenJDK answers this before it boots a VM, for which the start of the agent would wait.
   const quick = await run('-Xinternalversion').catch(() => undefined);
-  const [, name, vmBuild, build] = INTERNAL_VERSION.exec(quick?.stdout ?? '') ?? [];
+  const [, name, vmBuild, build] = INTERNAL_VERSION.exec(quick?.stdout.toString() ?? '') ?? [];
   if (build !== undefined) {
     const [version = ''] = build.split(/[+-]/, 1);
     return attributesOf(version, `OpenJDK Runtime Environment (build ${build})`, `${name}(build ${vmBuild})`);
   }
-  const lines = (await run('-version')).stderr.split('\n');
+  const { stderr, failure } = await run('-version');
+  if (failure !== undefined) throw new Error(`${program} -version: ${stderr || failure}`);
+  const lines = stderr.split('\n');
   const start = lines.findIndex((line) => line.includes(' version "'));
   if (start === -1) throw new Error(`${program} -version prints no version`);
   const [first = '', runtime = '', vm = ''] = lines.slice(start);

@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process';
+import { captureProgram } from '@steppe/runtime/internal';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
-import { promisify } from 'node:util';
 import { isFile } from '../../host/file-checks.js';
 import type { Bind, SystemView } from '../exec/system-view.js';
 
@@ -36,13 +35,15 @@ export class NodeInstallation {
   #listLibraries(): Promise<readonly string[]> {
     const changedMs = statSync(process.execPath).ctimeMs;
     if (this.#libraries?.changedMs === changedMs) return this.#libraries.paths;
-    const paths = promisify(execFile)(process.execPath, ['-p', LIST_LIBRARIES], { env: {}, cwd: '/' }).then(
-      ({ stdout }) => stdout.split('\n').filter((path) => posix.isAbsolute(path) && path !== process.execPath),
-      (error: unknown) => {
+    const paths = captureProgram(process.execPath, ['-p', LIST_LIBRARIES], { env: {}, cwd: '/', timeoutMs: 60_000 })
+      .then(({ stdout, stderr, failure }) => {
+        if (failure !== undefined) throw new Error(`cannot list the libraries of Node.js: ${stderr || failure}`);
+        return `${stdout}`.split('\n').filter((path) => posix.isAbsolute(path) && path !== process.execPath);
+      })
+      .catch((error: unknown) => {
         this.#libraries = undefined;
         throw error;
-      },
-    );
+      });
     this.#libraries = { changedMs, paths };
     return paths;
   }

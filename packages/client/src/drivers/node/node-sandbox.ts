@@ -26,6 +26,7 @@ export class NodeSandbox extends SandboxDriver {
   }
 
   async start(start: TaskStart, task: Omit<ModuleTask, 'module'>, preload: string): Promise<RunningTask> {
+    await this.requireSystem();
     const system = await this.#installation.addTo(this.readSystemView(), preload);
     return this.startInSandbox(withLeastMemory(start), system, (root) => {
       const module = findModule(this.readConfig(start), root);

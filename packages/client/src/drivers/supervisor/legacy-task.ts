@@ -1,8 +1,8 @@
 import { isSameProcess, PROCESSES, processId, sleep, statOf, type Clock, type ProcessId } from '@steppe/runtime';
+import { killGroup } from '@steppe/runtime/internal';
 import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { TaskExit, TaskStart } from '../task-driver.js';
-import { killGroup } from './process-group.js';
 import { legacyExit } from './legacy-run-state.js';
 import { findSupervisorDir } from './own-processes.js';
 

@@ -1,5 +1,5 @@
 import { isSameProcess, processId, sleep, type Clock } from '@steppe/runtime';
-import { withoutOomProtection } from '@steppe/runtime/internal';
+import { killGroup } from '@steppe/runtime/internal';
 import { closeSync, existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
@@ -8,7 +8,6 @@ import { createCgroup, endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
 import { assertStartable, SHIM_HEARTBEAT, SHIM_STDERR, SHIM_STDOUT, runShim, startShim } from './shim.js';
 import { openPipe, type Pipe, type PipeStore } from './pipe-store.js';
-import { killGroup } from './process-group.js';
 import { exitOfSignal, RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
 import type { SystemTools } from '../../host/system-tools.js';
@@ -100,7 +99,7 @@ export class NodeSupervisor {
       open.push(exit);
       if (cgroup !== undefined) applyLimits(cgroup);
       const files = { stdout: stdout.write, stderr: stderr.write, heartbeat: heartbeat?.write, exit };
-      const shim = withoutOomProtection(() => startShim(command, files, tools));
+      const shim = startShim(command, files, tools);
       shim.once('error', () => undefined);
       if (shim.pid === undefined) throw new Error('the system cannot start another process');
       const record = { run, ...processId(shim.pid), supervisor: this.#self, logs, user, cgroup, heartbeatMs };

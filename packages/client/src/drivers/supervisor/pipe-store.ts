@@ -1,5 +1,5 @@
 import { PROCESSES } from '@steppe/runtime';
-import { spawnSync } from 'node:child_process';
+import { runProgramSync } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -60,13 +60,12 @@ export class PipeStore {
     // Not named after the pid, which repeats after a reboot.
     const batch = randomUUID();
     const names = Array.from({ length: BATCH }, (_, i) => join(this.#directory, `${PREFIX}${batch}-${i}`));
-    const { status, stderr, error } = spawnSync('mkfifo', ['-m', '600', ...names], {
-      env: { PATH: TOOL_PATH },
-      encoding: 'utf8',
-    });
-    const [first, ...rest] = names;
-    if (status !== 0 || first === undefined)
-      throw new Error(`failed to create output pipes: ${error?.message ?? stderr.trim()}`);
+    try {
+      runProgramSync('mkfifo', ['-m', '600', ...names], { env: { PATH: TOOL_PATH } });
+    } catch (error) {
+      throw new Error(`failed to create output pipes: ${(error as Error).message}`, { cause: error });
+    }
+    const [first = '', ...rest] = names;
     this.#names.push(...rest);
     return first;
   }

@@ -1,5 +1,5 @@
-import { shellQuote, titledShell } from '@steppe/runtime/internal';
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { runProgramSync, shellQuote, startProgram, titledShell } from '@steppe/runtime/internal';
+import type { ChildProcess } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { constants as system } from 'node:os';
 import { resolve } from 'node:path';
@@ -72,7 +72,7 @@ export function startShim(command: SupervisedCommand, files: ShimFiles, tools: S
     tools,
   );
   const shell = titledShell({ title, script: script(command) }, words);
-  return spawn(shell.words[0], shell.words.slice(1), {
+  return startProgram(shell.words[0], shell.words.slice(1), {
     cwd,
     env: { ...env, ...shell.env },
     detached: true,
@@ -124,10 +124,14 @@ export function assertStartable({ command, isolated, folder, user }: SupervisedC
   const mayRun = (path: string): boolean => {
     if (user === undefined) return isExecutable(path);
     const test = ['test', '-x', path];
-    const { status } = tools.hasUserSwitch
-      ? spawnSync('chroot', [...userSwitch(user), ...test], { env: { PATH: TOOL_PATH } })
-      : spawnSync('test', test.slice(1), { env: { PATH: TOOL_PATH }, uid: user.uid, gid: user.gid });
-    return status === 0;
+    const env = { PATH: TOOL_PATH };
+    try {
+      if (tools.hasUserSwitch) runProgramSync('chroot', [...userSwitch(user), ...test], { env });
+      else runProgramSync('test', test.slice(1), { env, uid: user.uid, gid: user.gid });
+      return true;
+    } catch {
+      return false;
+    }
   };
   if (user !== undefined && !mayRun(folder)) throw new Error(`EACCES: permission denied, access '${folder}'`);
   if (!found.isFile() || !mayRun(file)) throw new Error(`spawn ${command} EACCES`);

@@ -1,5 +1,5 @@
 import { isSameProcess, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
-import { raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
+import { killGroup, raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
@@ -13,7 +13,7 @@ import type { ProcessNetwork } from '../resolver-file.js';
 import { exitOfLegacyRun, findLegacyRuns, isLegacyRun, type LegacyRun } from './legacy-task.js';
 import { enterNetwork } from './enter-network.js';
 import { importLegacyRunState, legacyExit } from './legacy-run-state.js';
-import { findChild, killGroup, signalProcess } from './process-group.js';
+import { findChild, signalProcess } from './process-group.js';
 import { RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
 import { Supervisors, type SupervisorClient, type SupervisorDeps } from './supervisor-client.js';

@@ -1,12 +1,11 @@
 import type { Clock } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { killGroup, raceDeadline } from '@steppe/runtime/internal';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { explainRefusedForks, pidsCgroup } from '../../cgroups/refused-forks.js';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
 import { LONG_BEAT, overdueReason, Watchdog } from './watchdog.js';
-import { killGroup } from './process-group.js';
 import { RotatingFile } from './rotating-file.js';
 import type { RunRecord } from './supervised-command.js';
 

@@ -1,11 +1,11 @@
 import { decodeValue, JSON_OBJECT, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { processId, type Clock, type ProcessId } from '@steppe/runtime';
-import { captureProgram, raceDeadline } from '@steppe/runtime/internal';
+import { captureProgram, requireMounts, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { dirname } from 'node:path';
 import { TOOL_PATH } from '../../host/system-tools.js';
 import { GROUP_INTERFACE } from '../../interpolation/port-variables.js';
-import { findPlugin, type CniPlugin } from './cni-config.js';
+import { findPlugin, pluginDirs, type CniPlugin } from './cni-config.js';
 import type { CniRecord } from './cni-records.js';
 
 const TIMEOUT_MS = 60_000;
@@ -43,10 +43,12 @@ export async function callPlugin(command: 'ADD' | 'DEL' | 'CHECK', call: PluginC
   };
   const reason = (): Error => new Error(`it did not finish within ${TIMEOUT_MS / 1_000}s`);
   try {
+    await requireMounts(...pluginDirs(record.path));
     const file = findPlugin(plugin.type, record.path);
-    const { stdout, failure, stderr } = await raceDeadline(
+    const options = { env, cwd: dirname(file), input, hasOwnGroup: true, timeoutMs: Number.POSITIVE_INFINITY };
+    const { stdout, failure, stderr } = await withDeadline(
       { clock, timeoutMs: TIMEOUT_MS, reason, signals: [call.signal] },
-      (signal) => captureProgram(file, [], { env, cwd: dirname(file), input, keepsStderr: true, signal }),
+      (signal) => captureProgram(file, [], { ...options, signal }),
     );
     const reply = tryDecodeJson(JSON_OBJECT, stdout.toString());
     if (failure !== undefined) {

@@ -1,4 +1,5 @@
 import { decodeJson, decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
+import { requireMounts } from '@steppe/runtime/internal';
 import { decodeText, errorMessage, goQuote } from '@steppe/values';
 import { readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -41,6 +42,7 @@ export async function readCniConfigs({ configDir, path }: CniOptions): Promise<C
   const networks = new Map<string, CniConfig>();
   const problems = new Map<string, string>();
   const owners = new Map<string, string>();
+  await requireMounts(configDir, ...pluginDirs(path));
   const names = await listNames(configDir).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') problems.set(configDir, error.message);
     return [];

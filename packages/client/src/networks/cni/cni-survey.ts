@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { captureProgram, raceDeadline } from '@steppe/runtime/internal';
+import { captureProgram } from '@steppe/runtime/internal';
 import { stat } from 'node:fs/promises';
 import type { Fingerprint } from '../../fingerprint/fingerprinter.js';
 import { runProgram } from '../../host/run-program.js';
@@ -62,9 +62,13 @@ export class CniSurvey {
     const { ctimeMs } = await stat(file);
     const known = this.#versions.get(file);
     if (known?.ctimeMs === ctimeMs) return known.version;
-    const { stdout, stderr } = await raceDeadline({ ...this.#deps, timeoutMs: VERSION_TIMEOUT_MS }, (signal) =>
-      captureProgram(file, [], { env: { PATH: TOOL_PATH }, keepsStderr: true, signal }),
-    );
+    const options = {
+      env: { PATH: TOOL_PATH },
+      hasOwnGroup: true,
+      clock: this.#deps.clock,
+      timeoutMs: VERSION_TIMEOUT_MS,
+    };
+    const { stdout, stderr } = await captureProgram(file, [], options);
     // Later lines list the versions of the specification.
     const version = VERSION.exec((stderr || stdout.toString()).split('\n', 1)[0] ?? '')?.[1];
     this.#versions.set(file, { ctimeMs, version });

@@ -1,4 +1,5 @@
 import { Backoff, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { FIRST_INDEX, type Commit, type Mutation, type StateImage } from '../../change/commit.js';
 import { stateError } from '../../errors.js';
@@ -72,7 +73,6 @@ export class EtcdEngine implements StateEngine {
   #isLoaded = false;
   /** Whether the whole state is being read again. */
   #isReading = false;
-  #isPolling = false;
   /** When this server last knew that it had all of the leader's writes, in monotonic milliseconds. */
   #contactAt: number;
   #stopPolling: () => void = () => undefined;
@@ -123,8 +123,10 @@ export class EtcdEngine implements StateEngine {
   async open(sink: EngineSink): Promise<void> {
     this.#sink = sink;
     this.#isReading = true;
-    const ticker = this.#deps.clock.setTicker(POLL_MS, () => void this.#poll());
-    this.#stopPolling = () => ticker.cancel();
+    const every = { intervalMs: POLL_MS, delayMs: POLL_MS };
+    const polling = new Duty({ ...every, task: 'check for missed commits', round: () => this.#poll() }, this.#deps);
+    polling.start();
+    this.#stopPolling = () => void polling.stop();
     this.#housekeeping.start();
     try {
       await this.#read({ timeoutMs: OPEN_TIMEOUT_MS });
@@ -261,8 +263,7 @@ export class EtcdEngine implements StateEngine {
 
   /** Checks for missed commits. Never rejects. */
   async #poll(): Promise<void> {
-    if (this.#isPolling || !this.#isLoaded) return;
-    this.#isPolling = true;
+    if (!this.#isLoaded) return;
     const { clock, hasLeader, logger } = this.#deps;
     const askedAt = clock.monotonic();
     try {
@@ -278,8 +279,6 @@ export class EtcdEngine implements StateEngine {
     } catch (error) {
       if (this.#sink !== undefined)
         logger.debug('failed to check whether state is up to date', { error: errorMessage(error) });
-    } finally {
-      this.#isPolling = false;
     }
   }
 

@@ -1,5 +1,6 @@
 import type { Clock, LogFields, Logger, Metrics } from '@steppe/runtime';
 import { GrpcStatus } from '@steppe/runtime/grpc/internal';
+import { Duty } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { STATE_METRICS } from '../../metrics.js';
 import type { EngineFault } from '../state-engine.js';
@@ -68,7 +69,6 @@ export class EtcdHousekeeping {
   readonly #denied = new Set<string>();
   #lastLogged = '';
   #faultLoggedAt = 0;
-  #isBusy = false;
   #stop: () => void = () => undefined;
 
   constructor(
@@ -86,8 +86,10 @@ export class EtcdHousekeeping {
   }
 
   start(): void {
-    const ticker = this.#deps.clock.setTicker(this.#checkMs, () => void this.#check());
-    this.#stop = () => ticker.cancel();
+    const every = { intervalMs: this.#checkMs, delayMs: this.#checkMs };
+    const duty = new Duty({ ...every, task: 'maintain etcd', round: () => this.#check() }, this.#deps);
+    duty.start();
+    this.#stop = () => void duty.stop();
   }
 
   stop(): void {
@@ -96,8 +98,6 @@ export class EtcdHousekeeping {
 
   /** Never rejects. */
   async #check(): Promise<void> {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
     const { client, keys, logger, isLeader, hasLeader } = this.#deps;
     try {
       const status = await this.#callIfPermitted('Status', client.ask(STATUS, {}));
@@ -114,8 +114,6 @@ export class EtcdHousekeeping {
       if (full.length > 0 && isOurs && this.#compacted > 0) await this.#defragment(full);
     } catch (error) {
       logger.debug('etcd maintenance failed', { error: errorMessage(error) });
-    } finally {
-      this.#isBusy = false;
     }
   }
 
@@ -218,12 +216,12 @@ export class EtcdHousekeeping {
     const before = this.#fault;
     const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
     if (alarms.some(({ alarm }) => alarm === ALARM_NO_SPACE)) {
-      this.#fault = { message: 'etcd is full and rejects writes', isWritable: false };
+      this.#fault = { code: 'ETCD_FULL', message: 'etcd is full and rejects writes', isWritable: false };
     } else if (alarms.length > 0) {
       this.#fault = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
     } else if (this.#isLow(status)) {
       const message = `etcd is nearly full: ${mebibytes(status.dbSizeInUse)} of ${mebibytes(this.#quotaBytes)}`;
-      this.#fault = { message: `${message}; ${REMEDY}`, isWritable: true };
+      this.#fault = { code: 'ETCD_FULL', message: `${message}; ${REMEDY}`, isWritable: true };
     } else this.#fault = undefined;
     const isDue = this.#fault !== undefined && clock.monotonic() - this.#faultLoggedAt >= REPEAT_MS;
     if (this.#fault?.isWritable === before?.isWritable && !isDue) return;

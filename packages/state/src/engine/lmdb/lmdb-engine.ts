@@ -142,7 +142,9 @@ export class LmdbEngine implements StateEngine {
   #sampleDisk(): void {
     const { folder } = this.#options;
     try {
-      this.#diskFault = isFull(folder) ? { message: diskFull(folder), isWritable: false } : undefined;
+      this.#diskFault = isFull(folder)
+        ? { code: 'DISK_FULL', message: diskFull(folder), isWritable: false }
+        : undefined;
     } catch (error) {
       this.#diskFault = { message: errorMessage(error), isWritable: false };
     }

@@ -1,6 +1,6 @@
 import { Deferred, type Clock } from '@steppe/runtime';
-import { exclusiveStdio, withoutOomProtection } from '@steppe/runtime/internal';
-import { spawn, type ChildProcess } from 'node:child_process';
+import { startProgram } from '@steppe/runtime/internal';
+import type { ChildProcess } from 'node:child_process';
 import type { RenderReply, RenderRequest } from './render-messages.js';
 
 const MAX_HEAP_MB = 512;
@@ -22,15 +22,12 @@ export class RenderProcess {
 
   constructor(program: string, clock: Clock) {
     this.#clock = clock;
-    this.#child = withoutOomProtection(() =>
-      spawn(process.execPath, [`--max-old-space-size=${MAX_HEAP_MB}`, program], {
-        // Electron's executable runs scripts only with this variable.
-        env: { ELECTRON_RUN_AS_NODE: '1' },
-        stdio: exclusiveStdio(['ignore', 'ignore', 'pipe', 'ipc']),
-        serialization: 'advanced',
-        windowsHide: true,
-      }),
-    );
+    this.#child = startProgram(process.execPath, [`--max-old-space-size=${MAX_HEAP_MB}`, program], {
+      // Electron's executable runs scripts only with this variable.
+      env: { ELECTRON_RUN_AS_NODE: '1' },
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      serialization: 'advanced',
+    });
     this.ready = this.#waitForNextMessage();
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       if (this.#stderr.length < MAX_STDERR) this.#stderr += chunk.toString();

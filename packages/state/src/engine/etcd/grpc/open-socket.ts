@@ -1,7 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { GrpcError, GrpcStatus, unavailable } from '@steppe/runtime/grpc/internal';
 import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
-import { raceDeadline, withDeadline } from '@steppe/runtime/internal';
+import { raceDeadline, sharedLookup, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -34,7 +34,7 @@ export async function openSocket(options: SocketOptions, clock: Clock): Promise<
   try {
     const proxy = proxyFor(host, Number(port), environment);
     if (proxy === undefined) {
-      socket = connectTcp({ host, port: Number(port) });
+      socket = connectTcp({ host, port: Number(port), lookup: sharedLookup });
       await step(socket, 'connect', stepMs, clock);
     } else socket = await connectThroughProxy(proxy, address, stepMs, clock);
     socket.setNoDelay(true);

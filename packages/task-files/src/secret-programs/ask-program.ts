@@ -1,5 +1,5 @@
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { captureProgram } from '@steppe/runtime/internal';
+import { captureProgram, requireMounts } from '@steppe/runtime/internal';
 import { dirname } from 'node:path';
 
 export interface ProgramResult {
@@ -10,11 +10,18 @@ export interface ProgramResult {
 }
 
 /** Runs a program in its own directory. Its standard error is discarded, because it may contain secrets. */
-export async function runProgram(
+export async function askProgram(
   file: string,
   args: readonly string[],
   { env, signal }: { readonly env: Readonly<Record<string, string>>; readonly signal: AbortSignal },
 ): Promise<ProgramResult> {
-  const { failure, stdout } = await captureProgram(file, args, { env, signal, cwd: dirname(file) });
+  await requireMounts(file);
+  const { failure, stdout } = await captureProgram(file, args, {
+    env,
+    signal,
+    cwd: dirname(file),
+    hasOwnGroup: true,
+    timeoutMs: Number.POSITIVE_INFINITY,
+  });
   return { failure, reply: tryDecodeJson(JSON_OBJECT, stdout.toString()) };
 }

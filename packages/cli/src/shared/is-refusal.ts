@@ -1,0 +1,15 @@
+import { UnexpectedResponse } from '@steppe/api';
+
+/** For Nomad and for released agents that send no code. */
+const TEXTS = {
+  ACL_DISABLED: 'ACL support disabled',
+  JOB_INDEX_ENFORCED: 'Enforcing job modify index',
+  NODE_UNREACHABLE: 'No path to node',
+  PERMISSION_DENIED: 'Permission denied',
+  REGION_UNKNOWN: 'No path to region',
+  UPLOAD_NOT_FOUND: 'upload not found',
+} as const;
+
+/** Whether an agent has answered with this error. */
+export const isRefusal = (error: unknown, code: keyof typeof TEXTS): error is UnexpectedResponse =>
+  error instanceof UnexpectedResponse && (error.code === '' ? error.body.includes(TEXTS[code]) : error.code === code);
