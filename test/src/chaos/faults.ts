@@ -1,6 +1,16 @@
-import { listProcesses, signalAll, type NetworkFault, type SeededRandom, type TcpProxy } from '@steppe/testing';
+import {
+  listProcesses,
+  ownLoopbackHost,
+  signalAll,
+  type NetworkFault,
+  type SeededRandom,
+  type TcpProxy,
+} from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { statfsSync } from 'node:fs';
+import { mkdtempSync, statfsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { CAN_HANG_MOUNTS, freezeDisk, hangMount } from '../kit/sick-mounts.js';
 import type { ChaosRegion, Member } from './region.js';
 
 /** A fault that is injected into a region and can be undone. */
@@ -8,6 +18,8 @@ export interface Fault {
   readonly name: string;
   /** Agents that it may stop or disconnect. */
   readonly hit: readonly Member[];
+  /** Whether no further fault may follow before it is undone: a process on a stalled disk cannot even be killed. */
+  readonly isLast?: boolean;
   heal(): Promise<void>;
 }
 
@@ -23,9 +35,11 @@ export async function inflict(region: ChaosRegion, random: SeededRandom, leader?
     ...[server, worker].flatMap((member) => [
       () => killed(region, member),
       async () => paused(member),
-      ...(region.hasOwnDisks ? [async () => filled(member)] : []),
+      ...(region.hasOwnDisks ? [async () => filled(member), async () => stalled(member)] : []),
     ]),
     async () => supervisorKilled(worker),
+    () => misadvertised(region, server),
+    ...(CAN_HANG_MOUNTS ? [async () => mountHung(region)] : []),
     ...region.storage.faults(region, server),
   ];
   return pick(faults)();
@@ -71,11 +85,36 @@ function paused(member: Member): Fault {
   return { name: `${name} paused`, hit: [member], heal: async () => agent?.program.kill('SIGCONT') };
 }
 
-/** Shrinks the disk to what is stored on it. */
 function filled(member: Member): Fault {
-  const { name, dataDirectory, diskSize } = member;
-  const { blocks, bfree, bsize } = statfsSync(dataDirectory);
-  const resize = (size: string): void => void spawnSync('mount', ['-o', `remount,size=${size}`, dataDirectory]);
-  resize(`${(blocks - bfree) * bsize}`);
-  return { name: `disk of ${name} full`, hit: [member], heal: async () => resize(diskSize) };
+  const ballast = join(member.dataDirectory, 'ballast');
+  const { bavail, bsize } = statfsSync(member.dataDirectory);
+  const script = 'fallocate -l "$1" "$0"; cat /dev/zero >>"$0"';
+  spawnSync('sh', ['-c', script, ballast, `${bavail * bsize}`]);
+  return { name: `disk of ${member.name} full`, hit: [member], heal: () => rm(ballast, { force: true }) };
+}
+
+function stalled(member: Member): Fault {
+  const thaw = freezeDisk(member.dataDirectory);
+  return { name: `disk of ${member.name} stalled`, hit: [member], isLast: true, heal: async () => thaw() };
+}
+
+/** All agents share the mount table, and each is asked about its machine several times. */
+function mountHung(region: ChaosRegion): Fault {
+  const remove = hangMount(mkdtempSync(join(region.directory, 'nas-')));
+  for (const { agent, kind } of region.members) {
+    const path = kind === 'server' ? '/v1/agent/host' : '/v1/client/stats';
+    for (let n = 0; n < 5; n += 1) void agent?.request(path).catch(() => undefined);
+  }
+  return { name: 'a mount hangs', hit: [], heal: async () => remove() };
+}
+
+/** Restarts a server with an address for clients at which nobody listens. */
+async function misadvertised(region: ChaosRegion, server: Member): Promise<Fault> {
+  const restart = async (config: string): Promise<void> => {
+    await region.kill(server);
+    server.config = config;
+    await region.launch(server);
+  };
+  await restart(`advertise { rpc = "${ownLoopbackHost()}" }`);
+  return { name: `${server.name} advertises an unreachable address`, hit: [server], heal: () => restart('') };
 }

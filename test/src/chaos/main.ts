@@ -32,7 +32,7 @@ const ascending = (times: readonly number[]): readonly number[] => times.toSorte
 const [successions, recoveries] = [ascending(report.successionsMs), ascending(report.recoveriesMs)];
 const medianMs = successions[successions.length >> 1] ?? 0;
 console.log(`
-faults               ${report.faults}${report.filledDisks ? '' : ' (no full disks: they take a root who may mount)'}
+faults               ${report.faults}${report.filledDisks ? '' : ' (no full or stalled disks: they take a root who may mount)'}
 operations           ${drain} drains, ${update} updates, ${restore + rebuild} restores (${rebuild} into empty servers)
 counter went back    ${counterRegressions.length} times in ${report.diskHandovers} handovers of its disk
 outages in drains    ${outages.length} in ${report.probes} probes

@@ -16,7 +16,7 @@ type Part = 'keeper' | 'etcd';
 /** etcd members that the servers run themselves. The servers reach each other through proxies. */
 export class OwnMembers implements RegionStorage {
   /** etcd reserves 64 MB for each file of its log. */
-  readonly diskSize = '1g';
+  readonly diskMb = 1_024;
   readonly #random: SeededRandom;
   /** Whether every server has the data, so that one of them may lose it. */
   #isWhole = true;

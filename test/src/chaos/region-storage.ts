@@ -3,8 +3,8 @@ import type { ChaosRegion, Member } from './region.js';
 
 /** Where the servers of a region store their state, and what can happen to it. */
 export interface RegionStorage {
-  /** Size of a server's disk, as `mount` takes it. */
-  readonly diskSize: string;
+  /** Size of a server's disk. */
+  readonly diskMb: number;
   start(): Promise<void>;
   /** Configuration of a server. */
   settings(server: Member): Promise<{ readonly server: string; readonly config?: string }>;

@@ -1,16 +1,16 @@
 import { ownLoopbackHost, removeDirectory } from '@steppe/testing';
-import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
+import { mountDisk } from '../kit/sick-mounts.js';
 import type { RegionStorage } from './region-storage.js';
 
 const SIZE = 3;
 /** Short intervals, so that lost nodes are detected within seconds. */
 const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
 const PATIENT_HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "5m"';
-const WORKER_DISK = '160m';
+const WORKER_DISK_MB = 160;
 
 /** All workers share one machine, so each has its own ports. */
 const workerSettings = (n: number): string => `
@@ -29,8 +29,8 @@ export interface Member {
   readonly kind: 'server' | 'worker';
   readonly host: string;
   readonly dataDirectory: string;
-  /** As `mount` takes it. */
-  readonly diskSize: string;
+  /** Further HCL for the next start. */
+  config: string;
   /** `undefined` while the agent is stopped. */
   agent: BuiltAgent | undefined;
 }
@@ -41,7 +41,7 @@ export class ChaosRegion {
   readonly members: Member[] = [];
   /** Unexpected exits. */
   readonly crashes: string[] = [];
-  /** Whether each agent has its own small disk, which can be filled; requires root and permission to mount. */
+  /** Whether each agent has its own small disk, which can be filled and stalled; requires root and permission to mount. */
   hasOwnDisks = true;
   readonly #heartbeats: string;
   readonly #cluster = new Cluster();
@@ -86,14 +86,13 @@ export class ChaosRegion {
     await this.storage.start();
     for (const kind of ['server', 'worker'] as const) {
       const hosts = Array.from({ length: SIZE }, () => ownLoopbackHost());
-      const diskSize = kind === 'server' ? this.storage.diskSize : WORKER_DISK;
+      const diskMb = kind === 'server' ? this.storage.diskMb : WORKER_DISK_MB;
       const members = hosts.map((host, i): Member => {
         const name = `${kind}-${i}`;
         const dataDirectory = join(this.directory, name);
         mkdirSync(dataDirectory);
-        this.hasOwnDisks &&=
-          spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${diskSize}`, 'tmpfs', dataDirectory]).status === 0;
-        return { name, kind, host, dataDirectory, diskSize, agent: undefined };
+        this.hasOwnDisks &&= mountDisk(dataDirectory, diskMb);
+        return { name, kind, host, dataDirectory, config: '', agent: undefined };
       });
       this.members.push(...members);
       await Promise.all(members.map((member) => this.launch(member)));
@@ -132,7 +131,7 @@ export class ChaosRegion {
     if (kind === 'server') {
       const { server, config = '' } = await this.storage.settings(member);
       const settings = { name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, config };
-      agent = await this.#cluster.addServer(settings).start();
+      agent = await this.#cluster.addServer(settings).start({ config: member.config });
     } else
       agent = await this.#cluster
         .addWorker({ name, host, servers: seeds, config: workerSettings(this.workers.indexOf(member)) })

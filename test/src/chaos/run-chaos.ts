@@ -143,7 +143,7 @@ class ChaosRun {
     const { leader } = watch;
     const begunAt = performance.now();
     const fault = await inflict(region, random, leader);
-    const other = random.next() < SECOND_FAULT ? [await inflict(region, random, leader)] : [];
+    const other = random.next() < SECOND_FAULT && fault.isLast !== true ? [await inflict(region, random, leader)] : [];
     const all = [fault, ...other];
     const name = all.map((each) => each.name).join(' and ');
     this.#faults += all.length;
@@ -154,7 +154,8 @@ class ChaosRun {
       for (const each of duplicates(runningTasks(region.directory).filter((task) => !isShort(task))))
         this.#twice.add(each);
     }
-    await Promise.all(all.map((each) => each.heal()));
+    for (const each of all.filter(({ isLast }) => isLast)) await each.heal();
+    await Promise.all(all.filter(({ isLast }) => !isLast).map((each) => each.heal()));
     const healedAt = performance.now();
     let missing = '';
     try {

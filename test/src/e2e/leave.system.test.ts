@@ -144,11 +144,19 @@ skipUnless(
     );
     expect(await reader.on('client', TRACES)).toBe('');
     await reader.on('client', `mount --bind disk ${DATA}/host_volumes/mounted`);
-    expect(await steppe('client', 'leave -force -delete-data')).toContain('host_volumes/mounted: a mount');
     await reader.on(
       'client',
-      `find /etc/steppe ${DATA} -mindepth 1 -printf '%f\\n' | xargs`,
-      'host_volumes mounted rows',
+      `mkdir -p ${DATA}/static/table; echo 'client { host_volume "db" { path = "'${DATA}'/static" } }' >>/etc/steppe/worker.hcl`,
+    );
+    // A task can leave a tree that is deeper than the longest path.
+    await reader.on('client', `(cd ${DATA}/host_volumes/own; perl -e 'mkdir "d" x 200 and chdir "d" x 200 for 1..30')`);
+    const output = await steppe('client', 'leave -force -delete-data');
+    expect(output).toContain('host_volumes/mounted: a mount');
+    expect(output).toContain('static: a directory or volume that you have configured');
+    await reader.on(
+      'client',
+      `find /etc/steppe ${DATA} -mindepth 1 -printf '%f\\n' | sort | xargs`,
+      'host_volumes mounted rows static table',
     );
   });
 });
