@@ -7,7 +7,8 @@ import {
   type TcpProxy,
 } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, statfsSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, statfsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CAN_HANG_MOUNTS, freezeDisk, hangMount } from '../kit/sick-mounts.js';
@@ -100,7 +101,9 @@ function stalled(member: Member): Fault {
 
 /** All agents share the mount table, and each is asked about its machine several times. */
 function mountHung(region: ChaosRegion): Fault {
-  const remove = hangMount(mkdtempSync(join(region.directory, 'nas-')));
+  const mountPoint = join(region.directory, `nas-${randomUUID()}`);
+  mkdirSync(mountPoint);
+  const remove = hangMount(mountPoint);
   for (const { agent, kind } of region.members) {
     const path = kind === 'server' ? '/v1/agent/host' : '/v1/client/stats';
     for (let n = 0; n < 5; n += 1) void agent?.request(path).catch(() => undefined);

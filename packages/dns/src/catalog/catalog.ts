@@ -161,16 +161,17 @@ export class Catalog {
   #watchChanges(namespace: string): Watch<unknown> {
     const { source, clock, random } = this.#deps;
     const { baseMs, perServiceMs, maxMs } = MIRROR_PAUSE;
+    let failures = 0;
     const onRead = (error?: unknown): void => {
-      // The watch of the names reports an outage.
+      failures = error === undefined ? 0 : failures + 1;
+      // The watch of the names reports an outage, and has noticed it by the second failure of this one.
       const isAlone = this.#namespaces.some(([each, names]) => each === namespace && !names.isStale);
-      if (error === undefined || !isAlone || !wasStale) return void (wasStale = error !== undefined);
+      if (failures < 2 || !isAlone) return;
       this.#limitedLogger.warn('failed to copy services to the name server of tasks', {
         namespace,
         error: errorMessage(error),
       });
     };
-    let wasStale = false;
     const watch: Watch<number> = new Watch(
       async (read) => {
         const { value, index } = await source.changes(namespace, read);

@@ -68,11 +68,7 @@ export class CsiPluginCalls {
       }
       return result;
     };
-    return this.#controllerCalls.run(
-      'externalId' in request ? [pluginId, request.externalId] : [pluginId],
-      call,
-      signal,
-    );
+    return this.#controllerCalls.run([pluginId, subjectOf(request) ?? method], call, signal);
   }
 
   node<Method extends CsiMethod>(
@@ -104,6 +100,13 @@ export class CsiPluginCalls {
       return unavailable(`cannot reach node ${name}: ${errorMessage(error).slice(0, 1_024)}`);
     }
   }
+}
+
+/** The volume or snapshot that a request is about. Lists have none. */
+function subjectOf(request: CsiRequests[CsiMethod]): string | undefined {
+  if ('externalId' in request) return request.externalId;
+  if ('name' in request) return request.name;
+  return 'snapshotId' in request ? request.snapshotId : undefined;
 }
 
 const unavailable = (message: string): { readonly failure: CsiFailure } => ({

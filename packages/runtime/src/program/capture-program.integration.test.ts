@@ -7,7 +7,7 @@ const run = (script: string, options: Partial<CaptureOptions> = {}) =>
 
 test('gives the program its input and only the chosen variables, and reports its outputs and status', async () => {
   const { stdout, ...rest } = await run('cat; echo "[$HOME]"; echo oops >&2; exit 3', { input: 'in ' });
-  expect([`${stdout}`, rest]).toEqual([
+  expect([stdout.toString(), rest]).toEqual([
     'in []\n',
     { stderr: 'oops', code: 3, signal: null, failure: 'the program exited with status 3' },
   ]);

@@ -83,7 +83,12 @@ export async function listData(agent: Installation, host: SetupHost & NodeCleanu
   ];
 }
 
-/** Deletes the files that `init` or `join` has laid out. Configured volumes stay, and other configured directories may be shared. @returns what was kept */
+/**
+ * Deletes the files that `init` or `join` has laid out. Configured volumes stay, and so do other configured
+ * directories, which may be shared.
+ *
+ * @returns what was kept
+ */
 export async function deleteData(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
   const { layout } = agent;
   const config = readConfig(agent, host);

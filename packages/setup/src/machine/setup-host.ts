@@ -53,7 +53,7 @@ export function createProcessHost({ writeOut, writeError, ...program }: ProgramH
       captureProgram(name, args, { env, timeoutMs: COMMAND_TIMEOUT_MS }).then(
         ({ stdout, stderr, failure }) => ({
           isOk: failure === undefined,
-          output: `${stdout}${stderr}`.trim() || (failure === undefined ? '' : `${name}: ${failure}`),
+          output: `${stdout.toString()}${stderr}`.trim() || (failure === undefined ? '' : `${name}: ${failure}`),
         }),
         (error: Error) => ({ isOk: false, output: `${name}: ${error.message}` }),
       ),

@@ -38,7 +38,10 @@ export class NodeInstallation {
     const paths = captureProgram(process.execPath, ['-p', LIST_LIBRARIES], { env: {}, cwd: '/', timeoutMs: 60_000 })
       .then(({ stdout, stderr, failure }) => {
         if (failure !== undefined) throw new Error(`cannot list the libraries of Node.js: ${stderr || failure}`);
-        return `${stdout}`.split('\n').filter((path) => posix.isAbsolute(path) && path !== process.execPath);
+        return stdout
+          .toString()
+          .split('\n')
+          .filter((path) => posix.isAbsolute(path) && path !== process.execPath);
       })
       .catch((error: unknown) => {
         this.#libraries = undefined;
