@@ -266,23 +266,26 @@ describe('changing a deployment', () => {
     expect(code).toBe(0);
   });
 
-  test('a failure that brings back an older version ends after that, with exit code 1', async () => {
-    const failed = deploymentOf(
-      { Status: 'failed', StatusDescription: 'Deployment marked as failed' },
-      { AutoRevert: true },
-    );
-    const { run } = await start({
-      [change('fail')]: written({ RevertedJobVersion: 0 }),
-      [`GET /v1/evaluation/${EVAL_ID}`]: evalOf({ DeploymentID: DEPLOYMENT_ID }),
-      [`GET /v1/evaluation/${EVAL_ID}/allocations`]: [],
-      [`GET /v1/deployment/${DEPLOYMENT_ID}`]: failed,
-      'GET /v1/job/web/deployment': OLDER,
-      [`GET /v1/deployment/${OLDER_ID}`]: OLDER,
-    });
-    const { code, out } = await run('deployment fail', [SHORT_ID]);
-    expect(out).toMatch(/\nStatus +=.failed\n[^]*\n\n {4}\n\S+Z\nID +=.d2000000\n[^]*\nStatus +=.successful\n/);
-    expect(code).toBe(1);
-  });
+  test.each([
+    ['at once', 'Deployment marked as failed', 0],
+    ['late', 'Deployment marked as failed - rolling back to job version 0', 1],
+  ])(
+    'a failure that brings back an older version %s ends after that, with exit code 1',
+    async (_, StatusDescription, waits) => {
+      const failed = deploymentOf({ Status: 'failed', StatusDescription }, { AutoRevert: true });
+      const { run } = await start({
+        [change('fail')]: written({ RevertedJobVersion: 0 }),
+        [`GET /v1/evaluation/${EVAL_ID}`]: evalOf({ DeploymentID: DEPLOYMENT_ID }),
+        [`GET /v1/evaluation/${EVAL_ID}/allocations`]: [],
+        [`GET /v1/deployment/${DEPLOYMENT_ID}`]: failed,
+        'GET /v1/job/web/deployment': inTurn(...Array.from({ length: waits }, () => failed), OLDER),
+        [`GET /v1/deployment/${OLDER_ID}`]: OLDER,
+      });
+      const { code, out } = await run('deployment fail', [SHORT_ID]);
+      expect(out).toMatch(/\nStatus +=.failed\n[^]*\n\n {4}\n\S+Z\nID +=.d2000000\n[^]*\nStatus +=.successful\n/);
+      expect(code).toBe(1);
+    },
+  );
 });
 
 describe('job deployments and promote', () => {
