@@ -92,34 +92,62 @@ skipUnless(
   });
 });
 
-skipUnless(
+const testWithBindfs = skipUnless(
   test,
   CAN_HANG_MOUNTS && programOnPath('bindfs') !== undefined,
   'needs root and bindfs',
-)('while the mount of its logs hangs, an agent runs jobs and warns, and afterwards no line is missing', async () => {
-  const [disk, mount] = [at('log-disk'), at('log-mount')];
+);
+
+/** A mount that works until its daemons are stopped. */
+function mountShare(name: string) {
+  const [disk, mount] = [at(`${name}-disk`), at(`${name}-mount`)];
   for (const path of [disk, mount]) mkdirSync(path);
   execFileSync('bindfs', [disk, mount]);
   const daemons = listProcesses().flatMap(({ pid, args }) => (args[0] === 'bindfs' && args[2] === mount ? pid : []));
-  const agent = cluster.add({ name: 'logging' });
-  const logs = `log_file = "${mount}/agent.log" log_rotate_bytes = 2000 audit_log { enabled = true path = "${mount}/audit" }`;
-  await startSingleNode(agent, `${RAW_EXEC} ${logs} log_level = "debug"`);
+  return { disk, mount, daemons };
+}
+
+testWithBindfs('an agent works on while the mount of its PATH and host_volumes_dir hangs', async () => {
+  const { mount, daemons } = mountShare('tools');
+  const agent = cluster.add({ name: 'tools' });
+  await startSingleNode(agent, `${RAW_EXEC} client { host_volumes_dir = "${mount}/volumes" }`, {
+    PATH: `${mount}/bin:${process.env['PATH']}`,
+  });
   await agent.waitForNodes(1);
   signalAll(daemons, 'SIGSTOP');
-  const { id, output } = await runBatchTask(agent, 'exec', shell('echo ran'));
-  expect(output).toBe('ran');
-  await eventually(async () => {
-    const { text } = await agent.request('/v1/agent/health');
-    expect(text).toContain('the log cannot be written to log_file');
-    expect(text).toContain('the audit log cannot be written');
-  });
-  signalAll(daemons, 'SIGCONT');
-  await eventually(async () => expect(await agent.json('/v1/agent/health')).toHaveProperty('server.message', 'ok'));
+  const run = (driver: string) => runBatchTask(agent, driver, shell('echo ran'), { Env: { PATH: '/usr/bin:/bin' } });
+  const [isolated, plain] = await Promise.all([run('exec'), run('raw_exec')]).finally(() =>
+    signalAll(daemons, 'SIGCONT'),
+  );
+  expect([isolated.events, plain.output]).toEqual([expect.stringContaining(`${mount} does not answer`), 'ran']);
   await agent.stop();
-  const read = (prefix: string) =>
-    readdirSync(disk).flatMap((name) => (name.startsWith(prefix) ? readFileSync(join(disk, name), 'utf8') : []));
-  const count = (text: string) => text.split(id).length - 1;
-  expect(count(read('agent').join(''))).toBe(count(agent.program.output));
-  expect([read('agent').length > 1, read('audit')]).toEqual([true, [expect.stringContaining('/v1/jobs')]]);
   execFileSync('umount', [mount]);
 });
+
+testWithBindfs(
+  'while the mount of its logs hangs, an agent runs jobs and warns, and afterwards no line is missing',
+  async () => {
+    const { disk, mount, daemons } = mountShare('log');
+    const agent = cluster.add({ name: 'logging' });
+    const logs = `log_file = "${mount}/agent.log" log_rotate_bytes = 2000 audit_log { enabled = true path = "${mount}/audit" }`;
+    await startSingleNode(agent, `${RAW_EXEC} ${logs} log_level = "debug"`);
+    await agent.waitForNodes(1);
+    signalAll(daemons, 'SIGSTOP');
+    const { id, output } = await runBatchTask(agent, 'exec', shell('echo ran'));
+    expect(output).toBe('ran');
+    await eventually(async () => {
+      const { text } = await agent.request('/v1/agent/health');
+      expect(text).toContain('the log cannot be written to log_file');
+      expect(text).toContain('the audit log cannot be written');
+    });
+    signalAll(daemons, 'SIGCONT');
+    await eventually(async () => expect(await agent.json('/v1/agent/health')).toHaveProperty('server.message', 'ok'));
+    await agent.stop();
+    const read = (prefix: string) =>
+      readdirSync(disk).flatMap((name) => (name.startsWith(prefix) ? readFileSync(join(disk, name), 'utf8') : []));
+    const count = (text: string) => text.split(id).length - 1;
+    expect(count(read('agent').join(''))).toBe(count(agent.program.output));
+    expect([read('agent').length > 1, read('audit')]).toEqual([true, [expect.stringContaining('/v1/jobs')]]);
+    execFileSync('umount', [mount]);
+  },
+);

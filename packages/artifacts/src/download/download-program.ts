@@ -1,5 +1,5 @@
 import { programFile, type Clock, type Logger } from '@steppe/runtime';
-import { captureProgram, userDirectory, type Captured } from '@steppe/runtime/internal';
+import { captureProgram, requireMounts, userDirectory, type Captured } from '@steppe/runtime/internal';
 import { TRUST_VARIABLES } from '@steppe/runtime/tls/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -54,6 +54,7 @@ export class DownloadProgram {
     const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
     const { clock, program = programFile(location) } = this.#deps;
     const plain = [process.execPath, program, title] as const;
+    await requireMounts(...this.#deps.settings.writable);
     const isolation: Isolation = {
       title,
       mountPoint: request.temporaryFolder,
@@ -64,7 +65,10 @@ export class DownloadProgram {
       covers: [],
     };
     this.#mapping ??= this.#tryIsolation(isolation);
-    const mapping = await this.#mapping;
+    const mapping = await this.#mapping.catch((error: unknown) => {
+      this.#mapping = undefined;
+      throw error;
+    });
     // The failure may be transient, such as a lack of memory.
     if (mapping === undefined) this.#mapping = undefined;
     const options = { env: this.#environment(request), hasOwnGroup: true, graceMs: GRACE_MS, signal, clock };
@@ -76,7 +80,7 @@ export class DownloadProgram {
         : isolatedCommand(plain, mapping, {
             ...isolation,
             owned,
-            covers: this.#findCovers(request, isolation, program),
+            covers: await this.#findCovers(request, isolation, program),
           });
     const input = `${JSON.stringify({ credentialHosts: this.#deps.settings.credentialHosts, ...request })}\n`;
     const result = await captureProgram(file, args, {
@@ -104,7 +108,11 @@ export class DownloadProgram {
       const [file, ...args] = isolatedCommand(['true'], mapping, isolation);
       problem = await captureProgram(file, args, options).then(
         ({ code, stderr }) => (code === 0 ? undefined : stderr),
-        (error: Error) => `${file}: ${error.message}`,
+        (error: NodeJS.ErrnoException) => {
+          // A stalled disk says nothing about what the node allows.
+          if (error.code === 'ETIMEDOUT') throw new Error(`cannot isolate the download: ${error.message}`);
+          return `${file}: ${error.message}`;
+        },
       );
       if (problem !== undefined) continue;
       if (before !== undefined)
@@ -116,7 +124,11 @@ export class DownloadProgram {
     return undefined;
   }
 
-  #findCovers(request: DownloadRequest, { withoutMounts, writable }: Isolation, program: string): readonly Cover[] {
+  async #findCovers(
+    request: DownloadRequest,
+    { withoutMounts, writable }: Isolation,
+    program: string,
+  ): Promise<readonly Cover[]> {
     const { settings, environment, hiddenPaths = [] } = this.#deps;
     const { HOME: home = '', ...variables } = this.#environment(request);
     // These directories hold the saved connection, and the files of the user's other agents.
@@ -124,7 +136,7 @@ export class DownloadProgram {
       userDirectory('XDG_CONFIG_HOME', each) ?? '',
       userDirectory('XDG_DATA_HOME', each) ?? '',
     ]);
-    return findCovers({
+    const visibility = {
       hidden: [...hiddenPaths, ...userDirectories, withoutMounts].filter((path) => path !== ''),
       shown: [
         ...writable,
@@ -137,7 +149,9 @@ export class DownloadProgram {
           .filter(isAbsolute),
       ],
       programs: [process.execPath, program],
-    });
+    };
+    await requireMounts(...visibility.hidden, ...visibility.shown);
+    return findCovers(visibility);
   }
 
   #environment({ temporaryFolder }: DownloadRequest): Readonly<Record<string, string>> {

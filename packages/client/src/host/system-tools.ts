@@ -1,4 +1,4 @@
-import { runProgramSync } from '@steppe/runtime/internal';
+import { findRemoteMount, runProgramSync } from '@steppe/runtime/internal';
 import { isAbsolute, join } from 'node:path';
 import { isFile } from './file-checks.js';
 
@@ -16,8 +16,15 @@ export interface SystemTools {
 /** The system's own directories for programs. */
 export const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Search path for the agent's tools. It has no relative entries, which could mean the directory of a task. */
-export const TOOL_PATH = [...(process.env['PATH'] ?? '').split(':').filter(isAbsolute), SYSTEM_PATH].join(':');
+/** The agent's search path, without relative entries, which could mean the directory of a task. */
+export const AGENT_PATH = [...(process.env['PATH'] ?? '').split(':').filter(isAbsolute), SYSTEM_PATH].join(':');
+
+const isRemote = (directory: string): number => Number(findRemoteMount(directory) !== undefined);
+
+/** Search path for the agent's tools. Remote directories come last, because a search in one that hangs blocks the agent. */
+export const TOOL_PATH = AGENT_PATH.split(':')
+  .toSorted((a, b) => isRemote(a) - isRemote(b))
+  .join(':');
 
 /** @throws an `Error` if the node does not have the program */
 export function toolPath(name: string, searchPath = TOOL_PATH): string {

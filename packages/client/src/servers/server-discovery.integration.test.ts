@@ -41,6 +41,7 @@ async function start(seeds: readonly string[], alive: readonly string[], hosts =
   };
   setAlive(alive);
   const resolve = async (host: string): Promise<string> => {
+    if (host.endsWith('.hangs')) await new Promise(() => undefined);
     if (host.endsWith('.example') && !hosts.has(host)) throw new Error('no such host');
     return hosts.get(host) ?? host;
   };
@@ -60,6 +61,13 @@ async function start(seeds: readonly string[], alive: readonly string[], hosts =
   await wait();
   return { client, link, logger, setAlive, wait };
 }
+
+test('a name that hangs delays neither the other servers nor the stop', async () => {
+  expect((await start(['a.hangs', A], [A, B])).client.pendingRegistration()).toBeUndefined();
+  await stop();
+  expect((await start(['a.hangs', A], [B])).client.servers()).toEqual([B]);
+  await start(['a.hangs'], []);
+});
 
 describe('a restarted client', () => {
   test('finds the other servers after its configured one is lost', async () => {

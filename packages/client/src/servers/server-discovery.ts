@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { abortable, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { CLIENT_METRICS } from '../metrics.js';
@@ -33,6 +34,8 @@ interface Lifetime {
 /** Minimum time between two searches for other servers. */
 const SEARCH_INTERVAL_MS = 5_000;
 const ASK_AGAIN_MS = 60_000;
+/** How long the first configured server that is known waits for the names of the others. */
+const SEED_PATIENCE_MS = 2_000;
 const MAX_UNUSABLE = 1_000;
 
 /** Fills the server list: from the configuration, from an operator, from heartbeat replies, from the last run, and from finders. */
@@ -63,7 +66,7 @@ export class ServerDiscovery {
   async seed(lifetime?: Lifetime): Promise<void> {
     const { finders = [], servers } = this.#deps;
     if (servers.size > 0) return;
-    const seeds = await this.#resolve(this.#options.seeds());
+    const seeds = await abortable(this.#resolveSeeds(), lifetime?.signal);
     // Servers may have been set while the names were being resolved.
     if (servers.size === 0) this.replace(seeds);
     if (servers.size === 0 && finders.length > 0 && lifetime !== undefined) await this.search(lifetime);
@@ -177,28 +180,43 @@ export class ServerDiscovery {
   /** Pings the addresses that are not in the list. Rejects if none answers. */
   async #findFirstToAnswer(addresses: readonly string[], lifetime: Lifetime): Promise<string> {
     const { link, servers } = this.#deps;
-    const others = [...new Set(await this.#resolve(addresses))].filter((server) => !servers.all().includes(server));
-    lifetime.signal.throwIfAborted();
-    return Promise.any(others.map((server) => link.ping(server, lifetime).then(() => server)));
+    const asked = new Set(servers.all());
+    const ask = async (address: string): Promise<string> => {
+      const server = await abortable(this.#resolve(address), lifetime.signal);
+      if (server === undefined || asked.has(server)) throw new Error('no other server');
+      asked.add(server);
+      await link.ping(server, lifetime);
+      return server;
+    };
+    return Promise.any(addresses.map(ask));
   }
 
-  async #resolve(addresses: readonly string[]): Promise<readonly string[]> {
+  /** Leaves out the names that hang. A search tries them again. */
+  async #resolveSeeds(): Promise<readonly string[]> {
+    const found: (string | undefined)[] = [];
+    const lookups = this.#options.seeds().map(async (address, at) => {
+      found[at] = await this.#resolve(address);
+      if (found[at] === undefined) throw new Error('unusable');
+    });
+    const settled = Promise.allSettled(lookups);
+    await Promise.any(lookups)
+      .then(() => raceDeadline({ clock: this.#deps.clock, timeoutMs: SEED_PATIENCE_MS }, () => settled))
+      .catch(() => undefined);
+    return found.flatMap((server) => server ?? []);
+  }
+
+  async #resolve(address: string): Promise<string | undefined> {
     const { logger, resolve } = this.#deps;
-    const resolved = await Promise.all(
-      addresses.map(async (address) => {
-        try {
-          const server = await resolveServerAddress(address, resolve);
-          this.#unusable.delete(address);
-          return [server];
-        } catch (error) {
-          const level = this.#unusable.has(address) ? 'debug' : 'warn';
-          this.#unusable.set(address, true);
-          logger[level]('ignoring unusable server address', { address, error: errorMessage(error) });
-          return [];
-        }
-      }),
-    );
-    return resolved.flat();
+    try {
+      const server = await resolveServerAddress(address, resolve);
+      this.#unusable.delete(address);
+      return server;
+    } catch (error) {
+      const level = this.#unusable.has(address) ? 'debug' : 'warn';
+      this.#unusable.set(address, true);
+      logger[level]('ignoring unusable server address', { address, error: errorMessage(error) });
+      return undefined;
+    }
   }
 
   #reportChange(): void {

@@ -28,6 +28,8 @@ export interface HostVolumeManagerDeps {
 type Volumes = Readonly<Record<string, HostVolume>>;
 
 const MAX_WAIT_MS = 300_000;
+/** A volume may have failed only because its mount hung, or was not there yet. */
+const MAX_WAIT_AFTER_FAILURE_MS = 15_000;
 const MIN_POLL_INTERVAL_MS = 100;
 const RETRY = { baseMs: 1_000, maxMs: 30_000, spread: [1, 1.25] } as const;
 
@@ -38,6 +40,7 @@ export class HostVolumeManager {
   readonly #deps: HostVolumeManagerDeps;
   readonly #backoff: Backoff;
   #volumes: Volumes = {};
+  #lacksVolume = false;
 
   constructor(deps: HostVolumeManagerDeps) {
     this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
@@ -102,7 +105,7 @@ export class HostVolumeManager {
 
   async #poll(minIndex: number, onChange: () => void, signal: AbortSignal): Promise<number> {
     const { caller, identity, link } = this.#deps;
-    const query = { minIndex, maxWaitMs: MAX_WAIT_MS };
+    const query = { minIndex, maxWaitMs: this.#lacksVolume ? MAX_WAIT_AFTER_FAILURE_MS : MAX_WAIT_MS };
     const { index, volumes } = await caller.poll((server, options) => link.volumes(server, identity, query, options), {
       signal,
     });
@@ -140,6 +143,7 @@ export class HostVolumeManager {
       this.#deps.logger.warn('the servers no longer have a volume; its data is kept', { volume_id: created?.id, path });
     }
     this.#volumes = offered;
+    this.#lacksVolume = volumes.some(({ name, step }) => step === 'keep' && !Object.hasOwn(offered, name));
     return reports;
   }
 

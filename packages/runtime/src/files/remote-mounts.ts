@@ -1,4 +1,4 @@
-import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
 import { mountOf, parseMountInfo, type MountInfo } from './mount-table.js';
 
@@ -55,4 +55,12 @@ export function findRemoteMount(path: string): MountInfo | undefined {
     }
   }
   return undefined;
+}
+
+/** The paths on remote mounts at which the system looks for a program before it finds a local one. */
+export function findRemoteCandidates(program: string, searchPath: string): readonly string[] {
+  if (listRemoteMounts().length === 0) return [];
+  const paths = program.includes('/') ? [program] : searchPath.split(':').map((each) => posix.join(each, program));
+  const local = paths.findIndex((path) => findRemoteMount(path) === undefined && existsSync(path));
+  return (local === -1 ? paths : paths.slice(0, local)).filter((path) => findRemoteMount(path) !== undefined);
 }

@@ -3,6 +3,8 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Clock } from '../clock/clock.js';
 import { SystemClock } from '../clock/system-clock.js';
+import { requireMounts } from '../files/mount-calls.js';
+import { findRemoteCandidates } from '../files/remote-mounts.js';
 import { abortable, raceDeadline, withDeadline } from '../waiting/abort-scope.js';
 import { killGroup, startProgram, type ProgramOptions } from './start-program.js';
 
@@ -45,6 +47,9 @@ export function captureProgram(file: string, args: readonly string[], options: C
   const { input, maxOutputBytes = MIB, hasOwnGroup = false, graceMs } = options;
   const reason = (): Error => withCode('ETIMEDOUT', `the program did not finish within ${timeoutMs / 1_000}s`);
   return withDeadline({ clock, timeoutMs, reason, signals: [caller] }, async (signal) => {
+    // The search for a program blocks the thread that starts it.
+    const remote = findRemoteCandidates(file, env['PATH'] ?? '');
+    if (remote.length > 0) await abortable(requireMounts(...remote), signal);
     signal.throwIfAborted();
     const stdio = [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'] as const;
     const child = startProgram(file, args, { cwd, env, argv0, uid, gid, stdio, detached: hasOwnGroup });

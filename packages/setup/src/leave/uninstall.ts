@@ -1,9 +1,12 @@
 import type { AgentConfig } from '@steppe/config';
 import { LEAVE_FILES } from '@steppe/domain/schema/internal';
 import type { Clock } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { existsSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { printable } from '../cluster/agent-api.js';
 import { forgetConnection } from '../connection/save-connection.js';
+import { failure } from '../errors.js';
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { removeUnits } from '../machine/systemd.js';
@@ -97,7 +100,12 @@ export async function deleteData(agent: Installation, host: SetupHost & NodeClea
   const connections = forgetConnection(`https://${formatEndpoint(ownApi(agent))}`, host);
   const remove = async (directory: string, ...except: readonly string[]): Promise<readonly string[]> => {
     const [root] = realPaths([directory]);
-    return root === undefined ? [] : deleteTree(root, [...mounts, ...realPaths(except)], host.removePath);
+    if (root === undefined) return [];
+    return deleteTree(root, [...mounts, ...realPaths(except)], host.removePath).catch((error: unknown) => {
+      throw failure(
+        `Cannot delete all of ${directory}: ${printable(errorMessage(error))}\nRemove the cause, and repeat this command.`,
+      );
+    });
   };
   const { id, directory } = readAgentData(layout, host);
   // An interrupted run has deleted the configuration after the data, so what is left are the volumes that it named.
@@ -105,6 +113,8 @@ export async function deleteData(agent: Installation, host: SetupHost & NodeClea
   const volumes = isEmptied
     ? listOthers(layout.dataDir, directory)
     : (config?.client.hostVolume ?? []).map(({ path }) => path);
+  // Without its ID, a repeated command does not run the agent, whose other files may be gone.
+  if (directory.startsWith(`${layout.dataDir}/`)) rmSync(join(directory, `${layout.role}-id`), { force: true });
   // The files that an interrupted run needs in order to resume are deleted last.
   await remove(layout.dataDir, join(directory, LEAVE_FILES.reply), ...volumes);
   await remove(layout.keysDir, layout.record, layout.ca, layout.key, ...volumes);

@@ -108,6 +108,8 @@ export abstract class SandboxDriver extends ProcessDriver {
     const named = ['command', 'module'].flatMap((key) => (config.has(key) ? config.text(key) : []));
     const searched = named.flatMap((path) => (path.includes('/') ? path : SYSTEM_PATH.split(':')));
     await requireMounts(...searched.flatMap((path) => system.onNode(path) ?? []));
+    // A path cannot be hidden without knowing where it leads.
+    await requireMounts(...(this.#options.hiddenPaths ?? []));
     const binds = bindsOf(taskFolder, surroundings, system);
     const hasReadOnlyDevice = binds.some(({ isDevice, readOnly }) => isDevice === true && readOnly === true);
     if (hasReadOnlyDevice && hasCapability(confinement.capabilities, 'dac_override')) {

@@ -14,7 +14,7 @@ export class JavaDriver extends SandboxDriver implements TaskDriver {
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
     await this.requireSystem();
-    const java = (await this.findProblem()) ?? this.#locate();
+    const java = (await this.findProblem()) ?? (await this.#locate());
     if (typeof java === 'string') return { attributes: {}, detected: false, healthy: false, healthDescription: java };
     const attributes = await this.#installation.readAttributes(java.program);
     return { attributes, detected: true, healthy: true, healthDescription: 'Healthy' };
@@ -24,7 +24,7 @@ export class JavaDriver extends SandboxDriver implements TaskDriver {
     const { javaArguments } = await import('./java-arguments.js');
     const args = javaArguments(this.readConfig(task), task);
     await this.requireSystem();
-    const java = this.#locate();
+    const java = await this.#locate();
     if (typeof java === 'string') throw clientError({ code: 'DRIVER_START_FAILED', task: task.taskName }, java);
     return this.startInSandbox(task, java.system, () => ({
       command: java.program,
@@ -39,8 +39,8 @@ export class JavaDriver extends SandboxDriver implements TaskDriver {
   }
 
   /** @returns the problem, if tasks have no JVM */
-  #locate(): { readonly program: string; readonly system: SystemView } | string {
-    const program = this.#installation.findProgram();
+  async #locate(): Promise<{ readonly program: string; readonly system: SystemView } | string> {
+    const program = await this.#installation.findProgram();
     if (program === undefined) return "Driver needs java on the agent's PATH";
     const system = withJavaHome(this.readSystemView(), program);
     return system.hasFile(program) ? { program, system } : `Driver needs ${program} in client.chroot_env`;

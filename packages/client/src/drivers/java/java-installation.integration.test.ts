@@ -19,7 +19,7 @@ function install(script: string) {
 test('asks each program for its version once, and boots no VM of OpenJDK', async () => {
   const { home, program } = install(OPENJDK);
   const java = new JavaInstallation(`/absent:${home}/bin`);
-  expect([java.findProgram(), new JavaInstallation(home).findProgram()]).toEqual([program, undefined]);
+  expect([await java.findProgram(), await new JavaInstallation(home).findProgram()]).toEqual([program, undefined]);
   await java.readAttributes(program);
   expect(await java.readAttributes(program)).toMatchObject({ 'driver.java.version': '1.8.0_392' });
   expect(readFileSync(`${program}.calls`, 'utf8')).toBe('-Xinternalversion\n');

@@ -1,8 +1,8 @@
-import { captureProgram } from '@steppe/runtime/internal';
+import { captureProgram, requireMounts } from '@steppe/runtime/internal';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isFile } from '../../host/file-checks.js';
-import { TOOL_PATH } from '../../host/system-tools.js';
+import { AGENT_PATH, TOOL_PATH } from '../../host/system-tools.js';
 import type { SystemView } from '../exec/system-view.js';
 
 type Attributes = Readonly<Record<string, string>>;
@@ -15,15 +15,17 @@ export class JavaInstallation {
   readonly #searchPath: string;
   #known: { readonly stamp: string; readonly attributes: Attributes } | undefined;
 
-  constructor(searchPath = TOOL_PATH) {
+  constructor(searchPath = AGENT_PATH) {
     this.#searchPath = searchPath;
   }
 
   /** @returns the real path; `undefined` if there is none */
-  findProgram(): string | undefined {
-    const candidates = this.#searchPath.split(':').map((directory) => join(directory, 'java'));
-    const path = candidates.find((each) => existsSync(each) && isFile(each));
-    return path && realpathSync(path);
+  async findProgram(): Promise<string | undefined> {
+    for (const path of this.#searchPath.split(':').map((directory) => join(directory, 'java'))) {
+      await requireMounts(path);
+      if (existsSync(path) && isFile(path)) return realpathSync(path);
+    }
+    return undefined;
   }
 
   /** Once the program has answered, it runs again only after it has changed. */
