@@ -272,7 +272,7 @@ test('other regions get methods with their secrets, rules, and the global tokens
 test('a region whose replication token is no management token gets no methods', async () => {
   const west = await startOtherRegion('west', 'agent-write');
   try {
-    await eventually(() => expect(west.log.join('')).toMatch(/what="auth methods" error="Permission denied"/));
+    await eventually(() => expect(west.log.join('')).toMatch(/replicate auth methods: error="Permission denied"/));
     expect(logins.get('west')?.method('base')).toBeUndefined();
   } finally {
     await west.stop();

@@ -38,6 +38,8 @@ export interface DutyDeps {
 /** Single failures are normal, as during an election. */
 const FAULT_AFTER_MS = 30_000;
 const LOG_AGAIN_MS = 60_000;
+/** A new cause is logged at once, unless every failure has another text. */
+const MAX_LOGGED_CAUSES = 3;
 
 /**
  * Background work in rounds. Rounds never overlap, not even those of two terms. One that fails is logged and repeated
@@ -117,6 +119,7 @@ export class Duty {
     const { retry = { baseMs: 1_000, maxMs: Math.min(intervalMs, 60_000) } } = this.#options;
     const { clock, logger, random } = this.#deps;
     let failing: { count: number; loggedMs: number; readonly sinceMs: number } | undefined;
+    const logged = new Set<string>();
     this.#terms += 1;
     if (previous !== undefined) await previous;
     if (delayMs > 0) await pause.wait(delayMs);
@@ -132,11 +135,14 @@ export class Duty {
         const nowMs = clock.monotonic();
         failing ??= { count: 0, loggedMs: Number.NEGATIVE_INFINITY, sinceMs: nowMs };
         failing.count += 1;
-        const isNews = nowMs - failing.loggedMs >= LOG_AGAIN_MS;
-        if (isNews) failing.loggedMs = nowMs;
-        logger?.[isNews ? 'warn' : 'debug'](`failed to ${task}`, {
-          error: (error as Error | undefined)?.message || String(error),
-        });
+        if (nowMs - failing.loggedMs >= LOG_AGAIN_MS) {
+          failing.loggedMs = nowMs;
+          logged.clear();
+        }
+        const cause = (error as Error | undefined)?.message || String(error);
+        const isNews = !logged.has(cause) && logged.size < MAX_LOGGED_CAUSES;
+        if (isNews) logged.add(cause);
+        logger?.[isNews ? 'warn' : 'debug'](`failed to ${task}`, { error: cause });
         if (fault !== undefined || nowMs - failing.sinceMs >= FAULT_AFTER_MS)
           logger?.faults?.set(this, fault ?? `the agent fails to ${task}`);
         pauseMs = backoffMs(retry, failing.count, random?.next());
