@@ -56,7 +56,7 @@ suite('disk space of etcd', () => {
     };
     await expect(fill()).rejects.toMatchObject({ code: 'STATE_STORAGE_FAILED' });
     await until(() => first.trouble?.isWritable === false);
-    expect(first.trouble).toEqual({ message: 'etcd is full and rejects writes', isWritable: false });
+    expect(first.trouble).toEqual({ code: 'ETCD_FULL', message: 'etcd is full and rejects writes', isWritable: false });
     await first.close();
     const logger = new RecordingLogger();
     // There is no leader, because no server could become one.
