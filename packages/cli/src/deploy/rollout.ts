@@ -1,5 +1,6 @@
 import type { ApiClient, Deployment, JobRegisterResponse } from '@steppe/api';
 import { parseJobFile, readJobDocument, type JobDocument } from '@steppe/domain';
+import { parseRollback } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { placementFailures } from '../eval/placement-failure.js';
@@ -82,7 +83,7 @@ function failureText({ JobVersion, Status, StatusDescription }: Deployment, next
   const subject = `The deployment of version ${JobVersion}`;
   if (Status === 'cancelled') return `${subject} was cancelled: ${StatusDescription}.`;
   if (Status !== 'failed') return `${subject} is still ${Status} on the servers.`;
-  const stable = /rolling back to job version (\d+)/.exec(StatusDescription)?.[1];
+  const stable = parseRollback(StatusDescription)?.version;
   if (stable === undefined) return `${subject} failed, and was not reverted: ${StatusDescription}.`;
   if (next?.Status === 'successful') return `${subject} failed. The job was reverted to version ${stable}.`;
   return `${subject} failed. The revert to version ${stable} has the status "${next?.Status ?? 'pending'}".`;

@@ -1,4 +1,5 @@
 import type { ApiClient, Deployment } from '@steppe/api';
+import { parseRollback } from '@steppe/domain/internal';
 import { backoffMs } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -104,7 +105,7 @@ export class DeploymentMonitor {
     const mayRevert = Object.values(ended.TaskGroups ?? {}).some(({ AutoRevert }) => AutoRevert);
     if (ended.Status !== 'failed' || !mayRevert) return undefined;
     // Busy servers need longer to create the deployment of a revert that they have announced.
-    const attempts = ended.StatusDescription.includes('rolling back to job version') ? MAX_REVERT_WAITS : 1;
+    const attempts = parseRollback(ended.StatusDescription) === undefined ? 1 : MAX_REVERT_WAITS;
     for (let attempt = 0; attempt < attempts; attempt += 1) {
       await wait(REVERT_MS, undefined, { signal });
       const newest = await this.#client.get('/v1/job/{id}/deployment', { id: ended.JobID, ...this.#query });

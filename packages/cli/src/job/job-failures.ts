@@ -1,5 +1,5 @@
 import type { AllocationListStub, ApiClient, Deployment, Evaluation, Job, JobListStub } from '@steppe/api';
-import { RECOVERY_MS } from '@steppe/domain/internal';
+import { parseRollback, RECOVERY_MS } from '@steppe/domain/internal';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { causeOf, failuresOf, type ListedAlloc } from '../alloc/causes/failure.js';
 import { buildFailureSection, buildFailureTexts } from '../alloc/causes/failure-text.js';
@@ -24,7 +24,6 @@ interface DisplayOptions {
 }
 
 const NS_PER_MS = 1e6;
-const REVERTED = / - rolling back to job version \d+$/;
 /** How many of the newest child jobs are considered, and of how many the allocations are read. */
 const RECENT_CHILDREN = 20;
 const MAX_CHILDREN = 3;
@@ -85,7 +84,7 @@ async function findRevertedDeployment(
 ): Promise<Deployment | undefined> {
   const version = job.Version - 1;
   const isReverted = ({ JobVersion, Status, StatusDescription }: Deployment): boolean =>
-    JobVersion === version && Status === 'failed' && REVERTED.test(StatusDescription);
+    JobVersion === version && Status === 'failed' && parseRollback(StatusDescription) !== undefined;
   if (deployment === null || version < 0) return undefined;
   if (isReverted(deployment)) return deployment;
   // Skips the request unless that version shows signs of a failure.

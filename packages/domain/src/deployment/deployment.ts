@@ -111,6 +111,17 @@ export const DEPLOYMENT_TEXTS = {
   failedByRequest: 'Deployment marked as failed',
 } as const;
 
+const ROLLBACK = ' - rolling back to job version ';
+
+/** What Nomad appends to the description of a failed deployment when it reverts the job. No field says so. */
+export const rollbackSuffix = (version: number): string => `${ROLLBACK}${version}`;
+
+/** The inverse of {@link rollbackSuffix}; `undefined` if the job was not reverted. */
+export function parseRollback(description: string): { readonly cause: string; readonly version: number } | undefined {
+  const [cause = '', version = ''] = description.split(ROLLBACK);
+  return /^\d+$/.test(version) ? { cause, version: Number(version) } : undefined;
+}
+
 const ENDED: ReadonlySet<string> = new Set<DeploymentStatus>(['successful', 'cancelled', 'failed']);
 
 /** Whether the deployment can still change its status. */

@@ -136,3 +136,4 @@ export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts } from '../values/version.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
+export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';

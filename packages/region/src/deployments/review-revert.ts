@@ -1,9 +1,8 @@
 import { sameSpecification } from '@steppe/domain';
+import { parseRollback } from '@steppe/domain/internal';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
 import { objectionsOf, type Review } from '../jobs/admission/verdict.js';
-
-const ROLLING_BACK = / - rolling back to job version \d+$/;
 
 /** Applies admission rules to a rollback. If they object, the deployment still fails, and its description says why. */
 export function reviewRevert(
@@ -18,7 +17,7 @@ export function reviewRevert(
   const isPointless = verdict.job !== revertTo && view.job !== undefined && sameSpecification(verdict.job, view.job);
   const reasons = [...objectionsOf(verdict), ...(isPointless ? ['admission rules turn it into the current job'] : [])];
   if (reasons.length === 0) return { ...change, revertTo: verdict.job };
-  const cause = deployment.statusDescription.replace(ROLLING_BACK, '');
+  const cause = parseRollback(deployment.statusDescription)?.cause ?? deployment.statusDescription;
   const statusDescription = `${cause} - not rolling back to stable job version ${revertTo.version}: ${reasons.join('; ')}`;
   return { ...change, deployment: { ...deployment, statusDescription }, revertTo: undefined };
 }

@@ -1,4 +1,5 @@
 import { sameSpecification } from '@steppe/domain';
+import { rollbackSuffix } from '@steppe/domain/internal';
 import { isOfCurrentJob, type DeploymentChange, type DeploymentView } from './deployment-store.js';
 
 export interface DeploymentFailure {
@@ -35,5 +36,5 @@ function revertOf(
       suffix: ` - not rolling back to stable job version ${stable.version} as current job has same specification`,
     };
   }
-  return { suffix: ` - rolling back to job version ${stable.version}`, revertTo: stable };
+  return { suffix: rollbackSuffix(stable.version), revertTo: stable };
 }

@@ -1,4 +1,5 @@
 import { isCanarying, type Deployment, type JobKey, type Node } from '@steppe/domain';
+import { parseRollback } from '@steppe/domain/internal';
 import {
   DEPLOYMENTS,
   EVALUATIONS,
@@ -115,7 +116,7 @@ function outcomeOf(deployment: Deployment): Outcome {
   const { status, statusDescription, jobVersion, createTimeMs, modifyTimeMs: timeMs } = deployment;
   if (status === 'successful') return { level: 'success', message: `Version ${jobVersion} deployed`, timeMs };
   if (status === 'failed') {
-    const [, stable] = /rolling back to job version (\d+)$/.exec(statusDescription) ?? [];
+    const stable = parseRollback(statusDescription)?.version;
     const result = stable === undefined ? 'failed to deploy' : `failed, reverted to version ${stable}`;
     return { level: 'error', message: `Version ${jobVersion} ${result}`, timeMs };
   }

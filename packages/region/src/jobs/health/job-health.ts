@@ -6,6 +6,7 @@ import {
   type Evaluation,
   type Job,
 } from '@steppe/domain';
+import { parseRollback } from '@steppe/domain/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { described, desiredOf, groupProblem, releaseFailure, type GroupFacts } from './group-health.js';
 import { GroupTally, isOnEveryNode, newer } from './group-tally.js';
@@ -41,7 +42,6 @@ interface Scheduling {
 /** An evaluation that waits for longer is stuck. */
 const SCHEDULING_MS = 5 * 60_000;
 const WORST_FIRST: readonly HealthStatus[] = ['failing', 'blocked', 'degraded'];
-const ROLLING_BACK = / - rolling back to job version \d+$/;
 
 /** The health of a job that runs allocations itself. */
 export function* jobHealth(facts: JobFacts): Steps<Assessment> {
@@ -191,7 +191,7 @@ function failedRelease(
       status === 'failed' &&
       (jobVersion === job.version
         ? !isSettled
-        : jobVersion === job.version - 1 && ROLLING_BACK.test(statusDescription)),
+        : jobVersion === job.version - 1 && parseRollback(statusDescription) !== undefined),
   );
   if (failed === undefined) return undefined;
   const { id: deploymentId, jobVersion, statusDescription, modifyTimeMs: sinceMs } = failed;
