@@ -1,6 +1,5 @@
 import type { DriverInfo } from '@steppe/domain';
-import { sleep } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { Duty, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import { fingerprintDeadline, type FingerprintNodeDeps } from '../fingerprint/fingerprint-node.js';
@@ -77,10 +76,10 @@ export class DriverWatch {
       if (!signal.aborted) onChange();
     };
     if (this.#hasChanged) onChange();
-    while (!signal.aborted) {
-      await sleep(this.#deps.clock, INTERVAL_MS, { signal }).catch(() => undefined);
-      if (!signal.aborted) void this.#fingerprint();
-    }
+    // A slow driver must not delay the next round of the others.
+    const round = (): void => void this.#fingerprint();
+    const options = { task: 'fingerprint drivers', intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS, round };
+    await new Duty(options, this.#deps).runUntil(signal);
   }
 
   async #fingerprint(): Promise<void> {

@@ -1,5 +1,5 @@
-import { silentLogger, sleep, SystemClock, type Clock, type Logger } from '@steppe/runtime';
-import { SerialQueue } from '@steppe/runtime/internal';
+import { silentLogger, SystemClock, type Clock, type Logger } from '@steppe/runtime';
+import { Duty, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { listNames } from '../host/text-reader.js';
 import type { CniOptions } from '../networks/cni/cni-port.js';
@@ -46,12 +46,8 @@ export class CniFingerprinter implements Fingerprinter {
   async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     if (this.#options === undefined) return;
     this.#onChange = found;
-    while (!signal.aborted) {
-      await sleep(this.#deps.clock, INTERVAL_MS, { signal }).then(
-        () => this.reload(),
-        () => undefined,
-      );
-    }
+    const options = { task: 'read the CNI networks', intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS };
+    await new Duty({ ...options, round: () => this.reload() }, this.#deps).runUntil(signal);
   }
 
   async reload(): Promise<void> {

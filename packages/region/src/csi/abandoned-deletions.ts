@@ -23,15 +23,7 @@ export class AbandonedDeletions extends DutyService {
   readonly #deps: AbandonedDeletionsDeps;
 
   constructor(deps: AbandonedDeletionsDeps) {
-    super(
-      {
-        task: 'end an abandoned volume deletion',
-        intervalMs: INTERVAL_MS,
-        delayMs: INTERVAL_MS,
-        whileLeading: deps.leadership,
-      },
-      deps,
-    );
+    super({ task: 'end an abandoned volume deletion', intervalMs: INTERVAL_MS, whileLeading: deps.leadership }, deps);
     this.#deps = deps;
   }
 

@@ -28,7 +28,7 @@ export class UploadCollector extends DutyService {
 
   constructor(options: UploadCollectorOptions, deps: UploadCollectorDeps) {
     const intervalMs = Math.max(MIN_INTERVAL_MS, options.intervalMs);
-    super({ task: 'collect uploads', intervalMs, delayMs: intervalMs, whileLeading: deps.leadership }, deps);
+    super({ task: 'collect uploads', intervalMs, whileLeading: deps.leadership }, deps);
     this.#options = options;
     this.#deps = deps;
   }

@@ -1,7 +1,7 @@
 import { readConsul, type ConsulClient } from '#consul-client';
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
-import { sleep, type Clock } from '@steppe/runtime';
-import { abortable, raceDeadline } from '@steppe/runtime/internal';
+import type { Clock } from '@steppe/runtime';
+import { abortable, Duty, raceDeadline } from '@steppe/runtime/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { CONSUL_AGENT, consulAttributes } from './consul-attributes.js';
 import type { ConsulSync } from './consul-sync.js';
@@ -38,17 +38,16 @@ export class ConsulFingerprinter implements Fingerprinter {
   /** Consul may start after this agent, be slow, or restart with other settings. */
   async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     await abortable(this.#deps.sync.found, signal).catch(() => undefined);
-    const pause = (): Promise<void> => sleep(this.#deps.clock, REFRESH_MS, { signal }).catch(() => undefined);
-    if (this.#last !== undefined) await pause();
-    while (!signal.aborted) {
+    const round = async (): Promise<void> => {
       const next = await abortable(this.#read(), signal).catch(() => undefined);
       if (next !== undefined && !isDeepStrictEqual(next, this.#last)) {
         const removed = Object.keys(this.#last?.attributes ?? {}).filter((name) => !(name in next.attributes));
         found({ ...next, removed });
       }
       this.#last = next ?? this.#last;
-      await pause();
-    }
+    };
+    const delayMs = this.#last === undefined ? 0 : REFRESH_MS;
+    await new Duty({ task: 'fingerprint Consul', intervalMs: REFRESH_MS, delayMs, round }, this.#deps).runUntil(signal);
   }
 
   /** @returns `undefined` if Consul does not describe itself; the sync logs why */

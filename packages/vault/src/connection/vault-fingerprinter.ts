@@ -1,6 +1,7 @@
 import type { Fingerprint, Fingerprinter } from '@steppe/client';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
-import { sleep, type Clock, type Logger } from '@steppe/runtime';
+import type { Clock, Logger } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 import { causeOf, type VaultApi } from './vault-api.js';
 import { SEAL_STATUS } from './vault-client.js';
@@ -55,20 +56,15 @@ export class VaultFingerprinter implements Fingerprinter {
   async follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     this.#onFound = found;
     if (this.#latest !== undefined) found(this.#latest);
-    let hasFailed = false;
-    while (!signal.aborted) {
-      try {
-        await sleep(this.#clock, REFRESH_MS, { signal });
-        await this.fingerprint(signal);
-        hasFailed = false;
-      } catch (error) {
+    const round = async (): Promise<void> => {
+      await this.fingerprint(signal).catch((error: unknown) => {
         // Until the first success, the node reports a failed fingerprint.
-        if (signal.aborted || !this.#hasSucceeded) continue;
-        if (!hasFailed) this.#logger?.warn(FAULT, { error: causeOf(error) });
-        hasFailed = true;
-      }
-      this.#logger?.faults?.set(this, hasFailed ? FAULT : undefined);
-    }
+        if (this.#hasSucceeded) throw error;
+      });
+    };
+    const timing = { intervalMs: REFRESH_MS, delayMs: REFRESH_MS, retry: { baseMs: REFRESH_MS, maxMs: REFRESH_MS } };
+    const options = { task: 'fingerprint Vault', fault: FAULT, ...timing, round };
+    await new Duty(options, { clock: this.#clock, logger: this.#logger }).runUntil(signal);
   }
 
   #report(fingerprint: Fingerprint): void {
