@@ -150,6 +150,9 @@ skipUnless(
     );
     // A task can leave a tree that is deeper than the longest path.
     await reader.on('client', `(cd ${DATA}/host_volumes/own; perl -e 'mkdir "d" x 200 and chdir "d" x 200 for 1..30')`);
+    await reader.on('client', `touch ${DATA}/host_volumes/own/fixed; chattr +i ${DATA}/host_volumes/own/fixed`);
+    expect(await refused('client', 'leave -force -delete-data')).toMatch(/own\/fixed[^]*repeat this command/);
+    await reader.on('client', `chattr -i ${DATA}/host_volumes/own/fixed`);
     const output = await steppe('client', 'leave -force -delete-data');
     expect(output).toContain('host_volumes/mounted: a mount');
     expect(output).toContain('static: a directory or volume that you have configured');

@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { DYNAMIC_VOLUME_WIRE, type StoredVolume } from '@steppe/domain';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';
@@ -30,16 +30,20 @@ async function create(stored: readonly unknown[], volumes: readonly StoredVolume
   servers.replace(['10.0.0.1:4647']);
   const file = join(directory, 'volumes.json');
   writeFileSync(file, JSON.stringify(stored));
+  const waitsMs: (number | undefined)[] = [];
   const manager = new HostVolumeManager({
     ...deps,
     identity: { id: 'node', secret: new Secret('secret') },
-    link: { volumes: async () => ({ index: 1, volumes }), updateVolumes: async () => undefined },
+    link: {
+      volumes: async (_server, _identity, { maxWaitMs }) => (waitsMs.push(maxWaitMs), { index: 1, volumes }),
+      updateVolumes: async () => undefined,
+    },
     caller: new ServerCaller({ holdTimeoutMs: 1 }, { ...deps, servers }),
     plugins: [new MkdirPlugin(directory)],
     file,
   });
   await manager.restore();
-  return { manager, log: () => JSON.stringify(deps.logger.lines) };
+  return { manager, clock: deps.clock, waitsMs, log: () => JSON.stringify(deps.logger.lines) };
 }
 
 test('after a restore, keeps the data of a volume that the servers lack, and warns about one whose data is gone', async () => {
@@ -58,4 +62,17 @@ test('offers the other volumes if one record is unreadable, and keeps a copy of 
   const { manager, log } = await create([{ id: 7 }, volume('good')], []);
   expect([Object.keys(manager.volumes), readdirSync(join(directory, 'unreadable')).length]).toEqual([['good'], 1]);
   expect(log()).toContain('failed to read volume records');
+});
+
+test('soon tries a volume again that it could not offer, although the servers report no change', async () => {
+  writeFileSync(join(directory, 'late'), 'a file in place of the directory');
+  const { manager, clock, waitsMs } = await create([], [volume('late')]);
+  const end = new AbortController();
+  const running = manager.run(() => undefined, end);
+  const until = (check: () => void) => eventually(() => clock.advance(100).then(check));
+  await until(() => expect(waitsMs.slice(0, 2)).toEqual([300_000, 15_000]));
+  rmSync(join(directory, 'late'));
+  await until(() => expect([Object.keys(manager.volumes), waitsMs.at(-1)]).toEqual([['late'], 300_000]));
+  end.abort();
+  await running;
 });

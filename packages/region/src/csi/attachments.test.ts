@@ -298,3 +298,15 @@ test('a disk stays attached while the node uses it as another volume', async () 
   await end('a');
   expect(methods()).toContain('ControllerUnpublishVolume');
 });
+
+test('controller calls wait only for those about the same volume or snapshot', async () => {
+  answers['DeleteSnapshot'] = () => new Promise(() => undefined);
+  const end = new AbortController();
+  const pending = ['one', 'one', 'two'].map((snapshotId) =>
+    calls.controller('disks', 'DeleteSnapshot', { snapshotId, secrets: {} }, end.signal),
+  );
+  await region.settle(1);
+  expect(sent.map(({ request }) => request)).toMatchObject([{ snapshotId: 'one' }, { snapshotId: 'two' }]);
+  end.abort();
+  await Promise.allSettled(pending);
+});

@@ -85,3 +85,14 @@ test('keeps no timer, listener or fault after its term or its stop', async () =>
   await duty.stop();
   expect(listeners.size).toBe(0);
 });
+
+test('logs a new cause at once, but no more than three in a minute', async () => {
+  const causes = ['a', 'a', 'b', 'a', 'c', 'd', 'e'];
+  const round = () => (causes.length > 0 ? Promise.reject(new Error(causes.shift())) : undefined);
+  const { clock, duty, logger } = create({ retry: { baseMs: 1, maxMs: 1 }, round });
+  await clock.advance(1_000);
+  await duty.stop();
+  expect(logger.lines.filter(({ level }) => level === 'warn')).toMatchObject(
+    ['a', 'b', 'c'].map((error) => ({ fields: { error } })),
+  );
+});
