@@ -50,7 +50,7 @@ export class ExternalStorage {
     }
     const snapshots: CsiReply<'CreateSnapshot'>[] = [];
     for (const { pluginId, ...request } of requests.map((each) => this.#resolve(namespace, each))) {
-      const result = await this.#deps.calls.controller(pluginId, 'CreateSnapshot', request, signal);
+      const result = await this.#deps.calls.controllerToEnd(pluginId, 'CreateSnapshot', request, signal);
       snapshots.push(requireReply('create snapshot', result));
     }
     return snapshots;
@@ -60,7 +60,7 @@ export class ExternalStorage {
     const { state, calls } = this.#deps;
     if (request.snapshotId === '') throw refused('missing snapshot id');
     requireController(state.snapshot(), pluginId, 'CREATE_DELETE_SNAPSHOT');
-    requireReply('delete snapshot', await calls.controller(pluginId, 'DeleteSnapshot', request, signal));
+    requireReply('delete snapshot', await calls.controllerToEnd(pluginId, 'DeleteSnapshot', request, signal));
   }
 
   #resolve(namespace: string, request: SnapshotRequest): CsiRequests['CreateSnapshot'] & { readonly pluginId: string } {

@@ -5,5 +5,5 @@ import type { CsiPluginCalls } from './plugin-calls.js';
 export interface CsiOperationsDeps {
   readonly state: StateStore;
   readonly clock: Clock;
-  readonly calls: Pick<CsiPluginCalls, 'controller' | 'node'>;
+  readonly calls: Pick<CsiPluginCalls, 'controller' | 'controllerToEnd' | 'node'>;
 }

@@ -57,17 +57,21 @@ export class CsiPluginCalls {
     request: CsiRequests[Method],
     signal?: AbortSignal,
   ): Promise<CsiResult<Method>> {
-    const call = async (): Promise<CsiResult<Method>> => {
-      let result: CsiResult<Method> = unavailable(`CSI plugin ${pluginId} has no healthy controller`);
-      let tried = 0;
-      for (const { node, plugin } of controllersOf(this.#deps.state.snapshot(), pluginId)) {
-        if (!plugin.healthy || node.status !== 'ready') continue;
-        result = await this.#send(node.id, { pluginId, method, request }, signal);
-        tried += 1;
-        if ('reply' in result || result.failure.code !== 'UNAVAILABLE' || tried === MAX_CONTROLLERS_TRIED) break;
-      }
-      return result;
-    };
+    const call = () => this.#callControllers({ pluginId, method, request }, signal);
+    return this.#controllerCalls.run([pluginId, subjectOf(request) ?? method], call, signal);
+  }
+
+  /**
+   * Like {@link controller}, but the signal ends only the wait for a turn. The storage system goes on with a call that
+   * it has received, so that call must still count, and its result must be stored.
+   */
+  controllerToEnd<Method extends CsiMethod>(
+    pluginId: string,
+    method: Method,
+    request: CsiRequests[Method],
+    signal: AbortSignal,
+  ): Promise<CsiResult<Method>> {
+    const call = () => this.#callControllers({ pluginId, method, request }, undefined);
     return this.#controllerCalls.run([pluginId, subjectOf(request) ?? method], call, signal);
   }
 
@@ -77,6 +81,22 @@ export class CsiPluginCalls {
     signal?: AbortSignal,
   ): Promise<CsiResult<Method>> {
     return this.#nodeCalls.run([nodeId], () => this.#send(nodeId, call, signal), signal);
+  }
+
+  async #callControllers<Method extends CsiMethod>(
+    call: CsiCall<Method>,
+    signal: AbortSignal | undefined,
+  ): Promise<CsiResult<Method>> {
+    const { pluginId } = call;
+    let result: CsiResult<Method> = unavailable(`CSI plugin ${pluginId} has no healthy controller`);
+    let tried = 0;
+    for (const { node, plugin } of controllersOf(this.#deps.state.snapshot(), pluginId)) {
+      if (!plugin.healthy || node.status !== 'ready') continue;
+      result = await this.#send(node.id, call, signal);
+      tried += 1;
+      if ('reply' in result || result.failure.code !== 'UNAVAILABLE' || tried === MAX_CONTROLLERS_TRIED) break;
+    }
+    return result;
   }
 
   async #send<Method extends CsiMethod>(

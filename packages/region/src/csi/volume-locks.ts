@@ -13,7 +13,11 @@ export class VolumeLocks {
   }
 
   /** For creating and deleting storage, whose names span namespaces. */
-  name<T>({ pluginId, name }: Pick<CsiVolumeRow, 'pluginId' | 'name'>, work: () => Promise<T>): Promise<T> {
-    return this.#names.run([`${pluginId}/${name}`], work);
+  name<T>(
+    { pluginId, name }: Pick<CsiVolumeRow, 'pluginId' | 'name'>,
+    signal: AbortSignal,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    return this.#names.run([`${pluginId}/${name}`], work, signal);
   }
 }

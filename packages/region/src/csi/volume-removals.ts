@@ -8,6 +8,7 @@ import {
   type CsiAttachmentRow,
   type CsiVolumeRow,
 } from '@steppe/state/internal';
+import { errorMessage } from '@steppe/values';
 import { csiHoldProblem } from '../import/csi-holds.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
@@ -57,7 +58,9 @@ export class VolumeRemovals {
   async delete(key: CsiVolumeKey, secrets: VolumeSecrets['secrets'], signal: AbortSignal): Promise<Indexed<void>> {
     await this.#awaitRelease(key, signal);
     return this.#locks.volume(key, signal, async () =>
-      this.#locks.name(requireVolume(this.#deps.state.snapshot(), key), () => this.#destroy(key, secrets)),
+      this.#locks.name(requireVolume(this.#deps.state.snapshot(), key), signal, () =>
+        this.#destroy(key, secrets, signal),
+      ),
     );
   }
 
@@ -85,7 +88,7 @@ export class VolumeRemovals {
     if (attachments[0] !== undefined) throw refused(`volume ${key.id} is ${detaching(attachments[0])}`);
   }
 
-  async #destroy(key: CsiVolumeKey, overrides: VolumeSecrets['secrets']): Promise<Indexed<void>> {
+  async #destroy(key: CsiVolumeKey, overrides: VolumeSecrets['secrets'], signal: AbortSignal): Promise<Indexed<void>> {
     const { state, clock, calls } = this.#deps;
     const { value: marked } = await state.transact((tx) => {
       const volume = requireVolume(tx, key);
@@ -104,7 +107,10 @@ export class VolumeRemovals {
       return { ...volume, secrets: { ...requireSecrets(tx, volume).secrets, ...overrides } };
     });
     const { pluginId, externalId, secrets } = marked;
-    const result = await calls.controller(pluginId, 'DeleteVolume', { externalId, secrets });
+    const result = await calls
+      .controllerToEnd(pluginId, 'DeleteVolume', { externalId, secrets }, signal)
+      // The caller has left before the call was sent, so the mark must go.
+      .catch((error: unknown) => ({ failure: { code: 'NOT_SENT', message: errorMessage(error) } }));
     const code = 'failure' in result ? result.failure.code : 'OK';
     const isGone = code === 'OK' || code === 'NOT_FOUND';
     // An earlier attempt that is unfinished keeps its mark too.

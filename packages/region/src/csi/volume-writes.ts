@@ -64,27 +64,28 @@ export class VolumeWrites {
     for (const spec of specs) {
       const warn = (warning: string): void => void warnings.push(`volume ${goQuote(spec.id)}: ${warning}`);
       await this.#locks.volume(spec, signal, async () => {
-        await this.#apply(prepare(state.snapshot(), operation, spec, warn));
+        await this.#apply(prepare(state.snapshot(), operation, spec, warn), signal);
         volumes.push(requireVolume(state.snapshot(), spec));
       });
     }
     return { volumes, warnings };
   }
 
-  async #apply(draft: Draft): Promise<void> {
+  async #apply(draft: Draft, signal: AbortSignal): Promise<void> {
     const { operation, known, volume } = draft;
-    if (operation === 'create' && known === undefined) return this.#locks.name(volume, () => this.#create(draft));
+    if (operation === 'create' && known === undefined)
+      return this.#locks.name(volume, signal, () => this.#create(draft, signal));
     if (operation === 'register' || !isSameJson(known?.requestedCapabilities, volume.requestedCapabilities)) {
-      await this.#validate(draft);
+      await this.#validate(draft, signal);
     }
     // The capacity of a registered volume is unknown.
     const grows = known !== undefined && volume.requestedCapacityMin > (known.capacity || known.requestedCapacityMin);
-    const final = grows ? await this.#expand(draft) : draft;
+    const final = grows ? await this.#expand(draft, signal) : draft;
     await this.#store(final);
     if (final.volume.needsNodeExpansion) await this.#expandOnNodes(final);
   }
 
-  async #create(draft: Draft): Promise<void> {
+  async #create(draft: Draft, signal: AbortSignal): Promise<void> {
     const { state, calls } = this.#deps;
     const { volume, secrets } = draft;
     const { pluginId, name, parameters, snapshotId, cloneId, requiredTopologies, preferredTopologies } = volume;
@@ -94,7 +95,7 @@ export class VolumeWrites {
     if (snapshotId !== '') requireController(state.snapshot(), pluginId, 'CREATE_DELETE_SNAPSHOT');
     const namesake = namesakeOf(state.snapshot(), volume);
     if (namesake !== undefined) throw nameTaken(volume, namesake);
-    const result = await calls.controller(pluginId, 'CreateVolume', {
+    const request = {
       ...capacityRange(volume),
       name,
       capabilities: capabilitiesOf(draft),
@@ -104,7 +105,8 @@ export class VolumeWrites {
       cloneId,
       requiredTopologies,
       preferredTopologies,
-    });
+    };
+    const result = await calls.controllerToEnd(pluginId, 'CreateVolume', request, signal);
     const { externalId, capacity, context, topologies } = requireReply('create volume', result);
     if (externalId === '' || externalId.includes('\0')) throw refused('the plugin returned no valid volume ID');
     if (isTooLarge([context, topologies])) {
@@ -115,7 +117,7 @@ export class VolumeWrites {
     await this.#store({ ...draft, volume: { ...volume, externalId, capacity, context, topologies } });
   }
 
-  async #validate(draft: Draft): Promise<void> {
+  async #validate(draft: Draft, signal: AbortSignal): Promise<void> {
     const { state, calls } = this.#deps;
     const { volume, secrets, warn } = draft;
     const { pluginId, externalId, parameters, context } = volume;
@@ -125,14 +127,14 @@ export class VolumeWrites {
       return;
     }
     const request = { externalId, secrets, parameters, context, capabilities: capabilitiesOf(draft) };
-    const result = await calls.controller(pluginId, 'ValidateVolumeCapabilities', request);
+    const result = await calls.controllerToEnd(pluginId, 'ValidateVolumeCapabilities', request, signal);
     if ('failure' in result && result.failure.code === 'UNIMPLEMENTED') return;
     const { isConfirmed, message } = requireReply('validate volume', result);
     // Some plugins never confirm anything.
     if (!isConfirmed) warn(`the plugin has not confirmed its capabilities${message && `: ${message}`}`);
   }
 
-  async #expand(draft: Draft): Promise<Draft> {
+  async #expand(draft: Draft, signal: AbortSignal): Promise<Draft> {
     const { state, calls } = this.#deps;
     const { volume, secrets, mountFlags } = draft;
     const { pluginId, externalId, fsType } = volume;
@@ -141,7 +143,8 @@ export class VolumeWrites {
     const { accessMode = '', attachmentMode = '' } = modes ?? {};
     const capability = { accessMode, attachmentMode, fsType, mountFlags };
     const request = { externalId, secrets, capability, ...capacityRange(volume) };
-    const reply = requireReply('expand volume', await calls.controller(pluginId, 'ControllerExpandVolume', request));
+    const result = await calls.controllerToEnd(pluginId, 'ControllerExpandVolume', request, signal);
+    const reply = requireReply('expand volume', result);
     const capacity = reply.capacity || volume.requestedCapacityMin;
     const needsNodeExpansion = volume.needsNodeExpansion || reply.isNodeExpansionRequired;
     return { ...draft, volume: { ...volume, capacity, needsNodeExpansion } };
