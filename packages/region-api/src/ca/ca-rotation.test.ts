@@ -36,7 +36,8 @@ class Server implements RotatingServer {
     chain: '',
   });
   share = (): Promise<void> => this.#rotation.share();
-  advance = (stage: Stage): Promise<Stage> => this.#rotation.advance({ stage, replaces: 'old', days: 1, force: false });
+  advance = (stage: Stage, signal?: AbortSignal): Promise<Stage> =>
+    this.#rotation.advance({ stage, replaces: 'old', days: 1, force: false }, signal);
 }
 
 function setUp() {
@@ -77,4 +78,13 @@ test.each<[string, Server['report']]>([
   b.report = report;
   await expect(a.advance('trust')).rejects.toThrow(text);
   expect(a.stored).toBeUndefined();
+});
+
+test('a step that waits for its turn ends with its caller', async () => {
+  const { a } = setUp();
+  const caller = new AbortController();
+  const steps = Promise.allSettled([a.advance('trust'), a.advance('issue', caller.signal)]);
+  caller.abort();
+  expect(await steps).toMatchObject([{ value: 'trust' }, { status: 'rejected' }]);
+  expect(a.stored?.stage).toBe('trust');
 });

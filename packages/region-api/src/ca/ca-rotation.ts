@@ -1,5 +1,5 @@
 import { parseServerMember, type Membership } from '@steppe/gossip';
-import { SerialQueue } from '@steppe/runtime/internal';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { RotationStep } from './contract.js';
 import { caError } from './errors.js';
@@ -41,7 +41,7 @@ interface Survey {
 export class CaRotation {
   readonly #deps: CaRotationDeps;
   readonly #self: RotatingServer;
-  readonly #steps = new SerialQueue();
+  readonly #steps = new FairSemaphore([1]);
 
   constructor(deps: CaRotationDeps) {
     const { name, own } = deps;
@@ -82,9 +82,12 @@ export class CaRotation {
     };
   }
 
-  /** @returns the stage that all alive servers have completed @throws the errors of `CA_ERRORS` */
-  advance(step: RotationStep): Promise<Stage> {
-    return this.#steps.run(async () => {
+  /**
+   * @param signal - ends only the wait for earlier steps, so that the servers stay at the same stage
+   * @returns the stage that all alive servers have completed @throws the errors of `CA_ERRORS`
+   */
+  advance(step: RotationStep, signal?: AbortSignal): Promise<Stage> {
+    const work = async (): Promise<Stage> => {
       const survey = await this.survey();
       if (survey.replaces !== step.replaces) return 'done';
       if (!step.force) {
@@ -100,7 +103,8 @@ export class CaRotation {
         rotation,
       );
       return rotation.stage;
-    });
+    };
+    return this.#steps.run([], work, signal);
   }
 
   /** Sends this server's rotation to the other members. No call returns the key, as the old CA may have leaked. */

@@ -33,7 +33,7 @@ export const caModule = new ContainerModule(({ bind }) => {
         return json({ Absent: absent, Regions: regions, Replaces: replaces, Servers: names, Stage: stage });
       },
       advanceRotation: async (request) => {
-        const stage = await rotation.advance(await STEP_BODY.read(request));
+        const stage = await rotation.advance(await STEP_BODY.read(request), request.signal);
         return json({ CA: await issuer.readBundle(), Stage: stage });
       },
     }),

@@ -24,6 +24,8 @@ interface AgentStatus {
 /** Tells a joining machine which region this is, and whether it has arrived there. Runs on the leader. */
 export class JoinStatus {
   readonly #deps: JoinStatusDeps;
+  /** By node. */
+  readonly #searches = new Map<string, Promise<boolean>>();
 
   constructor(deps: JoinStatusDeps) {
     this.#deps = deps;
@@ -48,11 +50,11 @@ export class JoinStatus {
   }
 
   async #inspect(id: string): Promise<{ problem: string; awaitsVote?: boolean }> {
-    const { state, health, isConnected } = this.#deps;
+    const { state, health } = this.#deps;
     const node = state.snapshot().get(NODES, id);
     if (node !== undefined) {
       if (node.status !== 'ready') return { problem: `the node is ${node.status}` };
-      return { problem: (await isConnected(id)) ? '' : 'the node is connected to no server' };
+      return { problem: (await this.#isConnected(id)) ? '' : 'the node is connected to no server' };
     }
     const server = (await health.latest()).servers.find((each) => each.id === id);
     if (server === undefined) return { problem: 'the leader does not know this agent' };
@@ -60,5 +62,12 @@ export class JoinStatus {
       problem: server.isHealthy ? '' : 'the leader does not find this server healthy',
       awaitsVote: !server.isVoter,
     };
+  }
+
+  /** A search asks every server, and its callers need no token, so they share it. */
+  #isConnected(id: string): Promise<boolean> {
+    const search = this.#searches.get(id) ?? this.#deps.isConnected(id).finally(() => this.#searches.delete(id));
+    this.#searches.set(id, search);
+    return search;
   }
 }

@@ -1,8 +1,9 @@
 import type { ClientRuntime } from '@steppe/client';
+import type { Allocation } from '@steppe/domain';
 import { apiError, defineRoute, stream, type ApiRequest, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { checkedLater } from '@steppe/http/internal';
 import { FLAG, named, objectOf, TEXT } from '@steppe/http/schema';
-import { onAbort } from '@steppe/runtime/internal';
+import { AbortScope, FairQuota, onAbort, withSignals } from '@steppe/runtime/internal';
 import { agentError } from '../errors.js';
 import { ALLOCATION_NODE, allocationPermission, allocationTarget } from './allocation-target.js';
 import { requireAllocation } from './require-allocation.js';
@@ -45,6 +46,8 @@ export class PortRoutes implements HttpRouteContribution {
   ];
   readonly #client: () => ClientRuntime;
   readonly #connections = new Set<{ readonly allocId: string }>();
+  /** By job, so that one job cannot keep the callers of the others out. */
+  readonly #quota = new FairQuota({ total: MAX_PER_NODE });
 
   constructor(client: () => ClientRuntime) {
     this.#client = client;
@@ -52,33 +55,48 @@ export class PortRoutes implements HttpRouteContribution {
 
   async #forward(request: ApiRequest<{ readonly id: string; readonly label: string }>): Promise<Reply> {
     const client = this.#client();
-    const { id } = await requireAllocation(client, request, PORT_FORWARD);
+    const allocation = await requireAllocation(client, request, PORT_FORWARD);
     if (client.connect === undefined) throw apiError('ROLE_MISSING');
     if (request.header('upgrade') !== 'websocket') throw apiError('WEB_SOCKET_MISSING');
     const { runPortSession } = await import('./port-session.js');
-    const release = this.#admit(id);
-    const socket = await client.connect(id, request.parameters.label, request).catch((error: unknown) => {
+    const { scope, release } = this.#admit(allocation, request.signal);
+    const socket = await client.connect(allocation.id, request.parameters.label, scope).catch((error: unknown) => {
       release();
       throw error;
     });
     socket.once('close', release);
     // The reply may never be read.
-    const handOver = onAbort(request.signal, () => socket.destroy());
+    const handOver = onAbort(scope.signal, () => socket.destroy());
     return stream('application/json', (sink, { signal }) => {
       handOver();
-      return runPortSession(socket, { input: request.bodyStream({ maxBytes: Infinity }), sink, signal });
+      // From here on, the scope aborts only if the connection gives way.
+      scope.release();
+      const input = request.bodyStream({ maxBytes: Infinity });
+      return withSignals([signal, scope.signal], (either) => runPortSession(socket, { input, sink, signal: either }));
     });
   }
 
-  /** Counts a connection. @returns a function that releases it @throws PORT_FORWARD_LIMIT */
-  #admit(allocId: string): () => void {
+  /** Counts a connection. Its scope aborts with `signal`, and when it must give way. @throws PORT_FORWARD_LIMIT */
+  #admit(
+    { id: allocId, namespace, jobId }: Allocation,
+    signal: AbortSignal,
+  ): { readonly scope: AbortScope; readonly release: () => void } {
     const all = this.#connections;
-    if (all.size >= MAX_PER_NODE) throw agentError('PORT_FORWARD_LIMIT', 'node', MAX_PER_NODE);
     if ([...all].filter((each) => each.allocId === allocId).length >= MAX_PER_ALLOCATION) {
       throw agentError('PORT_FORWARD_LIMIT', 'allocation', MAX_PER_ALLOCATION);
     }
     const connection = { allocId };
     all.add(connection);
-    return () => void all.delete(connection);
+    const scope = new AbortScope({ signals: [signal] });
+    const share = this.#quota.open(`${namespace}/${jobId}`, (limit) =>
+      scope.abort(agentError('PORT_FORWARD_LIMIT', 'node', limit)),
+    );
+    share.resize(1);
+    const release = (): void => {
+      all.delete(connection);
+      share.release();
+      scope.release();
+    };
+    return { scope, release };
   }
 }

@@ -1,5 +1,8 @@
 import type { ByteSink } from '@steppe/http';
 
+/** That of a WebSocket message. A plain request with the header `Upgrade` has no limit of its own. */
+const MAX_MESSAGE_LENGTH = 1_024 * 1_024;
+
 /** Sends a message to the caller of a WebSocket route. Resolves when the sink has drained. */
 export async function writeMessage(sink: ByteSink, message: object): Promise<void> {
   const isReady = sink.write(Buffer.from(`${JSON.stringify(message)}\n`));
@@ -10,7 +13,9 @@ export async function writeMessage(sink: ByteSink, message: object): Promise<voi
 export async function* readMessages(input: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of input) {
-    const lines = (rest + Buffer.from(chunk).toString('utf8')).split('\n');
+    const lines = Buffer.from(chunk).toString('utf8').split('\n');
+    lines[0] = rest + (lines[0] ?? '');
+    if (lines[0].length > MAX_MESSAGE_LENGTH) throw new Error('a message is larger than 1 MiB');
     rest = lines.pop() ?? '';
     yield* lines.filter((line) => line !== '');
   }

@@ -41,11 +41,14 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
     if (sealed !== '') yield { kind: 'secret', namespace, name: `CSI volume: ${id}` };
   }
   const acls = new Map<string, Acl>();
+  // A job chooses how many allocations it leaves on a node, and this search does not yield.
+  const [groups, workloads] = [new Set<string>(), new Set<string>()];
   for (const { id: allocationId, namespace, jobId: id, jobModifyIndex, taskGroup: group } of reader.find(
     ALLOCATIONS,
     'node',
     nodeId,
   )) {
+    if (!isNew(groups, [namespace, id, jobModifyIndex, group])) continue;
     const job = jobVersion(reader, { namespace, id }, jobModifyIndex) ?? readJob(reader, { namespace, id });
     // Child jobs have the identity of their parent.
     const jobId = job?.parentId || id;
@@ -53,9 +56,17 @@ function* findExposures(reader: StateReader, nodeId: string): Generator<Exposure
     const tasks = job?.taskGroups.find(({ name }) => name === group)?.tasks;
     for (const task of tasks ?? []) yield* declaredSecrets(namespace, jobId, task);
     for (const { name: task } of tasks ?? [{ name: '' }]) {
+      if (!isNew(workloads, [namespace, jobId, group, task])) continue;
       yield* grantedSecrets(reader, { allocationId, namespace, jobId, group, task }, acls);
     }
   }
+}
+
+function isNew(seen: Set<string>, parts: readonly unknown[]): boolean {
+  const key = JSON.stringify(parts);
+  if (seen.has(key)) return false;
+  seen.add(key);
+  return true;
 }
 
 /** A node gets the secrets of the volumes that it mounts, and of all volumes of a controller that it runs. */
