@@ -1,6 +1,7 @@
 import { captureProgram, withoutServiceVariables } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { userInfo } from 'node:os';
+import { SYSTEM_PATH, withLocalFirst } from '../host/system-tools.js';
 import { deniedIdOf, type DeniedIds } from './denied-ids.js';
 import type { DriverConfig } from './driver-config.js';
 import type { TaskStart } from './task-driver.js';
@@ -92,7 +93,8 @@ async function lookUp(user: string): Promise<ProcessUser | undefined> {
 /** Empty if there is no such user. */
 async function lookUpIds(which: string, user: string): Promise<readonly number[]> {
   if (user.includes('\0')) return [];
-  const options = { env: withoutServiceVariables(), timeoutMs: LOOKUP_TIMEOUT_MS };
+  const env = withoutServiceVariables();
+  const options = { env: { ...env, PATH: withLocalFirst(env['PATH'] ?? SYSTEM_PATH) }, timeoutMs: LOOKUP_TIMEOUT_MS };
   const { stdout, failure } = await captureProgram('id', [which, '--', user], options).catch((error: unknown) => {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
     throw new Error(isMissing ? 'this node has no program "id"' : `id: ${errorMessage(error)}`, { cause: error });

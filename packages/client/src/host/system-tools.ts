@@ -21,10 +21,15 @@ export const AGENT_PATH = [...(process.env['PATH'] ?? '').split(':').filter(isAb
 
 const isRemote = (directory: string): number => Number(findRemoteMount(directory) !== undefined);
 
-/** Search path for the agent's tools. Remote directories come last, because a search in one that hangs blocks the agent. */
-export const TOOL_PATH = AGENT_PATH.split(':')
-  .toSorted((a, b) => isRemote(a) - isRemote(b))
-  .join(':');
+/** Moves the remote directories of a search path to its end, because a search in one that hangs blocks the agent. */
+export const withLocalFirst = (searchPath: string): string =>
+  searchPath
+    .split(':')
+    .toSorted((a, b) => isRemote(a) - isRemote(b))
+    .join(':');
+
+/** Search path for the agent's tools. */
+export const TOOL_PATH = withLocalFirst(AGENT_PATH);
 
 /** @throws an `Error` if the node does not have the program */
 export function toolPath(name: string, searchPath = TOOL_PATH): string {
