@@ -205,7 +205,7 @@ for (const [earlier, checkoutOf] of EARLIER) {
       );
       const broken = [await run('s1', 'ACME_KEY=1 steppe upgrade'), await run('s1', 'ACME_KEY=1 steppe start')];
       await on('s1', 'mv /usr/local/lib/acme.mjs{.away,}');
-      const refusal = { code: 1, output: expect.stringMatching(/would not start:.*an extension has ended/s) };
+      const refusal = { code: 1, output: expect.stringMatching(/would not start:.*"acme": has ended/s) };
       expect(broken).toEqual([refusal, refusal]);
       expect(await on('s1', 'cat /var/lib/steppe/agent.pid')).toBe(pid);
     });
