@@ -124,6 +124,18 @@ testWithBindfs('an agent works on while the mount of its PATH and host_volumes_d
   execFileSync('umount', [mount]);
 });
 
+testWithBindfs('an isolated task starts while a directory of the PATH hangs', async () => {
+  const { mount, daemons } = mountShare('path');
+  const agent = cluster.add({ name: 'path' });
+  await startSingleNode(agent, '', { PATH: `${mount}/bin:${process.env['PATH']}` });
+  await agent.waitForNodes(1);
+  signalAll(daemons, 'SIGSTOP');
+  const run = runBatchTask(agent, 'exec', shell('echo ran'), { Env: { PATH: '/usr/bin:/bin' } });
+  expect((await run.finally(() => signalAll(daemons, 'SIGCONT'))).output).toBe('ran');
+  await agent.stop();
+  execFileSync('umount', [mount]);
+});
+
 testWithBindfs(
   'while the mount of its logs hangs, an agent runs jobs and warns, and afterwards no line is missing',
   async () => {

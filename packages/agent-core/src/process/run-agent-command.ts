@@ -7,6 +7,7 @@ import {
   type LoadedConfig,
 } from '@steppe/config';
 import type { LoadedExtension } from '@steppe/extension';
+import { abandonLookups } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
 import { stateDirs } from '../identity/create-identity.js';
@@ -75,5 +76,9 @@ export async function runAgentCommand(
     return await run(() => create(loaded.config, host), loaded.config, agentProcess);
   } finally {
     release();
+    for (const name of abandonLookups(process))
+      agentProcess.writeOut(
+        `==> The process ends when the name server has answered for "${name}", or has timed out.\n`,
+      );
   }
 }

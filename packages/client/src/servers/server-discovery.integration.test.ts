@@ -63,7 +63,9 @@ async function start(seeds: readonly string[], alive: readonly string[], hosts =
 }
 
 test('a name that hangs delays neither the other servers nor the stop', async () => {
-  expect((await start(['a.hangs', A], [A, B])).client.pendingRegistration()).toBeUndefined();
+  const { client, logger } = await start(['a.hangs', A], [A, B]);
+  expect(client.pendingRegistration()).toBeUndefined();
+  expect(logger.lines).toContainEqual(expect.objectContaining({ level: 'warn', fields: { address: 'a.hangs' } }));
   await stop();
   expect((await start(['a.hangs', A], [B])).client.servers()).toEqual([B]);
   await start(['a.hangs'], []);

@@ -194,14 +194,18 @@ export class ServerDiscovery {
   /** Leaves out the names that hang. A search tries them again. */
   async #resolveSeeds(): Promise<readonly string[]> {
     const found: (string | undefined)[] = [];
-    const lookups = this.#options.seeds().map(async (address, at) => {
+    const pending = new Set(this.#options.seeds());
+    const lookups = [...pending].map(async (address, at) => {
       found[at] = await this.#resolve(address);
+      pending.delete(address);
       if (found[at] === undefined) throw new Error('unusable');
     });
     const settled = Promise.allSettled(lookups);
     await Promise.any(lookups)
       .then(() => raceDeadline({ clock: this.#deps.clock, timeoutMs: SEED_PATIENCE_MS }, () => settled))
       .catch(() => undefined);
+    for (const address of pending)
+      this.#deps.logger.warn('going on without a server whose name is slow to resolve', { address });
     return found.flatMap((server) => server ?? []);
   }
 

@@ -60,7 +60,7 @@ export { escapeMount, mountOf, parseMountInfo, parseMounts, type Mount, type Mou
 export { findRemoteMount, listRemoteMounts } from '../files/remote-mounts.js';
 export { askMount, listStuckMounts, requireMounts, requireMountsBelow } from '../files/mount-calls.js';
 export type { FileSystemFigures } from '../files/mount-calls.js';
-export { lookUpHost, sharedLookup } from '../net/host-lookup.js';
+export { abandonLookups, lookUpHost, sharedLookup } from '../net/host-lookup.js';
 export { Duty } from '../lifecycle/duty.js';
 export { ProgressProbe } from '../lifecycle/progress-probe.js';
 export { DutyService } from '../lifecycle/duty-service.js';

@@ -1,6 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import dns from 'node:dns';
-import { lookUpHost } from './host-lookup.js';
+import { EventEmitter } from 'node:events';
+import { abandonLookups, lookUpHost } from './host-lookup.js';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -14,7 +15,13 @@ afterEach(() => void jest.restoreAllMocks());
     const callers = Array.from({ length: 20 }, () => lookUpHost('hangs.invalid'));
     expect(await lookUpHost('localhost', { family: 4 })).toEqual([{ address: '127.0.0.1', family: 4 }]);
     expect(real).toHaveBeenCalledTimes(1);
+    const execve = jest.fn();
+    const [withExecve, without] = [Object.assign(new EventEmitter(), { execve }), new EventEmitter()];
+    expect([withExecve, without].map((each) => abandonLookups(each as never))).toEqual([[], ['hangs.invalid']]);
+    withExecve.emit('exit', 3);
+    expect(execve.mock.calls).toEqual([['/bin/sh', ['sh', '-c', 'exit 3']]]);
     answers[0]?.(null, [{ address: '192.0.2.1', family: 4 }]);
     expect(new Set((await Promise.all(callers)).map(([first]) => first?.address))).toEqual(new Set(['192.0.2.1']));
+    expect(abandonLookups(without as never)).toEqual([]);
   },
 );

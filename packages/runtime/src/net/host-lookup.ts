@@ -1,4 +1,5 @@
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
+import { existsSync } from 'node:fs';
 import { isIP, type LookupFunction } from 'node:net';
 import { SystemClock } from '../clock/system-clock.js';
 import { captureProgram } from '../program/capture-program.js';
@@ -13,9 +14,12 @@ type Query = Pick<LookupOptions, 'family' | 'hints'>;
 const TIMEOUT_MS = 60_000;
 /** How long a lookup waits for the thread before it gets a process. */
 const PATIENCE_MS = 500;
+const SHELL = '/bin/sh';
 const clock = new SystemClock();
 
 const outstanding = new Map<string, Promise<Addresses>>();
+/** The names that threads are looking up. */
+const inThreads = new Set<{ readonly name: string }>();
 const thread = new FairSemaphore([1]);
 /** Shared fairly among domains, so that a job with many names that hang leaves room for the others. */
 const processes = new FairSemaphore([64, 16]);
@@ -48,6 +52,19 @@ export const sharedLookup: LookupFunction = (name, options, callback) => {
   );
 };
 
+/**
+ * Node.js exits only once its threads have finished their lookups, which can take minutes. Call this before a process ends.
+ * Where `execve` exists, the process then becomes a shell that exits with the same code.
+ * @returns the names that still delay the exit
+ */
+export function abandonLookups(process: NodeJS.Process): readonly string[] {
+  const { execve } = process as { readonly execve?: (file: string, args: readonly string[]) => never };
+  if (inThreads.size === 0) return [];
+  if (execve === undefined || !existsSync(SHELL)) return Array.from(inThreads, ({ name }) => name);
+  process.once('exit', (code) => void (inThreads.size > 0 && execve(SHELL, ['sh', '-c', `exit ${code}`])));
+  return [];
+}
+
 async function resolve(name: string, query: Query, signal: AbortSignal): Promise<Addresses> {
   const inThread = await raceDeadline({ clock, timeoutMs: PATIENCE_MS }, (patience, scope) => {
     const run = (): Promise<Addresses> => {
@@ -63,7 +80,13 @@ async function resolve(name: string, query: Query, signal: AbortSignal): Promise
 /** Through the module's object, because monitoring libraries replace the function. */
 const askThread = (name: string, query: Query): Promise<Addresses> =>
   new Promise((resolve, reject) => {
-    dns.lookup(name, { ...query, all: true }, (error, addresses) => (error ? reject(error) : resolve(addresses)));
+    const lookup = { name };
+    dns.lookup(name, { ...query, all: true }, (error, addresses) => {
+      inThreads.delete(lookup);
+      if (error) reject(error);
+      else resolve(addresses);
+    });
+    inThreads.add(lookup);
   });
 
 async function askProgram(name: string, query: Query, signal: AbortSignal): Promise<Addresses> {

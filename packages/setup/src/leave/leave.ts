@@ -67,11 +67,15 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
     for (const agent of agents)
       outcomes.push(await leave(agent, { ...flags, deadline: flags.deadline ?? (isLast ? '0s' : deadline) }, host));
     const kept: string[] = [];
-    for (const agent of agents) {
-      if (flags.uninstall === true || deletes) kept.push(...(await uninstall(agent, host)));
-      kept.push(...(deletes ? await deleteData(agent, host) : await listData(agent, host)));
+    try {
+      for (const agent of agents) {
+        if (flags.uninstall === true || deletes) kept.push(...(await uninstall(agent, host)));
+        kept.push(...(deletes ? await deleteData(agent, host) : await listData(agent, host)));
+      }
+    } finally {
+      // Also after a failure, because a repetition no longer knows the agents that are deleted by then.
+      if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
     }
-    if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
     if (!deletes) host.print(`\n${describeNextSteps(outcomes, invocationOf(layout, host))}`);
   });
 }
