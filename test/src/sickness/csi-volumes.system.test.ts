@@ -25,7 +25,7 @@ skipUnless(
 )('a node runs jobs while its CSI volumes hang, also after a restart of the agent', async () => {
   const csi = await CsiFixture.create();
   const agent = cluster.add({ name: 'node' });
-  await startSingleNode(agent, 'plugin "raw_exec" { config { enabled = true } }');
+  await startSingleNode(agent, 'enable_debug = true plugin "raw_exec" { config { enabled = true } }');
   await agent.put('/v1/jobs', { Job: csi.pluginJob() });
   await csi.waitForPlugin(agent, 1);
   const startWriter = async (volume: string) => {
