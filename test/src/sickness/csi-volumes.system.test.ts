@@ -6,6 +6,7 @@ import { Cluster } from '../kit/cluster.js';
 import { CAN_HANG_MOUNTS, hangMount } from '../kit/sick-mounts.js';
 import { runBatchTask, shell, startSingleNode } from '../kit/single-node.js';
 
+const CONFIG = 'enable_debug = true plugin "raw_exec" { config { enabled = true } }';
 const cluster = new Cluster();
 const heals: (() => void)[] = [];
 const heal = () => heals.splice(0).forEach((each) => each());
@@ -25,7 +26,7 @@ skipUnless(
 )('a node runs jobs while its CSI volumes hang, also after a restart of the agent', async () => {
   const csi = await CsiFixture.create();
   const agent = cluster.add({ name: 'node' });
-  await startSingleNode(agent, 'enable_debug = true plugin "raw_exec" { config { enabled = true } }');
+  await startSingleNode(agent, CONFIG);
   await agent.put('/v1/jobs', { Job: csi.pluginJob() });
   await csi.waitForPlugin(agent, 1);
   const startWriter = async (volume: string) => {
@@ -45,8 +46,8 @@ skipUnless(
     await startWriter(volume);
   };
   await expectToWork('before');
-  await agent.restart();
-  await agent.waitForLeader();
+  await agent.stop();
+  await startSingleNode(agent, CONFIG);
   await csi.waitForPlugin(agent, 1);
   await expectToWork('after');
   heal();
