@@ -5,7 +5,6 @@ import {
   ALLOCATIONS,
   EVALUATIONS,
   HOST_VOLUMES,
-  JOB_VERSIONS,
   JOBS,
   NODES,
   SCHEDULER_CONFIGURATION,
@@ -74,6 +73,10 @@ export class SchedulingService implements Startable {
       leader.gain();
       return;
     }
+    for (const { table, key } of commit.mutations) {
+      const evaluation = table === EVALUATIONS.name ? snapshot.get(EVALUATIONS, key) : undefined;
+      if (evaluation !== undefined) leader.feed.announce(evaluation, (id) => snapshot.get(NODES, id));
+    }
     for (const mutation of commit.mutations) {
       this.#onMutation(mutation, snapshot, before);
       this.#feedCsiVolumes(mutation, snapshot, before);
@@ -121,11 +124,6 @@ export class SchedulingService implements Startable {
         if (hasLowerPriority(allocation, before, snapshot)) leader.feed.roomOn(node, snapshot.index);
         else if (op !== 'delete') leader.feed.reported(allocation, node, snapshot.index);
         else if (!isClientTerminal(allocation)) leader.feed.roomOn(node, snapshot.index);
-        return;
-      }
-      case JOB_VERSIONS.name: {
-        const job = snapshot.get(JOB_VERSIONS, key);
-        if (job?.stop === true) leader.feed.jobEnded(job.namespace, job.id);
         return;
       }
       case JOBS.name:

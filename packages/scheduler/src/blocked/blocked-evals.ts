@@ -107,6 +107,11 @@ export class BlockedEvals {
     return this.#blocked.takeOfJob({ namespace, jobId }).map(({ evaluation }) => evaluation);
   }
 
+  /** Like {@link untrack}, and has them canceled, so that none stays blocked without being retried. @internal */
+  discard(namespace: string, jobId: string): void {
+    for (const evaluation of this.untrack(namespace, jobId)) this.#duplicates.push(evaluation);
+  }
+
   /** Takes up to `count` of the duplicates found so far. */
   takeDuplicates(count: number): readonly Evaluation[] {
     return this.#duplicates.splice(0, count);

@@ -398,3 +398,43 @@ test('keeps every evaluation in one place and at most one per job in progress, w
     { numRuns: 150 },
   );
 });
+
+describe('when a node opens', () => {
+  function open(broker: EvalBroker, nodeId: string, modifyIndex = 1) {
+    const evaluation = ofJob(nodeId, 'logs', { type: 'system', priority: 50, nodeId, modifyIndex });
+    broker.opening.add(evaluation);
+    broker.enqueue(evaluation);
+  }
+
+  test('work of the same or a lower priority waits for the system jobs of every such node', async () => {
+    const { broker, take, mustTake } = setUp();
+    broker.enqueue(ofJob('same', 'same', { priority: 50 }));
+    open(broker, 'n1');
+    broker.enqueue(ofJob('higher', 'higher', { priority: 51 }));
+    expect([(await take())?.evaluation.id, await take()]).toEqual(['higher', undefined]);
+    const first = await mustTake(['system']);
+    open(broker, 'n2', 2);
+    await broker.ack('n1', first.token);
+    const holds = (nodeId: string) => broker.opening.holds({ type: 'batch', priority: 1 }, [nodeId]);
+    expect([await take(), holds('n1'), holds('n2')]).toEqual([undefined, false, true]);
+    await broker.ack('n2', (await mustTake(['system'])).token);
+    expect((await take())?.evaluation.id).toBe('same');
+  });
+
+  test('no work waits for more than five seconds, although nodes keep opening', async () => {
+    const { broker, clock, take } = setUp();
+    open(broker, 'n1');
+    broker.enqueue(ofJob('same', 'same', { priority: 50 }));
+    await clock.advance(5_000);
+    open(broker, 'n2');
+    expect((await take())?.evaluation.id).toBe('same');
+  });
+
+  test('a new term does not inherit the work that waited', async () => {
+    const { broker, clock, counts } = setUp();
+    open(broker, 'n1');
+    broker.enqueue(ofJob('same', 'same', { priority: 50 }));
+    broker.setEnabled(false);
+    expect([counts(), clock.pending]).toEqual([NOTHING, 0]);
+  });
+});

@@ -6,6 +6,7 @@ import { Deadlines } from './deadlines.js';
 import { DelayQueue } from './delay-queue.js';
 import type { Delivery, DequeueOptions, EvalSource } from './eval-source.js';
 import { evaluationLabels } from './evaluation-labels.js';
+import { OpeningNodes } from './opening-nodes.js';
 import { PriorityHeap } from './priority-heap.js';
 
 export interface EvalBrokerOptions {
@@ -49,6 +50,8 @@ interface Known {
   delivery: Unacked | undefined;
   /** When it was enqueued, by the clock's `monotonic()`. */
   readonly enqueuedAt: number;
+  /** Whether it has waited for system jobs as long as it may. */
+  isOverdue?: boolean;
 }
 
 interface Unacked {
@@ -71,6 +74,8 @@ interface Waiter {
  * An evaluation is in exactly one state: ready, unacked, pending, waiting or cancelable.
  */
 export class EvalBroker implements EvalSource {
+  /** @internal */
+  readonly opening: OpeningNodes;
   readonly #options: Required<EvalBrokerOptions>;
   readonly #deps: EvalBrokerDeps;
   /** By type. */
@@ -106,6 +111,7 @@ export class EvalBroker implements EvalSource {
     };
     if (this.#options.nackTimeoutMs < 0) throw new RangeError('timeout cannot be negative');
     this.#deps = deps;
+    this.opening = new OpeningNodes(deps.clock);
     this.#waiting = new DelayQueue({
       clock: deps.clock,
       onDue: ({ known, queue }) => {
@@ -169,7 +175,8 @@ export class EvalBroker implements EvalSource {
   dequeue(types: readonly string[], { timeoutMs, signal }: DequeueOptions): Promise<Delivery | undefined> {
     if (!this.#enabled) return Promise.reject(schedulerError('BROKER_DISABLED'));
     if (signal.aborted) return Promise.resolve(undefined);
-    const best = this.#takeBest(types);
+    let best = this.#takeBest(types);
+    while (best !== undefined && this.#yields(best.known, best.queue)) best = this.#takeBest(types);
     if (best !== undefined) return Promise.resolve(this.#deliver(best.known, best.queue));
     return new Promise((resolve, reject) => {
       const leave = (): void => {
@@ -200,6 +207,7 @@ export class EvalBroker implements EvalSource {
     this.#measure(SCHEDULER_METRICS.responseTime, evaluation, enqueuedAt);
     this.#known.delete(evalId);
     this.#promote(evaluation);
+    this.opening.ended(evaluation);
     if (this.#requeued.size === 0) return;
     const requeued = this.#requeued.get(token);
     this.#requeued.delete(token);
@@ -271,6 +279,7 @@ export class EvalBroker implements EvalSource {
     for (const waiter of this.#waiters) waiter.fail(schedulerError('BROKER_DISABLED'));
     for (const held of [this.#ready, this.#known, this.#jobs, this.#requeued]) held.clear();
     this.#waiting.clear();
+    this.opening.clear();
     this.#cancelable = [];
     this.#pendingCount = 0;
     this.#unackedCount = 0;
@@ -278,7 +287,7 @@ export class EvalBroker implements EvalSource {
 
   /** Gives an evaluation its job's slot, or queues it for the slot. */
   #admit(known: Known): void {
-    const { namespace, jobId, type, priority, modifyIndex } = known.evaluation;
+    const { namespace, jobId, type, status, priority, modifyIndex } = known.evaluation;
     let jobs = this.#jobs.get(namespace);
     if (jobs === undefined) this.#jobs.set(namespace, (jobs = new Map()));
     let heap = jobs.get(jobId);
@@ -292,7 +301,8 @@ export class EvalBroker implements EvalSource {
       return;
     }
     // Among equal priorities the newest goes first, because it has the latest information.
-    heap.push(known, -priority, -modifyIndex);
+    // A blocked one goes last, because the evaluation in progress may cancel it.
+    heap.push(known, status === 'blocked' ? 0 : -priority, -modifyIndex);
     this.#pendingCount += 1;
   }
 
@@ -312,7 +322,18 @@ export class EvalBroker implements EvalSource {
     this.#admit(best);
   }
 
+  /** Sets an evaluation aside while the system jobs of new nodes go first. @returns whether it has */
+  #yields(known: Known, queue: string): boolean {
+    if (known.isOverdue === true || !this.opening.holds(known.evaluation)) return false;
+    this.opening.onceChanged((isOverdue) => {
+      known.isOverdue = isOverdue;
+      if (this.#known.get(known.evaluation.id) === known) this.#makeReady(known, queue);
+    });
+    return true;
+  }
+
   #makeReady(known: Known, queue: string): void {
+    if (this.#yields(known, queue)) return;
     for (const waiter of this.#waiters) {
       if (!waiter.types.includes(queue)) continue;
       waiter.finish(this.#deliver(known, queue));
@@ -347,6 +368,7 @@ export class EvalBroker implements EvalSource {
     const token = this.#deps.random.uuid();
     known.delivery = { token, queue, since: this.#deps.clock.monotonic() };
     known.deliveries += 1;
+    this.opening.began(evaluation);
     if (known.deliveries === 1) this.#measure(SCHEDULER_METRICS.waitTime, evaluation, known.enqueuedAt);
     this.#unackedCount += 1;
     this.#deadlines.begin(evaluation.id);

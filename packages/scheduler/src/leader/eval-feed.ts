@@ -2,6 +2,7 @@ import { isClientTerminal, type Allocation, type Evaluation, type Node } from '@
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import { volumeResource } from '../csi/claims.js';
+import { isReady } from '../placement/candidate-nodes.js';
 
 /**
  * Feeds the leader's broker and blocked evaluations from the state. Nothing else adds evaluations to them, so that a
@@ -22,7 +23,7 @@ export class EvalFeed {
       if (evaluation.status === 'pending') this.#broker.enqueue(evaluation);
       // The worker that holds the evaluation reblocks it itself if necessary.
       else if (evaluation.status === 'blocked' && !this.#isOutstanding(evaluation)) this.#blocked.block(evaluation);
-      else if (endsWaiting(evaluation)) this.#blocked.untrack(evaluation.namespace, evaluation.jobId);
+      else if (endsWaiting(evaluation)) this.#blocked.discard(evaluation.namespace, evaluation.jobId);
     }
   }
 
@@ -38,6 +39,15 @@ export class EvalFeed {
         this.#broker.enqueue(evaluation);
       else if (evaluation.status === 'pending' || evaluation.status === 'blocked') this.written([evaluation]);
     }
+  }
+
+  /** Lets a system job go first on a node that has begun to take work. Call it before that room is announced. */
+  announce(evaluation: Evaluation, node: (id: string) => Node | undefined): void {
+    const { type, status, triggeredBy, nodeId } = evaluation;
+    if (type !== 'system' || status !== 'pending' || triggeredBy !== 'node-update') return;
+    const home = node(nodeId);
+    if (home !== undefined && isReady(home) && this.#broker.isEnabled && !this.#isOutstanding(evaluation))
+      this.#broker.opening.add(evaluation);
   }
 
   /** Handles new or additional capacity on a node. @param index - state index of the change */
@@ -63,7 +73,7 @@ export class EvalFeed {
 
   /** Handles a stopped or purged job, which needs no more capacity. */
   jobEnded(namespace: string, jobId: string): void {
-    this.#blocked.untrack(namespace, jobId);
+    this.#blocked.discard(namespace, jobId);
   }
 
   #isOutstanding({ id }: Evaluation): boolean {

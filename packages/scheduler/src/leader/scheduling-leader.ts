@@ -134,7 +134,9 @@ export class SchedulingLeader {
     const { store, clock } = this.#deps;
     const turns = new TimeSlicer(clock);
     let state = store.state();
-    for (const { id } of store.openEvaluations()) {
+    const open = [...store.openEvaluations()];
+    for (const evaluation of open) this.feed.announce(evaluation, (id) => state.node(id));
+    for (const { id } of open) {
       if (turns.isOver) {
         await turns.next();
         if (signal.aborted) return;

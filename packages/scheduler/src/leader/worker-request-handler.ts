@@ -77,11 +77,14 @@ export class WorkerRequestHandler extends BrokerEvalSource implements Omit<Plann
     const { broker, queue, store } = this.#deps;
     const { evalId, evalToken, job, nodeAllocation } = plan;
     // Allocations can be stopped even if their job no longer exists.
-    if (Object.keys(nodeAllocation).length > 0 && store.state().job(job.namespace, job.id) === undefined) {
-      throw planJobNotFound(job.namespace, job.id);
-    }
+    const nodeIds = Object.keys(nodeAllocation);
+    const type = nodeIds.length === 0 ? '' : store.state().job(job.namespace, job.id)?.type;
+    if (type === undefined) throw planJobNotFound(job.namespace, job.id);
     broker.pauseNackTimer(evalId, evalToken);
     try {
+      // The node may have opened after the evaluation was delivered.
+      for (let isOverdue = false; !isOverdue && broker.opening.holds({ type, priority: plan.priority }, nodeIds); )
+        isOverdue = await new Promise<boolean>((resolve) => broker.opening.onceChanged(resolve));
       return await queue.submit(plan);
     } finally {
       // The worker may have nacked the evaluation while the plan was queued.
