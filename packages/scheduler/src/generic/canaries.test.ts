@@ -10,13 +10,13 @@ const version = (user: string, Count: number, Update: object, group: object = {}
   jobOf({ TaskGroups: [groupOf({ Count, Update, ...group }, { User: user, Resources: { CPU: 100, MemoryMB: 64 } })] });
 
 /** A harness with a healthy first version, and canaries of the second one. */
-async function canarying(count: number, update: object, group: object = {}) {
+async function canarying(count: number, update: object, group: object = {}, nextCount = count) {
   const harness = new SchedulerHarness({ nodes: 4 });
   harness.job(version('a', count, update, group));
   await harness.process();
   harness.judge(harness.live());
   await harness.process({ triggeredBy: 'deployment-watcher' });
-  harness.job(version('b', count, update, group));
+  harness.job(version('b', nextCount, update, group));
   await harness.process();
   return harness;
 }
@@ -48,6 +48,26 @@ describe('canaries', () => {
     await next(harness);
     expect(namesOf(harness, 0)).toEqual(['[5]', '[6]', '[7]', '[8]', '[9]']);
     expect(namesOf(harness, 1)).toEqual(['[0]', '[1]', '[2]', '[3]', '[4]']);
+  });
+
+  test('keep the old count until they are promoted', async () => {
+    const harness = await canarying(4, { Canary: 1, MaxParallel: 1 }, {}, 2);
+    expect([namesOf(harness, 0).length, harness.deployment()?.taskGroups['front']?.desiredTotal]).toEqual([4, 2]);
+    harness.judge(canariesOf(harness));
+    harness.promote();
+    await next(harness);
+    expect([namesOf(harness, 0), namesOf(harness, 1)]).toEqual([[], ['[0]', '[1]']]);
+    harness.judge(harness.live().filter(({ deploymentStatus }) => deploymentStatus?.healthy === undefined));
+    await next(harness);
+    expect(harness.deployment()?.status).toBe('successful');
+  });
+
+  test('that fail leave the old count in force, also when a node is lost', async () => {
+    const harness = await canarying(4, { Canary: 1, MaxParallel: 1 }, {}, 2);
+    harness.change({ status: 'failed' });
+    harness.node(harness.live().find(({ name }) => name.endsWith('[3]'))?.nodeId ?? '', { status: 'down' });
+    await next(harness);
+    expect([namesOf(harness, 0).toSorted(), namesOf(harness, 1)]).toEqual([['[0]', '[1]', '[2]', '[3]'], []]);
   });
 
   test('are placed in several plans if there are more than allocations', async () => {

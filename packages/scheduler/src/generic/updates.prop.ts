@@ -162,7 +162,12 @@ async function evaluate(harness: SchedulerHarness, given: Version | undefined): 
   }
   const wanted = harness.live().filter(({ clientStatus }) => clientStatus !== 'unknown');
   const canaries = wanted.filter(({ deploymentStatus }) => deploymentStatus?.canary === true);
-  expect(wanted.length - canaries.length).toBeLessThanOrEqual(given.count);
+  const isHeld = given.count > 0 && isCanarying(harness.deployment()?.taskGroups['front']);
+  const counts = wanted.map(
+    ({ jobModifyIndex }) =>
+      harness.region.state().jobVersion('default', 'web', jobModifyIndex)?.taskGroups[0]?.count ?? 0,
+  );
+  expect(wanted.length - canaries.length).toBeLessThanOrEqual(Math.max(given.count, ...(isHeld ? counts : [])));
   expect(canaries.length).toBeLessThanOrEqual(given.maxParallel > 0 ? given.canary : 0);
 }
 

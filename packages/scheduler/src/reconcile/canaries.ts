@@ -1,6 +1,7 @@
 import { isActiveDeployment, isCanarying, isServerTerminal, type Allocation, type Deployment } from '@steppe/domain';
 import { canaryCount } from '../deployments/group-progress.js';
 import { NameIndex } from './name-index.js';
+import { oldVersion } from './old-version.js';
 import { endOf, type GroupInput, type StoppedAllocation, type Wanted } from './reconciliation.js';
 import { endOfFailed } from './replacements.js';
 import { withoutReturned } from './same-names.js';
@@ -48,6 +49,18 @@ export function withoutExtraCanaries(canaries: ClassifiedAllocations, input: Gro
   const kept = single.kept.toSorted((a, b) => healthyFirst(a) - healthyFirst(b));
   const extra = kept.slice(desired).map((allocation) => ({ allocation, stop: endOf(allocation, node) }));
   return { ...canaries, kept: kept.slice(0, desired), stops: [...canaries.stops, ...single.stops, ...extra] };
+}
+
+/** The highest count among the versions whose allocations have a slot, or have lost it during the deployment. */
+export function countBeforePromotion({ kept, reserved, leaving }: ClassifiedAllocations, input: GroupInput): number {
+  const begunIndex = input.deployments.current?.createIndex ?? Infinity;
+  const displaced = input.history.displaced(input.job).filter(({ allocModifyIndex }) => allocModifyIndex >= begunIndex);
+  const holders = [...kept, ...reserved, ...leaving.map(({ allocation }) => allocation), ...displaced];
+  const versions = new Map(holders.map((each) => [each.jobModifyIndex, each]));
+  return Math.max(
+    input.group.count ?? 1,
+    ...[...versions.values()].map((each) => oldVersion(each, input)?.group.count ?? 0),
+  );
 }
 
 const failedOf = ({ leaving }: ClassifiedAllocations): readonly Allocation[] =>

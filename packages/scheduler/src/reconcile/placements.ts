@@ -50,6 +50,8 @@ export interface Present {
   readonly kept: readonly Allocation[];
   /** What has to change in those that are kept. */
   readonly versions: VersionChanges;
+  /** Number of allocations that the group may have. It exceeds a lower count until the promotion. */
+  readonly room: number;
 }
 
 export interface Placements {
@@ -65,10 +67,10 @@ export interface Placements {
 /** Decides what to place in a group: new versions of its allocations, replacements, missing ones and canaries. */
 export function placements(input: GroupInput, present: Present): Placements {
   const { job, group, deployments } = input;
-  const { canaries, others, kept, versions } = present;
+  const { canaries, others, kept, versions, room } = present;
   const { current } = deployments;
   const outdated = versions.destructive;
-  const missing = Math.max(0, (group.count ?? 1) - others.reserved.length - kept.length);
+  const missing = Math.max(0, room - others.reserved.length - kept.length);
   const updates = versions.inPlace.length + outdated.length;
   const lacking = lackingCanaries(input, canaries, outdated.length - versions.retries);
   const names = new NameIndex(
@@ -76,7 +78,7 @@ export function placements(input: GroupInput, present: Present): Placements {
     group.name,
     [...kept, ...others.reserved].map(({ name }) => name),
   );
-  const leaving = replaced(others.leaving, { missing, names }, input);
+  const leaving = replaced(others.leaving, { missing, names }, { ...input, group: { ...group, count: room } });
   const hasOldVersion = [...kept, ...leaving.map(({ allocation }) => allocation)].some((each) =>
     predates(each, current),
   );
@@ -139,7 +141,8 @@ const predates = (allocation: Allocation, deployment: Deployment | undefined): b
 
 function groupStep(input: GroupInput, needs: GroupNeeds): GroupStep {
   const { updates, missing, lacking } = needs;
-  const desired = { desiredTotal: updates + missing, desiredCanaries: lacking > 0 ? canaryCount(input) : 0 };
+  const desiredTotal = Math.min(updates + missing, input.group.count ?? 1);
+  const desired = { desiredTotal, desiredCanaries: lacking > 0 ? canaryCount(input) : 0 };
   const progress = progressAfter({ ...input, updates, missing }, desired);
   const waits = progress !== undefined && isCanarying(progress);
   const isDeployed = rollingUpdate(input.job, input.group) !== undefined;

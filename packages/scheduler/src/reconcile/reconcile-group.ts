@@ -1,5 +1,5 @@
-import { isTerminalAllocation, type Allocation, type GroupDeployment } from '@steppe/domain';
-import { splitCanaries, withoutExtraCanaries } from './canaries.js';
+import { isCanarying, isTerminalAllocation, type Allocation, type GroupDeployment } from '@steppe/domain';
+import { countBeforePromotion, splitCanaries, withoutExtraCanaries } from './canaries.js';
 import type { NameIndex } from './name-index.js';
 import { placements } from './placements.js';
 import { endOf, type AllocationChanges, type GroupInput } from './reconciliation.js';
@@ -26,9 +26,15 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const others = classifyAllocations(split.others, input);
   const single = withoutReturned(others.kept, input);
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
-  const { kept, stops: surplus } = withoutSurplus(single.kept, { room: count, migrating }, input);
-  const versions = withOwnNames(versionChanges(kept, input), kept);
-  const { wanted, names, progress, isDone } = placements(input, { canaries, others, kept, versions });
+  const fill = (room: number) => {
+    const { kept, stops: surplus } = withoutSurplus(single.kept, { room, migrating }, input);
+    const versions = withOwnNames(versionChanges(kept, input), kept);
+    return { kept, surplus, versions, ...placements(input, { canaries, others, kept, versions, room }) };
+  };
+  const promoted = fill(count);
+  // Differs from Nomad: a lower count applies at the promotion, so that a failed canary costs nothing.
+  const room = isCanarying(promoted.progress) ? countBeforePromotion(others, input) : count;
+  const { kept, surplus, versions, wanted, names, progress, isDone } = room > count ? fill(room) : promoted;
 
   const away = awayAllocations(others.away, names, input);
   const replaced = new Set(wanted.map(({ previous }) => previous));
