@@ -1,5 +1,6 @@
 import {
   newEvaluation,
+  type Allocation,
   type Evaluation,
   type EvaluationTrigger,
   type Job,
@@ -24,12 +25,23 @@ const DEFAULT_PRIORITY = 50;
 /** Creates evaluations for every job with allocations on a node, and for every system job that could run there. */
 export function evaluationsOfNode(reader: StateReader, node: Node, context: NodeEvaluationContext): Evaluation[] {
   const jobs = new Map<string, JobKey>();
-  for (const { namespace, jobId } of reader.find(ALLOCATIONS, 'node', node.id)) {
-    const key = { namespace, id: jobId };
+  for (const allocation of reader.find(ALLOCATIONS, 'node', node.id)) {
+    if (isOver(allocation, node)) continue;
+    const key = { namespace: allocation.namespace, id: allocation.jobId };
     jobs.set(jobKey(key), key);
   }
   return [...withSystemJobs(reader, node, jobs).values()].map((key) => evaluationFor(reader, node, key, context));
 }
+
+/**
+ * Whether the node's change means nothing to a sysbatch allocation. An evaluation would run its job on every node that
+ * has joined since. Lost work runs again when its node returns.
+ */
+const isOver = ({ jobType, clientStatus, nextAllocation }: Allocation, { status }: Node): boolean =>
+  jobType === 'sysbatch' &&
+  (clientStatus === 'complete' ||
+    clientStatus === 'failed' ||
+    (clientStatus === 'lost' && (status !== 'ready' || nextAllocation !== '')));
 
 /** Creates evaluations for the system jobs that could run on a node. */
 export function systemEvaluationsOfNode(reader: StateReader, node: Node, context: NodeEvaluationContext): Evaluation[] {

@@ -13,3 +13,4 @@ export { obsoletedBy } from '../leader/eval-feed.js';
 export { holdsSlot, isJobOver } from '../core/needed-records.js';
 export { DESCRIPTIONS } from '../reconcile/descriptions.js';
 export { isDisplaced } from '../reconcile/replacement-history.js';
+export { hasOutrunDrain } from '../reconcile/succeeded-work.js';

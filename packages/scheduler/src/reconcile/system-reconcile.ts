@@ -18,6 +18,7 @@ import type { FollowUps } from './follow-ups.js';
 import { oldVersion } from './old-version.js';
 import { endOf, type PlacedVersion, type Stop, type StoppedAllocation, type VersionKey } from './reconciliation.js';
 import { rescheduleDecision, SYSTEM_RESCHEDULE, type RescheduleContext } from './reschedule.js';
+import { hasOutrunDrain } from './succeeded-work.js';
 import { systemUpdateStep, type SystemUpdateStep } from './system-updates.js';
 import { brokenFirst } from './update-limit.js';
 import { versionChanges } from './version-changes.js';
@@ -114,7 +115,8 @@ const placeOf = ({ nodeId, name }: Allocation): string => `${nodeId}\0${name}`;
 /** Whether an allocation that has ended is not replaced on its node. */
 function keepsSlot(allocation: Allocation, job: Job, { current }: JobDeployments): boolean {
   const { clientStatus, desiredTransition, jobModifyIndex } = allocation;
-  if (isServerTerminal(allocation) || jobModifyIndex !== job.jobModifyIndex) return false;
+  if (jobModifyIndex !== job.jobModifyIndex) return false;
+  if (isServerTerminal(allocation)) return job.type === 'sysbatch' && hasOutrunDrain(allocation);
   if (desiredTransition?.forceReschedule === true) return false;
   // Finished sysbatch allocations run again only if their job changes.
   if (job.type === 'sysbatch') return clientStatus === 'complete' || clientStatus === 'failed';

@@ -1,6 +1,6 @@
 import { isActiveDeployment, isServerTerminal, type Allocation, type Deployment, type Job } from '@steppe/domain';
 import { allocationCause, hasTimedOut } from '@steppe/domain/internal';
-import { DESCRIPTIONS } from '@steppe/scheduler/internal';
+import { DESCRIPTIONS, hasOutrunDrain } from '@steppe/scheduler/internal';
 import { conditionOf, type Condition } from './allocation-condition.js';
 
 /** An allocation that shows what is wrong with its group. */
@@ -78,7 +78,11 @@ export class GroupTally {
       const isWanted = !isSlotless || (clientStatus === 'failed' && !isServerTerminal(allocation));
       if (isCurrent && isWanted && nextAllocation === '') this.#failed.push(allocation);
     } else if (clientStatus === 'complete') {
-      if ((type === 'batch' || type === 'sysbatch') && isCurrent && !isServerTerminal(allocation))
+      if (
+        (type === 'batch' || type === 'sysbatch') &&
+        isCurrent &&
+        (!isServerTerminal(allocation) || hasOutrunDrain(allocation))
+      )
         this.#addEnded(allocation);
     } else if (!isServerTerminal(allocation)) {
       if (clientStatus === 'unknown') this.unknown = newer(allocation, this.unknown);
@@ -117,6 +121,7 @@ export const isOnEveryNode = ({ type }: Job): boolean => type === 'system' || ty
 /** Whether batch work was cut short, and is not placed elsewhere. */
 export const isInterrupted = (allocation: Allocation): boolean =>
   allocation.nextAllocation === '' &&
+  !hasOutrunDrain(allocation) &&
   (allocation.jobType === 'sysbatch'
     ? isServerTerminal(allocation)
     : allocation.jobType === 'batch' && allocation.desiredDescription === DESCRIPTIONS.tainted);
