@@ -1,5 +1,6 @@
 import {
   isActiveDeployment,
+  isCanarying,
   type Allocation,
   type Deployment,
   type GroupDeployment,
@@ -10,6 +11,7 @@ import { grouped } from '../reconcile/grouped.js';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { withStartedDeadlines } from './progress-deadline.js';
+import { runningText } from './running-deployment.js';
 
 /**
  * Returns the deployments to write together with the allocations of a plan: a new one, those whose status changes, and
@@ -66,8 +68,13 @@ function withDesired(existing: Deployment, planned: Deployment): Deployment {
     const own = existing.taskGroups[name];
     return [name, own === undefined ? group : { ...own, desiredTotal, desiredCanaries }] as const;
   });
-  return { ...existing, taskGroups: { ...existing.taskGroups, ...Object.fromEntries(taskGroups) } };
+  const merged = { ...existing, taskGroups: { ...existing.taskGroups, ...Object.fromEntries(taskGroups) } };
+  // A system job drops the canaries that no node can take.
+  const hasDropped = existing.status === 'running' && awaitsPromotion(existing) && !awaitsPromotion(merged);
+  return hasDropped ? { ...merged, statusDescription: runningText(merged) } : merged;
 }
+
+const awaitsPromotion = ({ taskGroups }: Deployment): boolean => Object.values(taskGroups).some(isCanarying);
 
 /** The allocations that a write places in a deployment, or moves to it. */
 function newcomers(state: SchedulingState, written: readonly Allocation[]): readonly Allocation[] {

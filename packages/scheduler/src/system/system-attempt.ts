@@ -1,5 +1,6 @@
 import {
   isActiveDeployment,
+  type Allocation,
   type AllocMetric,
   type GroupDeployment,
   type Job,
@@ -15,7 +16,7 @@ import type { GroupDeployments } from '../deployments/group-progress.js';
 import { claimsFor } from '../csi/claims.js';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
-import { candidateNodes } from '../placement/candidate-nodes.js';
+import { candidateNodes, isReady } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
 import { append } from '../placement/placement-context.js';
 import { mergedMetric } from '../placement/placement-metric.js';
@@ -35,7 +36,7 @@ export class SystemAttempt {
   readonly #filteredNodes = new Map<string, Node[]>();
   /** Groups with an allocation on at least one node. */
   readonly #present = new Set<string>();
-  /** Groups that no node can run, although their old allocations stay. */
+  /** Groups whose new version cannot run where their old allocations stay. */
   readonly #unsupported = new Set<string>();
   /** Groups that CSI volumes keep from a node, and whether that is a failure even if they run on others. */
   readonly #withoutVolumes = new Map<string, boolean>();
@@ -126,14 +127,22 @@ export class SystemAttempt {
     books.endDeployments(cancellations(job, deployments));
     if (job === undefined) return;
     for (const { group } of groups) if (unplaceableReason(job, group) !== undefined) this.#unsupported.add(group.name);
-    for (const each of groups) this.#update(each, job);
-    for (const each of wanted) if (this.#place(each, each.version?.job ?? job)) this.#change(each.group);
+    for (const each of groups) this.#update(each, job, wanted);
+    const canarying = new Set(groups.flatMap(({ group, isCanarying }) => (isCanarying ? [group] : [])));
+    for (const each of wanted) {
+      const isCanary = canarying.has(each.group) && this.#isCanary(each.previous);
+      if (this.#place(each, each.version?.job ?? job, isCanary)) this.#change(each.group);
+    }
     this.#count(job);
     if (!this.#isChanging) books.endDeployments(success(books.deployment));
   }
 
   /** Moves a group's allocations to the current version, as many as its deployment allows. */
-  #update({ group, inPlace, outdated, limit, isCanarying, progress, upToDate }: SystemGroupChanges, job: Job): void {
+  #update(
+    { group, inPlace, outdated, limit, isCanarying, progress, upToDate }: SystemGroupChanges,
+    job: Job,
+    wanted: readonly WantedOnNode[],
+  ): void {
     const { books } = this;
     this.#places.set(group.name, upToDate);
     if (progress !== undefined && progress !== books.deployment?.taskGroups[group.name]) {
@@ -156,7 +165,22 @@ export class SystemAttempt {
       }
       this.#change(group);
     }
-    if (isCanarying && left > 0) this.#dropCanaries(group, left, job);
+    if (!isCanarying || left === 0) return;
+    const replaced = new Set(wanted.map(({ previous }) => previous));
+    const returning = books.allocations.filter(
+      (each) =>
+        each.taskGroup === group.name && this.#isCanary(each) && (replaced.has(each) || this.#isBackingOff(each)),
+    );
+    if (left > returning.length) this.#dropCanaries(group, left - returning.length, job);
+  }
+
+  #isCanary(allocation: Allocation | undefined): boolean {
+    return allocation?.deploymentStatus?.canary === true && allocation.deploymentId === this.books.deployment?.id;
+  }
+
+  #isBackingOff({ clientStatus, nextAllocation, nodeId }: Allocation): boolean {
+    const node = this.books.options.state.node(nodeId);
+    return clientStatus === 'failed' && nextAllocation === '' && node !== undefined && isReady(node);
   }
 
   /** Reduces the number of canaries, because no other node can take one. */
@@ -216,6 +240,7 @@ export class SystemAttempt {
       if (previous !== undefined && previousStop !== undefined) {
         context.unstop(previous);
         this.#present.add(group.name);
+        if (full === undefined) this.#unsupported.add(group.name);
       }
       if (full === undefined) this.#filter(node, group.name, found.metric);
       else {

@@ -218,6 +218,13 @@ function steadyState({ job, missingNodes }: JobFacts, groups: readonly GroupFact
     const reason = `Group ${quoted(group.name)} has ${tally.live} of ${desiredOf(short)} allocations`;
     return { status: tally.live === 0 ? 'failing' : 'degraded', reason, group: group.name };
   }
+  // The evaluation that says why may have been collected, and a system job has no deployment without a placement.
+  const stuck = job.type === 'system' && groups.find(({ tally }) => tally.live > 0 && tally.outdated === tally.live);
+  if (stuck) {
+    const { name: group } = stuck.group;
+    const reason = `No node runs version ${job.version} of group ${quoted(group)}; "job plan" shows why`;
+    return { status: 'degraded', reason, group };
+  }
   const starting = sum(groups, ({ tally }) => tally.counts.starting);
   if (starting > 0) return { status: 'deploying', reason: `${allocations(starting)} starting` };
   return { status: 'healthy', reason: `${allocations(sum(groups, ({ tally }) => tally.running))} running` };
