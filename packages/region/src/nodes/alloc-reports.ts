@@ -207,6 +207,9 @@ function triggerOf(reader: StateReader, before: Allocation, after: Allocation): 
   const job = readJob(reader, { namespace: after.namespace, id: after.jobId });
   if (job === undefined) return isTerminalAllocation(after) ? undefined : 'job-deregister';
   if (before.clientStatus === 'unknown' && after.clientStatus !== 'unknown') return 'reconnect';
+  // Its replacement waits for `stop_on_client_after`, or for this report.
+  const isAwaited = before.clientStatus === 'lost' && before.followupEvalId !== '' && before.nextAllocation === '';
+  if (isAwaited && isClientTerminal(after) && after.clientStatus !== 'lost') return 'alloc-failure';
   if (isClientTerminal(before) || !isClientTerminal(after) || isServerTerminal(after)) return undefined;
   return needsReplacement(reader, job, after) ? 'alloc-failure' : undefined;
 }

@@ -240,7 +240,8 @@ const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>
   !takesWork(reader.get(NODES, step.nodeId)) &&
   reader.get(ALLOCATIONS, step.placed.id) === undefined;
 
-const takesWork = (node: Node | undefined): boolean => node?.status === 'ready' && !hasDiskPressure(node);
+const takesWork = (node: Node | undefined): boolean =>
+  node?.status === 'ready' && node.schedulingEligibility === 'eligible' && !hasDiskPressure(node);
 
 function stepsOf({ deployment, deploymentUpdates = [], ...changes }: PlanResult): readonly PlanStep[] {
   const { nodeUpdate, nodeAllocation, nodePreemptions } = changes;

@@ -233,11 +233,12 @@ const seenIndex = ({ status, snapshotIndex, createIndex }: Evaluation): number =
   status === 'canceled' ? 0 : snapshotIndex || createIndex;
 
 /**
- * Unhealthy allocations, except stopped ones, which had no chance to become healthy and say nothing about the version.
+ * Unhealthy allocations, except stopped and lost ones, which had no chance and say nothing about the version.
  */
 const unhealthyAllocations = (view: DeploymentView): readonly Allocation[] =>
-  view.unhealthy ??
-  view.allocations.filter((each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each));
+  (view.unhealthy ?? view.allocations).filter(
+    (each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each) && each.clientStatus !== 'lost',
+  );
 
 /** Whether an unhealthy allocation is replaced, or will be once it fails. */
 function mayBeReplaced({ deployment, job }: DeploymentView, allocation: Allocation): boolean {
