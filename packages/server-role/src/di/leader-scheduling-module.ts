@@ -9,7 +9,7 @@ import {
   StateBackedSchedulingStore,
 } from '@steppe/region';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { Clock, Metrics, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { PlanRejectionTracker } from '@steppe/scheduler';
 import {
   EvalSource,
@@ -26,7 +26,7 @@ import { ContainerModule } from 'inversify';
 export const leaderSchedulingModule = new ContainerModule(({ bind }) => {
   provide(
     bind(StateBackedSchedulingStore),
-    { state: StateStore, clock: Clock },
+    { state: StateStore, clock: Clock, random: Random },
     (deps) => new StateBackedSchedulingStore(deps),
   );
   bind(SchedulingStore).toService(StateBackedSchedulingStore);
