@@ -1780,6 +1780,9 @@ importers:
       axe-core:
         specifier: 4.14.0
         version: 4.14.0
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       express:
         specifier: 5.3.0
         version: 5.3.0(supports-color@8.1.1)
@@ -1795,6 +1798,9 @@ importers:
       marked:
         specifier: 18.4.4
         version: 18.4.4
+      oxc-parser:
+        specifier: 0.156.0
+        version: 0.156.0
       playwright-core:
         specifier: 1.65.0
         version: 1.65.0

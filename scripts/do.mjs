@@ -47,6 +47,7 @@ const TASKS = {
   bench: { needs: ['bundle'], command: ['node', 'bench/run.mjs'] },
   fuzz: { needs: ['@steppe/test#build'], command: ['node', '--expose-gc', 'test/dist/fuzz/main.js'] },
   simulate: { needs: ['@steppe/test#build'], command: node('test/dist/simulation/main.js'), options: asUser },
+  mutate: { needs: ['@steppe/test#build'], command: node('test/dist/simulation/mutation/main.js') },
   compare: { needs: ['@steppe/test#build', 'bundle'], command: node('test/dist/compare/main.js'), options: asUser },
   chaos: { needs: ['@steppe/test#build', 'bundle'], command: node('test/dist/chaos/main.js') },
   // A build from turbo's cache would be mixed with the files of earlier builds.

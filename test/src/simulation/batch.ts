@@ -8,6 +8,7 @@ export interface SeedResult {
   readonly seed: number;
   /** The broken promise, if any. */
   readonly promise: string | undefined;
+  readonly detail: string | undefined;
   readonly simulatedMs: number;
   readonly reached: readonly string[];
 }
@@ -18,7 +19,13 @@ export async function runSeed(seed: number): Promise<SeedResult> {
   const history = generate(seed);
   const { violation, simulatedMs, reached } = await simulate(history);
   const features = history.features.map((name) => `feature: ${name}`);
-  return { seed, promise: violation?.promise, simulatedMs, reached: [...features, ...reached] };
+  return {
+    seed,
+    promise: violation?.promise,
+    detail: violation?.message,
+    simulatedMs,
+    reached: [...features, ...reached],
+  };
 }
 
 /** How many seeds have reached each feature, step and branch. Features and branches are listed even if none has. */

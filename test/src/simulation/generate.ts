@@ -1,7 +1,10 @@
 import { SeededRandom } from '@steppe/runtime/simulation';
+import { AFFINITY_NAMES, CONDITION_NAMES } from './conditions.js';
 import { CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
-import type { History, Machine, Step } from './history.js';
+import type { History, Step } from './history.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
+import type { Machine } from './machine.js';
+import { SCENES, type Scene } from './scenes.js';
 
 export const FEATURES = [
   'batch',
@@ -12,6 +15,11 @@ export const FEATURES = [
   'canaries',
   'auto-revert',
   'constraints',
+  'operators',
+  'affinities',
+  'pools',
+  'equipment',
+  'resources',
   'distinct',
   'spread',
   'ports',
@@ -35,6 +43,7 @@ export const FEATURES = [
   'late-reports',
   'new-leaders',
   'slow-commits',
+  'races',
   'forced-gc',
   'disk-pressure',
   'csi',
@@ -50,7 +59,13 @@ const THEMES: readonly (readonly Feature[])[] = [
   ['crashes', 'reschedule', 'scaling'],
   ['bad-releases', 'auto-revert', 'deployment-commands', 'drains', 'lost-nodes'],
   ['batch', 'sysbatch', 'disconnect', 'new-leaders', 'forced-gc'],
+  ['system', 'scarcity', 'drains', 'node-changes', 'lost-nodes'],
+  ['batch', 'sysbatch', 'launches', 'drains', 'lost-nodes'],
   ['ports', 'node-changes', 'scarcity', 'priorities'],
+  ['priorities', 'scarcity', 'resources', 'system'],
+  ['operators', 'affinities', 'spread', 'distinct', 'node-changes'],
+  ['races', 'drains', 'lost-nodes', 'stops', 'scarcity', 'crashes'],
+  ['csi', 'races', 'drains', 'stops'],
   ['csi', 'lost-nodes', 'new-leaders', 'drains', 'stops'],
 ];
 
@@ -87,7 +102,8 @@ class Generator {
   steps(): readonly Step[] {
     const steps: Step[] = [
       ...this.#nodes.map((node): Step => ({ do: 'configure', node, with: this.#machine() })),
-      ...this.#with('priorities', { do: 'enable-preemption' }),
+      ...this.#with('priorities', { do: this.#chance(0.85) ? 'enable-preemption' : 'disable-preemption' }),
+      ...(this.#chance(0.2) ? [{ do: 'spread-load' } as const] : []),
       ...this.#with('slow-commits', { do: 'slow-commits' }),
       ...this.#with('csi', ...this.#storage()),
       ...this.#jobs.map(([job, file]): Step => ({ do: 'run', job, with: file })),
@@ -96,13 +112,46 @@ class Generator {
       const seconds = this.#pick(WAITS);
       if (this.#chance(0.04)) steps.push({ do: 'settle' });
       else if (seconds > 0) steps.push({ do: 'wait', seconds });
-      steps.push((this.#chance(0.3) ? this.#later.shift() : undefined) ?? this.#step());
+      const scene = this.#chance(0.2) ? this.#scene() : undefined;
+      steps.push(
+        ...(scene ??
+          (this.features.includes('races') && this.#chance(0.3) ? this.#race() : undefined) ?? [
+            (this.#chance(0.3) ? this.#later.shift() : undefined) ?? this.#step(),
+          ]),
+      );
     }
     return [
       ...steps,
       { do: 'wait', seconds: this.#pick([...WAITS, 100_000]) },
       ...this.#later.filter(() => this.#chance(0.8)),
+      ...(this.#chance(0.75) ? [{ do: 'end-early' } as const] : []),
     ];
+  }
+
+  /** A step whose plan, commit or call to a plugin is still under way when the next one comes. */
+  #race(): readonly Step[] {
+    const [job, file] = this.#pick(this.#jobs);
+    const cause = this.#pick<Step>([{ do: 'run', job, with: this.#edit(file) }, this.#step()]);
+    const rivals = [this.#step(), this.#step()];
+    if (this.features.includes('csi') && this.#chance(0.5)) return [cause, { do: 'await-call' }, ...rivals];
+    return [
+      { do: this.#pick(['delay-plan', 'delay-plan', 'delay-commit']) },
+      cause,
+      { do: 'wait', seconds: 0.1 },
+      ...rivals,
+    ];
+  }
+
+  #scene(): readonly Step[] | undefined {
+    const [job, file] = this.#pick(this.#jobs);
+    const [node, other] = [this.#pick(this.#nodes), this.#pick(this.#nodes)];
+    const features = new Set<string>(this.features);
+    const stage = { job, file, node, other, release: (this.#release += 2), pick: this.#pick.bind(this) };
+    const scene = this.#pick(
+      SCENES.filter(({ needs, suits }) => needs.every((each) => features.has(each)) && suits(file)),
+    ) as Scene | undefined;
+    if (scene !== undefined) this.#later.push({ do: 'reconnect', node }, { do: 'enable', node });
+    return scene?.steps(stage);
   }
 
   get #volumes(): readonly string[] {
@@ -141,7 +190,7 @@ class Generator {
       update,
       update,
       { do: this.#pick(['evaluate', 'resubmit']), job },
-      ...this.#with('canaries', { do: 'promote', job }),
+      ...this.#with('canaries', { do: file.twoGroups && this.#chance(0.4) ? 'promote-second-group' : 'promote', job }),
       ...this.#with('launches', { do: 'launch', job }),
       ...this.#with('scaling', {
         do: 'scale',
@@ -149,9 +198,13 @@ class Generator {
         count: this.#pick(isOnEveryNode(file) ? [0, 1] : [0, 1, 1, 2, 3, 5]),
       }),
       ...this.#with('stops', { do: this.#pick(['stop', 'stop', 'purge']), job }, { do: 'stop-allocation', job, nth }),
-      ...this.#with('reverts', { do: 'revert', job, nth }),
+      ...this.#with('reverts', { do: 'revert', job, nth }, { do: this.#pick(['tag', 'resubmit']), job }),
       ...this.#with('deployment-commands', { do: this.#pick(['fail', 'fail', 'pause']), job }),
-      ...this.#with('drains', { do: 'drain', node, deadline: this.#pick([-1, 0, 60, 3_600]) }, { do: 'disable', node }),
+      ...this.#with(
+        'drains',
+        { do: 'drain', node, deadline: this.#pick([-1, 0, 60, 3_600]), keepsSystem: this.#chance(0.2) },
+        { do: 'disable', node },
+      ),
       ...this.#with('node-changes', { do: 'configure', node: this.#pick([node, node, 'n6']), with: this.#change() }),
       ...this.#with('restarts', { do: 'rotate-secret', job }),
       ...this.#with(
@@ -188,10 +241,13 @@ class Generator {
     const count = this.#pick([1, 2, 2, 3, 4]);
     const counted: JobFile = {
       count,
-      ...this.#maybe('distinct', { distinct: this.#pick(['hosts', 'hosts', 'racks']) }),
-      ...this.#maybe('spread', { spread: true }),
+      ...this.#maybe('distinct', { distinct: this.#pick(['hosts', 'hosts', 'racks', 'two-per-rack', 'job-hosts']) }),
+      ...this.#maybe('spread', { spread: true, ...(this.#chance(0.5) && { percent: this.#pick([25, 70, 100]) }) }),
+      ...this.#maybe('affinities', { affinity: this.#pick(AFFINITY_NAMES) }),
+      ...this.#maybe('affinities', { aversion: this.#pick(AFFINITY_NAMES) }, 0.4),
+      ...this.#maybe('races', { allAtOnce: true }, 0.2),
       ...this.#maybe('volumes', { volume: this.#pick(['sticky', 'single-writer']) }),
-      ...this.#maybe('reschedule', { reschedule: this.#pick(['never', 'once', 'slowly']) }),
+      ...this.#maybe('reschedule', { reschedule: this.#pick(['never', 'once', 'thrice', 'slowly']) }),
     };
     const deployed: JobFile = {
       maxParallel: this.#pick([0, 1, 1, 1, 2, 2]),
@@ -199,6 +255,8 @@ class Generator {
         canary: this.#pick(type === 'system' ? [30, 100] : [1, count]),
         autoPromote: this.#chance(0.4),
       }),
+      ...this.#maybe('bad-releases', { progressDeadline: this.#pick([0, 400]) }, 0.3),
+      ...this.#maybe('drains', { maxMigrating: this.#pick([0, 2]) }, 0.2),
       ...this.#maybe('auto-revert', { autoRevert: true }),
     };
     const finite: JobFile = {
@@ -211,6 +269,7 @@ class Generator {
       ...(isBatch({ type }) ? finite : deployed),
       ...this.#demands(),
       ...this.#maybe('ports', { port: this.#pick(['static', 'dynamic']) }),
+      ...this.#maybe('equipment', { port: this.#pick(['bridge', 'private']) }, 0.3),
       ...this.#maybe('sticky-disks', { stickyDisk: true }),
       ...this.#maybe(
         'disconnect',
@@ -219,6 +278,7 @@ class Generator {
             'replace',
             'keep-original',
             'keep-replacement',
+            'longest-running',
             'wait',
             isOnEveryNode({ type }) ? 'wait' : 'stop-on-client',
           ]),
@@ -235,10 +295,18 @@ class Generator {
       ...this.#maybe('groups', { twoGroups: this.#chance(0.7) }, chance),
       ...this.#maybe(
         'constraints',
-        this.#chance(0.7) ? { rack: this.#pick(['r1', 'r2', '']) } : { datacenter: this.#pick(['dc1', '*']) },
+        this.#chance(0.7) ? { rack: this.#pick(['r1', 'r2', '']) } : { datacenter: this.#pick(['dc1', '*2', '*']) },
         chance,
       ),
-      ...this.#maybe('priorities', { priority: this.#pick([20, 50, 55, 80]) }, chance),
+      ...this.#maybe(
+        'operators',
+        { constraint: this.#pick(CONDITION_NAMES), ...this.#pick([{}, { scope: 'job' }, { scope: 'task' }]) },
+        chance,
+      ),
+      ...this.#maybe('pools', { pool: this.#pick(['default', 'other', 'all']) }, chance),
+      ...this.#maybe('equipment', { driver: this.#pick(['exec', 'raw_exec']) }, chance),
+      ...this.#maybe('resources', this.#pick([{ cpu: 300 }, { disk: 600 }, { cores: 1 }, { cores: 2 }]), chance),
+      ...this.#maybe('priorities', { priority: this.#pick([20, 41, 50, 60, 80]) }, chance),
       ...this.#maybe('scarcity', { memory: this.#pick([200, 500, 900]) }, chance),
     };
   }
@@ -270,6 +338,19 @@ class Generator {
       datacenter: this.#pick(['dc1', 'dc2']),
       rack: this.#pick(['r1', 'r2']),
       ...this.#maybe('scarcity', { memory: this.#pick([600, 1_000, 1_500]) }, 1),
+      ...this.#maybe('resources', this.#pick([{ cpu: 600 }, { disk: 1_200 }, { cores: 2 }, { maxAllocs: 2 }])),
+      ...this.#maybe('resources', { reserved: this.#pick([1, 100]) }, 0.4),
+      ...this.#maybe('ports', { dynamicPorts: 2 }, 0.3),
+      ...this.#maybe('pools', { pool: 'other' }, 0.4),
+      ...this.#maybe(
+        'equipment',
+        { exec: this.#pick(['healthy', 'healthy', 'unhealthy', 'undetected']), hasNetworks: this.#chance(0.6) },
+        0.9,
+      ),
+      ...(this.features.some((name) => name === 'operators' || name === 'affinities') && {
+        level: this.#pick([0, 2, 9, 9, 10]),
+        nodeClass: this.#pick(['', 'large']),
+      }),
       ...this.#maybe('volumes', { hasVolume: true }, 0.9),
       ...this.#maybe('csi', { maxVolumes: this.#pick([1, 2]) }, 0.3),
       ...this.#maybe('late-reports', { lag: this.#pick([3, 40]) }),

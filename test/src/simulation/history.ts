@@ -1,20 +1,7 @@
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import { AMOUNT, JOB_FILE } from './job-file.js';
-
-/** The settings of a machine. Absent ones have defaults, so that shrinking can remove them. */
-const MACHINE = v.strictObject({
-  datacenter: v.exactOptional(v.string()),
-  rack: v.exactOptional(v.string()),
-  memory: v.exactOptional(AMOUNT),
-  reservesPort: v.exactOptional(v.boolean()),
-  hasDiskPressure: v.exactOptional(v.boolean()),
-  hasVolume: v.exactOptional(v.boolean()),
-  /** The limit of its CSI plugin. */
-  maxVolumes: v.exactOptional(AMOUNT),
-  /** Longest delay of its reports and of its view of the state, in seconds. */
-  lag: v.exactOptional(AMOUNT),
-});
+import { MACHINE } from './machine.js';
 
 const NAME = v.pipe(v.string(), v.regex(/^[\w-]+$/));
 
@@ -23,10 +10,15 @@ const STEP = v.variant('do', [
   v.strictObject({ do: v.picklist(['wait', 'new-leader', 'storage-faults']), seconds: AMOUNT }),
   // `settle` waits until the region is at rest, and checks the promises about that.
   v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
+  v.strictObject({ do: v.picklist(['disable-preemption', 'spread-load']) }),
+  // Leaves out the days of rest at the end, which take most of the time.
+  v.strictObject({ do: v.literal('end-early') }),
+  // Aim the next steps at a moment: the next plan, or its commit, is delayed, or a call to a plugin is awaited.
+  v.strictObject({ do: v.picklist(['delay-plan', 'delay-commit', 'await-call']) }),
   // Edits the job's file, and submits it.
   v.strictObject({ do: v.literal('run'), job: NAME, with: JOB_FILE }),
   v.strictObject({ do: v.literal('scale'), job: NAME, count: AMOUNT }),
-  v.strictObject({ do: v.picklist(['revert', 'crash', 'stop-allocation']), job: NAME, nth: AMOUNT }),
+  v.strictObject({ do: v.picklist(['revert', 'crash', 'finish', 'stop-allocation']), job: NAME, nth: AMOUNT }),
   v.strictObject({
     do: v.picklist([
       'stop',
@@ -37,9 +29,11 @@ const STEP = v.variant('do', [
       'launch',
       'rotate-secret',
       'promote',
+      'promote-second-group',
       'fail',
       'pause',
       'resume',
+      'tag',
     ]),
     job: NAME,
   }),
@@ -47,11 +41,15 @@ const STEP = v.variant('do', [
   v.strictObject({ do: v.literal('delete-volume'), volume: v.string() }),
   // Adds a machine, or changes its settings.
   v.strictObject({ do: v.literal('configure'), node: NAME, with: MACHINE }),
-  v.strictObject({ do: v.literal('drain'), node: NAME, deadline: v.number() }),
+  v.strictObject({
+    do: v.literal('drain'),
+    node: NAME,
+    deadline: v.number(),
+    keepsSystem: v.exactOptional(v.boolean()),
+  }),
   v.strictObject({ do: v.picklist(['enable', 'disable', 'purge-node', 'disconnect', 'reconnect']), node: NAME }),
 ]);
 
-export type Machine = v.InferOutput<typeof MACHINE>;
 export type Step = v.InferOutput<typeof STEP>;
 
 export interface History {

@@ -1,5 +1,6 @@
 import { JOB_WIRE, type Job, type TaskGroup } from '@steppe/domain';
 import * as v from 'valibot';
+import { AFFINITY_NAMES, CONDITION_NAMES, RACK, wireOf } from './conditions.js';
 import { CSI_LABEL, CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 
@@ -20,25 +21,46 @@ export const JOB_FILE = v.strictObject({
   behavior: v.exactOptional(v.picklist(['works', 'crashes', 'unhealthy'])),
   /** How long batch work takes, in seconds. */
   work: amount,
+  cpu: amount,
   memory: amount,
+  disk: amount,
+  /** Replaces `cpu`. */
+  cores: amount,
+  driver: v.exactOptional(v.picklist(['raw_exec', 'exec'])),
   priority: amount,
   maxParallel: amount,
+  /** Default: that of updates, but at least 1. */
+  maxMigrating: amount,
+  /** In seconds; 0 for none. */
+  progressDeadline: amount,
+  allAtOnce: flag,
   canary: amount,
   autoPromote: flag,
   autoRevert: flag,
   datacenter: v.exactOptional(v.string()),
+  pool: v.exactOptional(v.string()),
+  constraint: v.exactOptional(v.picklist(CONDITION_NAMES)),
+  /** The block with `constraint`. Default: the group. */
+  scope: v.exactOptional(v.picklist(['job', 'task'])),
+  /** The job prefers nodes that match this, and the group avoids those that match `aversion`. */
+  affinity: v.exactOptional(v.picklist(AFFINITY_NAMES)),
+  aversion: v.exactOptional(v.picklist(AFFINITY_NAMES)),
   /** Empty for any. */
   rack: v.exactOptional(v.string()),
-  distinct: v.exactOptional(v.picklist(['hosts', 'racks'])),
+  distinct: v.exactOptional(v.picklist(['hosts', 'racks', 'two-per-rack', 'job-hosts'])),
   spread: flag,
-  port: v.exactOptional(v.picklist(['static', 'dynamic'])),
+  /** The target of `spread` for the first datacenter. Default: an even spread. */
+  percent: amount,
+  port: v.exactOptional(v.picklist(['static', 'dynamic', 'bridge', 'private'])),
   volume: v.exactOptional(v.picklist(['sticky', 'single-writer'])),
   csi: v.exactOptional(v.picklist(CSI_REQUEST_NAMES)),
   /** Makes the task a CSI plugin: one for block storage, or one that only mounts, as for NFS. */
   plugin: v.exactOptional(v.picklist(['attaches', 'mounts'])),
   stickyDisk: flag,
-  disconnect: v.exactOptional(v.picklist(['replace', 'keep-original', 'keep-replacement', 'wait', 'stop-on-client'])),
-  reschedule: v.exactOptional(v.picklist(['never', 'once', 'slowly'])),
+  disconnect: v.exactOptional(
+    v.picklist(['replace', 'keep-original', 'keep-replacement', 'longest-running', 'wait', 'stop-on-client']),
+  ),
+  reschedule: v.exactOptional(v.picklist(['never', 'once', 'thrice', 'slowly'])),
   launch: v.exactOptional(v.picklist(['periodic', 'no-overlap', 'dispatch'])),
 });
 
@@ -48,13 +70,13 @@ export const STATIC_PORT = 8080;
 export const VOLUME = 'data';
 export const LAUNCH_PERIOD_MS = 12 * HOUR;
 
-const RACK = '${meta.rack}';
 const nanos = (ms: number): number => ms * 1e6;
 
 const DISCONNECT = {
   replace: { LostAfter: nanos(HOUR) },
   'keep-original': { LostAfter: nanos(20 * MINUTE), Reconcile: 'keep_original' },
   'keep-replacement': { LostAfter: nanos(HOUR), Reconcile: 'keep_replacement' },
+  'longest-running': { LostAfter: nanos(HOUR), Reconcile: 'longest_running' },
   wait: { LostAfter: nanos(20 * MINUTE), Replace: false },
   'stop-on-client': { StopOnClientAfter: nanos(MINUTE) },
 };
@@ -62,6 +84,14 @@ const DISCONNECT = {
 const RESCHEDULE = {
   never: { Attempts: 0, Unlimited: false },
   once: { Attempts: 1, Interval: nanos(HOUR), Delay: nanos(10 * SECOND), DelayFunction: 'constant', Unlimited: false },
+  thrice: {
+    Attempts: 3,
+    Interval: nanos(5 * HOUR),
+    Delay: nanos(20 * SECOND),
+    DelayFunction: 'exponential',
+    MaxDelay: nanos(MINUTE),
+    Unlimited: false,
+  },
   slowly: {
     Attempts: 0,
     Delay: nanos(15 * MINUTE),
@@ -74,6 +104,8 @@ const RESCHEDULE = {
 export const isBatch = ({ type }: { readonly type?: string }): boolean => type === 'batch' || type === 'sysbatch';
 export const isOnEveryNode = ({ type }: { readonly type?: string }): boolean =>
   type === 'system' || type === 'sysbatch';
+/** The time of the last launch that was due. */
+export const dueLaunchMs = (nowMs: number): number => nowMs - ((nowMs - 7 * MINUTE) % LAUNCH_PERIOD_MS);
 export const behaviorOf = (group: TaskGroup): string => group.tasks[0]?.env['BEHAVIOR'] ?? '';
 export const workMsOf = (group: TaskGroup): number => Number(group.tasks[0]?.env['WORK']) * SECOND;
 
@@ -87,6 +119,13 @@ export function jobOf(id: string, file: JobFile): Job {
     Type: type,
     Priority: file.priority,
     Datacenters: [file.datacenter ?? '*'],
+    NodePool: file.pool,
+    AllAtOnce: file.allAtOnce,
+    Constraints: [
+      ...ownConstraint(file, 'job'),
+      ...(file.distinct === 'job-hosts' ? [{ Operand: 'distinct_hosts' }] : []),
+    ],
+    Affinities: file.affinity && [{ ...wireOf(file.affinity), Weight: 75 }],
     TaskGroups: [
       groupOf('app', withinVolumeLimits(file)),
       ...(file.twoGroups ? [groupOf('aux', auxiliary(file))] : []),
@@ -115,26 +154,33 @@ function groupOf(name: string, file: JobFile): object {
   const ports =
     port === 'static'
       ? { ReservedPorts: [{ Label: 'http', Value: STATIC_PORT }] }
-      : { DynamicPorts: [{ Label: 'http' }] };
+      : {
+          Mode: port === 'bridge' ? port : 'host',
+          DynamicPorts: [{ Label: 'http', HostNetwork: port === 'private' ? port : '' }],
+        };
+  const targets = file.percent === undefined ? [] : [{ Value: 'dc1', Percent: file.percent }];
   const Update = {
     MaxParallel: maxParallel,
     Canary: canary,
     AutoPromote: autoPromote && canary > 0,
     AutoRevert: file.autoRevert,
+    ProgressDeadline: nanos((file.progressDeadline ?? 600) * SECOND),
   };
   return {
     Name: name,
     Count: file.count ?? 1,
     Constraints: constraintsOf(file),
-    Tasks: [taskOf(file)],
+    Affinities: file.aversion && [{ ...wireOf(file.aversion), Weight: -25 }],
+    Tasks: [{ ...taskOf(file), Constraints: ownConstraint(file, 'task') }],
     Disconnect: file.disconnect && DISCONNECT[file.disconnect],
     ReschedulePolicy: file.reschedule && RESCHEDULE[file.reschedule],
     Networks: port && [ports],
     Volumes: volumesOf(file),
     ...(!isBatch(file) && { Update }),
-    ...(!isBatch(file) && !isOnEveryNode(file) && { Migrate: { MaxParallel: Math.max(1, maxParallel) } }),
-    ...(file.spread && { Spreads: [{ Attribute: '${node.datacenter}', Weight: 100 }] }),
-    ...(file.stickyDisk && { EphemeralDisk: { Sticky: true, Migrate: true, SizeMB: 300 } }),
+    ...(!isBatch(file) &&
+      !isOnEveryNode(file) && { Migrate: { MaxParallel: file.maxMigrating ?? Math.max(1, maxParallel) } }),
+    ...(file.spread && { Spreads: [{ Attribute: '${node.datacenter}', Weight: 100, SpreadTarget: targets }] }),
+    EphemeralDisk: { Sticky: file.stickyDisk, Migrate: file.stickyDisk, SizeMB: file.disk ?? 300 },
   };
 }
 
@@ -148,25 +194,33 @@ function volumesOf({ volume, csi }: JobFile): object {
   };
 }
 
-const constraintsOf = ({ rack, distinct }: JobFile): readonly object[] => [
+const ownConstraint = ({ constraint, scope }: JobFile, block: JobFile['scope']): readonly object[] =>
+  constraint !== undefined && scope === block ? [wireOf(constraint)] : [];
+
+const constraintsOf = ({ rack, distinct, ...file }: JobFile): readonly object[] => [
+  ...ownConstraint(file, undefined),
   ...(rack ? [{ LTarget: RACK, Operand: '=', RTarget: rack }] : []),
   ...(distinct === 'hosts' ? [{ Operand: 'distinct_hosts' }] : []),
   ...(distinct === 'racks' ? [{ LTarget: RACK, Operand: 'distinct_property' }] : []),
+  ...(distinct === 'two-per-rack' ? [{ LTarget: RACK, Operand: 'distinct_property', RTarget: '2' }] : []),
 ];
 
 const taskOf = ({
   release = 0,
   behavior = 'works',
   work = 30,
+  cpu = 100,
+  cores = 0,
+  driver = 'raw_exec',
   memory = 200,
   killTimeout = 5,
   plugin,
 }: JobFile): object => ({
   Name: 'main',
-  Driver: 'raw_exec',
+  Driver: driver,
   Config: { command: 'app' },
   Env: { RELEASE: String(release), BEHAVIOR: behavior, WORK: String(work), ...(plugin && { PLUGIN: plugin }) },
   CSIPluginConfig: plugin && { ID: PLUGIN, Type: 'monolith' },
-  Resources: { CPU: 100, MemoryMB: memory },
+  Resources: { Cores: cores, CPU: cores > 0 ? 0 : cpu, MemoryMB: memory },
   KillTimeout: nanos(killTimeout * SECOND),
 });

@@ -10,6 +10,7 @@ import { errorMessage } from '@steppe/values';
 import { Coverage, explainFailure, type SeedResult } from './batch.js';
 import { generate } from './generate.js';
 import { formatHistory, parseHistory, type History } from './history.js';
+import { integerOption } from './options.js';
 import { simulate } from './simulate.js';
 import { DAY, MINUTE } from './time.js';
 
@@ -22,7 +23,6 @@ const USAGE = `Usage: npm run simulate -- [options]
   --replay FILE  runs a saved history, and prints all its events`;
 
 const FAILURES = new URL('../../../.cache/simulation/', import.meta.url);
-const MAX_SEED = 2 ** 31;
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -39,11 +39,6 @@ async function main(): Promise<boolean> {
       help: { type: 'boolean', short: 'h' },
     },
   });
-  const integer = (name: 'seeds' | 'from' | 'threads' | 'seed', fallback: number, max = MAX_SEED): number => {
-    const value = Number(values[name] ?? fallback);
-    if (Number.isInteger(value) && value >= 1 && value <= max) return value;
-    throw new RangeError(`--${name} must be an integer from 1 to ${max}, not "${values[name]}"`);
-  };
   if (values.help === true) {
     print(USAGE);
     return true;
@@ -52,11 +47,11 @@ async function main(): Promise<boolean> {
     throw new RangeError('--seed and --replay take no other options');
   }
   if (values.replay !== undefined) return replay(parseHistory(readFileSync(values.replay, 'utf8')));
-  if (values.seed !== undefined) return replay(generate(integer('seed', 1)));
+  if (values.seed !== undefined) return replay(generate(integerOption(values, 'seed', 1)));
   return runBatch(
-    integer('from', randomInt(1, MAX_SEED / 2)),
-    integer('seeds', 200),
-    integer('threads', availableParallelism(), 1_024),
+    integerOption(values, 'from', randomInt(1, 2 ** 30)),
+    integerOption(values, 'seeds', 200),
+    integerOption(values, 'threads', availableParallelism(), 1_024),
   );
 }
 

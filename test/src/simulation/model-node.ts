@@ -1,6 +1,6 @@
 import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
 import type { CsiClaimReply } from '@steppe/domain/csi/internal';
-import { DISK_PRESSURE_ATTRIBUTE, DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
+import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { CsiAttachments, RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
@@ -8,8 +8,7 @@ import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
 import { isSteppeError, Secret } from '@steppe/values';
 import { ModelMounts } from './csi/model-mounts.js';
 import { CSI_LABEL } from './csi/volume-uses.js';
-import type { Machine } from './history.js';
-import { STATIC_PORT } from './job-file.js';
+import { registrationOf, type Machine } from './machine.js';
 import { ModelTask } from './model-task.js';
 import type { Network } from './network.js';
 import { allocationsOn, hasEnded, isLive, versionOf } from './rows.js';
@@ -18,7 +17,6 @@ import { MINUTE, SECOND } from './time.js';
 
 const RETRY_MS = 5 * SECOND;
 const RESTART_MS = 12 * SECOND;
-const DRIVER = { attributes: {}, detected: true, healthy: true, healthDescription: '', updateTimeMs: 0 };
 
 /** A client agent: it registers, sends heartbeats, follows its allocations with a delay, and reports on them. */
 export class ModelNode {
@@ -26,6 +24,7 @@ export class ModelNode {
   readonly tasks = new Map<string, ModelTask>();
   readonly mounts: ModelMounts;
   isConnected = true;
+  connectionChangedAtMs = 0;
   readonly #network: Network;
   readonly #credentials: NodeCredentials;
   readonly #unreported = new Set<ModelTask>();
@@ -53,6 +52,7 @@ export class ModelNode {
   /** Called when the node or the leader has come or gone. */
   connectionChanged(): void {
     const { clock, polling } = this.#network.time;
+    this.connectionChangedAtMs = clock.now();
     polling.runFor(2 * MINUTE);
     if (this.#server === undefined) {
       this.#selfStop ??= clock.setTimer(MINUTE, () => this.#stopDisconnected());
@@ -209,41 +209,14 @@ export class ModelNode {
   }
 
   #registration(): NodeRegistration {
-    const { datacenter = 'dc1', rack = 'r1', memory = 4_000, reservesPort = false } = this.#machine;
     const volumes = [...this.#network.state.find(HOST_VOLUMES, 'node', this.id)].map(
       ({ name, id, namespace, requestedCapabilities }) =>
         [name, { path: '/data', readOnly: false, created: { id, namespace, requestedCapabilities } }] as const,
     );
     return {
-      id: this.id,
-      name: this.id,
-      datacenter,
-      nodeClass: '',
-      nodePool: 'default',
-      httpAddress: '',
-      tlsEnabled: false,
-      attributes: {
-        'kernel.name': 'linux',
-        'nomad.version': '2.0.6',
-        'nomad.csi_plugins': 'true',
-        'plugins.host_volume.mkdir.version': '0.0.1',
-        ...(this.#machine.hasDiskPressure && { [DISK_PRESSURE_ATTRIBUTE]: 'space' }),
-      },
-      meta: { rack },
-      drivers: { raw_exec: DRIVER },
+      ...registrationOf(this.id, this.#machine),
       hostVolumes: Object.fromEntries(volumes),
       ...this.mounts.registration(this.#machine),
-      resources: {
-        cpuShares: 8_000,
-        totalCores: 4,
-        memoryMb: memory,
-        diskMb: 100_000,
-        networks: [{ device: 'eth0', ip: '192.0.2.2', cidr: '192.0.2.2/32', mbits: 1_000 }],
-        // A small range makes concurrent plans choose the same port.
-        minDynamicPort: 20_000,
-        maxDynamicPort: 20_023,
-      },
-      reserved: { cpuShares: 0, memoryMb: 0, diskMb: 0, ports: reservesPort ? String(STATIC_PORT) : '' },
     };
   }
 }

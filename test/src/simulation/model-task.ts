@@ -14,7 +14,7 @@ import { groupIn } from './rows.js';
 import { MINUTE, SECOND } from './time.js';
 
 /** The defaults of `min_healthy_time` and `healthy_deadline`. */
-const HEALTHY_MS = 10 * SECOND;
+export const MIN_HEALTHY_MS = 10 * SECOND;
 const UNHEALTHY_MS = 5 * MINUTE;
 
 /** An allocation as its node runs it: one task that works, crashes or stays unhealthy, as its job says. */
@@ -78,8 +78,9 @@ export class ModelTask {
     if (!this.canStart) return;
     this.status = 'running';
     this.#startedAtMs = this.#clock.now();
+    if (isBatch(this.job)) this.#addEvent({ type: 'Started' });
     if (behaviorOf(this.group) === 'crashes') this.#exitTimer = this.#clock.setTimer(3 * SECOND, () => this.crash());
-    else if (isBatch(this.job)) this.#exitTimer = this.#clock.setTimer(workMsOf(this.group), () => this.#finish());
+    else if (isBatch(this.job)) this.#exitTimer = this.#clock.setTimer(workMsOf(this.group), () => this.finish());
     this.#watchHealth();
     this.#didChange(this);
   }
@@ -98,6 +99,7 @@ export class ModelTask {
     this.#isStopping = true;
     this.#cancelTimers();
     if (cause !== undefined) this.#addEvent(cause);
+    else if (this.status === 'running') this.#addEvent({ type: 'Killing' });
     this.#exitTimer = this.#clock.setTimer(2 * SECOND, () => this.#end('complete'));
   }
 
@@ -114,7 +116,10 @@ export class ModelTask {
     this.#end('failed');
   }
 
-  #finish(): void {
+  /** Lets batch work succeed. */
+  finish(): void {
+    if (!isBatch(this.job) || this.status !== 'running' || this.#isStopping) return;
+    this.#addEvent({ type: 'Terminated', details: { exit_code: '0', signal: '0' } });
     this.isFinished = true;
     this.#end('complete');
   }
@@ -133,7 +138,7 @@ export class ModelTask {
     const isHealthy = behaviorOf(this.group) === 'works';
     this.#health = undefined;
     this.#healthTimer?.cancel();
-    this.#healthTimer = this.#clock.setTimer(isHealthy ? HEALTHY_MS : UNHEALTHY_MS, () => {
+    this.#healthTimer = this.#clock.setTimer(isHealthy ? MIN_HEALTHY_MS : UNHEALTHY_MS, () => {
       this.#decideHealth(isHealthy);
       this.#didChange(this);
     });

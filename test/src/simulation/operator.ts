@@ -1,4 +1,4 @@
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
+import type { SchedulerConfiguration } from '@steppe/domain';
 import {
   AllocationStops,
   decodeVolume,
@@ -18,7 +18,7 @@ import type { Step } from './history.js';
 import { jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
 import type { Region } from './region.js';
-import { deploymentOf, jobIn, keyOf } from './rows.js';
+import { configurationOf, deploymentOf, jobIn, keyOf } from './rows.js';
 import type { Server } from './server.js';
 import { SECOND } from './time.js';
 
@@ -27,7 +27,6 @@ type NodeStep = Extract<Step, { node: string }>;
 
 const WRITE = { isManagement: true, enforceIndex: undefined, evalPriority: 0, noShutdownDelay: false };
 const DISPATCH = { payload: '', meta: {}, idPrefix: '', priority: 0, idempotencyToken: '' };
-const PREEMPTION = { system: true, sysbatch: true, batch: true, service: true };
 const CAPABILITIES = ['single-node-writer', 'single-node-single-writer'].map((AccessMode) => ({
   AccessMode,
   AttachmentMode: 'file-system',
@@ -72,13 +71,27 @@ export class Operator {
         return startDeletion(region, step.volume);
       case 'storage-faults':
         return (region.storage.faultyUntilMs = region.nowMs + step.seconds * SECOND);
-      case 'enable-preemption': {
-        const configuration = { ...DEFAULT_SCHEDULER_CONFIGURATION, preemption: PREEMPTION };
-        return region.request((server) => server.get(SchedulerSettings).set(configuration, undefined));
+      case 'enable-preemption':
+      case 'disable-preemption': {
+        const isOn = step.do === 'enable-preemption';
+        return this.#configure({ preemption: { system: isOn, sysbatch: isOn, batch: isOn, service: isOn } });
       }
+      case 'spread-load':
+        return this.#configure({ algorithm: 'spread' });
+      case 'delay-plan':
+      case 'delay-commit':
+        return region.delays.add(step.do);
+      case 'await-call':
+        for (let left = 200; left > 0 && !region.storage.isBusy; left -= 1) await region.wait(200);
+        return undefined;
       default:
         throw unknownStep(step);
     }
+  }
+
+  #configure(changes: Partial<SchedulerConfiguration>): Promise<unknown> {
+    const configuration = { ...configurationOf(this.#region.state), ...changes };
+    return this.#region.request((server) => server.get(SchedulerSettings).set(configuration, undefined));
   }
 
   async #onJob(step: JobStep, server: Server): Promise<unknown> {
@@ -107,6 +120,8 @@ export class Operator {
       case 'evaluate':
       case 'force-reschedule':
         return jobs.evaluate(key, { forceReschedule: step.do === 'force-reschedule' });
+      case 'tag':
+        return jobs.tagVersion(key, { name: 'good', description: '', version: undefined });
       case 'launch':
         return job?.periodic
           ? server.get(PeriodicJobs).force(key)
@@ -127,6 +142,8 @@ export class Operator {
     switch (step.do) {
       case 'promote':
         return server.get(Deployments).promote(deploymentId, { groups: 'all' });
+      case 'promote-second-group':
+        return server.get(Deployments).promote(deploymentId, { groups: ['aux'] });
       case 'fail':
         return server.get(Deployments).fail(deploymentId);
       case 'pause':
@@ -134,6 +151,8 @@ export class Operator {
         return server.get(Deployments).pause(deploymentId, step.do === 'pause');
       case 'crash':
         return chosen?.crash();
+      case 'finish':
+        return chosen?.finish();
       case 'stop-allocation':
         return server.get(AllocationStops).stop(chosen?.allocation.id ?? '', { ...WRITE, reschedule: false });
       case 'rotate-secret':
@@ -160,7 +179,10 @@ export class Operator {
         return region.request((server) => server.get(NodeAvailability).setEligibility(step.node, 'ineligible'));
       case 'drain':
       case 'enable': {
-        const spec = step.do === 'drain' ? { deadlineMs: step.deadline * SECOND, ignoreSystemJobs: false } : undefined;
+        const spec =
+          step.do === 'drain'
+            ? { deadlineMs: step.deadline * SECOND, ignoreSystemJobs: step.keepsSystem === true }
+            : undefined;
         return region.request((server) =>
           server.get(NodeAvailability).setDrain(step.node, { spec, markEligible: true, meta: {} }),
         );

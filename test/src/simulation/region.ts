@@ -1,13 +1,17 @@
+import type { Evaluation, Plan } from '@steppe/domain';
 import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
-import { silentLogger, type LogFields, type Logger } from '@steppe/runtime';
+import { silentLogger, sleep, type LogFields, type Logger } from '@steppe/runtime';
 import { SeededRandom } from '@steppe/runtime/simulation';
+import type { PlannerBackend } from '@steppe/scheduler';
 import {
+  ALLOCATIONS,
   EngineStateStore,
   EVALUATIONS,
   imageOf,
   imagePieces,
   NODES,
   type Commit,
+  type Mutation,
   type StateImage,
   type StateSnapshot,
 } from '@steppe/state';
@@ -16,19 +20,29 @@ import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
 import type { Network } from './network.js';
 import { Server } from './server.js';
-import { MINUTE, RegionTime } from './time.js';
+import { MINUTE, RegionTime, SECOND } from './time.js';
 
 export interface RegionObserver {
   didCommit(commit: Commit, before: StateSnapshot): void;
+  /** @param basis - the state that the worker has read */
+  didPlan(plan: Plan, basis: StateSnapshot): void;
+  /** Called for an evaluation that has changed no allocation. */
+  didEvaluate(evaluation: Evaluation, basis: StateSnapshot): void;
   didUseStorage(event: string): void;
   didLog(level: 'debug' | 'error', message: string, fields?: LogFields): void;
 }
+
+/** Long enough for several steps, and within the age that a plan may have. */
+const DELAY_MS = 2 * SECOND;
+const KEPT_STATES = 200;
 
 /** A leader and its nodes in virtual time. The first error of its observer ends the run. */
 export class Region implements Network {
   readonly time = new RegionTime();
   readonly nodes = new Map<string, ModelNode>();
   readonly storage: StorageSystem = new StorageSystem(this);
+  /** What is to take long the next time that it happens. */
+  readonly delays = new Set<'delay-plan' | 'delay-commit'>();
   leader: Server | undefined;
   electedAtMs = 0;
   maxCommitMs = 4;
@@ -36,6 +50,8 @@ export class Region implements Network {
   readonly #observer: RegionObserver;
   /** Ends the calls in flight. */
   readonly #calls = new Set<(result: undefined) => void>();
+  /** The last states, the newest first. */
+  #states: readonly StateSnapshot[] = [];
   #server: Server;
 
   constructor(seed: number, observer: RegionObserver) {
@@ -92,6 +108,7 @@ export class Region implements Network {
   async start(): Promise<void> {
     this.electedAtMs = this.nowMs;
     let before = this.state;
+    this.#states = [before];
     this.#server.get(EngineStateStore).onDidCommit((commit) => {
       if (commit !== undefined) this.#didCommit(commit, before);
       before = this.state;
@@ -125,14 +142,47 @@ export class Region implements Network {
       debug: (...line) => this.#observe(() => this.#observer.didLog('debug', ...line)),
       error: (...line) => this.#observe(() => this.#observer.didLog('error', ...line)),
     };
-    const commitMs = (): number => this.delayMs(this.maxCommitMs);
+    const commitMs = (mutations: readonly Mutation[]): number => {
+      const isPlan = mutations.some(
+        (each) => each.table === ALLOCATIONS.name && each.op === 'put' && !this.state.get(ALLOCATIONS, each.key),
+      );
+      return isPlan && this.delays.delete('delay-commit') ? DELAY_MS : this.delayMs(this.maxCommitMs);
+    };
     return new Server(image, {
       time: this.time,
       random: this.#random,
       logger,
       commitMs,
+      intercept: this.#intercept.bind(this),
       send: this.#callNode.bind(this),
     });
+  }
+
+  #intercept(backend: PlannerBackend): PlannerBackend {
+    const planned = new Set<string>();
+    const stateAt = (index: number): StateSnapshot => this.#states.find((each) => each.index <= index) ?? this.state;
+    const evaluated = (evaluation: Evaluation, token: string): void => {
+      if (!planned.delete(token))
+        this.#observe(() => this.#observer.didEvaluate(evaluation, stateAt(evaluation.snapshotIndex)));
+    };
+    return {
+      stateAt: (...args) => backend.stateAt(...args),
+      createEval: (...args) => backend.createEval(...args),
+      reblockEval: (evaluation, token) => {
+        evaluated(evaluation, token);
+        return backend.reblockEval(evaluation, token);
+      },
+      updateEval: (evaluation, token) => {
+        evaluated(evaluation, token);
+        return backend.updateEval(evaluation, token);
+      },
+      submitPlan: async (plan) => {
+        if (Object.keys({ ...plan.nodeAllocation, ...plan.nodeUpdate }).length > 0) planned.add(plan.evalToken);
+        this.#observe(() => this.#observer.didPlan(plan, stateAt(plan.snapshotIndex)));
+        if (this.delays.delete('delay-plan')) await sleep(this.time.clock, DELAY_MS);
+        return backend.submitPlan(plan);
+      },
+    };
   }
 
   async #callNode(nodeId: string, call: CsiCall): Promise<CsiResult> {
@@ -143,6 +193,7 @@ export class Region implements Network {
   }
 
   #didCommit(commit: Commit, before: StateSnapshot): void {
+    this.#states = [this.state, ...this.#states.slice(0, KEPT_STATES)];
     this.time.didWrite();
     this.#pollDisconnected();
     this.#observe(() => this.#observer.didCommit(commit, before));

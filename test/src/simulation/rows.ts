@@ -1,7 +1,20 @@
 // Plain readings of the state. The promises use these instead of the scheduler's predicates, which they are to judge.
-import type { Allocation, Deployment, Job, TaskGroup } from '@steppe/domain';
+import {
+  DEFAULT_SCHEDULER_CONFIGURATION,
+  type Allocation,
+  type Deployment,
+  type Job,
+  type SchedulerConfiguration,
+  type TaskGroup,
+} from '@steppe/domain';
 import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion, readJob } from '@steppe/region';
-import { ALLOCATIONS, JOBS, type StateReader } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  JOBS,
+  SCHEDULER_CONFIGURATION,
+  SCHEDULER_CONFIGURATION_KEY,
+  type StateReader,
+} from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow } from '@steppe/state/internal';
 
 export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
@@ -10,6 +23,9 @@ export const keyOf = (id: string): { readonly namespace: string; readonly id: st
 });
 
 export const jobIn = (state: StateReader, id: string): Job | undefined => readJob(state, keyOf(id));
+
+export const configurationOf = (state: StateReader): SchedulerConfiguration =>
+  state.get(SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY) ?? DEFAULT_SCHEDULER_CONFIGURATION;
 
 export const jobsIn = (state: StateReader): readonly Job[] => state.rows(JOBS).map((row) => jobOfRow(state, row));
 
@@ -54,3 +70,24 @@ export const isHealthy = (allocation: Allocation): boolean =>
 
 export const label = ({ name, id, jobVersion: version, nodeName }: Allocation): string =>
   `${name} ${id.slice(0, 4)} v${version} on ${nodeName}`;
+
+/** Whether the current version has canaries that were not promoted, also if its deployment has failed. */
+export function awaitsPromotion(state: StateReader, job: Job, group: string): boolean {
+  const { desiredCanaries = 0, promoted } = deploymentOf(state, job)?.taskGroups[group] ?? {};
+  return desiredCanaries > 0 && !promoted;
+}
+
+export const isActive = ({ status }: Deployment): boolean => status === 'running' || status === 'paused';
+
+export const indexOf = ({ name }: Allocation): number => Number(name.slice(name.lastIndexOf('[') + 1, -1));
+
+/** Whether an allocation counts towards its group: it runs, has finished its work, or has not been replaced yet. */
+export const holdsSlot = ({ desiredStatus, clientStatus, jobType, nextAllocation }: Allocation): boolean =>
+  desiredStatus === 'run' &&
+  clientStatus !== 'lost' &&
+  (clientStatus !== 'complete' || jobType === 'batch' || jobType === 'sysbatch') &&
+  (nextAllocation === '' || clientStatus !== 'failed');
+
+/** `Infinity` unless it is unknown. */
+export const unknownSinceMs = ({ clientStatus, allocStates }: Allocation): number =>
+  clientStatus === 'unknown' ? (allocStates.findLast(({ value }) => value === 'unknown')?.timeMs ?? 0) : Infinity;

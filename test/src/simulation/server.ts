@@ -21,8 +21,8 @@ import {
 import { RpcClient } from '@steppe/rpc/di';
 import { noMetrics } from '@steppe/runtime';
 import { Clock, Logger, Metrics, Random } from '@steppe/runtime/di';
-import { DefaultWorkerPool, EvalSource, schedulerModule } from '@steppe/scheduler/di';
-import { EngineStateStore, SingleServerLeadership, type StateImage } from '@steppe/state';
+import { DefaultWorkerPool, EvalSource, PlannerBackend, schedulerModule } from '@steppe/scheduler/di';
+import { EngineStateStore, SingleServerLeadership, type Mutation, type StateImage } from '@steppe/state';
 import { DefaultLeadership, stateModule, StateOptions } from '@steppe/state/di';
 import { Container, type ServiceIdentifier } from 'inversify';
 import { SimulatedEngine } from './storage.js';
@@ -32,7 +32,9 @@ interface ServerDeps {
   readonly time: RegionTime;
   readonly random: Random;
   readonly logger: Logger;
-  readonly commitMs: () => number;
+  readonly commitMs: (mutations: readonly Mutation[]) => number;
+  /** Stands between the workers and the leader. */
+  readonly intercept: (backend: PlannerBackend) => PlannerBackend;
   readonly send: (nodeId: string, call: CsiCall) => Promise<CsiResult>;
 }
 
@@ -76,7 +78,7 @@ export class Server {
   readonly #services = new Map<ServiceIdentifier, unknown>();
   #csiOperations: ReturnType<typeof loadCsiOperations> | undefined;
 
-  constructor(image: StateImage, { time, random, logger, commitMs, send }: ServerDeps) {
+  constructor(image: StateImage, { time, random, logger, commitMs, intercept, send }: ServerDeps) {
     const container = this.#container;
     const clock = time.createClock(this, time.clock);
     container.load(stateModule, schedulerModule, serverRoleModule);
@@ -93,6 +95,7 @@ export class Server {
       }),
     });
     container.onActivation(EvalSource, (_, source) => withLongPolls(source));
+    container.onActivation(PlannerBackend, (_, backend) => intercept(backend));
     container.bind(AbandonedDeletions).toConstantValue(
       new AbandonedDeletions({
         state: this.get(EngineStateStore),

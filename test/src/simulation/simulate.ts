@@ -1,14 +1,19 @@
-import type { LogFields } from '@steppe/runtime';
+import type { Evaluation, Plan } from '@steppe/domain';
+import type { LogFields, Timer } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
 import { branchesOf, PLAN_REJECTED } from './branches.js';
 import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
 import { Operator } from './operator.js';
+import { checkCollected } from './promises/collection.js';
 import { checkCommit } from './promises/commits.js';
 import { checkVolumeSafety } from './promises/csi-volumes.js';
 import { checkRestarts } from './promises/disruptions.js';
 import { Ledger, Violation, type View } from './promises/ledger.js';
+import { checkPlan } from './promises/plans.js';
+import { checkPromptness, LULL_MS } from './promises/promptness.js';
+import { checkCauses } from './promises/reports.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
 import { Region, type RegionObserver } from './region.js';
 import { isLive, jobsIn, label } from './rows.js';
@@ -24,6 +29,11 @@ export interface Outcome {
   readonly trace: readonly string[];
 }
 
+interface RunOptions {
+  readonly isTraced?: boolean;
+  readonly onCommit?: (commit: Commit) => void;
+}
+
 /** Longer than a disconnect window, a reschedule delay and a progress deadline in a row. */
 const SETTLE_MS = 3 * HOUR;
 /** Longer than a late report and its answer. */
@@ -31,8 +41,8 @@ const QUIET_MS = 100 * SECOND;
 const MAX_COMMITS_PER_HOUR = 3_000;
 
 /** Runs a history, leaves the region alone for a day, and then stops all jobs. Ends at the first broken promise. */
-export async function simulate({ seed, steps }: History, { isTraced = false } = {}): Promise<Outcome> {
-  const run = new Run(seed, isTraced);
+export async function simulate({ seed, steps }: History, options: RunOptions = {}): Promise<Outcome> {
+  const run = new Run(seed, options);
   const violation = await run.perform(steps).then(
     () => undefined,
     (error: unknown) =>
@@ -47,13 +57,14 @@ class Run implements RegionObserver {
   readonly trace: string[] = [];
   readonly #ledger = new Ledger();
   readonly #operator: Operator;
-  readonly #isTraced: boolean;
+  readonly #options: RunOptions;
+  #lull: Timer | undefined;
   #commits = { hour: 0, count: 0 };
 
-  constructor(seed: number, isTraced: boolean) {
+  constructor(seed: number, options: RunOptions) {
     this.region = new Region(seed, this);
     this.#operator = new Operator(this.region);
-    this.#isTraced = isTraced;
+    this.#options = options;
   }
 
   async perform(steps: readonly Step[]): Promise<void> {
@@ -61,12 +72,18 @@ class Run implements RegionObserver {
     await region.start();
     for (const step of steps) {
       if (step.do === 'settle') await this.#settle(SETTLE_MS);
+      else if (step.do === 'end-early') continue;
       else if (await this.#step(step)) this.reached.add(`step: ${step.do}`);
     }
     await this.#settle(SETTLE_MS);
-    await this.#settle(RETENTION_MS);
-    checkBounds(this.#view);
+    const endsEarly = steps.some((step) => step.do === 'end-early');
+    if (!endsEarly) {
+      await this.#settle(RETENTION_MS);
+      checkBounds(this.#view);
+    }
     await this.#probe([{ do: 'gc' }, { do: 'wait', seconds: 5 }, { do: 'new-leader', seconds: 0 }]);
+    checkCollected(this.#view, this.#ledger.forcedGcAtMs - MINUTE);
+    if (endsEarly) return;
     // The plugin stays, to release the volumes of the others.
     for (const { id } of jobsIn(region.state)) if (id !== PLUGIN) await this.#step({ do: 'stop', job: id });
     await this.#settle(RETENTION_MS + HOUR);
@@ -77,7 +94,7 @@ class Run implements RegionObserver {
     const view = this.#view;
     for (const mutation of commit.mutations) {
       for (const branch of branchesOf(mutation, view.state)) this.reached.add(`branch: ${branch}`);
-      const change = this.#isTraced ? describeChange(mutation, before, view.state) : undefined;
+      const change = this.#options.isTraced ? describeChange(mutation, before, view.state) : undefined;
       if (change !== undefined) this.#note(`  ${change}`);
     }
     const hour = Math.floor(this.region.nowMs / HOUR);
@@ -86,6 +103,16 @@ class Run implements RegionObserver {
       throw new Violation('evaluations come to rest', 'the servers write in a loop');
     checkCommit(view, commit, before);
     checkVolumeSafety(view);
+    this.#options.onCommit?.(commit);
+    this.#awaitLull(LULL_MS);
+  }
+
+  didPlan(plan: Plan, state: StateSnapshot): void {
+    checkPlan({ ...this.#view, state }, plan);
+  }
+
+  didEvaluate(evaluation: Evaluation, state: StateSnapshot): void {
+    checkCauses({ ...this.#view, state }, evaluation);
   }
 
   didUseStorage(event: string): void {
@@ -106,15 +133,27 @@ class Run implements RegionObserver {
     return { region: this.region, state: this.region.state, ledger: this.#ledger };
   }
 
+  /** Checks ever more rarely while nothing is written, because deadlines pass meanwhile. */
+  #awaitLull(ms: number): void {
+    this.#lull?.cancel();
+    this.#lull = this.region.time.clock.setTimer(ms, () => {
+      checkPromptness(this.#view);
+      this.#awaitLull(2 * ms);
+    });
+  }
+
   /** @returns whether the servers have accepted it */
   async #step(step: Step): Promise<boolean> {
     this.#note(JSON.stringify(step));
     this.#ledger.step = step;
+    if (step.do === 'gc') this.#ledger.forcedGcAtMs = this.region.nowMs;
     const refusal = await this.#operator.perform(step);
     this.#ledger.step = undefined;
+    if (step.do === 'tag' && refusal === undefined) this.#ledger.tags.add(step.job);
     // Restarts without a slot write nothing, so no commit would show them.
     if (step.do === 'rotate-secret') this.region.time.clock.setTimer(2 * SECOND, () => checkRestarts(this.#view));
-    if (refusal !== undefined && step.do === 'run') throw new Violation('valid jobs are accepted', refusal);
+    if (refusal !== undefined && step.do === 'run' && !refusal.includes('node pool'))
+      throw new Violation('valid jobs are accepted', refusal);
     if (refusal !== undefined) this.#note(`  refused: ${refusal.replaceAll(/\s+/g, ' ')}`);
     return refusal === undefined;
   }
@@ -172,7 +211,7 @@ class Run implements RegionObserver {
   }
 
   #note(line: string): void {
-    if (this.#isTraced)
+    if (this.#options.isTraced)
       this.trace.push(`${(this.region.time.clock.monotonic() / SECOND).toFixed(2).padStart(9)} ${line}`);
   }
 }

@@ -1,28 +1,28 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { Coverage, explainFailure, runSeed } from './batch.js';
+import { readFixedHistories } from './fixed-histories.js';
 import { generate } from './generate.js';
 import { formatHistory, parseHistory, type History } from './history.js';
 import { shrink } from './shrink.js';
 import { simulate } from './simulate.js';
 
-const REGRESSIONS = new URL('regressions/', import.meta.url);
-const SEEDS = 60;
+const { seeds, regressions } = readFixedHistories(fileURLToPath(new URL('.', import.meta.url)));
 
-test('fixed seeds keep all promises, and reach nearly every feature and branch', async () => {
+test('fixed seeds keep all promises, and reach every feature and branch', async () => {
   const coverage = new Coverage();
-  for (let seed = 1; seed <= SEEDS; seed += 1) {
+  for (const seed of seeds) {
     const result = await runSeed(seed);
     if (result.promise !== undefined) throw new Error((await explainFailure(result)).report);
     coverage.add(result);
   }
   const missed = [...coverage.counts].filter(([, count]) => count === 0).map(([name]) => name);
-  // The rarest branches take more seeds.
-  expect(missed.slice(2)).toEqual([]);
+  // After a change of the generator, `npm run mutate -- --choose 2000` finds new seeds.
+  expect(missed).toEqual([]);
 });
 
-test.each(readdirSync(REGRESSIONS))('keeps all promises in %s', async (name) => {
-  const { violation } = await simulate(parseHistory(readFileSync(new URL(name, REGRESSIONS), 'utf8')));
+test.each(regressions)('keeps all promises in %s', async (_name, history) => {
+  const { violation } = await simulate(history);
   expect(violation?.message).toBeUndefined();
 });
 
@@ -34,6 +34,20 @@ describe('a history', () => {
     const saved = `\uFEFF${formatHistory(generate(seed)).replaceAll('\n', '\r\n')}`;
     expect(trace.length).toBeGreaterThan(50);
     expect(await eventsOf(parseHistory(saved))).toEqual(trace);
+  });
+
+  test('writes the same rows in each run, also with preemption', async () => {
+    const history = parseHistory(`{"seed":1}
+      {"do":"enable-preemption"}
+      {"do":"configure","node":"n1","with":{"memory":300}}
+      {"do":"run","job":"a","with":{}}
+      {"do":"wait","seconds":5}
+      {"do":"run","job":"b","with":{"priority":80}}
+      {"do":"end-early"}`);
+    const runs: object[][] = [[], []];
+    for (const commits of runs) await simulate(history, { onCommit: (commit) => commits.push(commit) });
+    expect(JSON.stringify(runs[0])).toContain('preemption');
+    expect(runs[1]).toEqual(runs[0]);
   });
 
   test('shrinks to the steps and settings that a failure needs', async () => {

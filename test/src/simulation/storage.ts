@@ -5,11 +5,11 @@ import { MemoryEngine, type EngineSink, type Mutation, type StateImage } from '@
 export class SimulatedEngine extends MemoryEngine {
   readonly #image: StateImage;
   readonly #clock: Clock;
-  readonly #latencyMs: () => number;
+  readonly #latencyMs: (mutations: readonly Mutation[]) => number;
   #sink: EngineSink | undefined;
   #index: number;
 
-  constructor(image: StateImage, clock: Clock, latencyMs: () => number) {
+  constructor(image: StateImage, clock: Clock, latencyMs: (mutations: readonly Mutation[]) => number) {
     super();
     this.#image = image;
     this.#index = image.index;
@@ -24,7 +24,7 @@ export class SimulatedEngine extends MemoryEngine {
   }
 
   override async append(mutations: readonly Mutation[]): Promise<number> {
-    const latencyMs = this.#latencyMs();
+    const latencyMs = this.#latencyMs(mutations);
     await sleep(this.#clock, latencyMs);
     // As on etcd, a transaction cannot predict its index.
     this.#index += 1 + (latencyMs % 2);

@@ -1,7 +1,7 @@
 import type { NodeRegistration } from '@steppe/domain';
 import type { CsiCall, CsiClaimReply, CsiResult } from '@steppe/domain/csi/internal';
 import { sleep } from '@steppe/runtime';
-import type { Machine } from '../history.js';
+import type { Machine } from '../machine.js';
 import type { ModelTask } from '../model-task.js';
 import type { Network } from '../network.js';
 import { SECOND } from '../time.js';

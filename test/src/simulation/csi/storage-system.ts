@@ -24,6 +24,10 @@ export class StorageSystem {
     this.#network = network;
   }
 
+  get isBusy(): boolean {
+    return this.#busy.size > 0;
+  }
+
   /** A call that fails may still have its effect, also after its caller has gone. */
   async call(call: CsiCall): Promise<CsiResult> {
     const network = this.#network;

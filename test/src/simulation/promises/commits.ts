@@ -1,19 +1,24 @@
 // Keeps the ledger, and checks the promises that hold after every commit.
-import type { Allocation, Deployment, Job, Node } from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Job, Node } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Commit, type StateSnapshot } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
-import { isBatch } from '../job-file.js';
+import { dueLaunchMs, isBatch } from '../job-file.js';
 import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isParent, jobIn, jobsIn, label } from '../rows.js';
-import { MINUTE } from '../time.js';
+import { MINUTE, SECOND } from '../time.js';
+import { checkDeletion } from './collection.js';
+import { checkDeploymentWrite, recordMember } from './deployments.js';
 import { checkDisruption, checkPromotion, checkRestarts } from './disruptions.js';
+import { checkLinks, checkOutcome, checkTrigger } from './evaluations.js';
 import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey, type View } from './ledger.js';
+import { checkMark, checkNodeChange } from './nodes.js';
 import { checkPlacement } from './placements.js';
-import { specOf } from './room.js';
+import { isOpen, specOf } from './room.js';
 
 export function checkCommit(view: View, { mutations }: Commit, before: StateSnapshot): void {
   const { state, ledger } = view;
   const keysOf = ({ name }: { readonly name: string }): readonly string[] =>
     mutations.filter(({ table }) => table === name).map(({ key }) => key);
+  for (const mutation of mutations) if (mutation.op === 'delete') checkDeletion(view, mutation, before);
   for (const id of keysOf(NODES)) nodeChanged(view, id, before.get(NODES, id));
   if (ledger.step?.do === 'purge-node') ledger.eligibility.delete(ledger.step.node);
   for (const id of keysOf(JOBS).map((key) => key.slice(key.indexOf('/') + 1))) {
@@ -21,18 +26,27 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
     if (job !== undefined && job.jobModifyIndex !== old?.jobModifyIndex) jobSubmitted(view, job, old);
     else if (job === undefined && old !== undefined) jobDeleted(view, old, before);
   }
+  for (const evaluation of keysOf(EVALUATIONS).flatMap((id) => state.get(EVALUATIONS, id) ?? [])) {
+    if (before.get(EVALUATIONS, evaluation.id) === undefined) evaluationCreated(view, evaluation, before);
+    else checkOutcome(view, evaluation);
+  }
   const written = keysOf(ALLOCATIONS).flatMap((id) => state.get(ALLOCATIONS, id) ?? []);
   for (const allocation of written) {
     const old = before.get(ALLOCATIONS, allocation.id);
     if (old !== undefined) allocationChanged(view, old, allocation);
+    if (allocation.desiredTransition?.migrate && !old?.desiredTransition?.migrate) checkMark(view, allocation, before);
+    recordMember(view, allocation);
+    ledger.placed.add(versionKey(allocation));
   }
   for (const allocation of written) {
     if (allocation.createIndex !== state.index) continue;
     checkPlacement(view, allocation, before);
+    checkLinks(view, allocation);
     recordCount(view, allocation);
   }
   for (const id of keysOf(DEPLOYMENTS)) {
     const [old, deployment] = [before.get(DEPLOYMENTS, id), state.get(DEPLOYMENTS, id)];
+    if (deployment !== undefined) checkDeploymentWrite(view, old, deployment, before);
     if (old === undefined || deployment === undefined) continue;
     checkPromotion([before, state], old, deployment);
     if (old.status !== deployment.status) deploymentChanged(view, deployment);
@@ -41,16 +55,37 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
 }
 
 const settingsOf = (node: Node | undefined): string =>
-  JSON.stringify([node?.computedClass, node?.resources, node?.reserved, node?.csiNodePlugins]);
+  JSON.stringify([
+    node?.computedClass,
+    node?.resources,
+    node?.reserved,
+    node?.csiNodePlugins,
+    node?.maxAllocs,
+    node?.drivers,
+  ]);
 
-function nodeChanged({ state, ledger, region }: View, id: string, old: Node | undefined): void {
+function nodeChanged(view: View, id: string, old: Node | undefined): void {
+  const { state, ledger, region } = view;
   const node = state.get(NODES, id);
   if (old !== undefined && settingsOf(old) !== settingsOf(node)) ledger.changedAtMs.set(id, region.nowMs);
   if (node === undefined) return;
+  if (old !== undefined) checkNodeChange(view, old, node);
+  if (isOpen(node) && (old === undefined || !isOpen(old))) ledger.openedAtMs.set(id, region.nowMs);
   if (old === undefined && ledger.eligibility.get(id) === 'ineligible' && node.schedulingEligibility === 'eligible') {
     throw new Violation('garbage collection leaves a node ineligible', id);
   }
   ledger.eligibility.set(id, node.schedulingEligibility);
+}
+
+function evaluationCreated(view: View, evaluation: Evaluation, before: StateSnapshot): void {
+  const { ledger } = view;
+  const { id, type, triggeredBy, jobId } = evaluation;
+  checkTrigger(view, evaluation, before);
+  if (triggeredBy === 'job-register') ledger.requested.add(id);
+  if (type !== 'sysbatch' || triggeredBy !== 'node-update') return;
+  const job = jobIn(before, jobId);
+  const hasFinished = allocationsOf(before, jobId).every((each) => ledger.finished.has(workKey(each)));
+  if (job?.status === 'dead' && hasFinished) ledger.unasked.add(id);
 }
 
 function jobSubmitted({ ledger, region, state }: View, job: Job, old: Job | undefined): void {
@@ -65,6 +100,9 @@ function jobSubmitted({ ledger, region, state }: View, job: Job, old: Job | unde
   const parent = old === undefined && ledger.step?.do !== 'launch' ? jobIn(state, job.parentId) : undefined;
   if (parent === undefined) return;
   if (parent.stop && parent.jobModifyIndex < state.index) throw new Violation('a stopped job does not run', job.id);
+  const isCatchingUp = region.nowMs - region.electedAtMs < PLAN_AGE_MS;
+  if (!isCatchingUp && !job.id.endsWith(`-${Math.floor(dueLaunchMs(region.nowMs) / SECOND)}`))
+    throw new Violation('periodic jobs are launched on schedule', job.id);
   const overlaps = jobsIn(state).some(
     ({ id, parentId }) => parentId === parent.id && allocationsOf(state, id).some(isLive),
   );
@@ -75,6 +113,7 @@ function jobDeleted({ ledger, region }: View, job: Job, before: StateSnapshot): 
   ledger.changedAtMs.set(job.id, region.nowMs);
   forget(ledger.established, job);
   forget(ledger.disks, job);
+  ledger.tags.delete(job.id);
   if (ledger.step?.do === 'purge' && ledger.step.job === job.id) return forget(ledger.volumes, job);
   const isOver = job.stop || (isBatch(job) && !isParent(job) && !allocationsOf(before, job.id).some(isLive));
   if (!isOver) throw new Violation('garbage collection keeps a job that is wanted', job.id);
@@ -89,12 +128,13 @@ function allocationChanged(view: View, old: Allocation, allocation: Allocation):
   const { job, group } = specOf(view, allocation);
   if (allocation.deploymentStatus?.healthy === true) ledger.wasHealthy.add(allocation.id);
   checkDisruption(view, old, allocation);
+  const { isFinished } = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id) ?? {};
+  const isDrained = allocation.desiredDescription.includes('tainted') && allocation.nextAllocation === '';
+  if (isFinished && isDrained && allocation.clientStatus === 'complete') ledger.finished.add(workKey(allocation));
   if (!isLive(old) || isLive(allocation)) return;
   if (allocation.clientStatus !== 'failed') ledger.stoppedAtMs.set(allocation.id, region.nowMs);
   if (isBatch(job) && allocation.desiredStatus === 'run' && allocation.clientStatus === 'complete') {
-    const task = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id);
-    if (task?.isFinished !== true)
-      throw new Violation('interrupted work does not count as finished', label(allocation));
+    if (isFinished !== true) throw new Violation('interrupted work does not count as finished', label(allocation));
     if (allocation.nextAllocation === '') ledger.finished.add(workKey(allocation));
   }
   const isCurrent = jobIn(state, job.id)?.jobModifyIndex === job.jobModifyIndex;
@@ -120,7 +160,7 @@ function recordCount({ state, ledger }: View, { jobId, taskGroup }: Allocation):
 function deploymentChanged(view: View, deployment: Deployment): void {
   const { ledger, region, state } = view;
   const key = versionKey(deployment);
-  if (deployment.status === 'successful') ledger.deployed.add(key);
+  if (deployment.status === 'successful') for (const versions of [ledger.deployed, ledger.stable]) versions.add(key);
   if (deployment.status !== 'failed') return;
   if (deployment.statusDescription.includes('deadline')) checkMissedDeadline(view, deployment);
   if (!ledger.deployed.has(key)) ledger.rejectedAtMs.set(key, region.nowMs);

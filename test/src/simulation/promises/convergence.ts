@@ -4,14 +4,28 @@ import type { JobHealth } from '@steppe/region/internal';
 import { NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { behaviorOf, isBatch, isOnEveryNode } from '../job-file.js';
-import { allocationsOf, deploymentOf, groupIn, isCanary, isHealthy, isLive, isRunning, label } from '../rows.js';
+import {
+  allocationsOf,
+  awaitsPromotion,
+  deploymentOf,
+  groupIn,
+  isCanary,
+  isHealthy,
+  isLive,
+  isRunning,
+  label,
+} from '../rows.js';
 import { groupKey, versionKey, Violation, workKey, type View } from './ledger.js';
 import {
   hasStickyVolume,
   isAllowedOn,
+  isEquipped,
+  isInDatacenters,
+  isInPool,
   isOpen,
   isOutOfReach,
   isVolumeFor,
+  meetsConstraints,
   nodesWithRoom,
   specOf,
   type Spec,
@@ -19,7 +33,7 @@ import {
 
 /** Why a group may lack something, and how the health of its job says so. */
 const REASONS = {
-  'no room': /(cannot|could not) be placed|No (client )?node|waits for its data/,
+  'no room': /(cannot|could not) be placed|No (client )?node|has no (client )?node|waits for its data/,
   'late node': /could not be placed|No node has run it/,
   'failed task': /Task "main"|has failed|(?:keep|kept) failing|not healthy|nhealthy/,
   'disconnected node': /disconnected|node is down/,
@@ -117,7 +131,10 @@ function countGaps(subject: Group): readonly Reason[] {
   const names = new Set(allocations.filter((each) => isDone(subject, each)).map(({ name }) => name));
   const done = Math.max(names.size, running.length);
   const detail = `${groupKey(job, group)} has ${done} of ${count}`;
-  if (running.length > count) throw new Violation('a group has no surplus', detail);
+  const oldCounts = awaitsPromotion(view.state, job, group.name)
+    ? running.map((each) => specOf(view, each).group.count ?? 1)
+    : [];
+  if (running.length > Math.max(count, ...oldCounts)) throw new Violation('a group has no surplus', detail);
   // A promoted canary shares its name until the old allocation can be updated.
   const updated = running.filter((each) => isCurrent(each, job)).map(({ name }) => name);
   if (hold === undefined && new Set(updated).size < updated.length)
@@ -159,6 +176,13 @@ function versionGaps(subject: Group): readonly Reason[] {
     // An ineligible node takes no new version of a system job.
     if (isOnEveryNode(job) && !isOpen(node) && isAllowedOn(node, subject)) return [];
     if (hold !== undefined) return hold;
+    // If no node has what the new version needs, the job is more likely wrong than the nodes.
+    const isUnsupported = !view.state
+      .rows(NODES)
+      .some((each) => isOpen(each) && isInPool(each, job) && isInDatacenters(each, job) && isEquipped(each, group));
+    if (isUnsupported && meetsConstraints(node, subject)) return 'no room';
+    // An update places the missing allocations first.
+    if (!isOnEveryNode(job) && countGaps(subject).includes('no room')) return 'no room';
     if (isOnEveryNode(job) && !isAllowedOn(node, subject))
       throw new Violation('a system job leaves excluded nodes', label(old));
     const nodes = nodesWithRoom(view, { job, group, name: old.name }, old);

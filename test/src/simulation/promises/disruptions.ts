@@ -1,7 +1,18 @@
 // Promises about voluntary changes to allocations that run.
 import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
-import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isRunning, jobIn, label } from '../rows.js';
+import {
+  allocationsOf,
+  awaitsPromotion,
+  groupIn,
+  isCanary,
+  isHealthy,
+  isLive,
+  isRunning,
+  jobIn,
+  label,
+} from '../rows.js';
+import { MIN_HEALTHY_MS } from '../model-task.js';
 import { checkPluginDrain } from './csi-volumes.js';
 import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, type View } from './ledger.js';
 import { hasStickyVolume, specOf } from './room.js';
@@ -58,6 +69,9 @@ function checkScaleIn(view: View, stopped: Allocation): void {
   if (job?.type !== 'service' || job.stop || isCanary(stopped) || hasStickyVolume(specOf(view, stopped).group)) return;
   const others = allocationsOf(view.state, job.id, stopped.taskGroup).filter((each) => each.desiredStatus === 'run');
   if (others.some((each) => each.name === stopped.name && isRunning(each))) return;
+  const isHeld = count > 0 && awaitsPromotion(view.state, job, stopped.taskGroup);
+  if (isHeld && others.filter((each) => !isCanary(each)).length < (specOf(view, stopped).group.count ?? 1))
+    throw new Violation('a lower count waits for the promotion', label(stopped));
   const isRecent = (timeMs: number): boolean => view.region.nowMs - timeMs < PLAN_AGE_MS;
   const { disconnect, reschedulePolicy } = specOf(view, stopped).group;
   const awaitsNodes = disconnect?.replace === false || reschedulePolicy?.unlimited !== true;
@@ -81,7 +95,10 @@ function checkDrain({ state, region, ledger }: View, marked: Allocation): void {
   if (isForced || ledger.step?.do === 'stop-allocation') return;
   const serving = allocationsOf(state, job.id, group.name).filter(
     (each) =>
-      (isRunning(each) && !isCanary(each) && !each.desiredTransition?.migrate) ||
+      (isRunning(each) &&
+        !isCanary(each) &&
+        !each.desiredTransition?.migrate &&
+        region.nowMs - each.createTimeMs >= MIN_HEALTHY_MS) ||
       (each.modifyIndex === marked.modifyIndex && each.nodeId !== marked.nodeId),
   );
   if (serving.length < (group.count ?? 1) - (group.migrate?.maxParallel ?? 1)) {

@@ -15,6 +15,10 @@ export class Violation extends Error {
   }
 }
 
+export function expectThat(holds: boolean, promise: string, detail: string): void {
+  if (!holds) throw new Violation(promise, detail);
+}
+
 /** A plan rests on a state that may be this old when it commits. */
 export const PLAN_AGE_MS = 10 * SECOND;
 
@@ -26,6 +30,10 @@ export class Ledger {
   readonly versions = new Map<string, Job>();
   readonly rejectedAtMs = new Map<string, number>();
   readonly deployed = new Set<string>();
+  /** Versions of which an allocation was placed. */
+  readonly placed = new Set<string>();
+  /** Deployed versions, and automatic reverts to them. */
+  readonly stable = new Set<string>();
   /** By {@link workKey}: batch work whose success the servers have accepted. */
   readonly finished = new Set<string>();
   /** Ids of allocations. An in-place update resets their health, but does not interrupt them. */
@@ -38,6 +46,10 @@ export class Ledger {
   readonly abandoned = new Set<string>();
   /** By the id of a node that has not been purged. */
   readonly eligibility = new Map<string, string>();
+  /** By the id of a node: when it last began to take work. */
+  readonly openedAtMs = new Map<string, number>();
+  /** Ids of evaluations that a node has caused for a sysbatch job that had finished. */
+  readonly unasked = new Set<string>();
   /** By the id of a node or job. */
   readonly changedAtMs = new Map<string, number>();
   /** By allocation name: the node with its sticky volume. */
@@ -46,6 +58,15 @@ export class Ledger {
   readonly disks = new Map<string, string>();
   /** By {@link groupKey}: how many allocations a group has had, and has wanted ever since. */
   readonly established = new Map<string, number>();
+  /** By deployment and group: the health of each allocation that has joined it. */
+  readonly members = new Map<string, Map<string, boolean | undefined>>();
+  /** By deployment and group: when its progress deadline was last reset. */
+  readonly progressAtMs = new Map<string, number>();
+  /** Ids of evaluations that a user has asked for. */
+  readonly requested = new Set<string>();
+  /** Ids of jobs with a tagged version. */
+  readonly tags = new Set<string>();
+  forcedGcAtMs = 0;
   /** By the id of a periodic job: when it was last submitted or launched. */
   readonly launchedAtMs = new Map<string, number>();
 }

@@ -1,25 +1,102 @@
 // Promises about each new allocation.
-import type { Allocation } from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import type { Allocation, Node } from '@steppe/domain';
+import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
-import { allocationsOf, allocationsOn, deploymentOf, groupIn, isCanary, isLive, jobIn, label } from '../rows.js';
-import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, workKey, type View } from './ledger.js';
-import { hasStickyVolume, isAllowedOn, isVolumeFor, nodesWithRoom, shortage, specOf } from './room.js';
+import {
+  allocationsOf,
+  allocationsOn,
+  deploymentOf,
+  groupIn,
+  hasEnded,
+  isCanary,
+  isLive,
+  jobIn,
+  jobsIn,
+  label,
+} from '../rows.js';
+import {
+  expectThat,
+  hasJustChanged,
+  PLAN_AGE_MS,
+  slotKey,
+  versionKey,
+  Violation,
+  workKey,
+  type View,
+} from './ledger.js';
+import type { Decision } from './plans.js';
+import {
+  demandOf,
+  hasStickyVolume,
+  isOpen,
+  isAllowedOn,
+  isVolumeFor,
+  nodesWithRoom,
+  shortage,
+  specOf,
+} from './room.js';
 
 export function checkPlacement(view: View, placed: Allocation, before: View['state']): void {
   const { state, ledger } = view;
   // The stop may follow the plan in one group commit.
   if ([before, state].every((each) => jobIn(each, placed.jobId)?.stop !== false))
     throw new Violation('a stopped job does not run', label(placed));
-  if ([before, state].map((each) => each.get(NODES, placed.nodeId)).every((node) => node && hasDiskPressure(node)))
-    throw new Violation('a node under disk pressure gets no work', label(placed));
+  if (![before, state].map((each) => each.get(NODES, placed.nodeId)).some((node) => node && isOpen(node)))
+    throw new Violation('only a ready and eligible node without disk pressure gets work', label(placed));
   if (ledger.finished.has(workKey(placed))) throw new Violation('finished work does not run again', label(placed));
+  if (ledger.unasked.has(placed.evalId) && !hasJustChanged(view, placed.jobId))
+    throw new Violation('the fate of a node does not restart a finished sysbatch job', label(placed));
   if (isCanary(placed) && ledger.deployed.has(versionKey(placed)))
     throw new Violation('a version is promoted once', label(placed));
-  for (const check of [checkFit, checkName, checkRejection, checkData, checkSpread]) check(view, placed);
+  for (const check of [checkFit, checkName, checkRejection, checkData]) check(view, placed);
+  checkSystemJobsFirst(view, placed, before);
 }
+
+function checkSystemJobsFirst(view: View, placed: Allocation, before: View['state']): void {
+  const { state, ledger, region } = view;
+  const { job } = specOf(view, placed);
+  if (isOnEveryNode(job) || region.nowMs - (ledger.openedAtMs.get(placed.nodeId) ?? 0) > PLAN_AGE_MS) return;
+  const priority = Math.max(job.priority, state.get(EVALUATIONS, placed.evalId)?.priority ?? 0);
+  for (const system of jobsIn(state)) {
+    if (system.type !== 'system' || system.stop || system.priority < priority || hasJustChanged(view, system.id))
+      continue;
+    // These keep a system job from a node, however much room it has.
+    if (deploymentOf(state, system)?.status === 'failed') continue;
+    const own = allocationsOn(state, placed.nodeId).filter(({ jobId }) => jobId === system.id);
+    if (own.some((each) => !hasEnded(each) || each.clientStatus === 'failed' || each.modifyIndex > before.index))
+      continue;
+    const fitsIn = (when: View['state']): boolean =>
+      system.taskGroups.every(
+        (group) =>
+          group.count !== 0 &&
+          !(CSI_LABEL in group.volumes) &&
+          nodesWithRoom({ ...view, state: when }, { job: system, group }).some(({ id }) => id === placed.nodeId),
+      );
+    if (fitsIn(before) && !fitsIn(state))
+      throw new Violation('a new node runs its system jobs first', `${label(placed)} has the room of ${system.id}`);
+  }
+}
+
+/** Checks a new allocation of a plan. */
+export function checkDecision(decision: Decision, placed: Allocation): void {
+  const spec = specOf(decision, placed);
+  const node = decision.state.get(NODES, placed.nodeId) as Node;
+  expectThat(isOpen(node) && isAllowedOn(node, spec), 'constraints hold', label(placed));
+  const { tasks, shared } = placed.allocatedResources ?? {};
+  const { cpu, memory } = tasks?.['main'] ?? {};
+  const given = { cpu: cpu?.cpuShares, memory: memory?.memoryMb, disk: shared?.diskMb, cores: cpu?.cores?.length ?? 0 };
+  const { minDynamicPort, maxDynamicPort } = node.resources;
+  const hasPorts = spec.group.networks.every(({ reservedPorts: [fixed] }) => {
+    const [port = 0] = portsOf(placed);
+    return fixed === undefined ? port >= minDynamicPort && port <= maxDynamicPort : port === fixed.value;
+  });
+  const isRight = hasPorts && JSON.stringify(given) === JSON.stringify(demandOf([spec.group]));
+  expectThat(isRight, 'an allocation gets what it asks for', `${label(placed)} has ${JSON.stringify(given)}`);
+}
+
+const coresOf = ({ allocatedResources }: Allocation): readonly number[] =>
+  allocatedResources?.tasks['main']?.cpu?.cores ?? [];
 
 const portsOf = ({ allocatedResources }: Allocation): readonly number[] =>
   allocatedResources?.shared?.ports.map(({ value }) => value) ?? [];
@@ -27,11 +104,13 @@ const portsOf = ({ allocatedResources }: Allocation): readonly number[] =>
 function checkFit(view: View, placed: Allocation): void {
   const node = view.state.get(NODES, placed.nodeId);
   const counts = (other: Allocation): boolean => other !== placed && isLive(other);
-  const taken = new Set(allocationsOn(view.state, placed.nodeId).filter(counts).flatMap(portsOf));
-  if (portsOf(placed).some((port) => taken.has(port))) throw new Violation('no port is held twice', label(placed));
+  const others = allocationsOn(view.state, placed.nodeId).filter(counts);
+  for (const [kind, numbersOf] of Object.entries({ port: portsOf, core: coresOf })) {
+    const taken = new Set(others.flatMap(numbersOf));
+    expectThat(!numbersOf(placed).some((each) => taken.has(each)), `no ${kind} is held twice`, label(placed));
+  }
   if (node === undefined || [...view.region.nodes.keys()].some((id) => hasJustChanged(view, id))) return;
   const spec = specOf(view, placed);
-  if (!isAllowedOn(node, spec)) throw new Violation('constraints hold', label(placed));
   const lacking = shortage(view, node, spec, counts);
   if (lacking !== undefined) throw new Violation(`no ${lacking} is overbooked`, label(placed));
 }
@@ -88,27 +167,4 @@ function checkData(view: View, placed: Allocation): void {
     throw new Violation('a replacement inherits the sticky disk', label(placed));
   }
   disks.delete(name);
-}
-
-/** Spread is only a preference, so this checks the plain case: a whole group that is placed at once. */
-function checkSpread(view: View, placed: Allocation): void {
-  const { state, region } = view;
-  const spec = specOf(view, placed);
-  const { spreads, count = 1, name } = spec.group;
-  if (spreads.length === 0 || count < 2 || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return;
-  const batch = allocationsOf(state, placed.jobId, name).filter(
-    (each) =>
-      each.createIndex === placed.createIndex && each.previousAllocation === '' && isCanary(each) === isCanary(placed),
-  );
-  const used = new Set(batch.map(({ nodeId }) => state.get(NODES, nodeId)?.datacenter));
-  if (batch.length < count || used.size > 1) return;
-  const unused = nodesWithRoom(view, spec).find(
-    ({ id, datacenter, modifyIndex }) =>
-      !used.has(datacenter) &&
-      modifyIndex < placed.jobModifyIndex &&
-      allocationsOn(state, id).every(({ modifyTimeMs }) => region.nowMs - modifyTimeMs > PLAN_AGE_MS),
-  );
-  const isCalm = ![...view.ledger.changedAtMs.keys()].some((id) => id !== placed.jobId && hasJustChanged(view, id));
-  if (unused !== undefined && isCalm)
-    throw new Violation('a group is spread', `${label(placed)}, and none on ${unused.id}`);
 }

@@ -19,13 +19,16 @@ import {
 } from '../rows.js';
 import type { Server } from '../server.js';
 import { HOUR } from '../time.js';
+import { checkCollected } from './collection.js';
 import { checkConvergence, type Reason } from './convergence.js';
+import { checkVersions } from './deployments.js';
 import { checkVolumesAtRest, isOutOfOrder, lacksStorage } from './csi-volumes.js';
 import { Violation, type View } from './ledger.js';
 
 /** @returns the reasons for which jobs lack something */
 export function checkRest(view: View): readonly (Reason | 'no storage')[] {
   for (const check of [checkEvaluations, checkTasks, checkNodes, checkLaunches, checkVolumesAtRest]) check(view);
+  for (const job of jobsIn(view.state)) checkVersions(view, job);
   const jobs = jobsIn(view.state).filter((job) => !job.stop && !isParent(job));
   const isExcused = ({ id }: Job): boolean => allocationsOf(view.state, id).some((each) => lacksStorage(view, each));
   return jobs.flatMap((job) => (isExcused(job) ? 'no storage' : checkConvergence(view, job, healthOf(view, job))));
@@ -91,7 +94,9 @@ function checkLaunches({ state, region, ledger }: View): void {
 export const RETENTION_MS = 27 * HOUR;
 
 /** Old rows are limited by the size of their job, however much has happened to it. */
-export function checkBounds({ state, region }: View): void {
+export function checkBounds(view: View): void {
+  const { state, region } = view;
+  checkCollected(view, region.nowMs - RETENTION_MS);
   const isOld = ({ modifyTimeMs }: { readonly modifyTimeMs: number }): boolean =>
     region.nowMs - modifyTimeMs > RETENTION_MS;
   const tables = {

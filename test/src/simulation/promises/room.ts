@@ -1,9 +1,11 @@
 // Where an allocation may run, by the manual's rules.
-import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import type { Allocation, Constraint, Job, Node, TaskGroup } from '@steppe/domain';
 import { hasDiskPressure } from '@steppe/domain/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state';
+import { meets } from '../conditions.js';
 import { collide, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
 import { VOLUME } from '../job-file.js';
+import { CORE_MHZ } from '../machine.js';
 import { allocationsOf, allocationsOn, csiVolumeIn, groupIn, hasEnded, isLive } from '../rows.js';
 import { versionKey, type View } from './ledger.js';
 
@@ -25,48 +27,115 @@ export const isOpen = (node: Node): boolean =>
 
 export const hasStickyVolume = (group: TaskGroup): boolean => group.volumes[VOLUME]?.sticky === true;
 
-export const isAllowedOn = (node: Node, { job, group }: Spec): boolean =>
-  job.datacenters.some((name) => name === '*' || name === node.datacenter) &&
-  group.constraints.every(
-    ({ left, operand, right }) => operand !== '=' || !left.includes('rack') || node.meta['rack'] === right,
-  ) &&
+export const isInPool = (node: Node, job: Job): boolean => ['all', node.nodePool].includes(job.nodePool);
+
+export const isInDatacenters = (node: Node, job: Job): boolean =>
+  job.datacenters.some((name) => name === node.datacenter || name === '*' || name === `*${node.datacenter.at(-1)}`);
+
+export const meetsConstraints = (node: Node, { job, group }: Spec): boolean =>
+  isInPool(node, job) &&
+  isInDatacenters(node, job) &&
+  [job, group, ...group.tasks].every(({ constraints }) => constraints.every((each) => meets(node, each)));
+
+export const hasDrivers = (node: Node, { tasks }: TaskGroup): boolean =>
+  tasks.every(({ driver }) => node.drivers[driver]?.detected && node.drivers[driver].healthy);
+
+export const hasNetworks = (node: Node, { networks }: TaskGroup): boolean =>
+  node.resources.interfaces !== undefined ||
+  networks.every(({ mode, dynamicPorts }) => mode !== 'bridge' && dynamicPorts[0]?.hostNetwork !== 'private');
+
+export const isEquipped = (node: Node, group: TaskGroup): boolean =>
+  hasDrivers(node, group) &&
+  hasNetworks(node, group) &&
   (group.volumes[VOLUME] === undefined || node.hostVolumes?.[VOLUME] !== undefined);
 
-const memoryOf = (group: TaskGroup): number => group.tasks[0]?.resources?.memoryMb ?? 0;
+export const isAllowedOn = (node: Node, spec: Spec): boolean =>
+  meetsConstraints(node, spec) && isEquipped(node, spec.group);
 
-const hasStaticPort = (group: TaskGroup): boolean =>
-  group.networks.some(({ reservedPorts }) => reservedPorts.length > 0);
+/** The amounts that groups ask for. */
+export function demandOf(groups: readonly TaskGroup[]): Record<'cpu' | 'memory' | 'disk' | 'cores', number> {
+  const sum = { cpu: 0, memory: 0, disk: 0, cores: 0 };
+  for (const { tasks, ephemeralDisk } of groups) {
+    const { cpu = 0, memoryMb = 0, cores = 0 } = tasks[0]?.resources ?? {};
+    sum.cpu += cores > 0 ? cores * CORE_MHZ : cpu;
+    sum.memory += memoryMb;
+    sum.disk += ephemeralDisk?.sizeMb ?? 0;
+    sum.cores += cores;
+  }
+  return sum;
+}
+
+export const capacityOf = ({ resources, reserved }: Node): Record<'cpu' | 'memory' | 'disk', number> => ({
+  cpu: resources.cpuShares - reserved.cpuShares,
+  memory: resources.memoryMb - reserved.memoryMb,
+  disk: resources.diskMb - reserved.diskMb,
+});
+
+export const hasStaticPort = ({ networks }: TaskGroup): boolean =>
+  networks.some(({ reservedPorts }) => reservedPorts.length > 0);
+const hasDynamicPort = ({ networks }: TaskGroup): boolean =>
+  networks.some(({ dynamicPorts }) => dynamicPorts.length > 0);
+
+/** The resources that a node lacks for a group beside others, by the kinds of their causes. */
+export function lackingResources(node: Node, group: TaskGroup, others: readonly TaskGroup[]): readonly string[] {
+  const all = [group, ...others];
+  const [asked, capacity] = [demandOf(all), capacityOf(node)];
+  const { totalCores, minDynamicPort, maxDynamicPort } = node.resources;
+  const sharesCores = all.some((each) => demandOf([each]).cores === 0);
+  const lacks = {
+    cpu: asked.cpu > capacity.cpu,
+    memory: asked.memory > capacity.memory,
+    disk: asked.disk > capacity.disk,
+    cores: asked.cores > 0 && asked.cores > totalCores - Number(sharesCores),
+    allocations: all.length > (node.maxAllocs || Infinity),
+    port:
+      (hasStaticPort(group) && (node.reserved.ports !== '' || others.some(hasStaticPort))) ||
+      (hasDynamicPort(group) && others.filter(hasDynamicPort).length > maxDynamicPort - minDynamicPort),
+  };
+  return Object.entries(lacks).flatMap(([kind, isLacking]) => (isLacking ? kind : []));
+}
+
+export const groupsOn = (view: View, node: Node, counts: (other: Allocation) => boolean): readonly TaskGroup[] =>
+  allocationsOn(view.state, node.id)
+    .filter(counts)
+    .map((each) => specOf(view, each).group);
 
 /**
- * The resource that a node lacks for one more allocation, if any.
+ * What a node lacks for one more allocation, if anything.
  * @param counts - which of the other allocations hold their resources
  */
-export function shortage(
+export const shortage = (
+  view: View,
+  node: Node,
+  spec: Spec,
+  counts: (other: Allocation) => boolean,
+): string | undefined =>
+  lackingResources(node, spec.group, groupsOn(view, node, counts))[0] ?? conflict(view, node, spec, counts);
+
+/** A shortage that preemption does not end. */
+export function conflict(
   view: View,
   node: Node,
   spec: Spec,
   counts: (other: Allocation) => boolean,
 ): string | undefined {
   const { job, group } = spec;
-  const others = allocationsOn(view.state, node.id)
-    .filter(counts)
-    .map((each) => specOf(view, each));
-  const has = (operand: string): boolean => group.constraints.some((each) => each.operand === operand);
-  const used = others.reduce((sum, other) => sum + memoryOf(other.group), 0);
-  if (used + memoryOf(group) > node.resources.memoryMb) return 'memory';
-  if (hasStaticPort(group) && (node.reserved.ports !== '' || others.some((other) => hasStaticPort(other.group))))
-    return 'port';
-  const writers = [group, ...others.map((other) => other.group)].flatMap(({ volumes }) => volumes[VOLUME] ?? []);
+  const writers = [group, ...groupsOn(view, node, counts)].flatMap(({ volumes }) => volumes[VOLUME] ?? []);
   if (VOLUME in group.volumes && writers.length > 1 && writers.some(({ sticky }) => !sticky))
     return 'single-writer volume';
-  const siblings = allocationsOf(view.state, job.id, group.name).filter((each) => counts(each) && isLive(each));
-  if ((has('distinct_hosts') || hasStickyVolume(group)) && siblings.some(({ nodeId }) => nodeId === node.id))
-    return 'distinct host';
+  const ofJob = allocationsOf(view.state, job.id).filter((each) => counts(each) && isLive(each));
+  const ofGroup = ofJob.filter(({ taskGroup }) => taskGroup === group.name);
+  const isHere = ({ nodeId }: Allocation): boolean => nodeId === node.id;
   const sharesRack = ({ nodeId }: Allocation): boolean =>
     view.state.get(NODES, nodeId)?.meta['rack'] === node.meta['rack'];
-  return has('distinct_property') && siblings.some(sharesRack)
-    ? 'distinct rack'
-    : csiShortage(view, node, spec, counts);
+  const breaks = (siblings: readonly Allocation[]) => (constraint: Constraint) =>
+    constraint.operand === 'distinct_hosts'
+      ? siblings.some(isHere)
+      : constraint.operand === 'distinct_property' &&
+        siblings.filter(sharesRack).length >= Number(constraint.right || 1);
+  if (hasStickyVolume(group) && ofGroup.some(isHere)) return 'sticky volume';
+  if (job.constraints.some(breaks(ofJob)) || group.constraints.some(breaks(ofGroup))) return 'distinct node';
+  return csiShortage(view, node, spec, counts);
 }
 
 export const volumeUses = (view: View, allocations: readonly Allocation[]): readonly VolumeUse[] =>

@@ -1,0 +1,20 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseHistory, type History } from './history.js';
+
+export const SEEDS_FILE = 'fixed-seeds.json';
+
+/** Reads what `npm test` runs. @param directory - that of the simulation's sources */
+export function readFixedHistories(directory: string): {
+  readonly seeds: readonly number[];
+  readonly regressions: readonly (readonly [name: string, history: History])[];
+} {
+  const read = (path: string): string => readFileSync(join(directory, path), 'utf8');
+  return {
+    seeds: JSON.parse(read(SEEDS_FILE)) as number[],
+    regressions: readdirSync(join(directory, 'regressions')).map((name) => [
+      name,
+      parseHistory(read(`regressions/${name}`)),
+    ]),
+  };
+}

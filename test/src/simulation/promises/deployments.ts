@@ -1,0 +1,228 @@
+// A deployment counts truly, ends for a true reason, and reverts to the newest stable version.
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { jobVersions } from '@steppe/region';
+import { ALLOCATIONS, DEPLOYMENTS, NODES, type StateSnapshot } from '@steppe/state';
+import { isOnEveryNode } from '../job-file.js';
+import {
+  allocationsOf,
+  deploymentOf,
+  groupIn,
+  holdsSlot,
+  isActive,
+  isCanary,
+  isLive,
+  jobIn,
+  keyOf,
+  label,
+} from '../rows.js';
+import { SECOND } from '../time.js';
+import { expectThat, PLAN_AGE_MS, versionKey, type View } from './ledger.js';
+import type { Decision } from './plans.js';
+import { hasStickyVolume, isOpen, specOf } from './room.js';
+import { differs } from './stops.js';
+
+export function checkPlannedDeployment(decision: Decision): void {
+  const { state, plan, added, stops } = decision;
+  const job = jobIn(state, plan.job.id);
+  for (const { deploymentId, status } of plan.deploymentUpdates ?? []) {
+    const isCurrent =
+      job?.stop === false && state.get(DEPLOYMENTS, deploymentId)?.jobModifyIndex === job.jobModifyIndex;
+    expectThat(
+      isCurrent === (status === 'successful'),
+      'a deployment is cancelled only by a change of its job',
+      status,
+    );
+    if (status === 'successful') checkSuccess(decision, state.get(DEPLOYMENTS, deploymentId) as Deployment);
+  }
+  if (job?.stop !== false) return;
+  const current = deploymentOf(state, job);
+  for (const group of job.taskGroups) {
+    const { maxParallel = 0, canary = 0 } = group.update ?? {};
+    const own = allocationsOf(state, job.id, group.name);
+    const updated = own.find(({ id }) => stops.get(id) === 'alloc is being updated due to job update');
+    const isHalted = maxParallel > 0 && (current?.status === 'paused' || current?.status === 'failed');
+    expectThat(!isHalted || updated === undefined, 'a halted deployment updates nothing', job.id);
+    const canaries = added.filter((each) => isCanary(each) && each.taskGroup === group.name);
+    if (canaries.length === 0) continue;
+    if (isOnEveryNode(job)) {
+      const { desiredCanaries = 0 } = plan.deployment?.taskGroups[group.name] ?? {};
+      const share = Math.ceil((canary * own.filter(holdsSlot).length) / 100);
+      expectThat(
+        current !== undefined || desiredCanaries <= Math.min(share, maxParallel),
+        'a group has no more canaries than it asks for',
+        job.id,
+      );
+      continue;
+    }
+    const older = own.filter(
+      (each) => isCanary(each) && isLive(each) && each.clientStatus !== 'unknown' && !stops.has(each.id),
+    );
+    const isReplaced = ({ id }: Allocation): boolean =>
+      canaries.some(({ previousAllocation }) => previousAllocation === id);
+    const total = canaries.length + older.filter((each) => !isReplaced(each)).length;
+    expectThat(total <= canary && !hasStickyVolume(group), 'a group has no more canaries than it asks for', job.id);
+  }
+  for (const [name, progress] of Object.entries(plan.deployment?.taskGroups ?? {})) {
+    const { update, count = 1 } = groupIn(job, name) ?? {};
+    const isTrue =
+      (update?.maxParallel ?? 0) > 0 &&
+      progress.autoRevert === update?.autoRevert &&
+      (isOnEveryNode(job) || (progress.desiredTotal <= count && [0, update.canary].includes(progress.desiredCanaries)));
+    expectThat(isTrue, 'a deployment follows its update block', `${job.id}.${name} ${JSON.stringify(progress)}`);
+  }
+}
+
+function checkSuccess(decision: Decision, deployment: Deployment): void {
+  const { state, stops } = decision;
+  const job = jobIn(state, deployment.jobId) as Job;
+  for (const [name, { desiredCanaries, promoted }] of Object.entries(deployment.taskGroups)) {
+    const live = allocationsOf(state, job.id, name).filter(
+      (each) => isLive(each) && each.clientStatus !== 'unknown' && !stops.has(each.id),
+    );
+    const unproven = live.find((each) =>
+      each.deploymentId === deployment.id
+        ? each.deploymentStatus?.healthy === undefined
+        : !isOnEveryNode(job) &&
+          differs(specOf(decision, each).group, groupIn(job, name) ?? specOf(decision, each).group),
+    );
+    const hasFailedCanary = allocationsOf(state, job.id, name).some(
+      (each) =>
+        each.deploymentId === deployment.id &&
+        isCanary(each) &&
+        holdsSlot(each) &&
+        each.clientStatus === 'failed' &&
+        state.rows(NODES).some((node) => node.id === each.nodeId && isOpen(node)),
+    );
+    const isDone = unproven === undefined && !hasFailedCanary && (desiredCanaries === 0 || promoted);
+    expectThat(isDone, 'a deployment succeeds only once it is done', unproven ? label(unproven) : `${job.id}.${name}`);
+  }
+}
+
+/** Records the members of deployments and their progress. */
+export function recordMember({ ledger, region }: View, allocation: Allocation): void {
+  const { id, deploymentId, taskGroup, deploymentStatus } = allocation;
+  if (deploymentId === '') return;
+  const key = `${deploymentId} ${taskGroup}`;
+  const members = ledger.members.get(key) ?? new Map<string, boolean | undefined>();
+  const healthy = members.get(id) === false ? false : deploymentStatus?.healthy;
+  if (members.size === 0 || (healthy === true && members.get(id) !== true)) ledger.progressAtMs.set(key, region.nowMs);
+  ledger.members.set(key, members.set(id, healthy));
+}
+
+export function checkDeploymentWrite(
+  view: View,
+  old: Deployment | undefined,
+  deployment: Deployment,
+  before: StateSnapshot,
+): void {
+  const { ledger, region } = view;
+  for (const [name, group] of Object.entries(deployment.taskGroups)) {
+    const key = `${deployment.id} ${name}`;
+    const was = old?.taskGroups[name];
+    const isCommanded = ledger.step?.do === 'promote' || (ledger.step?.do === 'promote-second-group' && name === 'aux');
+    const isPromoted = group.promoted && was?.promoted === false;
+    const isReset = isCommanded || ledger.step?.do === 'pause' || ledger.step?.do === 'resume';
+    if (was === undefined || isPromoted || isReset) ledger.progressAtMs.set(key, region.nowMs);
+    const isWanted =
+      isCommanded || (deployment.status === 'running' && (group.desiredCanaries === 0 || group.autoPromote));
+    expectThat(!isPromoted || isWanted, 'canaries wait for a promotion', deployment.jobId);
+    if (!isActive(old ?? deployment)) continue;
+    const health = [...(ledger.members.get(key)?.values() ?? [])];
+    const counts = [health, health.filter(Boolean), health.filter((each) => each === false)].map(
+      ({ length }) => length,
+    );
+    const shown = [group.placedAllocs, group.healthyAllocs, group.unhealthyAllocs];
+    expectThat(
+      shown.join() === counts.join(),
+      'a deployment counts truly',
+      `${deployment.jobId}.${name} has ${counts.join()}, not ${shown.join()}`,
+    );
+  }
+  checkDescription(deployment, old);
+  if (old === undefined || old.status === deployment.status) return;
+  expectThat(isActive(old), 'a deployment ends once', deployment.jobId);
+  if (deployment.status === 'failed') checkFailure(view, deployment, before);
+}
+
+function checkDescription(
+  { status, statusDescription, taskGroups, jobId }: Deployment,
+  old: Deployment | undefined,
+): void {
+  const groups = Object.values(taskGroups).filter(({ desiredCanaries, promoted }) => desiredCanaries > 0 && !promoted);
+  // Nomad describes a deployment when it begins, and after each command.
+  if (status !== 'running' || (groups.length > 0 && old?.statusDescription === statusDescription)) return;
+  const waitsFor =
+    groups.length === 0 ? /running$/ : groups.every(({ autoPromote }) => autoPromote) ? /automatic/ : /manual/;
+  expectThat(waitsFor.test(statusDescription), 'a deployment says what it waits for', `${jobId}: ${statusDescription}`);
+}
+
+/** The groups whose progress deadline had passed at a time. */
+export const lateGroups = ({ ledger }: View, { id, taskGroups }: Deployment, atMs: number): readonly string[] =>
+  Object.entries(taskGroups).flatMap(([name, group]) => {
+    const goal =
+      group.promoted || group.desiredCanaries === 0
+        ? group.desiredTotal
+        : Math.min(group.desiredCanaries, group.desiredTotal);
+    const dueMs = (ledger.progressAtMs.get(`${id} ${name}`) ?? 0) + (group.progressDeadlineMs || Infinity);
+    return group.healthyAllocs < goal && dueMs <= atMs ? name : [];
+  });
+
+function checkFailure(view: View, deployment: Deployment, before: StateSnapshot): void {
+  const { state, ledger, region } = view;
+  const { jobId, statusDescription, taskGroups } = deployment;
+  const unhealthy = [before, state]
+    .flatMap((each) => each.rows(ALLOCATIONS))
+    .filter(
+      (each) =>
+        each.deploymentId === deployment.id && each.deploymentStatus?.healthy === false && each.desiredStatus === 'run',
+    );
+  const failed =
+    ledger.step?.do === 'fail' && statusDescription.includes('marked')
+      ? Object.keys(taskGroups)
+      : statusDescription.includes('deadline')
+        ? lateGroups(view, deployment, region.nowMs + 3 * SECOND)
+        : unhealthy.filter((each) => !hasSecondChance(view, each)).map(({ taskGroup }) => taskGroup);
+  expectThat(failed.length > 0, 'a deployment fails for a true reason', `${jobId}: ${statusDescription}`);
+  if (statusDescription.includes('- rolling back')) ledger.stable.add(versionKey(jobIn(state, jobId) as Job));
+  const job = jobIn(before, jobId);
+  if (job?.jobModifyIndex !== deployment.jobModifyIndex || region.nowMs - job.submitTimeMs < PLAN_AGE_MS) return;
+  const stable = jobVersions(before, keyOf(jobId)).find((each) => ledger.stable.has(versionKey(each)));
+  const reverts =
+    failed.some((name) => taskGroups[name]?.autoRevert) &&
+    stable !== undefined &&
+    specification(stable) !== specification(job);
+  const now = jobIn(state, jobId) ?? job;
+  if (ledger.step !== undefined && 'job' in ledger.step && ledger.step.do !== 'fail') return;
+  const isRight = reverts
+    ? now.version > job.version && specification(now) === specification(stable)
+    : now.version === job.version;
+  expectThat(isRight, 'auto_revert returns to the newest stable version', `${jobId}: ${statusDescription}`);
+}
+
+const specification = ({
+  taskGroups,
+  priority,
+  datacenters,
+  nodePool,
+  constraints,
+  affinities,
+  allAtOnce,
+}: Job): string => JSON.stringify([taskGroups, priority, datacenters, nodePool, constraints, affinities, allAtOnce]);
+
+/** Whether a deployment waits for the replacement of an unhealthy allocation, whatever has happened to it before. */
+export function hasSecondChance(view: View, allocation: Allocation): boolean {
+  const { job, group } = specOf(view, allocation);
+  return job.type === 'service' && group.update?.progressDeadlineMs !== 0 && group.reschedulePolicy?.unlimited === true;
+}
+
+/** At rest, the history has the last six versions, and exactly those are stable that were deployed. */
+export function checkVersions({ state, ledger }: View, job: Job): void {
+  if (job.parentId !== '') return;
+  const versions = jobVersions(state, keyOf(job.id));
+  const wrong = versions.find((each) => each.stable !== ledger.stable.has(versionKey(each)));
+  expectThat(wrong === undefined, 'a version is stable once it is deployed', `${job.id} v${wrong?.version}`);
+  const untagged = versions.filter(({ versionTag }) => versionTag === undefined).length;
+  const isKept = versions.length >= Math.min(6, job.version + 1) && untagged <= 6;
+  expectThat(isKept, 'six versions are kept', `${job.id} has ${versions.length}`);
+  expectThat(!ledger.tags.has(job.id) || versions.some((each) => each.versionTag), 'a tagged version is kept', job.id);
+}

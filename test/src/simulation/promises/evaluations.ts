@@ -1,0 +1,61 @@
+// An evaluation has the cause that `eval list` shows, and ends as its result says.
+import type { Allocation, Evaluation } from '@steppe/domain';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, NODES, type StateSnapshot } from '@steppe/state';
+import { isOnEveryNode } from '../job-file.js';
+import { allocationsOf, hasEnded, isActive, label } from '../rows.js';
+import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
+import { specOf } from './room.js';
+
+export function checkTrigger(view: View, evaluation: Evaluation, before: StateSnapshot): void {
+  const { state, region } = view;
+  const { jobId, nodeId, triggeredBy, waitUntilMs, failedTgAllocs, previousEval } = evaluation;
+  const own = allocationsOf(state, jobId);
+  const has = (change: (old: Allocation, now: Allocation) => boolean): boolean =>
+    own.some((now) => change(before.get(ALLOCATIONS, now.id) ?? now, now));
+  const needsReplacement = (old: Allocation, now: Allocation): boolean => {
+    const stopsItself = Boolean(specOf(view, now).group.disconnect?.stopOnClientAfterMs);
+    if (old.clientStatus === 'lost')
+      return now.clientStatus !== 'lost' && old.followupEvalId !== '' && old.nextAllocation === '';
+    const isFailure = now.clientStatus === 'failed' ? now.jobType !== 'sysbatch' : stopsItself;
+    return !hasEnded(old) && hasEnded(now) && old.desiredStatus === 'run' && isFailure;
+  };
+  const isFollowUp = waitUntilMs > region.nowMs - PLAN_AGE_MS;
+  const causes: Readonly<Record<string, () => boolean>> = {
+    'alloc-failure': () => isFollowUp || has(needsReplacement),
+    'alloc-reschedule': () => isFollowUp,
+    'max-disconnect-timeout': () => isFollowUp,
+    reconnect: () => has((old, now) => old.clientStatus === 'unknown' && now.clientStatus !== 'unknown'),
+    preemption: () => has((old, now) => old.desiredStatus !== 'evict' && now.desiredStatus === 'evict'),
+    'node-drain': () => has((old, now) => old.desiredTransition?.migrate !== now.desiredTransition?.migrate),
+    'node-update': () =>
+      before.get(NODES, nodeId) !== state.get(NODES, nodeId) || region.nowMs - region.electedAtMs < PLAN_AGE_MS,
+    'deployment-watcher': () => before.rows(DEPLOYMENTS).some((each) => each.jobId === jobId && isActive(each)),
+    'queued-allocs': () => Object.keys(failedTgAllocs).length > 0 && previousEval !== '',
+  };
+  expectThat(causes[triggeredBy]?.() ?? true, 'an evaluation has its cause', `${triggeredBy} of ${jobId}`);
+}
+
+export function checkOutcome({ state }: View, evaluation: Evaluation): void {
+  const { status, jobId, blockedEval, failedTgAllocs, queuedAllocations, statusDescription } = evaluation;
+  const failures = Object.entries(failedTgAllocs);
+  const detail = `${jobId} is ${status}: ${statusDescription} ${JSON.stringify(queuedAllocations)}`;
+  if (status === 'failed')
+    return expectThat(statusDescription.includes('maximum attempts'), 'evaluations do not fail', detail);
+  if (status !== 'complete' || isOnEveryNode(evaluation)) return;
+  const isBlocked = state.get(EVALUATIONS, blockedEval) !== undefined;
+  expectThat(isBlocked === failures.length > 0, 'what cannot be placed gets a blocked evaluation', detail);
+  for (const [name, queued] of Object.entries(queuedAllocations)) {
+    const { coalescedFailures = -1 } = failedTgAllocs[name] ?? {};
+    expectThat(queued === coalescedFailures + 1, 'an evaluation counts what it has not placed', detail);
+  }
+}
+
+/** Checks the links of a new allocation, which `alloc status` shows. */
+export function checkLinks({ state }: View, placed: Allocation): void {
+  const previous = state.get(ALLOCATIONS, placed.previousAllocation);
+  expectThat(previous === undefined || previous.nextAllocation === placed.id, 'a replacement is linked', label(placed));
+  const spared = (placed.preemptedAllocations ?? [])
+    .flatMap((id) => state.get(ALLOCATIONS, id) ?? [])
+    .find((each) => each.desiredStatus === 'run' && !hasEnded(each));
+  expectThat(spared === undefined, 'an eviction stops its allocation', label(placed));
+}

@@ -1,0 +1,77 @@
+// Preemption evicts only where it must, the lowest priorities first, and no more than it needs.
+import type { Allocation, Node } from '@steppe/domain';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { CSI_LABEL, PLUGIN } from '../csi/volume-uses.js';
+import { isOnEveryNode } from '../job-file.js';
+import { allocationsOn, configurationOf, hasEnded, isLive, label } from '../rows.js';
+import { expectThat, type View } from './ledger.js';
+import type { Decision } from './plans.js';
+import {
+  conflict,
+  groupsOn,
+  hasStaticPort,
+  hasStickyVolume,
+  isAllowedOn,
+  isOpen,
+  lackingResources,
+  nodesWithRoom,
+  specOf,
+  type Spec,
+} from './room.js';
+
+const isEnabled = ({ state }: View, { job }: Spec): boolean =>
+  configurationOf(state).preemption?.[job.type as 'system'] === true;
+
+const isWeaker = (view: View, other: Allocation, { job }: Spec): boolean =>
+  other.jobId !== job.id && other.jobId !== PLUGIN && specOf(view, other).job.priority <= job.priority - 10;
+
+export function checkPreemption(decision: Decision, placed: Allocation): void {
+  const { state, added, stops } = decision;
+  const victims = (placed.preemptedAllocations ?? []).map((id) => state.get(ALLOCATIONS, id) as Allocation);
+  if (victims.length === 0) return;
+  const spec = specOf(decision, placed);
+  const node = state.get(NODES, placed.nodeId) as Node;
+  const detail = `${label(placed)} evicts ${victims.map(label).join(', ')}`;
+  expectThat(isEnabled(decision, spec), 'preemption follows the configuration', detail);
+  const isAllowed = victims.every((each) => isLive(each) && each.nodeId === node.id && isWeaker(decision, each, spec));
+  expectThat(isAllowed, 'only lower priorities are evicted', detail);
+  if (added.some((each) => each !== placed && (each.nodeId === node.id || !isOnEveryNode(spec.job)))) return;
+  const hasRoom = !isOnEveryNode(spec.job) && !hasStickyVolume(spec.group) && nodesWithRoom(decision, spec).length > 0;
+  expectThat(!hasRoom, 'nothing is evicted while a node has room', detail);
+  const staying = allocationsOn(state, node.id).filter((each) => isLive(each) && !stops.has(each.id));
+  const fitsWithout = (gone: readonly Allocation[]): boolean =>
+    lackingResources(
+      node,
+      spec.group,
+      groupsOn(decision, node, (each) => staying.includes(each) && !gone.includes(each)),
+    ).length === 0;
+  for (const victim of victims) {
+    const others = victims.filter((each) => each !== victim);
+    const { priority } = specOf(decision, victim).job;
+    const lower = staying.filter(
+      (each) => isWeaker(decision, each, spec) && specOf(decision, each).job.priority < priority,
+    );
+    expectThat(!fitsWithout(others), 'no more is evicted than needed', detail);
+    const hasHigher = others.some((each) => specOf(decision, each).job.priority >= priority);
+    expectThat(hasHigher || !fitsWithout(lower), 'the lowest priorities are evicted first', detail);
+  }
+}
+
+/** The nodes that could take an allocation after evictions. */
+export function nodesToClear(view: View, spec: Spec): readonly Node[] {
+  if (!isEnabled(view, spec) || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return [];
+  // Nothing is evicted for a dynamic port.
+  const isShort = (node: Node): boolean =>
+    !hasStaticPort(spec.group) &&
+    lackingResources(
+      node,
+      spec.group,
+      groupsOn(view, node, (other) => !hasEnded(other)),
+    ).includes('port');
+  const stays = (other: Allocation): boolean => !hasEnded(other) && !isWeaker(view, other, spec);
+  return view.state
+    .rows(NODES)
+    .filter((node) => isOpen(node) && isAllowedOn(node, spec) && !isShort(node))
+    .filter((node) => lackingResources(node, spec.group, groupsOn(view, node, stays)).length === 0)
+    .filter((node) => conflict(view, node, spec, (other) => !hasEnded(other)) === undefined);
+}

@@ -1,0 +1,173 @@
+// Nothing waits without a reason. These promises hold whenever the servers have written nothing for some seconds.
+import type { Allocation, Deployment, Node } from '@steppe/domain';
+import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
+import { CSI_LABEL, PLUGIN } from '../csi/volume-uses.js';
+import { isOnEveryNode } from '../job-file.js';
+import {
+  allocationsOf,
+  allocationsOn,
+  awaitsPromotion,
+  deploymentOf,
+  groupIn,
+  hasEnded,
+  holdsSlot,
+  isActive,
+  isCanary,
+  isHealthy,
+  isLive,
+  isParent,
+  isRunning,
+  jobIn,
+  jobsIn,
+  label,
+  unknownSinceMs,
+} from '../rows.js';
+import { MINUTE, SECOND } from '../time.js';
+import { hasSecondChance, lateGroups } from './deployments.js';
+import { expectThat, versionKey, type View } from './ledger.js';
+import { deadlineOf, mustLeave } from './nodes.js';
+import { nodesToClear } from './preemption.js';
+import { checkSummary } from './reports.js';
+import { dueAtMs } from './rescheduling.js';
+import { hasStickyVolume, nodesWithRoom, specOf, type Spec } from './room.js';
+
+/** Longer than the servers take to react, and shorter than `min_healthy_time`. */
+export const LULL_MS = 8 * SECOND;
+
+export function checkPromptness(view: View): void {
+  const { state, region } = view;
+  // A new leader gives nodes time to report.
+  if (region.leader === undefined || region.nowMs - region.electedAtMs < 2 * MINUTE) return;
+  const pastMs = region.nowMs - LULL_MS;
+  for (const { status, waitUntilMs, waitMs, createTimeMs, triggeredBy, jobId } of state.rows(EVALUATIONS)) {
+    const isDue = status === 'pending' && Math.max(waitUntilMs, createTimeMs + waitMs) < pastMs;
+    expectThat(!isDue, 'an evaluation runs when it is due', `${triggeredBy} of ${jobId}`);
+  }
+  for (const node of state.rows(NODES)) checkNode(view, node, pastMs);
+  for (const deployment of state.rows(DEPLOYMENTS)) if (isActive(deployment)) checkDeployment(view, deployment, pastMs);
+  for (const job of jobsIn(state)) {
+    if (job.stop || isParent(job)) continue;
+    checkSummary(view, job);
+    for (const group of job.taskGroups) checkGroup(view, { job, group }, pastMs);
+  }
+}
+
+function checkNode(view: View, node: Node, pastMs: number): void {
+  const { state, region } = view;
+  const { isConnected = false, connectionChangedAtMs = 0 } = region.nodes.get(node.id) ?? {};
+  const isSilent = !isConnected && connectionChangedAtMs < pastMs - MINUTE && region.electedAtMs < pastMs - 7 * MINUTE;
+  expectThat(!isSilent || node.status !== 'ready', 'a silent node is noticed', node.id);
+  const present = allocationsOn(state, node.id).filter((each) => !hasEnded(each));
+  for (const each of present.filter(isLive)) {
+    const job = jobIn(state, each.jobId);
+    const group = groupIn(job, each.taskGroup);
+    expectThat(job?.stop === false && group !== undefined, 'a stopped job does not run', label(each));
+    const isUnknown = each.clientStatus === 'unknown';
+    const { lostAfterMs = 0, replace } = group?.disconnect ?? {};
+    const isAway = node.status === 'down' || node.status === 'disconnected';
+    const mayWait = isUnknown && (replace === false || unknownSinceMs(each) + lostAfterMs > pastMs);
+    expectThat(!isAway || mayWait, 'an allocation of an absent node is unknown or lost', label(each));
+    expectThat(isAway || isUnknown || !each.desiredTransition?.migrate, 'a marked allocation moves', label(each));
+    if (!mustLeave(each, node) || each.desiredTransition?.migrate || each.jobId === PLUGIN) continue;
+    expectThat(deadlineOf(node) > pastMs, 'a drain keeps its deadline', label(each));
+    expectThat(!mayMove(view, each, present), 'a drain keeps its pace', label(each));
+  }
+}
+
+function mayMove(view: View, allocation: Allocation, present: readonly Allocation[]): boolean {
+  const { state } = view;
+  if (allocation.jobType === 'system') return present.every(({ jobType }) => jobType === 'system');
+  const { migrate, count = 1 } = groupIn(jobIn(state, allocation.jobId), allocation.taskGroup) ?? {};
+  if (allocation.jobType !== 'service' || isCanary(allocation) || !isRunning(allocation)) return false;
+  const serving = allocationsOf(state, allocation.jobId, allocation.taskGroup).filter(
+    (each) =>
+      isHealthy(each) &&
+      !isCanary(each) &&
+      !each.desiredTransition?.migrate &&
+      state.get(NODES, each.nodeId)?.status === 'ready',
+  );
+  return serving.length > count - (migrate?.maxParallel ?? 1);
+}
+
+function checkDeployment(view: View, deployment: Deployment, pastMs: number): void {
+  const { state } = view;
+  const { id, jobId, status, taskGroups } = deployment;
+  const job = jobIn(state, jobId);
+  expectThat(
+    job?.stop === false && job.jobModifyIndex === deployment.jobModifyIndex,
+    'an outdated deployment is cancelled',
+    jobId,
+  );
+  if (job === undefined || status === 'paused') return;
+  expectThat(lateGroups(view, deployment, pastMs).length === 0, 'a deployment keeps its progress deadline', jobId);
+  const members = allocationsOf(state, jobId).filter(
+    (each) => each.deploymentId === id && each.desiredStatus === 'run',
+  );
+  const hopeless = members.find((each) => {
+    const { reschedulePolicy } = specOf(view, each).group;
+    return each.deploymentStatus?.healthy === false && !hasSecondChance(view, each) && !reschedulePolicy?.attempts;
+  });
+  expectThat(hopeless === undefined, 'an unhealthy allocation that is not replaced fails its deployment', jobId);
+  const isDone = job.taskGroups.every(({ name, count = 1 }) => {
+    const own = allocationsOf(state, jobId, name).filter(holdsSlot);
+    const isProven = (each: Allocation): boolean => isHealthy(each) && !isCanary(each) && each.deploymentId === id;
+    return !isOnEveryNode(job) && own.length === count && own.every(isProven);
+  });
+  expectThat(!isDone, 'a finished deployment succeeds', jobId);
+  for (const group of job.taskGroups) {
+    if (!(group.name in taskGroups) || awaitsPromotion(state, job, group.name) || hasVolumes({ job, group })) continue;
+    const own = allocationsOf(state, jobId, group.name).filter(holdsSlot);
+    const unproven = own.filter((each) => each.deploymentId === id && each.deploymentStatus?.healthy !== true);
+    if (!own.every(isRunning) || unproven.some((each) => each.deploymentStatus?.healthy === false)) continue;
+    if (unproven.length >= (group.update?.maxParallel ?? 0) || own.length < (group.count ?? 1)) continue;
+    const outdated = own.filter((each) => each.jobModifyIndex !== job.jobModifyIndex);
+    const fits = (old: Allocation): boolean =>
+      nodesWithRoom(view, { job, group }, old).some((node) => !isOnEveryNode(job) || node.id === old.nodeId);
+    expectThat(outdated.length === 0 || !outdated.every(fits), 'an update keeps its pace', `${jobId}.${group.name}`);
+  }
+}
+
+/** Whether room depends on the name of the allocation, or on plugins. The promises at rest judge these groups. */
+const hasVolumes = ({ group }: Spec): boolean => hasStickyVolume(group) || CSI_LABEL in group.volumes;
+
+function checkGroup(view: View, spec: Spec, pastMs: number): void {
+  const { state, ledger, region } = view;
+  const { job, group } = spec;
+  const deployment = deploymentOf(state, job);
+  const isHalted =
+    deployment?.status === 'paused' || deployment?.status === 'failed' || ledger.rejectedAtMs.has(versionKey(job));
+  if (job.type === 'sysbatch' || hasVolumes(spec) || isHalted || awaitsPromotion(state, job, group.name)) return;
+  const own = allocationsOf(state, job.id, group.name).filter((each) => !isCanary(each) || isOnEveryNode(job));
+  const isOverdue = (each: Allocation): boolean =>
+    (each.clientStatus === 'failed' ||
+      (each.clientStatus === 'unknown' &&
+        !isOnEveryNode(job) &&
+        group.disconnect?.replace !== false &&
+        state.get(NODES, each.nodeId)?.status === 'disconnected')) &&
+    each.jobModifyIndex === job.jobModifyIndex &&
+    !(job.type === 'system' && each.deploymentId !== '' && each.deploymentStatus?.healthy !== true) &&
+    dueAtMs(job, each, region.nowMs) < pastMs;
+  const isReserved = (each: Allocation): boolean =>
+    each.nextAllocation === '' &&
+    ((job.type === 'batch' && each.desiredDescription.includes('tainted')) ||
+      (each.clientStatus === 'lost' &&
+        (group.disconnect?.stopOnClientAfterMs ?? 0) > 0 &&
+        each.modifyTimeMs > pastMs - 3 * MINUTE));
+  const holders = own.filter(
+    (each) =>
+      (holdsSlot(each) &&
+        !isOverdue(each) &&
+        !(hasEnded(each) && job.type === 'batch' && each.jobModifyIndex !== job.jobModifyIndex)) ||
+      isReserved(each),
+  );
+  const lacksOn = (node: Node): boolean =>
+    holders.filter(({ nodeId }) => !isOnEveryNode(job) || nodeId === node.id).length < (group.count ?? 1);
+  const free = nodesWithRoom(view, spec).find(lacksOn);
+  expectThat(free === undefined, 'room is used at once', `${job.id}.${group.name} fits on ${free?.id}`);
+  const full = nodesToClear(view, spec).find(lacksOn);
+  expectThat(
+    full === undefined,
+    'a higher priority gets its room',
+    `${job.id}.${group.name} could evict on ${full?.id}`,
+  );
+}

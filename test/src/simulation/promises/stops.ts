@@ -1,0 +1,174 @@
+// An allocation stops, or changes in place, only for the reason that it shows.
+import type { Allocation, Job, TaskGroup } from '@steppe/domain';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
+import { isOnEveryNode } from '../job-file.js';
+import {
+  allocationsOf,
+  deploymentOf,
+  groupIn,
+  hasEnded,
+  holdsSlot,
+  indexOf,
+  isCanary,
+  isLive,
+  isRunning,
+  jobIn,
+  label,
+  unknownSinceMs,
+} from '../rows.js';
+import { expectThat } from './ledger.js';
+import type { Decision } from './plans.js';
+import { hasStickyVolume, isAllowedOn, isEquipped, isOpen, meetsConstraints, shortage, specOf } from './room.js';
+
+interface Stop extends Decision {
+  readonly stopped: Allocation;
+  /** The current version. */
+  readonly job: Job;
+  readonly group: TaskGroup;
+}
+
+const NOT_NEEDED = 'alloc not needed due to job update';
+
+const REASONS: Readonly<Record<string, (stop: Stop) => boolean>> = {
+  [NOT_NEEDED]: (stop) => (isOnEveryNode(stop.job) ? isExcluded(stop) : isSurplus(stop)),
+  'alloc is being updated due to job update': cannotStay,
+  'alloc is being migrated': ({ stopped, job, state, region }) =>
+    stopped.desiredTransition?.migrate === true &&
+    !(job.type === 'batch' && isPastDeadline(state, stopped, region.nowMs)),
+  'alloc not needed as node is tainted': ({ stopped, job, state, region }) =>
+    stopped.desiredTransition?.migrate === true &&
+    (isOnEveryNode(job) || (job.type === 'batch' && isPastDeadline(state, stopped, region.nowMs))),
+  'alloc is lost since its node is down': isLost,
+  'alloc not needed due to disconnected client reconnect': isDuplicate,
+  'alloc was rescheduled because it failed': ({ stopped }) => stopped.clientStatus === 'failed',
+};
+
+export function checkStop(decision: Decision, stopped: Allocation): void {
+  const job = jobIn(decision.state, stopped.jobId);
+  const group = groupIn(job, stopped.taskGroup);
+  if (job === undefined || job.stop || group === undefined || stopped.desiredStatus !== 'run') return;
+  const description = decision.stops.get(stopped.id) ?? '';
+  const isTrue = REASONS[description]?.({ ...decision, stopped, job, group }) === true;
+  expectThat(isTrue, 'an allocation stops for a true reason', `${label(stopped)}: ${description}`);
+}
+
+function isPastDeadline(state: Stop['state'], { nodeId }: Allocation, nowMs: number): boolean {
+  const { drain, status } = state.get(NODES, nodeId) ?? {};
+  if (drain === undefined || status === 'down') return false;
+  return drain.deadlineMs !== 0 && nowMs >= (drain.updatedAtMs ?? drain.startedAtMs) + drain.deadlineMs;
+}
+
+function isExcluded(stop: Stop): boolean {
+  const { state, stopped, job, group } = stop;
+  const node = state.get(NODES, stopped.nodeId);
+  if (node === undefined || indexOf(stopped) >= (group.count ?? 1)) return true;
+  if (stopped.jobModifyIndex === job.jobModifyIndex)
+    return !meetsConstraints(node, {
+      job: { ...job, constraints: [] },
+      group: { ...group, constraints: [], tasks: [] },
+    });
+  const fitsElsewhere = state.rows(NODES).some((each) => isOpen(each) && isEquipped(each, group));
+  return !meetsConstraints(node, stop) || (!isEquipped(node, group) && fitsElsewhere);
+}
+
+function isSurplus(stop: Stop): boolean {
+  const { state, stopped, job, group, stops } = stop;
+  const own = allocationsOf(state, job.id, group.name).filter((each) => isCanary(each) === isCanary(stopped));
+  const left = own.filter((each) => holdsSlot(each) && stops.get(each.id) !== NOT_NEEDED);
+  if (isCanary(stopped)) {
+    const { status, taskGroups } = state.get(DEPLOYMENTS, stopped.deploymentId) ?? {};
+    const isWanted = stopped.jobModifyIndex === job.jobModifyIndex && (status === 'running' || status === 'paused');
+    return !isWanted || left.length >= (taskGroups?.[group.name]?.desiredCanaries ?? 0);
+  }
+  const { count = 1 } = group;
+  if (hasStickyVolume(group) && indexOf(stopped) >= count) return true;
+  // Allocations that leave are replaced only if there is room, and finished or abandoned batch work keeps its slot.
+  const reserved = own.filter((each) => !holdsSlot(each) && each.nextAllocation === '' && job.type === 'batch');
+  const isLeaving = stopped.desiredTransition?.migrate === true || !isRunning(stopped);
+  if (left.length + reserved.length < count) return false;
+  const works = (each: Allocation): boolean => isRunning(each) && each.deploymentStatus?.healthy !== false;
+  const hasTwin = own.some((each) => each !== stopped && holdsSlot(each) && each.name === stopped.name);
+  const kept = left.filter((each) => !stops.has(each.id) && isLive(each) && each.clientStatus !== 'unknown');
+  const passed = kept.find((each) => (works(each) ? indexOf(each) > indexOf(stopped) : isRunning(each)));
+  const detail = `${label(stopped)} before ${passed && label(passed)}`;
+  expectThat(isLeaving || hasTwin || !works(stopped) || !passed, 'scaling in follows its order', detail);
+  return true;
+}
+
+/** Whether the tasks of two versions would start with other settings. */
+export function differs(a: TaskGroup, b: TaskGroup): boolean {
+  const settingsOf = ({ tasks, networks, volumes, ephemeralDisk }: TaskGroup): string =>
+    JSON.stringify([networks, volumes, ephemeralDisk, tasks.map((task) => [task.driver, task.env, task.resources])]);
+  return settingsOf(a) !== settingsOf(b);
+}
+
+function cannotStay(stop: Stop): boolean {
+  const { state, stopped, job, group, added } = stop;
+  const node = state.get(NODES, stopped.nodeId);
+  if (stopped.jobModifyIndex === job.jobModifyIndex || stopped.clientStatus === 'unknown') return false;
+  if (node === undefined || hasEnded(stopped) || differs(specOf(stop, stopped).group, group)) return true;
+  const isRenamed = added.some(
+    ({ previousAllocation, name }) => previousAllocation === stopped.id && name !== stopped.name,
+  );
+  const lacks = shortage(stop, node, { job, group, name: stopped.name }, (each) => each !== stopped && !hasEnded(each));
+  return isRenamed || !isAllowedOn(node, stop) || lacks !== undefined;
+}
+
+function isLost({ state, stopped, group, region }: Stop): boolean {
+  const { status = 'down' } = state.get(NODES, stopped.nodeId) ?? {};
+  const { lostAfterMs = 0, replace } = group.disconnect ?? {};
+  if (status !== 'down' && status !== 'disconnected') return false;
+  const isUnwanted = stopped.desiredTransition?.migrate === true || indexOf(stopped) >= (group.count ?? 1);
+  if (isUnwanted || isCanary(stopped) || state.get(NODES, stopped.nodeId) === undefined) return true;
+  if (replace === false)
+    return allocationsOf(state, stopped.jobId, group.name).filter(holdsSlot).length > (group.count ?? 1);
+  return status === 'down' || region.nowMs - unknownSinceMs(stopped) >= lostAfterMs || lostAfterMs === 0;
+}
+
+function isDuplicate({ state, stopped, job, group, stops }: Stop): boolean {
+  if (stopped.clientStatus === 'failed') return true;
+  const twins = allocationsOf(state, job.id, group.name).filter(
+    (each) => each !== stopped && each.name === stopped.name && holdsSlot(each) && !stops.has(each.id),
+  );
+  const [twin] = twins;
+  if (twin === undefined)
+    return allocationsOf(state, job.id).some(
+      (each) => each !== stopped && each.name === stopped.name && stops.has(each.id),
+    );
+  if (twins.length > 1 || !isRunning(stopped) || !isLive(twin) || isCanary(twin) !== isCanary(stopped)) return true;
+  const scoreOf = ({ metrics, nodeId }: Allocation): number =>
+    metrics?.scoreMetaData.find((each) => each.nodeId === nodeId)?.normScore ?? 0;
+  const startOf = ({ taskStates }: Allocation): number => taskStates['main']?.startedAtMs || Infinity;
+  const isPreferred =
+    {
+      keep_original: twin.createIndex <= stopped.createIndex,
+      keep_replacement: twin.createIndex >= stopped.createIndex,
+      longest_running: startOf(twin) <= startOf(stopped),
+    }[group.disconnect?.reconcile ?? ''] ?? scoreOf(twin) >= scoreOf(stopped);
+  const isRight =
+    twin.clientStatus !== 'unknown' &&
+    (twin.jobModifyIndex === stopped.jobModifyIndex ? isPreferred : twin.jobModifyIndex > stopped.jobModifyIndex);
+  expectThat(isRight, 'a reconnect keeps the allocation that the job prefers', `${label(twin)}, not ${label(stopped)}`);
+  return true;
+}
+
+export function checkInPlace(decision: Decision, old: Allocation, updated: Allocation): void {
+  const { state } = decision;
+  const node = state.get(NODES, old.nodeId);
+  if (updated.clientStatus === 'unknown' && old.clientStatus !== 'unknown') {
+    const { lostAfterMs = 0, replace } = groupIn(jobIn(state, old.jobId), old.taskGroup)?.disconnect ?? {};
+    const isAway = replace === false ? node?.status !== 'ready' : node?.status === 'disconnected' && lostAfterMs > 0;
+    expectThat(isAway, 'only an allocation of a disconnected node is unknown', label(old));
+  }
+  if (updated.jobModifyIndex === old.jobModifyIndex || state.get(ALLOCATIONS, old.id) === undefined) return;
+  const spec = specOf(decision, updated);
+  const fits = node !== undefined && isLive(old) && meetsConstraints(node, spec);
+  expectThat(
+    fits && !differs(specOf(decision, old).group, spec.group),
+    'only what can stay is updated in place',
+    label(old),
+  );
+  const { status } = deploymentOf(state, spec.job) ?? {};
+  const isHalted = (status === 'paused' || status === 'failed') && spec.group.update?.maxParallel !== 0;
+  expectThat(!isHalted, 'a halted deployment updates nothing', label(old));
+}
