@@ -59,11 +59,7 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const nodes = [...reader.find(NODES, 'draining', 'true')].map(({ id }) => ({ id, ...round.drainOf(id) }));
   const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
   const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
-  const drainedNodeIds = nodes
-    .filter(
-      ({ id, remaining, attachments }) => remaining?.length === 0 && attachments?.length === 0 && !round.holdsDisks(id),
-    )
-    .map(({ id }) => id);
+  const drainedNodeIds = nodes.map(({ id }) => id).filter((id) => round.isDrained(id));
   return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs, jobs: round.jobs };
 }
 
@@ -71,6 +67,10 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
 export function confirmMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
   return new DrainPlanner(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
 }
+
+/** Revalidates the end of a drain, which an operator may have changed since. */
+export const confirmDrained = (reader: StateReader, nodeId: string, nowMs: number): boolean =>
+  new DrainPlanner(reader, nowMs).isDrained(nodeId);
 
 /** How long a drain that is forced, or past its deadline, still waits for a disk after its allocation has ended. */
 const DISK_GRACE_MS = 300_000;
@@ -133,8 +133,13 @@ class DrainPlanner {
     return [...final, ...[...byJob.values()].flatMap((candidates) => this.#chooseInJob(candidates))];
   }
 
+  isDrained(nodeId: string): boolean {
+    const { remaining, attachments } = this.drainOf(nodeId) ?? {};
+    return remaining?.length === 0 && attachments?.length === 0 && !this.#holdsDisks(nodeId);
+  }
+
   /** Whether another node has yet to fetch an ephemeral disk from this one. */
-  holdsDisks(nodeId: string): boolean {
+  #holdsDisks(nodeId: string): boolean {
     const [reader, nowMs] = [this.#reader, this.#nowMs];
     const node = reader.get(NODES, nodeId);
     if (node?.drain === undefined || isGone(node)) return false;

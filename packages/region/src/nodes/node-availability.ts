@@ -1,7 +1,7 @@
 import type { DrainRecord, Evaluation, Node, SchedulingEligibility } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import { isReady } from '@steppe/scheduler';
-import { NODES, type Indexed, type StateStore } from '@steppe/state';
+import { NODES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
 import { returnsEligible, withoutReturn } from './departed-nodes.js';
@@ -72,10 +72,12 @@ export class NodeAvailability {
     );
   }
 
-  /** Completes the drain of an empty node, which stays ineligible. */
-  completeDrain(nodeId: string): Promise<NodeChange> {
+  /** Completes the drain of an empty node, which stays ineligible. @param confirm - runs in the transaction; default: true */
+  completeDrain(nodeId: string, confirm?: (reader: StateReader) => boolean): Promise<NodeChange> {
     const nowMs = this.#deps.clock.now();
-    return changeAvailability(this.#deps, nodeId, (node) => ended(node, 'complete', { markEligible: false, nowMs }));
+    return changeAvailability(this.#deps, nodeId, (node, reader) =>
+      confirm?.(reader) === false ? undefined : ended(node, 'complete', { markEligible: false, nowMs }),
+    );
   }
 }
 
@@ -83,12 +85,12 @@ export class NodeAvailability {
 export function changeAvailability(
   { state, clock, random }: NodeAvailabilityDeps,
   nodeId: string,
-  change: (node: Node) => Change | undefined,
+  change: (node: Node, reader: StateReader) => Change | undefined,
 ): Promise<NodeChange> {
   return transactWithEvaluations(state, (tx) => {
     const node = tx.get(NODES, nodeId);
     if (node === undefined) throw regionError('NODE_NOT_FOUND');
-    const changed = change(node);
+    const changed = change(node, tx);
     if (changed === undefined) return [];
     const { node: next, ...happening } = changed;
     const nowMs = clock.now();

@@ -15,7 +15,7 @@ import { errorMessage } from '@steppe/values';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
-import { confirmMigrations, planDrains } from './drain-plan.js';
+import { confirmDrained, confirmMigrations, planDrains } from './drain-plan.js';
 import { groupBy, type Some } from './group-by.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
@@ -118,7 +118,7 @@ export class NodeDrainer implements Startable {
 
   /** @returns when to check again at the latest. Never rejects, and a node that fails does not hold up the others. */
   async #drain(): Promise<number> {
-    const { state, availability, clock, logger } = this.#deps;
+    const { state, clock, logger } = this.#deps;
     let retryAtMs = Infinity;
     const failed = (error: unknown, fields: NodeFields = {}): void => {
       logger.warn('failed to drain node', { ...fields, error: errorMessage(error) });
@@ -128,12 +128,7 @@ export class NodeDrainer implements Startable {
       const { migrate, drainedNodeIds, recheckAtMs, jobs } = planDrains(state.snapshot(), clock.now());
       this.#jobs = jobs;
       await Promise.all(
-        drainedNodeIds.map((id) =>
-          availability.completeDrain(id).then(
-            () => logger.info('node drain complete', { node_id: id }),
-            (error: unknown) => failed(error, { node_id: id }),
-          ),
-        ),
+        drainedNodeIds.map((id) => this.#complete(id).catch((error: unknown) => failed(error, { node_id: id }))),
       );
       // Ordered by job, because each batch counts all allocations of its jobs.
       const allocations = groupByJob([...migrate.values()].flat()).flat();
@@ -145,6 +140,13 @@ export class NodeDrainer implements Startable {
       failed(error);
       return retryAtMs;
     }
+  }
+
+  async #complete(id: string): Promise<void> {
+    const { availability, clock, logger } = this.#deps;
+    const drain = { isDone: false };
+    await availability.completeDrain(id, (reader) => (drain.isDone = confirmDrained(reader, id, clock.now())));
+    if (drain.isDone) logger.info('node drain complete', { node_id: id });
   }
 
   /** Marks allocations together. If that fails, each node is tried alone. */

@@ -121,7 +121,7 @@ export function checkDeploymentWrite(
     const was = old?.taskGroups[name];
     const isCommanded = ledger.step?.do === 'promote' || (ledger.step?.do === 'promote-second-group' && name === 'aux');
     const isPromoted = group.promoted && was?.promoted === false;
-    const isReset = isCommanded || ledger.step?.do === 'pause' || ledger.step?.do === 'resume';
+    const isReset = (isCommanded && group.promoted) || ledger.step?.do === 'pause' || ledger.step?.do === 'resume';
     if (was === undefined || isPromoted || isReset) ledger.progressAtMs.set(key, region.nowMs);
     const isWanted =
       isCommanded || (deployment.status === 'running' && (group.desiredCanaries === 0 || group.autoPromote));
