@@ -67,11 +67,16 @@ function mayBeUpdated(
   return Math.max(0, maxParallel - undecided.length);
 }
 
-/** No group ever has more allocations than it wants, besides its canaries. */
+/** No group ever has more allocations than it wants, besides its canaries. A lower count applies at the promotion. */
 function tooManyAllocations(state: SchedulingState, job: Job, { name, count, update }: TaskGroup): readonly string[] {
   const live = state
     .allocationsOfJob(job.namespace, job.id)
     .filter((each) => each.taskGroup === name && !isTerminalAllocation(each) && each.clientStatus !== 'unknown');
-  const most = (count ?? 1) + (update?.canary ?? 0);
+  const { current } = jobDeployments(job, state.deploymentsOfJob?.(job.namespace, job.id) ?? []);
+  const earlier = (isCanarying(current?.taskGroups[name]) ? live : []).map(({ jobModifyIndex }) => {
+    const version = state.jobVersion(job.namespace, job.id, jobModifyIndex);
+    return version?.taskGroups.find((group) => group.name === name)?.count ?? 0;
+  });
+  const most = Math.max(count ?? 1, ...earlier) + (update?.canary ?? 0);
   return live.length <= most ? [] : [`${job.id} has ${live.length} allocations, but may only have ${most}`];
 }

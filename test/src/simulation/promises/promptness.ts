@@ -65,7 +65,9 @@ function checkNode(view: View, node: Node, pastMs: number): void {
     const isUnknown = each.clientStatus === 'unknown';
     const { lostAfterMs = 0, replace } = group?.disconnect ?? {};
     const isAway = node.status === 'down' || node.status === 'disconnected';
-    const mayWait = isUnknown && (replace === false || unknownSinceMs(each) + lostAfterMs > pastMs);
+    // A window that is open keeps the length that it had.
+    const hasChanged = (job?.submitTimeMs ?? 0) > unknownSinceMs(each);
+    const mayWait = isUnknown && (hasChanged || replace === false || unknownSinceMs(each) + lostAfterMs > pastMs);
     expectThat(!isAway || mayWait, 'an allocation of an absent node is unknown or lost', label(each));
     expectThat(isAway || isUnknown || !each.desiredTransition?.migrate, 'a marked allocation moves', label(each));
     if (!mustLeave(each, node) || each.desiredTransition?.migrate || each.jobId === PLUGIN) continue;
