@@ -127,22 +127,31 @@ export class SystemAttempt {
     books.endDeployments(cancellations(job, deployments));
     if (job === undefined) return;
     for (const { group } of groups) if (unplaceableReason(job, group) !== undefined) this.#unsupported.add(group.name);
-    for (const each of groups) this.#update(each, job, wanted);
-    const canarying = new Set(groups.flatMap(({ group, isCanarying }) => (isCanarying ? [group] : [])));
+    const lacking = new Map(groups.map((each) => [each.group, this.#update(each, job)]));
     for (const each of wanted) {
-      const isCanary = canarying.has(each.group) && this.#isCanary(each.previous);
-      if (this.#place(each, each.version?.job ?? job, isCanary)) this.#change(each.group);
+      const left = lacking.get(each.group) ?? 0;
+      const isCanary = left > 0 && this.#isCanary(each.previous);
+      if (!this.#place(each, each.version?.job ?? job, isCanary)) continue;
+      this.#change(each.group);
+      if (isCanary) lacking.set(each.group, left - 1);
+    }
+    for (const [group, left] of lacking) {
+      if (left === 0) continue;
+      const due = new Set(wanted.map(({ previous }) => previous));
+      const returning = books.allocations.filter(
+        (each) => each.taskGroup === group.name && this.#isCanary(each) && !due.has(each) && this.#isBackingOff(each),
+      );
+      if (left > returning.length) this.#dropCanaries(group, left - returning.length, job);
     }
     this.#count(job);
     if (!this.#isChanging) books.endDeployments(success(books.deployment));
   }
 
-  /** Moves a group's allocations to the current version, as many as its deployment allows. */
-  #update(
-    { group, inPlace, outdated, limit, isCanarying, progress, upToDate }: SystemGroupChanges,
-    job: Job,
-    wanted: readonly WantedOnNode[],
-  ): void {
+  /**
+   * Moves a group's allocations to the current version, as many as its deployment allows.
+   * @returns the number of canaries that it still lacks
+   */
+  #update({ group, inPlace, outdated, limit, isCanarying, progress, upToDate }: SystemGroupChanges, job: Job): number {
     const { books } = this;
     this.#places.set(group.name, upToDate);
     if (progress !== undefined && progress !== books.deployment?.taskGroups[group.name]) {
@@ -165,19 +174,14 @@ export class SystemAttempt {
       }
       this.#change(group);
     }
-    if (!isCanarying || left === 0) return;
-    const replaced = new Set(wanted.map(({ previous }) => previous));
-    const returning = books.allocations.filter(
-      (each) =>
-        each.taskGroup === group.name && this.#isCanary(each) && (replaced.has(each) || this.#isBackingOff(each)),
-    );
-    if (left > returning.length) this.#dropCanaries(group, left - returning.length, job);
+    return isCanarying ? left : 0;
   }
 
   #isCanary(allocation: Allocation | undefined): boolean {
     return allocation?.deploymentStatus?.canary === true && allocation.deploymentId === this.books.deployment?.id;
   }
 
+  /** Whether a failed allocation is replaced on its node after a delay. */
   #isBackingOff({ clientStatus, nextAllocation, nodeId }: Allocation): boolean {
     const node = this.books.options.state.node(nodeId);
     return clientStatus === 'failed' && nextAllocation === '' && node !== undefined && isReady(node);
