@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { childCounts } from '../launches/job-children.js';
+import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { tallyOf } from './job-tally-cache.js';
 
 /** Number of allocations of a group by status. The names are the API's. */
@@ -35,7 +36,12 @@ export function groupSummaries(reader: StateReader, job: Job): Readonly<Record<s
     groups.set(taskGroup, group);
     group[field] = count;
   }
-  const queued = job.stop ? {} : (newest?.queuedAllocations ?? {});
+  // The evaluation that placed the rest may have been collected before the one that could not.
+  const [open] = (['blocked', 'pending'] as const).flatMap(
+    (status) => waitingEvaluations(reader, job, status).next().value ?? [],
+  );
+  const isOver = open === undefined && (job.type === 'service' || job.type === 'batch');
+  const queued = job.stop || isOver ? {} : (newest?.queuedAllocations ?? {});
   for (const [name, count] of Object.entries(queued)) {
     const group = groups.get(name);
     if (group !== undefined) group.Queued = count;
