@@ -358,11 +358,9 @@ class Generator {
   }
 
   #change(): Machine {
-    return this.#pick<Machine>([
-      this.#machine(),
-      { memory: this.#pick([600, 4_000]) },
-      { reservesPort: this.#chance(0.7) },
-    ]);
+    // Ports outside of a new range would stay in use.
+    const { dynamicPorts: _, ...machine } = this.#machine();
+    return this.#pick<Machine>([machine, { memory: this.#pick([600, 4_000]) }, { reservesPort: this.#chance(0.7) }]);
   }
 
   #with(feature: Feature, ...steps: readonly Step[]): readonly Step[] {

@@ -63,6 +63,19 @@ function checkSystemJobsFirst(view: View, placed: Allocation, before: View['stat
       continue;
     // These keep a system job from a node, however much room it has.
     if (deploymentOf(state, system)?.status === 'failed') continue;
+    // It has had its turn, and found no room.
+    if (
+      before
+        .rows(EVALUATIONS)
+        .some(
+          (each) =>
+            each.jobId === system.id &&
+            each.nodeId === placed.nodeId &&
+            each.status === 'blocked' &&
+            each.createTimeMs >= (ledger.openedAtMs.get(placed.nodeId) ?? 0),
+        )
+    )
+      continue;
     const own = allocationsOn(state, placed.nodeId).filter(({ jobId }) => jobId === system.id);
     if (own.some((each) => !hasEnded(each) || each.clientStatus === 'failed' || each.modifyIndex > before.index))
       continue;
@@ -124,12 +137,16 @@ function checkName(view: View, placed: Allocation): void {
     hasJustChanged(view, placed.jobId) ||
     specOf(view, other).group.disconnect?.replace !== false ||
     ![placed.id, ''].includes(other.nextAllocation);
+  // A promotion may have overtaken the plan.
+  const wasCanary = (other: Allocation): boolean =>
+    other.jobModifyIndex > placed.jobModifyIndex && view.region.nowMs - other.modifyTimeMs < PLAN_AGE_MS;
   const twin = allocationsOf(view.state, placed.jobId).find(
     (other) =>
       other !== placed &&
       isLive(other) &&
       slotKey(other) === slotKey(placed) &&
       isCanary(other) === isCanary(placed) &&
+      !wasCanary(other) &&
       !(mayReplace(other) && other.allocStates.some(({ value }) => value === 'unknown')),
   );
   if (twin !== undefined) throw new Violation('no name is held twice', `${label(placed)} and ${label(twin)}`);
