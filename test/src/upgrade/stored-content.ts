@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { removeDirectory } from '@steppe/testing';
+import { eventually, removeDirectory } from '@steppe/testing';
 import { root } from '../workspace/workspace-dirs.js';
 import type { RegionOperator } from './region-operator.js';
 import { startEtcd, startRelease } from './release-agents.js';
@@ -46,7 +46,8 @@ export async function expectContent(region: RegionOperator, { release, agents }:
   expect(await region.json('/v1/job/web/scale')).toMatchObject({
     TaskGroups: { g: { Events: [{ Message: 'stored' }] } },
   });
-  expect(await region.json('/v1/job/once')).toMatchObject({ Status: 'dead' });
+  // It is pending while a change of its node is evaluated.
+  await eventually(async () => expect(await region.json('/v1/job/once')).toMatchObject({ Status: 'dead' }));
   expect(await region.json('/v1/namespace/team')).toMatchObject({ Description: 'stored' });
   expect(await listIds(region, '/v1/node/pools')).toContain('spare');
   expect(await region.json('/v1/operator/scheduler/configuration')).toMatchObject({
