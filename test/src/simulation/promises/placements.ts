@@ -49,7 +49,7 @@ export function checkPlacement(view: View, placed: Allocation, before: View['sta
     throw new Violation('the fate of a node does not restart a finished sysbatch job', label(placed));
   if (isCanary(placed) && ledger.deployed.has(versionKey(placed)))
     throw new Violation('a version is promoted once', label(placed));
-  for (const check of [checkFit, checkName, checkRejection, checkData]) check(view, placed);
+  for (const check of [checkFit, checkName, checkRejection, checkData, checkSpread]) check(view, placed);
   checkSystemJobsFirst(view, placed, before);
 }
 
@@ -184,4 +184,29 @@ function checkData(view: View, placed: Allocation): void {
     throw new Violation('a replacement inherits the sticky disk', label(placed));
   }
   disks.delete(name);
+}
+
+/** Spread is only a preference, so this checks the plain case: a whole group that is placed at once. */
+function checkSpread(view: View, placed: Allocation): void {
+  const { state, region } = view;
+  const spec = specOf(view, placed);
+  const { spreads, count = 1, name } = spec.group;
+  if (spreads.length === 0 || count < 2 || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return;
+  const hasOtherWishes = spec.job.affinities.length + spec.group.affinities.length > 0;
+  if (hasOtherWishes || spreads.some(({ targets }) => targets.length > 0)) return;
+  const batch = allocationsOf(state, placed.jobId, name).filter(
+    (each) =>
+      each.createIndex === placed.createIndex && each.previousAllocation === '' && isCanary(each) === isCanary(placed),
+  );
+  const used = new Set(batch.map(({ nodeId }) => state.get(NODES, nodeId)?.datacenter));
+  if (batch.length < count || used.size > 1) return;
+  const unused = nodesWithRoom(view, spec).find(
+    ({ id, datacenter, modifyIndex }) =>
+      !used.has(datacenter) &&
+      modifyIndex < placed.jobModifyIndex &&
+      allocationsOn(state, id).every(({ modifyTimeMs }) => region.nowMs - modifyTimeMs > PLAN_AGE_MS),
+  );
+  const isCalm = ![...view.ledger.changedAtMs.keys()].some((id) => id !== placed.jobId && hasJustChanged(view, id));
+  if (unused !== undefined && isCalm)
+    throw new Violation('a group is spread', `${label(placed)}, and none on ${unused.id}`);
 }
