@@ -112,6 +112,8 @@ try {
   else {
     const seed = integerOption(values, 'seed', randomInt(1, 2 ** 30));
     const candidates = values.choose === undefined ? undefined : integerOption(values, 'choose', 1, 100_000);
+    if (candidates && (values.faults ?? values.only) !== undefined)
+      throw new RangeError('--choose plants all faults, and takes only --seed');
     const faults = sample(
       candidates ? Infinity : integerOption(values, 'faults', 60),
       seed,
