@@ -34,7 +34,11 @@ export class BrokerEvalSource implements EvalSource {
     if (!this.#broker.isEnabled) await this.#waitUntilEnabled(deadline - this.#clock.monotonic(), signal);
     const leftMs = deadline - this.#clock.monotonic();
     if (!this.#broker.isEnabled || leftMs <= 0) return undefined;
-    return this.#broker.dequeue(types, { timeoutMs: leftMs, signal });
+    return this.#broker.dequeue(types, {
+      timeoutMs: leftMs,
+      signal,
+      ...(options.isStandby === true && { isStandby: true }),
+    });
   }
 
   ack(evalId: string, token: string): Promise<void> {

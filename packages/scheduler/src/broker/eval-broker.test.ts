@@ -438,3 +438,58 @@ describe('when a node opens', () => {
     expect([counts(), clock.pending]).toEqual([NOTHING, 0]);
   });
 });
+
+describe('a worker of another server', () => {
+  const standBy = (broker: EvalBroker) => {
+    const taken: string[] = [];
+    void broker
+      .dequeue(SERVICE, { timeoutMs: 0, signal, isStandby: true })
+      .then((each) => taken.push(each?.evaluation.id ?? ''));
+    return taken;
+  };
+
+  test('leaves an evaluation to a worker of the leader, although it has asked first', async () => {
+    const { broker } = setUp();
+    const taken = standBy(broker);
+    const own = broker.dequeue(SERVICE, { timeoutMs: 0, signal });
+    broker.enqueue(ofJob('a', 'a'));
+    expect([(await own)?.evaluation.id, taken]).toEqual(['a', []]);
+  });
+
+  test('gets it at once if no worker of the leader takes that type', async () => {
+    const { broker, clock, take } = setUp();
+    await take(['batch']);
+    const taken = standBy(broker);
+    broker.enqueue(ofJob('a', 'a'));
+    await clock.advance(0);
+    expect(taken).toEqual(['a']);
+  });
+
+  test('gets it when the workers of the leader are busy with others', async () => {
+    const { broker, clock, mustTake } = setUp();
+    for (const id of ['a', 'b']) broker.enqueue(ofJob(id, id));
+    await mustTake();
+    const taken = standBy(broker);
+    await clock.advance(90);
+    expect(taken).toEqual([]);
+    await clock.advance(20);
+    expect(taken).toEqual(['b']);
+  });
+
+  test('helps with a backlog that they do not clear', async () => {
+    const { broker, clock, mustTake } = setUp();
+    for (let at = 0; at < 100; at += 1) broker.enqueue(ofJob(`e${at}`, `job-${at}`, { createIndex: at }));
+    await mustTake();
+    const taken = standBy(broker);
+    const work = async (rounds: number) => {
+      for (let left = rounds; left > 0; left -= 1) {
+        await mustTake();
+        await clock.advance(49);
+      }
+    };
+    await work(38);
+    expect(taken).toEqual([]);
+    await work(5);
+    expect(taken).toHaveLength(1);
+  });
+});

@@ -1,11 +1,12 @@
 import type { Evaluation } from '@steppe/domain';
-import { noMetrics, type Clock, type Metrics, type Random } from '@steppe/runtime';
+import { noMetrics, type Clock, type Metrics, type Random, type Timer } from '@steppe/runtime';
 import { schedulerError } from '../errors.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import { Deadlines } from './deadlines.js';
 import { DelayQueue } from './delay-queue.js';
 import type { Delivery, DequeueOptions, EvalSource } from './eval-source.js';
 import { evaluationLabels } from './evaluation-labels.js';
+import { BUSY_MS, LeaderWorkers } from './leader-workers.js';
 import { OpeningNodes } from './opening-nodes.js';
 import { PriorityHeap } from './priority-heap.js';
 
@@ -63,6 +64,7 @@ interface Unacked {
 
 interface Waiter {
   readonly types: readonly string[];
+  readonly isStandby: boolean;
   readonly finish: (delivery: Delivery | undefined) => void;
   readonly fail: (error: unknown) => void;
 }
@@ -96,6 +98,8 @@ export class EvalBroker implements EvalSource {
   readonly #waiters = new Set<Waiter>();
   readonly #onDidEnable = new Set<() => void>();
   readonly #onDidOvertake = new Set<() => void>();
+  readonly #leaderWorkers: LeaderWorkers;
+  #standbyTimer: Timer | undefined;
   #cancelable: Evaluation[] = [];
   #pendingCount = 0;
   #enabled = false;
@@ -112,6 +116,7 @@ export class EvalBroker implements EvalSource {
     if (this.#options.nackTimeoutMs < 0) throw new RangeError('timeout cannot be negative');
     this.#deps = deps;
     this.opening = new OpeningNodes(deps.clock);
+    this.#leaderWorkers = new LeaderWorkers(deps.clock);
     this.#waiting = new DelayQueue({
       clock: deps.clock,
       onDue: ({ known, queue }) => {
@@ -172,12 +177,15 @@ export class EvalBroker implements EvalSource {
   }
 
   /** @param options.timeoutMs - waits indefinitely unless positive */
-  dequeue(types: readonly string[], { timeoutMs, signal }: DequeueOptions): Promise<Delivery | undefined> {
+  dequeue(
+    types: readonly string[],
+    { timeoutMs, signal, isStandby = false }: DequeueOptions,
+  ): Promise<Delivery | undefined> {
     if (!this.#enabled) return Promise.reject(schedulerError('BROKER_DISABLED'));
     if (signal.aborted) return Promise.resolve(undefined);
-    let best = this.#takeBest(types);
-    while (best !== undefined && this.#yields(best.known, best.queue)) best = this.#takeBest(types);
-    if (best !== undefined) return Promise.resolve(this.#deliver(best.known, best.queue));
+    if (!isStandby) this.#leaderWorkers.didSee(types);
+    const next = this.#deliverBest(types, isStandby);
+    if (next !== undefined) return Promise.resolve(next);
     return new Promise((resolve, reject) => {
       const leave = (): void => {
         timer?.cancel();
@@ -186,6 +194,7 @@ export class EvalBroker implements EvalSource {
       };
       const waiter: Waiter = {
         types,
+        isStandby,
         finish: (delivery) => {
           leave();
           resolve(delivery);
@@ -198,6 +207,7 @@ export class EvalBroker implements EvalSource {
       const giveUp = (): void => waiter.finish(undefined);
       const timer = timeoutMs > 0 ? this.#deps.clock.setTimer(timeoutMs, giveUp) : undefined;
       this.#waiters.add(waiter);
+      if (isStandby) this.#offerLater();
       signal.addEventListener('abort', giveUp, { once: true });
     });
   }
@@ -276,6 +286,8 @@ export class EvalBroker implements EvalSource {
 
   #flush(): void {
     this.#deadlines.clear();
+    this.#standbyTimer?.cancel();
+    this.#standbyTimer = undefined;
     for (const waiter of this.#waiters) waiter.fail(schedulerError('BROKER_DISABLED'));
     for (const held of [this.#ready, this.#known, this.#jobs, this.#requeued]) held.clear();
     this.#waiting.clear();
@@ -335,7 +347,8 @@ export class EvalBroker implements EvalSource {
   #makeReady(known: Known, queue: string): void {
     if (this.#yields(known, queue)) return;
     for (const waiter of this.#waiters) {
-      if (!waiter.types.includes(queue)) continue;
+      if (waiter.isStandby || !waiter.types.includes(queue)) continue;
+      this.#leaderWorkers.didSee(waiter.types);
       waiter.finish(this.#deliver(known, queue));
       return;
     }
@@ -343,6 +356,36 @@ export class EvalBroker implements EvalSource {
     if (heap === undefined) this.#ready.set(queue, (heap = new PriorityHeap()));
     const { priority, createIndex } = known.evaluation;
     heap.push(known, -priority, createIndex);
+    if (this.#leaderWorkers.areBusy(queue, known.enqueuedAt)) this.#offerToStandby();
+    else this.#offerLater();
+  }
+
+  #offerToStandby(): void {
+    for (const waiter of this.#waiters) {
+      const delivery = waiter.isStandby ? this.#deliverBest(waiter.types, true) : undefined;
+      if (delivery !== undefined) waiter.finish(delivery);
+    }
+    this.#offerLater();
+  }
+
+  #offerLater(): void {
+    if (this.#standbyTimer !== undefined) return;
+    const hasWork = ({ isStandby, types }: Waiter): boolean =>
+      isStandby && types.some((type) => this.#ready.get(type)?.peek() !== undefined);
+    if (![...this.#waiters].some(hasWork)) return;
+    this.#standbyTimer = this.#deps.clock.setTimer(BUSY_MS, () => {
+      this.#standbyTimer = undefined;
+      this.#offerToStandby();
+    });
+  }
+
+  #deliverBest(types: readonly string[], isStandby: boolean): Delivery | undefined {
+    const isOffered = (type: string): boolean =>
+      this.#leaderWorkers.areBusy(type, this.#ready.get(type)?.peek()?.enqueuedAt ?? Infinity);
+    const offered = isStandby ? types.filter(isOffered) : types;
+    let best = this.#takeBest(offered);
+    while (best !== undefined && this.#yields(best.known, best.queue)) best = this.#takeBest(offered);
+    return best && this.#deliver(best.known, best.queue);
   }
 
   /**

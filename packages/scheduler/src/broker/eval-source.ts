@@ -12,6 +12,8 @@ export interface DequeueOptions {
   /** Maximum wait for an evaluation, in milliseconds. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** Whether the worker gets an evaluation only while the leader's own workers are busy; default false. */
+  readonly isStandby?: boolean;
 }
 
 /** Source of evaluations for workers. Delivery is at-least-once: an evaluation not acked in time is delivered again. */

@@ -1,4 +1,4 @@
-import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
+import { isTerminalEvaluation, type Evaluation, type Plan, type PlanResult } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
@@ -19,6 +19,8 @@ export interface DeliveryPlannerDeps {
   readonly signal: AbortSignal;
   /** Called with `true` before a call waits for a retry, and with `false` when it is retried. */
   readonly onDidRetry?: (isWaiting: boolean) => void;
+  /** Called when the evaluation's result is on its way to the leader. */
+  readonly onDidDecide?: () => void;
 }
 
 const REFRESH_TIMEOUT_MS = 5_000;
@@ -54,7 +56,9 @@ export class DeliveryPlanner implements Planner {
   }
 
   updateEval(evaluation: Evaluation): Promise<void> {
-    return this.#retry(() => this.#deps.link.updateEval(this.#stamped(evaluation), this.#token));
+    const written = this.#retry(() => this.#deps.link.updateEval(this.#stamped(evaluation), this.#token));
+    if (evaluation.id === this.#evaluation.id && isTerminalEvaluation(evaluation)) this.#deps.onDidDecide?.();
+    return written;
   }
 
   createEval(evaluation: Evaluation): Promise<void> {

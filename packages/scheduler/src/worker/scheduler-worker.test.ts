@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Evaluation } from '@steppe/domain';
-import { noMetrics, sleep } from '@steppe/runtime';
+import { Deferred, noMetrics, sleep } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { EvalBroker } from '../broker/eval-broker.js';
 import type { EvalSource } from '../broker/eval-source.js';
@@ -449,5 +449,46 @@ describe('planner', () => {
       expect(newIndex).toBe(refreshIndex === 0 ? undefined : 1);
       worker.stop();
     }
+  });
+});
+
+describe('while results are being stored', () => {
+  async function withSlowStorage(jobIds: readonly string[]) {
+    const stored = new Deferred<void>();
+    const processed: string[] = [];
+    const parts = setUp({
+      link: { updateEval: () => stored.promise },
+      process: (evaluation, planner) => {
+        processed.push(evaluation.id);
+        return planner.updateEval({ ...evaluation, status: 'complete' });
+      },
+    });
+    for (const [at, jobId] of jobIds.entries())
+      parts.broker.enqueue(evaluationOf(`e${at}`, { jobId, createIndex: at, modifyIndex: 0 }));
+    const running = parts.worker.run();
+    await parts.clock.advance(1);
+    return { ...parts, stored, processed, running };
+  }
+
+  test('goes on with other jobs, but not with the same one', async () => {
+    const { clock, stored, processed } = await withSlowStorage(['a', 'a', 'b']);
+    expect(processed).toEqual(['e0', 'e2']);
+    stored.resolve();
+    await clock.advance(1);
+    expect(processed).toEqual(['e0', 'e2', 'e1']);
+  });
+
+  test('holds a limited number of evaluations', async () => {
+    const { processed } = await withSlowStorage(Array.from({ length: 100 }, (_, at) => `job-${at}`));
+    expect(processed).toHaveLength(65);
+  });
+
+  test('ends its run only after it has acked them', async () => {
+    const { worker, broker, clock, stored, running } = await withSlowStorage(['a', 'b']);
+    const unacked = running.then(() => broker.stats().unacked);
+    worker.stop();
+    await clock.advance(1);
+    stored.resolve();
+    expect(await unacked).toBe(0);
   });
 });

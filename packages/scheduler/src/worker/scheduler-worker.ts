@@ -1,10 +1,11 @@
-import { Backoff, measure, type Clock, type Logger, type Metrics } from '@steppe/runtime';
+import type { Evaluation } from '@steppe/domain';
+import { Backoff, Deferred, measure, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { Delivery, EvalSource } from '../broker/eval-source.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import { WorkerLoop, type WorkerStatus } from '../pool/worker-loop.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
-import { DeliveryPlanner } from './delivery-planner.js';
+import { DeliveryPlanner, type DeliveryPlannerDeps } from './delivery-planner.js';
 import { MeasuredBackend } from './measured-backend.js';
 import type { PlannerBackend } from './planner.js';
 import type { SchedulerContribution } from './scheduler-contribution.js';
@@ -38,6 +39,8 @@ export interface SchedulerWorkerDeps {
   readonly metrics: Metrics;
 }
 
+type PlannerHooks = Pick<DeliveryPlannerDeps, 'onDidRetry' | 'onDidDecide'>;
+
 const DEQUEUE_TIMEOUT_MS = 500;
 const DEQUEUE_RETRIES = { baseMs: 20, maxMs: 10_000 };
 /** Used while servers are upgraded. */
@@ -53,9 +56,13 @@ const STATE_TIMEOUT_MS = 5_000;
 /** How long the worker waits for its server to catch up, after nacking the evaluation. */
 const CATCH_UP_TIMEOUT_MS = 50_000;
 
+/** Enough to fill a commit. */
+const MAX_FINISHING = 64;
+
 /**
- * Worker loop: takes an evaluation, runs its scheduler and reports the result. Pausing and stopping take effect between
- * evaluations, so that none is lost.
+ * Worker loop: takes an evaluation, runs its scheduler and reports the result. It takes the next one while that result is
+ * being stored, so that results share commits; the broker holds back the job until then. Pausing and stopping take
+ * effect between evaluations, so that none is lost.
  */
 export class SchedulerWorker {
   readonly id: string;
@@ -65,6 +72,8 @@ export class SchedulerWorker {
   readonly #deps: SchedulerWorkerDeps;
   readonly #loop = new WorkerLoop();
   readonly #dequeueRetries = new Backoff(DEQUEUE_RETRIES);
+  /** The evaluations that have not been acked or nacked yet. */
+  readonly #unfinished = new Set<Promise<void>>();
   #workload: WorkloadStatus = 'UnknownStatus';
   /** When the current series of dequeue errors began; `undefined` after a success. */
   #failingSince: number | undefined;
@@ -105,9 +114,10 @@ export class SchedulerWorker {
   }
 
   /** Runs until stopped. Never rejects. */
-  run(): Promise<void> {
+  async run(): Promise<void> {
     this.#workload = 'Running';
-    return this.#loop.run(() => this.#runOnce());
+    await this.#loop.run(() => this.#runOnce());
+    await Promise.all(this.#unfinished);
   }
 
   async #runOnce(): Promise<void> {
@@ -126,17 +136,34 @@ export class SchedulerWorker {
     this.#dequeueRetries.reset();
     this.#failingSince = undefined;
     this.#leaderlessWarningAt = undefined;
-    if (delivery !== undefined) await this.#process(delivery);
+    if (delivery !== undefined) await this.#decide(delivery);
     if (this.#behind > 0) await this.#catchUp();
   }
 
-  async #process(delivery: Delivery): Promise<void> {
+  /** Resolves when the worker is free for the next evaluation. */
+  async #decide(delivery: Delivery): Promise<void> {
+    const decided = new Deferred<void>();
+    const turn = { isOver: false };
+    const finished = this.#process(delivery, {
+      onDidRetry: (isWaiting) => {
+        if (!turn.isOver) this.#workload = isWaiting ? 'Backoff' : 'Scheduling';
+      },
+      onDidDecide: () => {
+        if (this.#unfinished.size <= MAX_FINISHING) decided.resolve();
+      },
+    }).finally(() => this.#unfinished.delete(finished));
+    this.#unfinished.add(finished);
+    await Promise.race([decided.promise, finished]);
+    turn.isOver = true;
+  }
+
+  async #process(delivery: Delivery, hooks: PlannerHooks): Promise<void> {
     const { evaluation, token } = delivery;
     const { metrics, clock } = this.#deps;
     const labels = { type: evaluation.type };
     metrics.incrCounter(SCHEDULER_METRICS.dequeued, 1, labels);
     const startedMs = clock.monotonic();
-    const isDone = await this.#schedule(delivery);
+    const isDone = await this.#schedule(delivery, hooks);
     metrics.addSample(SCHEDULER_METRICS.invoke, clock.monotonic() - startedMs, labels);
     metrics.incrCounter(isDone ? SCHEDULER_METRICS.acked : SCHEDULER_METRICS.nacked, 1, labels);
     try {
@@ -151,7 +178,7 @@ export class SchedulerWorker {
   }
 
   /** @returns whether the evaluation is done */
-  async #schedule({ evaluation, token, waitIndex }: Delivery): Promise<boolean> {
+  async #schedule({ evaluation, token, waitIndex }: Delivery, hooks: PlannerHooks): Promise<boolean> {
     const { schedulers, link, logger, metrics, clock, shutdown } = this.#deps;
     const signal = this.#loop.stopping;
     if (shutdown.aborted) return false;
@@ -174,20 +201,29 @@ export class SchedulerWorker {
       const scheduler = schedulers.get(evaluation.type);
       if (scheduler === undefined) throw new Error(`no scheduler for evaluations of type ${evaluation.type}`);
       // Work in progress is finished: stopping only prevents the worker from taking more.
-      const planner = new DeliveryPlanner(
-        { evaluation, token, state },
-        { link, clock, signal: shutdown, onDidRetry: (isWaiting) => this.#handleRetry(isWaiting) },
-      );
+      const planner = new DeliveryPlanner({ evaluation, token, state }, { link, clock, signal: shutdown, ...hooks });
       await measure(this.#deps, { name: `${SCHEDULER_METRICS.invoke}_${evaluation.type}` }, () =>
         scheduler.process(evaluation, planner, { signal: shutdown }),
       );
       return true;
     } catch (error) {
       if (shutdown.aborted) return false;
+      if (await this.#wasPurged(evaluation, state)) {
+        logger.debug('the job was purged during its evaluation', { eval_id: evaluation.id });
+        return false;
+      }
       logger.error('failed to process evaluation', { eval_id: evaluation.id, error: errorMessage(error) });
       metrics.incrCounter(SCHEDULER_METRICS.failed, 1, { type: evaluation.type });
       return false;
     }
+  }
+
+  /** The leader refuses the plans of a job that has been purged, which is nobody's fault. */
+  async #wasPurged({ namespace, jobId }: Evaluation, before: SchedulingState): Promise<boolean> {
+    const { link, shutdown } = this.#deps;
+    const now = await link.stateAt(before.index, { timeoutMs: STATE_TIMEOUT_MS, signal: shutdown }).catch(() => before);
+    const job = before.job(namespace, jobId);
+    return job !== undefined && job.createIndex !== now.job(namespace, jobId)?.createIndex;
   }
 
   /** Waits until this server's state reaches the index that the last evaluation needed. */
@@ -195,10 +231,6 @@ export class SchedulerWorker {
     const index = this.#behind;
     this.#behind = 0;
     await this.#loop.idle((signal) => this.#deps.link.stateAt(index, { timeoutMs: CATCH_UP_TIMEOUT_MS, signal }));
-  }
-
-  #handleRetry(isWaiting: boolean): void {
-    this.#workload = isWaiting ? 'Backoff' : 'Scheduling';
   }
 
   async #backOff(error: unknown): Promise<void> {
