@@ -45,6 +45,21 @@ test('a dispatch registers a copy with the payload and metadata of the request, 
   expect(region.state.snapshot().get(JOB_CHILDREN, 'default/nightly')).toMatchObject({ pending: 1 });
 });
 
+test('concurrent dispatches of one job share a commit, and are all counted', async () => {
+  await region.submit({ ParameterizedJob: {} });
+  const indexes = new Set((await Promise.all([dispatch(), dispatch(), dispatch()])).map(({ index }) => index));
+  expect(indexes.size).toBe(1);
+  const [index = 0] = indexes;
+  expect(region.state.snapshot().get(JOB_CHILDREN, 'default/nightly')).toMatchObject({
+    pending: 3,
+    createIndex: index,
+  });
+  const stored = region.state
+    .commitsAfter(index - 1)?.[0]
+    ?.mutations.filter(({ table }) => table === JOB_CHILDREN.name);
+  expect(stored).toMatchObject([{ createIndex: 0, value: expect.stringContaining('"pending":3') }]);
+});
+
 describe('a request with the token of an earlier one', () => {
   beforeEach(() => region.submit({ ParameterizedJob: {} }));
 

@@ -10,7 +10,8 @@ export class GroupDraft {
   readonly index: number;
   readonly base: ReadonlyMap<string, TableData>;
   readonly #limits: EngineLimits;
-  readonly #written = new Set<string>();
+  /** The position of each row's mutation. */
+  readonly #written = new Map<string, number>();
   #head: StateDraft;
   #bytes = 0;
   #isEmpty = true;
@@ -40,20 +41,35 @@ export class GroupDraft {
    */
   take(draft: StateDraft): boolean {
     const { mutations, bytes } = draft;
-    const ids = mutations.map(({ table, key }) => rowId(table, key));
+
     const hasLongKey = mutations.some(({ key }) => isLongKey(key));
     const isFull =
       this.mutations.length + mutations.length > this.#limits.mutations || this.#bytes + bytes > this.#limits.bytes;
     // During an upgrade, the engine may refuse a large transaction or a long key, which must not fail others.
     const isApart = isFull || hasLongKey || this.#hasLongKey;
-    if (!this.#isEmpty && (isApart || ids.some((id) => this.#written.has(id)))) return false;
-    for (const id of ids) this.#written.add(id);
-    this.mutations.push(...mutations);
+    if (!this.#isEmpty && (isApart || mutations.some((each) => this.#conflicts(each)))) return false;
+    for (const mutation of mutations) this.#add(mutation);
     this.#bytes += bytes;
     this.#head = draft;
     this.#isEmpty = false;
     this.#hasLongKey = hasLongKey;
     return true;
+  }
+
+  #conflicts({ op, table, key }: Mutation): boolean {
+    const at = this.#written.get(rowId(table, key));
+    if (at === undefined) return false;
+    return op !== 'put' || this.mutations[at]?.op !== 'put' || this.base.get(table)?.table.mergesWrites !== true;
+  }
+
+  #add(mutation: Mutation): void {
+    const id = rowId(mutation.table, mutation.key);
+    const at = this.#written.get(id) ?? this.mutations.length;
+    const earlier = this.mutations[at];
+    this.#written.set(id, at);
+    // A row that the group has created is still new.
+    this.mutations[at] =
+      earlier?.op === 'put' && mutation.op === 'put' ? { ...earlier, value: mutation.value } : mutation;
   }
 }
 

@@ -46,7 +46,7 @@ export interface StateStore {
    * {@link snapshot}.
    *
    * Transactions requested at the same time may be committed together and then share an index, but no two of them
-   * change the same row. A transaction that writes nothing resolves with the index that it read.
+   * change the same row, unless its table has `mergesWrites`. A transaction that writes nothing resolves with the index that it read.
    * @param work - synchronous and without side effects: it may run again if a commit fails
    * @param options - `canSplit`: whether the caller retries a transaction that is too large in smaller parts. It then
    * gets the engine's limits instead of their ceiling

@@ -46,6 +46,8 @@ export interface Table<Row extends RowIndexes = RowIndexes> {
   readonly writeIndex?: string;
   /** An object in the row whose `modifyIndex` takes the index of its write if it is written as 0; default none. */
   readonly indexedPart?: string;
+  /** Whether the transactions of one commit may write the same row, which nobody may then check and set; default false. */
+  readonly mergesWrites?: boolean;
   /** Whether this package declares the table. A store also accepts the declaration of another copy of the package. */
   readonly isBuiltIn?: boolean;
   /** Whether a stored row has the fields for which its codec has no harmless default; default: always. */
@@ -55,7 +57,7 @@ export interface Table<Row extends RowIndexes = RowIndexes> {
 }
 
 export type TableDefinition<Row extends RowIndexes> = Pick<Table<Row>, 'name' | 'key'> &
-  Partial<Pick<Table<Row>, 'codec' | 'indexes' | 'isBuiltIn' | 'isComplete' | 'placeholder'>> & {
+  Partial<Pick<Table<Row>, 'codec' | 'indexes' | 'mergesWrites' | 'isBuiltIn' | 'isComplete' | 'placeholder'>> & {
     readonly writeIndex?: keyof Row & string;
     readonly indexedPart?: keyof Row & string;
   };

@@ -36,4 +36,6 @@ export const JOB_CHILDREN = defineTable<JobChildrenRow>({
   isBuiltIn: true,
   key: jobKey,
   codec: checkedJsonCodec(JOB_CHILDREN_ROW, []),
+  // Otherwise, each dispatch of a job would need a commit of its own.
+  mergesWrites: true,
 });
