@@ -1,5 +1,5 @@
-import { volumeName, type Allocation, type Node } from '@steppe/domain';
-import { isPermanentCsiFailure, isSingleNodeMode, type CsiFailure, type CsiGrant } from '@steppe/domain/csi/internal';
+import { isClientTerminal, volumeName, type Allocation, type Node } from '@steppe/domain';
+import { isPermanentCsiFailure, type CsiFailure, type CsiGrant } from '@steppe/domain/csi/internal';
 import { Backoff, type Clock, type Logger } from '@steppe/runtime';
 import {
   ALLOCATIONS,
@@ -13,11 +13,13 @@ import {
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiAttachmentKey,
+  csiRivalsValue,
   csiVolumeKey,
   type CsiAttachmentRow,
 } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
-import { volumeRequestsOf, describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf } from './attachment-rules.js';
+import { usesAttachment } from '../nodes/drained-volumes.js';
+import { describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf, volumeRequestsOf } from './attachment-rules.js';
 import { isNodeLost } from './claims.js';
 import { controllerCapabilities, type CsiPluginCalls } from './plugin-calls.js';
 import { aliasesOf } from './shared-storage.js';
@@ -88,10 +90,9 @@ export class AttachmentReconciler {
     const { calls, clock } = this.#deps;
     const { pluginId, externalNodeId, accessMode } = row;
     // After a restore, the volume can still be on another node, from which some plugins would take it.
-    for (const other of reader.find(CSI_ATTACHMENTS, 'volume', csiVolumeKey(row.namespace, row.volumeId))) {
-      const isExclusive = isSingleNodeMode(accessMode) || isSingleNodeMode(other.accessMode);
-      if (other.nodeId !== row.nodeId && isExclusive) throw new Error(describeAttachment(other));
-    }
+    const rivals = csiRivalsValue(csiVolumeKey(row.namespace, row.volumeId), { accessMode, readOnly: true });
+    for (const other of reader.find(CSI_ATTACHMENTS, 'volume', rivals))
+      if (other.nodeId !== row.nodeId) throw new Error(describeAttachment(other));
     const { externalId, secrets, capability, context } = argumentsOf(reader, row);
     const readOnly =
       accessMode.endsWith('reader-only') &&
@@ -184,11 +185,14 @@ function argumentsOf(reader: StateReader, attachment: CsiAttachmentRow): CsiGran
 }
 
 /** What adds or ends a claim on the attachment's node. */
-function usersWatch({ namespace, volumeId, nodeId }: CsiAttachmentRow): readonly WatchTarget[] {
+function usersWatch(row: CsiAttachmentRow): readonly WatchTarget[] {
+  const { nodeId } = row;
+  const useOf = (each: Allocation | undefined): string | undefined =>
+    each && !isClientTerminal(each) && usesAttachment(each, row) ? each.desiredStatus : undefined;
   const claims: WatchTarget<Allocation> = {
     table: ALLOCATIONS,
-    where: { index: 'csiVolume', value: csiVolumeKey(namespace, volumeId) },
-    matters: (before, after) => (before ?? after)?.nodeId === nodeId && before?.desiredStatus !== after?.desiredStatus,
+    where: { index: 'node', value: nodeId },
+    matters: (before, after) => useOf(before) !== useOf(after),
   };
   const node: WatchTarget<Node> = {
     table: NODES,

@@ -7,19 +7,21 @@ import {
   type CsiClaimReply,
   type CsiGrant,
 } from '@steppe/domain/csi/internal';
-import { NODES, type StateReader, type Unindexed } from '@steppe/state';
+import { ALLOCATIONS, NODES, type StateReader, type Unindexed } from '@steppe/state';
 import {
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiAttachmentKey,
+  csiRivalsValue,
   csiVolumeKey,
   type CsiAttachmentRow,
   type CsiVolumeRow,
 } from '@steppe/state/internal';
 import { csiHoldProblem } from '../import/csi-holds.js';
+import { usesAttachment } from '../nodes/drained-volumes.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
-import { csiClaimsOf, isNodeLost, type HeldClaim } from './claims.js';
+import { claimsAmong, isNodeLost, type HeldClaim } from './claims.js';
 import { controllerCapabilities } from './plugin-calls.js';
 import { openVolumeSecrets } from './volume-secrets.js';
 
@@ -64,11 +66,12 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
 }
 
 /** The claims that keep an attachment. */
-export const usersOf = (reader: StateReader, attachment: CsiAttachmentRow): readonly HeldClaim[] =>
-  csiClaimsOf(reader, attachment.namespace, attachment.volumeId).filter((held) => keeps(held, attachment));
-
-const keeps = ({ allocation, claim }: HeldClaim, attachment: CsiAttachmentRow): boolean =>
-  allocation.nodeId === attachment.nodeId && serves(attachment, claim);
+export function usersOf(reader: StateReader, attachment: CsiAttachmentRow): readonly HeldClaim[] {
+  const users = [...reader.find(ALLOCATIONS, 'node', attachment.nodeId)].filter(
+    (each) => !isClientTerminal(each) && usesAttachment(each, attachment),
+  );
+  return claimsAmong(reader, users, attachment.volumeId).filter(({ claim }) => serves(attachment, claim));
+}
 
 /** A volume is attached to a node in one mode, which readers can share with writers. */
 function serves(
@@ -84,7 +87,8 @@ function serves(
 function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): string | undefined {
   const { namespace, nodeId } = allocation;
   const key = csiVolumeKey(namespace, claim.volumeId);
-  const claims = csiClaimsOf(reader, namespace, claim.volumeId);
+  const rivals = csiRivalsValue(key, claim);
+  const claims = claimsAmong(reader, reader.find(ALLOCATIONS, 'csiVolume', rivals), claim.volumeId);
   // Only the younger allocation waits, so that two cannot wait for each other.
   const rival = claims.find(
     (other) =>
@@ -93,12 +97,12 @@ function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): st
   if (rival !== undefined) return `in use by allocation ${rival.id.slice(0, 8)} on node ${rival.nodeName}`;
   if (unreadableIn(reader, CSI_ATTACHMENTS).some((row) => row.key.endsWith(`/${key}`)))
     return 'a stored attachment of the volume cannot be read';
-  for (const other of reader.find(CSI_ATTACHMENTS, 'volume', key)) {
+  for (const other of reader.find(CSI_ATTACHMENTS, 'volume', rivals)) {
     if (other.nodeId === nodeId) continue;
     if (isSingleNodeMode(claim.accessMode) || isSingleNodeMode(other.accessMode)) return describeAttachment(other);
     if (!claimsConflict(claim, { accessMode: other.accessMode, readOnly: false }, false)) continue;
     // Its last user may have been the single writer, whose data is safe only once it is unmounted.
-    if (other.status === 'detaching' || !claims.some((held) => keeps(held, other))) return describeAttachment(other);
+    if (other.status === 'detaching' || usersOf(reader, other).length === 0) return describeAttachment(other);
   }
   return undefined;
 }

@@ -2,7 +2,7 @@ import { volumeName, type Allocation, type NodeCredentials, type VolumeRequest }
 import type { CsiClaimReply } from '@steppe/domain/csi/internal';
 import type { Phase, Startable } from '@steppe/runtime';
 import { ALLOCATIONS, NODES, type Leadership, type StateReader } from '@steppe/state';
-import { CSI_ATTACHMENTS, csiAttachmentKey, csiVolumeKey } from '@steppe/state/internal';
+import { CSI_ATTACHMENTS, csiAttachmentKey, csiRivalsValue, csiVolumeKey } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { AttachmentReconciler, type AttachmentReconcilerDeps } from './attachment-reconciler.js';
@@ -89,10 +89,14 @@ export class CsiAttachments implements Startable {
       }
       const timeoutMs = deadlineMs - clock.monotonic();
       if (decision.status !== 'waiting' || timeoutMs <= 0) return decision;
-      const value = csiVolumeKey(allocation.namespace, volumeName(request, allocation));
+      const { namespace, nodeId } = allocation;
+      const volumeId = volumeName(request, allocation);
+      const value = csiRivalsValue(csiVolumeKey(namespace, volumeId), request);
       const targets = [
         { table: CSI_ATTACHMENTS, where: { index: 'volume', value } },
         { table: ALLOCATIONS, where: { index: 'csiVolume', value } },
+        { table: CSI_ATTACHMENTS, key: csiAttachmentKey({ namespace, nodeId, volumeId }) },
+        { table: ALLOCATIONS, key: allocId },
         { table: NODES, key: node.id },
       ];
       await state.waitBeyond(targets, snapshot.index, { timeoutMs, ...(signal && { signal }) });

@@ -11,7 +11,15 @@ export interface HeldClaim {
 
 /** The claims of the allocations whose tasks may use a volume, now or later. */
 export const csiClaimsOf = (reader: StateReader, namespace: string, volumeId: string): readonly HeldClaim[] =>
-  [...reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, volumeId))]
+  claimsAmong(reader, reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, volumeId)), volumeId);
+
+/** @param allocations - of the volume's namespace, and not terminal on their nodes */
+export const claimsAmong = (
+  reader: StateReader,
+  allocations: Iterable<Allocation>,
+  volumeId: string,
+): readonly HeldClaim[] =>
+  [...allocations]
     // A lost node never reports the end of a stopped allocation.
     .filter((allocation) => !isServerTerminal(allocation) || !isNodeLost(reader, allocation.nodeId))
     .flatMap((allocation) =>

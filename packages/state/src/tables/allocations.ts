@@ -2,7 +2,7 @@ import { isClientTerminal, isServerTerminal, STORED_ALLOCATION_WIRE, type Alloca
 import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
-import { csiVolumeKey } from './csi.js';
+import { csiUseValues, csiVolumeKey } from './csi.js';
 import { jobKey } from './jobs.js';
 
 const RECURRING = ['nodeId', 'nodeName', 'jobId', 'evalId', 'deploymentId'];
@@ -24,7 +24,9 @@ export const ALLOCATIONS = defineTable<Allocation>({
     // Only until their tasks have ended.
     csiVolume: {
       values: (row) =>
-        isClientTerminal(row) ? undefined : row.csiClaims?.map(({ volumeId }) => csiVolumeKey(row.namespace, volumeId)),
+        isClientTerminal(row)
+          ? undefined
+          : row.csiClaims?.flatMap((claim) => csiUseValues(csiVolumeKey(row.namespace, claim.volumeId), claim)),
     },
     // By deployment, and only until they are stopped.
     unhealthy: {

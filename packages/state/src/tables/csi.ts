@@ -1,3 +1,4 @@
+import { isSingleNodeMode, isWriteClaim, type CsiClaim } from '@steppe/domain/csi/internal';
 import { fields, list, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
@@ -41,6 +42,23 @@ export interface CsiVolumeRow extends Infer<typeof VOLUME_ROW>, RowIndexes {}
 
 /** A namespace contains no slash. */
 export const csiVolumeKey = (namespace: string, id: string): string => `${namespace}/${id}`;
+
+type Access = Pick<CsiClaim, 'accessMode' | 'readOnly'>;
+
+const isOnlyWriter = (access: Access): boolean =>
+  isWriteClaim(access) && access.accessMode !== 'multi-node-multi-writer';
+
+/** The index values of a claim or attachment: the key of its volume, and one for each kind of use that it can exclude. */
+export function csiUseValues(key: string, access: Access): readonly string[] {
+  if (isSingleNodeMode(access.accessMode)) return [key, `writers:${key}`, `readers:${key}`];
+  return isOnlyWriter(access) ? [key, `writers:${key}`] : [key];
+}
+
+/** The index value of the uses that can exclude this one. Those that share a volume so need not look at each other. */
+export function csiRivalsValue(key: string, access: Access): string {
+  if (isSingleNodeMode(access.accessMode) || isOnlyWriter(access)) return key;
+  return `${isWriteClaim(access) ? 'writers' : 'readers'}:${key}`;
+}
 
 /** By {@link csiVolumeKey}. */
 export const CSI_VOLUMES = defineRenamedTable<CsiVolumeRow>(
@@ -92,7 +110,10 @@ export const CSI_ATTACHMENTS = defineRenamedTable<CsiAttachmentRow>(
     key: csiAttachmentKey,
     codec: checkedJsonCodec(ATTACHMENT_ROW, ['namespace', 'volumeId', 'nodeId', 'status']),
     indexes: {
-      volume: { values: ({ namespace, volumeId }) => csiVolumeKey(namespace, volumeId) },
+      volume: {
+        values: ({ namespace, volumeId, accessMode }) =>
+          csiUseValues(csiVolumeKey(namespace, volumeId), { accessMode, readOnly: false }),
+      },
       node: { values: ({ nodeId }) => nodeId },
     },
   },
