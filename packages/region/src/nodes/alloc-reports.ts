@@ -15,7 +15,7 @@ import { hasDisconnectStop } from '@steppe/domain/internal';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { isReplaceable, withHealth } from '@steppe/scheduler';
-import { holdsSlot } from '@steppe/scheduler/internal';
+import { DESCRIPTIONS, holdsSlot } from '@steppe/scheduler/internal';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -27,9 +27,9 @@ import {
 } from '@steppe/state';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
-import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { permittedServices } from '../services/permitted-services.js';
 import { putServices } from '../services/service-writes.js';
 import { requireNodeSecret } from './node-secrets.js';
@@ -208,7 +208,9 @@ function triggerOf(reader: StateReader, before: Allocation, after: Allocation): 
   if (job === undefined) return isTerminalAllocation(after) ? undefined : 'job-deregister';
   if (before.clientStatus === 'unknown' && after.clientStatus !== 'unknown') return 'reconnect';
   // Its replacement waits for `stop_on_client_after`, or for this report.
-  const isAwaited = before.clientStatus === 'lost' && before.followupEvalId !== '' && before.nextAllocation === '';
+  const isLost =
+    before.clientStatus === 'lost' || (before.desiredDescription === DESCRIPTIONS.lost && !isClientTerminal(before));
+  const isAwaited = isLost && before.followupEvalId !== '' && before.nextAllocation === '';
   if (isAwaited && isClientTerminal(after) && after.clientStatus !== 'lost') return 'alloc-failure';
   if (isClientTerminal(before) || !isClientTerminal(after) || isServerTerminal(after)) return undefined;
   return needsReplacement(reader, job, after) ? 'alloc-failure' : undefined;

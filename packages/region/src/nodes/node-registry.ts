@@ -30,14 +30,14 @@ import {
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
-import { errorMessage, SteppeError, type Secret } from '@steppe/values';
+import { errorMessage, isSteppeError, SteppeError, type Secret } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { jobVersion } from '../scheduling/job-rows.js';
 import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
+import { touchServicesOfNode } from '../services/node-services.js';
 import { HeartbeatStagger } from './heartbeat-stagger.js';
 import { evaluationFor, evaluationsOfNode, type NodeEvaluationContext } from './node-evaluations.js';
-import { touchServicesOfNode } from '../services/node-services.js';
 import { putNode, type NodeEventInput } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
 import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
@@ -128,7 +128,7 @@ export class NodeRegistry implements Startable {
     const { state, clock } = this.#deps;
     if (hasNodeSecret(state.snapshot(), registration.id, secret)) this.#keepAliveDuringWrite(registration.id);
     let isNew = false;
-    const { index } = await transactWithEvaluations(state, (tx) => {
+    const { index } = await this.#writeStatus(registration.id, (tx) => {
       const admitted = admit?.(tx);
       bindSecret(tx, registration.id, secret);
       ensureRegionIdentity(tx, this.#deps.random);
@@ -175,7 +175,7 @@ export class NodeRegistry implements Startable {
     const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
     if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#resetHeartbeat(nodeId, 0);
     this.#keepAliveDuringWrite(nodeId);
-    const { index } = await transactWithEvaluations(state, (tx) => {
+    const { index } = await this.#writeStatus(nodeId, (tx) => {
       ensureRegionIdentity(tx, this.#deps.random);
       const before = tx.get(NODES, nodeId);
       if (before === undefined) return [];
@@ -194,6 +194,21 @@ export class NodeRegistry implements Startable {
     const status = this.#deps.state.snapshot().get(NODES, nodeId)?.status;
     if (status === undefined || status === 'down') return;
     this.#arm(nodeId, this.#longestSilenceMs() + MAX_RETRY_MS);
+  }
+
+  async #writeStatus(
+    nodeId: string,
+    change: (tx: StateTransaction) => readonly Evaluation[],
+  ): Promise<{ readonly index: number }> {
+    try {
+      return await transactWithEvaluations(this.#deps.state, change);
+    } catch (error) {
+      // The node may be up in the state now, and would stay so for ever if it did not call again.
+      const mayBeWritten =
+        isSteppeError(error, 'STATE_OUTCOME_UNKNOWN') || isSteppeError(error, 'STATE_STORAGE_FAILED');
+      if (mayBeWritten && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#longestSilenceMs());
+      throw error;
+    }
   }
 
   /** TTLs are between one and two times this. */

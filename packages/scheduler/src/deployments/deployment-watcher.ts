@@ -244,5 +244,6 @@ const unhealthyAllocations = (view: DeploymentView): readonly Allocation[] =>
 function mayBeReplaced({ deployment, job }: DeploymentView, allocation: Allocation): boolean {
   if (job?.type !== 'service' || deployment.taskGroups[allocation.taskGroup]?.progressDeadlineMs === 0) return false;
   const policy = job.taskGroups.find(({ name }) => name === allocation.taskGroup)?.reschedulePolicy;
-  return isReplaceable({ ...allocation, clientStatus: 'failed' }, policy);
+  // It may have outlived the replacement that it got during a disconnect.
+  return isReplaceable({ ...allocation, clientStatus: 'failed', nextAllocation: '' }, policy);
 }

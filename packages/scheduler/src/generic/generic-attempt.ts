@@ -24,6 +24,8 @@ export class GenericAttempt {
   /** By version of a group. */
   readonly #failedSearches = new Map<TaskGroup, number>();
 
+  readonly #triedAlternatives = new Set<Wanted>();
+
   /** Reconciles the job's allocations and finds nodes for the missing ones. */
   constructor(options: AttemptOptions, { random }: { readonly random: Random }) {
     this.books = new Attempt(options);
@@ -56,7 +58,7 @@ export class GenericAttempt {
       followUps,
     });
     for (const { allocation, stop } of stops) context.stop(allocation, stop);
-    for (const allocation of notes) context.place(allocation);
+    for (const allocation of notes) if (allocation.clientStatus === 'unknown') context.place(allocation);
     books.endDeployments(deploymentUpdates);
     if (job === undefined) return;
     if (Object.keys(deployed).length > 0) {
@@ -67,6 +69,8 @@ export class GenericAttempt {
     for (const each of wanted) if (each.isCanary !== true) this.#place(each, job);
     if (canaries.length > 0) this.#supersede(canaries, job);
     for (const each of canaries) this.#place(each, job);
+    // These come last, because an update may have stopped them.
+    for (const each of notes) if (each.clientStatus !== 'unknown' && !context.isStopped(each)) context.place(each);
     if (this.#failures.size === 0) books.endDeployments(success);
   }
 
@@ -107,7 +111,7 @@ export class GenericAttempt {
       this.#failedSearches.set(group, failedSearches + 1);
       if (previous !== undefined && ending !== undefined) context.unstop(previous);
       if (previous?.clientStatus === 'failed' && wanted.isReschedule) this.#noteNoPlacement(previous);
-      return;
+      return this.#placeAlternative(wanted, job);
     }
     const { evaluation, nowMs } = options;
     const fresh = { id: this.#random.uuid(), name: wanted.name, evalId: evaluation.id, group, found };
@@ -117,6 +121,20 @@ export class GenericAttempt {
       previousAllocation: previous?.id ?? '',
       rescheduleTracker: trackerOf(wanted, this.books.job, nowMs),
     });
+  }
+
+  /** Another allocation may fit in the place of its predecessor, so that the update need not wait for this one. */
+  #placeAlternative({ alternatives = [] }: Wanted, job: Job): void {
+    const { context } = this.books;
+    for (const each of alternatives) {
+      const { group, name, previous, previousStop } = each;
+      if (this.#triedAlternatives.has(each) || previous === undefined || previousStop === undefined) continue;
+      this.#triedAlternatives.add(each);
+      context.stop(previous, previousStop);
+      const { node } = this.books.stack(job).select(group, { name, preferredNode: this.#preferredNode(each, job) });
+      context.unstop(previous);
+      if (node !== undefined) return this.#place(each, job);
+    }
   }
 
   #coalesceFailure({ name }: TaskGroup): void {

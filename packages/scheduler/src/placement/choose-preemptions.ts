@@ -29,9 +29,9 @@ export function choosePreemptions(
   need: Need,
   held: readonly Preemptible[] = [],
 ): readonly Preemptible[] | undefined {
-  if (!need.isEnough(freedBy([...preemptible, ...held]))) return undefined;
   const others = new Set(preemptible);
   for (const each of held) others.delete(each);
+  if (!need.isEnough(freedBy([...others, ...held]))) return undefined;
   const taken: Preemptible[] = [];
   let freed = freedBy(held);
   let missing = lowered(need.asked, freed);

@@ -72,6 +72,10 @@ export class PlacementContext {
     this.#didChange(allocation.nodeId);
   }
 
+  isStopped({ id }: Allocation): boolean {
+    return this.#stoppedIds.has(id);
+  }
+
   /** Reverts a stop, for an allocation that stays where it is. */
   unstop(allocation: Allocation): void {
     if (!this.#stoppedIds.delete(allocation.id)) return;

@@ -114,7 +114,8 @@ export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string):
       ? undefined
       : 'node is down and contains invalid updates';
   }
-  if (node.status !== 'ready') return 'node is not ready for placements';
+  // A node that has just reconnected runs its allocations, so these can be updated in place.
+  if (node.status !== 'ready' && !placed.every(({ id }) => known.has(id))) return 'node is not ready for placements';
   // It has already reported its allocations, and would not do so again.
   if (placed.some(({ id, clientStatus }) => clientStatus === 'unknown' && known.get(id)?.clientStatus !== 'unknown')) {
     return 'node is connected again';

@@ -8,8 +8,8 @@ export interface ChoiceOptions {
 }
 
 /**
- * Selects the best of the first `limit` items; the first one wins a tie. Low-scoring items are skipped, and compared
- * only if the input ends before the limit is reached.
+ * Selects the best of the first `limit` items; the first one wins a tie. A few low-scoring items do not count towards
+ * the limit, and are compared last.
  */
 export class LimitSelector<T> {
   readonly #options: ChoiceOptions;
@@ -35,9 +35,7 @@ export class LimitSelector<T> {
 
   /** Ends the selection. @returns `undefined` if nothing was offered */
   best(): T | undefined {
-    for (const { item, score } of this.#skipped.splice(0)) {
-      if (!this.isOver) this.#compare(item, score);
-    }
+    for (const { item, score } of this.#skipped.splice(0)) this.#compare(item, score);
     return this.#best;
   }
 

@@ -191,8 +191,9 @@ describe('LimitSelector', () => {
     expect(choose([-2, -1])).toBe('1: -1');
   });
 
-  test('sets aside a limited number of items', () => {
-    expect(choose([-1, -6, -3, -4])).toBe('2: -3');
+  test('sets aside a limited number of items, and compares them last', () => {
+    expect(choose([-1, -6, -3, -4])).toBe('0: -1');
+    expect(choose([-1, -6, -3, -4, -5, -5, 9])).toBe('0: -1');
   });
 });
 

@@ -1,11 +1,12 @@
 import { isActiveDeployment, isCanarying, isServerTerminal, type Allocation, type Deployment } from '@steppe/domain';
 import { canaryCount } from '../deployments/group-progress.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
+import { DESCRIPTIONS } from './descriptions.js';
 import { NameIndex } from './name-index.js';
 import { oldVersion } from './old-version.js';
 import { endOf, type GroupInput, type StoppedAllocation, type Wanted } from './reconciliation.js';
 import { endOfFailed } from './replacements.js';
 import { withoutReturned } from './same-names.js';
-import type { ClassifiedAllocations } from './classify-allocations.js';
 
 /** Allocations of a group, by whether they are canaries that have not been promoted. */
 export interface CanarySplit {
@@ -40,15 +41,30 @@ export function splitCanaries({ allocations, group, deployments, node }: GroupIn
 }
 
 /** Stops surplus canaries, which occur when the node of a replaced canary reconnects. */
-export function withoutExtraCanaries(canaries: ClassifiedAllocations, input: GroupInput): ClassifiedAllocations {
+export function withoutExtraCanaries(all: ClassifiedAllocations, input: GroupInput): ClassifiedAllocations {
   const { group, deployments, node } = input;
   const desired = deployments.current?.taskGroups[group.name]?.desiredCanaries ?? 0;
+  const canaries = withoutReplacedFailures(all);
   if (canaries.kept.length <= desired) return canaries;
   const single = withoutReturned(canaries.kept, input);
   const healthyFirst = ({ deploymentStatus }: Allocation): number => (deploymentStatus?.healthy === true ? 0 : 1);
   const kept = single.kept.toSorted((a, b) => healthyFirst(a) - healthyFirst(b));
   const extra = kept.slice(desired).map((allocation) => ({ allocation, stop: endOf(allocation, node) }));
   return { ...canaries, kept: kept.slice(0, desired), stops: [...canaries.stops, ...single.stops, ...extra] };
+}
+
+/** A canary that has failed while it was disconnected needs no replacement if another one has its name by now. */
+function withoutReplacedFailures(canaries: ClassifiedAllocations): ClassifiedAllocations {
+  const failed = failedOf(canaries);
+  if (failed.length === 0) return canaries;
+  const holders = new Map([...failed, ...canaries.kept].map((each) => [each.name, each]));
+  const replaced = failed.filter((each) => holders.get(each.name) !== each);
+  const stop = { desiredDescription: DESCRIPTIONS.reconnected };
+  return {
+    ...canaries,
+    leaving: canaries.leaving.filter(({ allocation }) => !replaced.includes(allocation)),
+    stops: [...canaries.stops, ...replaced.map((allocation) => ({ allocation, stop }))],
+  };
 }
 
 /** The highest count among the versions whose allocations have a slot, or have lost it during the deployment. */

@@ -9,11 +9,11 @@ import {
 import { canaryCount, progressAfter, rollingUpdate } from '../deployments/group-progress.js';
 import { isHalted } from '../deployments/job-deployments.js';
 import { lackingCanaries, newCanaries, replacedCanaries } from './canaries.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
 import { NameIndex } from './name-index.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
 import { newVersions, replaced, replacements } from './replacements.js';
-import type { ClassifiedAllocations } from './classify-allocations.js';
-import { brokenFirst, isUnproven, updateLimit } from './update-limit.js';
+import { awaitsHealth, brokenFirst, isUnproven, updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';
 
 /** What a group's deployment allows a plan to do. */
@@ -64,6 +64,9 @@ export interface Placements {
   readonly isDone: boolean;
 }
 
+/** Each one costs a search when an update finds no node. */
+const MAX_ALTERNATIVES = 100;
+
 /** Decides what to place in a group: new versions of its allocations, replacements, missing ones and canaries. */
 export function placements(input: GroupInput, present: Present): Placements {
   const { job, group, deployments } = input;
@@ -104,7 +107,13 @@ export function placements(input: GroupInput, present: Present): Placements {
     { length: added },
     (): Wanted => ({ group, name: names.takeLowest(), isReschedule: false }),
   );
-  const updating = newVersions(brokenFirst(outdated).slice(0, Math.max(0, limit)), { kept, names }, input);
+  const ordered = limit > 0 ? brokenFirst(outdated) : [];
+  const due = newVersions(ordered.slice(0, limit), { kept, names }, input);
+  const later = ordered.slice(limit, limit + MAX_ALTERNATIVES);
+  // These reserve no names.
+  const alternatives =
+    later.length === 0 ? [] : newVersions(later, { kept, names: new NameIndex(job.id, group.name, names.all) }, input);
+  const updating = due.map((each) => ({ ...each, alternatives }));
   const oldNames = [...outdated, ...replacing.filter(({ version }) => version !== undefined)].map(({ name }) => name);
   const wanted = [
     ...updating,
@@ -114,7 +123,7 @@ export function placements(input: GroupInput, present: Present): Placements {
     ...newCanaries(input, triedOut, { canaries, outdated: oldNames, others: names }),
   ];
   const starting = kept.filter((each) => awaitsHealth(each, current)).length;
-  const isDone = wanted.length + updates + lacking + missing + starting === 0;
+  const isDone = wanted.length + updates + versions.frozen + lacking + missing + starting === 0;
   const isComplete =
     isDone && !isHeld && current?.status === 'running' && others.reserved.length === 0 && kept.every(works);
   return { wanted, names, progress: isComplete && progress ? withoutShortfall(progress) : progress, isDone };
@@ -126,12 +135,6 @@ const works = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
 /** A reconnected allocation of the same version can take a slot that the deployment has counted on. */
 const withoutShortfall = (progress: GroupDeployment): GroupDeployment =>
   progress.healthyAllocs < progress.desiredTotal ? { ...progress, desiredTotal: progress.healthyAllocs } : progress;
-
-/** The deployment's count of healthy allocations does not tell, because it includes those that have since stopped. */
-const awaitsHealth = ({ deploymentId, deploymentStatus, clientStatus }: Allocation, deployment?: Deployment): boolean =>
-  deploymentId === deployment?.id &&
-  deploymentStatus?.healthy === undefined &&
-  (clientStatus === 'pending' || clientStatus === 'running');
 
 /** Whether an allocation of an earlier version still had its slot when the deployment began. */
 const predates = (allocation: Allocation, deployment: Deployment | undefined): boolean =>

@@ -54,7 +54,7 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
     ...dropped,
   ];
   // A plan writes each allocation at most once.
-  const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace, ...replaced]);
+  const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace]);
   return {
     stops,
     inPlace: versions.inPlace.map((allocation) => ({ allocation, group })),

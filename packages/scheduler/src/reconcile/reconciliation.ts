@@ -37,6 +37,8 @@ export interface Wanted {
   readonly isCanary?: boolean;
   /** The version of the job that is placed; default: the current one. */
   readonly version?: PlacedVersion;
+  /** Later updates of the group, of which one takes its turn if it finds no node. */
+  readonly alternatives?: readonly Wanted[];
 }
 
 /** A version of a job, and the deployment that its new allocations belong to. */

@@ -1,10 +1,11 @@
 import type { Allocation } from '@steppe/domain';
+import { hasStickyVolume } from '@steppe/domain/internal';
+import type { Leaving } from './classify-allocations.js';
 import { DESCRIPTIONS } from './descriptions.js';
 import { grouped } from './grouped.js';
 import type { NameIndex } from './name-index.js';
 import { oldVersion } from './old-version.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
-import type { Leaving } from './classify-allocations.js';
 import { byIndex, isScaledAway, losesVolume, sortedByIndex } from './surplus.js';
 
 /**
@@ -22,9 +23,12 @@ export function replaced(
     .filter(({ allocation }) => !losesVolume(allocation, input))
     .toSorted((a, b) => rank(a) - rank(b) || byIndex(a.allocation, b.allocation));
   if (first.length >= missing) return first.slice(0, missing);
+  // A high index can survive a lower count, and lose its slot afterwards.
+  const isStillWanted = (each: Allocation): boolean =>
+    !isScaledAway(each, input) || (!hasStickyVolume(input.group) && each.allocModifyIndex > input.job.jobModifyIndex);
   const leavingNames = new Set(leaving.map(({ allocation }) => allocation.name));
   const displaced = sortedByIndex(input.history.displaced(input.job))
-    .filter((each) => !names.has(each.name) && !leavingNames.has(each.name) && !isScaledAway(each, input))
+    .filter((each) => !names.has(each.name) && !leavingNames.has(each.name) && isStillWanted(each))
     .toSorted((a, b) => b.jobModifyIndex - a.jobModifyIndex)
     .map((allocation): Leaving => ({ allocation, reason: 'is lost' }));
   return [...first, ...displaced].slice(0, missing);

@@ -44,6 +44,8 @@ export interface SystemGroupChanges extends SystemUpdateStep {
   readonly outdated: readonly WantedOnNode[];
   /** Number of allocations that already belong to the deployment. */
   readonly upToDate: number;
+  /** Whether in-place updates wait for the deployment to be resumed. */
+  readonly isFrozen: boolean;
 }
 
 /** Changes that bring a job to its desired state on every node. */
@@ -245,6 +247,7 @@ function groupChanges({ job, group, known, outdated, wanted }: GroupParts, input
     ...step,
     group,
     inPlace,
+    isFrozen: changes.frozen > 0,
     outdated: brokenFirst(destructive).flatMap((previous) => {
       const home = input.node(previous.nodeId);
       return home === undefined ? [] : { node: home, group, name: previous.name, previous, previousStop };

@@ -37,3 +37,16 @@ export const isUnproven = ({ deploymentId, deploymentStatus }: Allocation): bool
 /** Whether an allocation is unhealthy, or failed before it reported its health. */
 const hasFailed = ({ deploymentStatus, clientStatus }: Allocation): boolean =>
   !(deploymentStatus?.healthy ?? clientStatus !== 'failed');
+
+/**
+ * Whether a member of a deployment is starting, or has failed and awaits the deployment's decision. The count of healthy
+ * allocations does not tell, because it includes those that have since stopped.
+ */
+export function awaitsHealth(
+  { deploymentId, deploymentStatus, clientStatus }: Allocation,
+  deployment?: Deployment,
+): boolean {
+  if (deploymentId !== deployment?.id) return false;
+  if (clientStatus === 'failed') return deploymentStatus?.healthy === false;
+  return deploymentStatus?.healthy === undefined && (clientStatus === 'pending' || clientStatus === 'running');
+}

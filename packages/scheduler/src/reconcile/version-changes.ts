@@ -21,6 +21,8 @@ export interface VersionChanges {
   readonly destructive: readonly Allocation[];
   /** How many of those are replaced only because they have failed. That needs no canaries. */
   readonly retries: number;
+  /** How many could be updated in place, but wait because the deployment is paused or has failed. */
+  readonly frozen: number;
 }
 
 /** Compares the versions of allocations with the current one. */
@@ -52,7 +54,7 @@ export function versionChanges(
     }
   }
   const isFrozen = isHalted(deployments.current) && rollingUpdate(job, group) !== undefined;
-  return { inPlace: isFrozen ? [] : inPlace, destructive, retries };
+  return { inPlace: isFrozen ? [] : inPlace, destructive, retries, frozen: isFrozen ? inPlace.length : 0 };
 }
 
 /**
@@ -61,7 +63,7 @@ export function versionChanges(
  * @param kept - all allocations of the group that keep their slot
  */
 export function withOwnNames(changes: VersionChanges, kept: readonly Allocation[]): VersionChanges {
-  const { inPlace, destructive, retries } = changes;
+  const { inPlace, destructive } = changes;
   if (inPlace.length === 0) return changes;
   const changing = new Set([...inPlace, ...destructive]);
   const names = new Set(kept.filter((each) => !changing.has(each)).map(({ name }) => name));
@@ -73,9 +75,9 @@ export function withOwnNames(changes: VersionChanges, kept: readonly Allocation[
   if (duplicates.length === 0) return changes;
   const renamed = new Set(duplicates);
   return {
+    ...changes,
     inPlace: inPlace.filter((each) => !renamed.has(each)),
     destructive: sortedByIndex([...destructive, ...duplicates]),
-    retries,
   };
 }
 

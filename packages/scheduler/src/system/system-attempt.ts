@@ -1,5 +1,6 @@
 import {
   isActiveDeployment,
+  isServerTerminal,
   type Allocation,
   type AllocMetric,
   type GroupDeployment,
@@ -11,10 +12,10 @@ import { unplaceableReason, type FailedMetric } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import { shortageCauses, type FullNode } from '../causes/shortages.js';
-import { cancellations, success } from '../deployments/ended-deployments.js';
-import type { GroupDeployments } from '../deployments/group-progress.js';
 import { claimsFor } from '../csi/claims.js';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
+import { cancellations, success } from '../deployments/ended-deployments.js';
+import type { GroupDeployments } from '../deployments/group-progress.js';
 import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
 import { candidateNodes, isReady } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
@@ -22,6 +23,7 @@ import { append } from '../placement/placement-context.js';
 import { mergedMetric } from '../placement/placement-metric.js';
 import { SYSTEM_RESCHEDULE, trackerOfReplacement } from '../reconcile/reschedule.js';
 import { reconcileSystem, type SystemGroupChanges, type WantedOnNode } from '../reconcile/system-reconcile.js';
+import { awaitsHealth } from '../reconcile/update-limit.js';
 
 /** One attempt at a plan for a system or sysbatch job, based on one state. */
 export class SystemAttempt {
@@ -144,7 +146,11 @@ export class SystemAttempt {
       if (left > returning.length) this.#dropCanaries(group, left - returning.length, job);
     }
     this.#count(job);
-    if (!this.#isChanging) books.endDeployments(success(books.deployment));
+    if (this.#isChanging || groups.some(({ isFrozen }) => isFrozen)) return;
+    const leaving = new Set([...stops.map(({ allocation }) => allocation), ...notes].map(({ id }) => id));
+    const isStarting = (each: Allocation): boolean =>
+      !isServerTerminal(each) && !leaving.has(each.id) && awaitsHealth(each, books.deployment);
+    if (!books.allocations.some(isStarting)) books.endDeployments(success(books.deployment));
   }
 
   /**

@@ -1,6 +1,7 @@
 // What is left out on the way to a scheduler thread, and how it is put back.
 import { ALLOC_METRIC_WIRE, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
 import type { DraftPlan } from '@steppe/scheduler';
+import { hasOutrunDrain } from '@steppe/scheduler/internal';
 
 type Lookup = (id: string) => Allocation | undefined;
 
@@ -9,11 +10,16 @@ export interface BriefResult extends Omit<PlanResult, 'nodeAllocation'> {
   readonly allocationIds: readonly string[];
 }
 
-/** Leaves out the task events and nearly all placement metrics, which are most of a row. No scheduler reads them. */
+/**
+ * Leaves out the task events and nearly all placement metrics, which are most of a row. Schedulers read events only to
+ * tell whether work that a drain has stopped had succeeded.
+ */
 export const withoutHistory = (allocation: Allocation): Allocation => ({
   ...allocation,
   metrics: ownScore(allocation),
-  taskStates: mapValues(allocation.taskStates, (state) => ({ ...state, events: [] })),
+  ...(!hasOutrunDrain(allocation) && {
+    taskStates: mapValues(allocation.taskStates, (state) => ({ ...state, events: [] })),
+  }),
 });
 
 /** The score of an allocation's own node decides whether it survives a reconnect. */
