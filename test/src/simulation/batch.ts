@@ -37,7 +37,7 @@ export class Coverage {
     ]),
   );
 
-  add({ reached }: SeedResult): void {
+  add({ reached }: Pick<SeedResult, 'reached'>): void {
     for (const key of reached) this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
   }
 }
@@ -46,7 +46,7 @@ export class Coverage {
 export async function explainFailure({
   seed,
   promise,
-}: SeedResult): Promise<{ readonly history: History; readonly report: string }> {
+}: Pick<SeedResult, 'seed' | 'promise'>): Promise<{ readonly history: History; readonly report: string }> {
   const history = await shrink(
     generate(seed),
     async (smaller) => (await simulate(smaller)).violation?.promise === promise,

@@ -61,6 +61,9 @@ const OF_DELETIONS: Readonly<Record<string, string>> = {
 };
 
 const VOLUME_CLAIMED = 'sticky volume claimed';
+export const PLAN_JUDGED = 'plan judged';
+export const OUTCOME_JUDGED = 'outcome of an evaluation judged';
+export const CLAIM_JUDGED = 'answer to a claim judged';
 export const PLAN_REJECTED = 'plan rejected by a node';
 
 /** Rare paths through the servers. A batch of seeds that misses one says nothing about it. */
@@ -69,6 +72,9 @@ export const BRANCHES: readonly string[] = [
   ...Object.values(OF_DELETIONS),
   VOLUME_CLAIMED,
   PLAN_REJECTED,
+  PLAN_JUDGED,
+  OUTCOME_JUDGED,
+  CLAIM_JUDGED,
 ];
 
 /** The branches that a mutation shows to have been taken. */

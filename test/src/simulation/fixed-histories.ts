@@ -4,14 +4,21 @@ import { parseHistory, type History } from './history.js';
 
 export const SEEDS_FILE = 'fixed-seeds.json';
 
+/** Short histories, each of which catches a planted fault that the seeds miss. */
+export const LEARNED_FILE = 'learned-histories.jsonl';
+
 /** Reads what `npm test` runs. @param directory - that of the simulation's sources */
 export function readFixedHistories(directory: string): {
   readonly seeds: readonly number[];
   readonly regressions: readonly (readonly [name: string, history: History])[];
+  readonly learned: readonly History[];
 } {
   const read = (path: string): string => readFileSync(join(directory, path), 'utf8');
   return {
     seeds: JSON.parse(read(SEEDS_FILE)) as number[],
+    learned: read(LEARNED_FILE)
+      .split(/^(?=\{"seed")/m)
+      .map(parseHistory),
     regressions: readdirSync(join(directory, 'regressions')).map((name) => [
       name,
       parseHistory(read(`regressions/${name}`)),

@@ -44,6 +44,8 @@ export const FEATURES = [
   'new-leaders',
   'slow-commits',
   'races',
+  'failed-writes',
+  'lying-nodes',
   'forced-gc',
   'disk-pressure',
   'csi',
@@ -65,6 +67,9 @@ const THEMES: readonly (readonly Feature[])[] = [
   ['priorities', 'scarcity', 'resources', 'system'],
   ['operators', 'affinities', 'spread', 'distinct', 'node-changes'],
   ['races', 'drains', 'lost-nodes', 'stops', 'scarcity', 'crashes'],
+  ['ports', 'equipment', 'priorities', 'resources'],
+  ['drains', 'sticky-disks', 'bad-releases', 'late-reports', 'forced-gc'],
+  ['restarts', 'crashes', 'lost-nodes', 'new-leaders'],
   ['csi', 'races', 'drains', 'stops'],
   ['csi', 'lost-nodes', 'new-leaders', 'drains', 'stops'],
 ];
@@ -96,7 +101,9 @@ class Generator {
     this.features = FEATURES.filter((feature) => this.#chance(share) || theme.includes(feature));
     this.#nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, this.#pick([1, 2, 2, 3, 3, 4, 5]));
     this.#sources = this.#pick([['disk'], ['log'], ['share'], ['own'], ['disk', 'log', 'share', 'own']]);
-    this.#jobs = ['a', 'b', 'c', 'd'].slice(0, this.#pick([1, 1, 2, 2, 3, 4])).map((id) => [id, this.#file()]);
+    this.#jobs = (this.#chance(0.8) ? ['a', 'b', 'c', 'd'] : ['d', 'a', 'b', 'c'])
+      .slice(0, this.#pick([1, 1, 2, 2, 3, 4]))
+      .map((id) => [id, this.#file()]);
   }
 
   steps(): readonly Step[] {
@@ -104,15 +111,20 @@ class Generator {
       ...this.#nodes.map((node): Step => ({ do: 'configure', node, with: this.#machine() })),
       ...this.#with('priorities', { do: this.#chance(0.85) ? 'enable-preemption' : 'disable-preemption' }),
       ...(this.#chance(0.2) ? [{ do: 'spread-load' } as const] : []),
+      ...(this.#chance(0.5) ? this.#with('resources', { do: 'oversubscribe' }) : []),
+      ...(this.#chance(0.2) ? this.#with('affinities', { do: 'compare-few' }) : []),
       ...this.#with('slow-commits', { do: 'slow-commits' }),
       ...this.#with('csi', ...this.#storage()),
       ...this.#jobs.map(([job, file]): Step => ({ do: 'run', job, with: file })),
     ];
-    for (let left = this.#pick([4, 8, 12, 20]); left > 0; left -= 1) {
+    const rounds = this.#pick([2, 4, 4, 8, 12, 20]);
+    for (let left = rounds; left > 0; left -= 1) {
       const seconds = this.#pick(WAITS);
       if (this.#chance(0.04)) steps.push({ do: 'settle' });
       else if (seconds > 0) steps.push({ do: 'wait', seconds });
-      const scene = this.#chance(0.2) ? this.#scene() : undefined;
+      if (this.#chance(0.2))
+        steps.push(...this.#with('failed-writes', { do: this.#pick(['fail-commit', 'lose-commit-reply']) }));
+      const scene = this.#chance(rounds > 4 ? 0.25 : 0.7) ? this.#scene() : undefined;
       steps.push(
         ...(scene ??
           (this.features.includes('races') && this.#chance(0.3) ? this.#race() : undefined) ?? [
@@ -219,6 +231,7 @@ class Generator {
       ),
       ...this.#with('new-leaders', { do: 'new-leader', seconds: this.#pick([0, 5, 120, 900]) }),
       ...this.#with('forced-gc', { do: 'gc' }),
+      ...this.#with('lying-nodes', { do: 'lie', node }),
       ...this.#with('disk-pressure', fillDisk),
       ...this.#with('csi', this.#storageStep(), this.#storageStep()),
     ]);
@@ -242,11 +255,13 @@ class Generator {
     const counted: JobFile = {
       count,
       ...this.#maybe('distinct', { distinct: this.#pick(['hosts', 'hosts', 'racks', 'two-per-rack', 'job-hosts']) }),
-      ...this.#maybe('spread', { spread: true, ...(this.#chance(0.5) && { percent: this.#pick([25, 70, 100]) }) }),
+      ...this.#maybe('spread', { spread: true, ...(this.#chance(0.5) && { percent: this.#pick([0, 25, 70, 100]) }) }),
+      ...this.#maybe('spread', { spreadsLevels: true }, 0.2),
       ...this.#maybe('affinities', { affinity: this.#pick(AFFINITY_NAMES) }),
       ...this.#maybe('affinities', { aversion: this.#pick(AFFINITY_NAMES) }, 0.4),
       ...this.#maybe('races', { allAtOnce: true }, 0.2),
       ...this.#maybe('volumes', { volume: this.#pick(['sticky', 'single-writer']) }),
+      ...this.#maybe('volumes', { volume: this.#pick(['writer', 'reader', 'static-writer', 'static-reader']) }, 0.25),
       ...this.#maybe('reschedule', { reschedule: this.#pick(['never', 'once', 'thrice', 'slowly']) }),
     };
     const deployed: JobFile = {
@@ -270,6 +285,10 @@ class Generator {
       ...this.#demands(),
       ...this.#maybe('ports', { port: this.#pick(['static', 'dynamic']) }),
       ...this.#maybe('equipment', { port: this.#pick(['bridge', 'private']) }, 0.3),
+      ...this.#maybe('ports', { port: this.#pick(['shared', 'static-of-task', 'dynamic-of-task']) }, 0.25),
+      ...this.#maybe('drains', { hasCheck: true }, 0.5),
+      ...this.#maybe('disconnect', { shutdownDelay: 20 }, 0.3),
+      ...this.#maybe('resources', this.#pick([{ sidecar: true }, { memoryMax: 1_000 }]), 0.4),
       ...this.#maybe('sticky-disks', { stickyDisk: true }),
       ...this.#maybe(
         'disconnect',
@@ -317,7 +336,7 @@ class Generator {
     return {
       ...(this.#chance(0.75)
         ? { release, ...this.#maybe('bad-releases', { behavior }, 1) }
-        : { killTimeout: 5 + release }),
+        : this.#pick([{ killTimeout: 5 + release }, { killTimeout: 5 + release }, { meta: release }])),
       ...(!isOnEveryNode(file) && this.#maybe('scaling', { count: this.#pick([1, 2, 4]) }, 0.3)),
       ...this.#demands(0.3),
       ...this.#maybe('policy-changes', this.#policies(file), 0.5),
@@ -341,17 +360,20 @@ class Generator {
       ...this.#maybe('resources', this.#pick([{ cpu: 600 }, { disk: 1_200 }, { cores: 2 }, { maxAllocs: 2 }])),
       ...this.#maybe('resources', { reserved: this.#pick([1, 100]) }, 0.4),
       ...this.#maybe('ports', { dynamicPorts: 2 }, 0.3),
+      ...this.#maybe('ports', { prefers: this.#pick(['ipv4', 'ipv6']) }, 0.4),
+      ...this.#maybe('resources', { disablesCore: true }, 0.2),
       ...this.#maybe('pools', { pool: 'other' }, 0.4),
       ...this.#maybe(
         'equipment',
         { exec: this.#pick(['healthy', 'healthy', 'unhealthy', 'undetected']), hasNetworks: this.#chance(0.6) },
         0.9,
       ),
-      ...(this.features.some((name) => name === 'operators' || name === 'affinities') && {
+      ...(this.features.some((name) => ['operators', 'affinities', 'spread'].includes(name)) && {
         level: this.#pick([0, 2, 9, 9, 10]),
         nodeClass: this.#pick(['', 'large']),
       }),
       ...this.#maybe('volumes', { hasVolume: true }, 0.9),
+      ...this.#maybe('volumes', { staticVolume: this.#pick(['read-only', 'writable']) }),
       ...this.#maybe('csi', { maxVolumes: this.#pick([1, 2]) }, 0.3),
       ...this.#maybe('late-reports', { lag: this.#pick([3, 40]) }),
     };
@@ -359,7 +381,7 @@ class Generator {
 
   #change(): Machine {
     // Ports outside of a new range would stay in use.
-    const { dynamicPorts: _, ...machine } = this.#machine();
+    const { dynamicPorts: _range, prefers: _family, ...machine } = this.#machine();
     return this.#pick<Machine>([machine, { memory: this.#pick([600, 4_000]) }, { reservesPort: this.#chance(0.7) }]);
   }
 

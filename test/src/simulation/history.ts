@@ -10,11 +10,13 @@ const STEP = v.variant('do', [
   v.strictObject({ do: v.picklist(['wait', 'new-leader', 'storage-faults']), seconds: AMOUNT }),
   // `settle` waits until the region is at rest, and checks the promises about that.
   v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
-  v.strictObject({ do: v.picklist(['disable-preemption', 'spread-load']) }),
+  v.strictObject({ do: v.picklist(['disable-preemption', 'spread-load', 'oversubscribe', 'compare-few']) }),
   // Leaves out the days of rest at the end, which take most of the time.
   v.strictObject({ do: v.literal('end-early') }),
   // Aim the next steps at a moment: the next plan, or its commit, is delayed, or a call to a plugin is awaited.
   v.strictObject({ do: v.picklist(['delay-plan', 'delay-commit', 'await-call']) }),
+  // The next commit fails, without or with its effect.
+  v.strictObject({ do: v.picklist(['fail-commit', 'lose-commit-reply']) }),
   // Edits the job's file, and submits it.
   v.strictObject({ do: v.literal('run'), job: NAME, with: JOB_FILE }),
   v.strictObject({ do: v.literal('scale'), job: NAME, count: AMOUNT }),
@@ -47,7 +49,7 @@ const STEP = v.variant('do', [
     deadline: v.number(),
     keepsSystem: v.exactOptional(v.boolean()),
   }),
-  v.strictObject({ do: v.picklist(['enable', 'disable', 'purge-node', 'disconnect', 'reconnect']), node: NAME }),
+  v.strictObject({ do: v.picklist(['enable', 'disable', 'purge-node', 'disconnect', 'reconnect', 'lie']), node: NAME }),
 ]);
 
 export type Step = v.InferOutput<typeof STEP>;

@@ -2,6 +2,7 @@ import { JOB_WIRE, type Job, type TaskGroup } from '@steppe/domain';
 import * as v from 'valibot';
 import { AFFINITY_NAMES, CONDITION_NAMES, RACK, wireOf } from './conditions.js';
 import { CSI_LABEL, CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
+import { keyOf } from './rows.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 
 export const AMOUNT = v.pipe(v.number(), v.minValue(0), v.maxValue(1_000_000));
@@ -27,6 +28,14 @@ export const JOB_FILE = v.strictObject({
   /** Replaces `cpu`. */
   cores: amount,
   driver: v.exactOptional(v.picklist(['raw_exec', 'exec'])),
+  memoryMax: amount,
+  /** A second task, which shares its cores. */
+  sidecar: flag,
+  /** A change replaces the allocations. */
+  meta: amount,
+  hasCheck: flag,
+  /** In seconds. */
+  shutdownDelay: amount,
   priority: amount,
   maxParallel: amount,
   /** Default: that of updates, but at least 1. */
@@ -51,8 +60,14 @@ export const JOB_FILE = v.strictObject({
   spread: flag,
   /** The target of `spread` for the first datacenter. Default: an even spread. */
   percent: amount,
-  port: v.exactOptional(v.picklist(['static', 'dynamic', 'bridge', 'private'])),
-  volume: v.exactOptional(v.picklist(['sticky', 'single-writer'])),
+  /** Adds a spread of the job, over an attribute that some nodes lack. */
+  spreadsLevels: flag,
+  port: v.exactOptional(
+    v.picklist(['static', 'dynamic', 'bridge', 'private', 'shared', 'static-of-task', 'dynamic-of-task']),
+  ),
+  volume: v.exactOptional(
+    v.picklist(['sticky', 'single-writer', 'writer', 'reader', 'static-writer', 'static-reader']),
+  ),
   csi: v.exactOptional(v.picklist(CSI_REQUEST_NAMES)),
   /** Makes the task a CSI plugin: one for block storage, or one that only mounts, as for NFS. */
   plugin: v.exactOptional(v.picklist(['attaches', 'mounts'])),
@@ -68,6 +83,7 @@ export type JobFile = v.InferOutput<typeof JOB_FILE>;
 
 export const STATIC_PORT = 8080;
 export const VOLUME = 'data';
+export const STATIC_VOLUME = 'static';
 export const LAUNCH_PERIOD_MS = 12 * HOUR;
 
 const nanos = (ms: number): number => ms * 1e6;
@@ -79,6 +95,14 @@ const DISCONNECT = {
   'longest-running': { LostAfter: nanos(HOUR), Reconcile: 'longest_running' },
   wait: { LostAfter: nanos(20 * MINUTE), Replace: false },
   'stop-on-client': { StopOnClientAfter: nanos(MINUTE) },
+};
+
+const SERVICE = {
+  Name: 'app',
+  Provider: 'nomad',
+  AddressMode: 'host',
+  PortLabel: 'http',
+  Checks: [{ Type: 'tcp', Interval: nanos(10 * SECOND), Timeout: nanos(SECOND) }],
 };
 
 const RESCHEDULE = {
@@ -115,6 +139,7 @@ export function jobOf(id: string, file: JobFile): Job {
   const schedule = { Enabled: true, SpecType: 'cron', Spec: '7 */12 * * *', ProhibitOverlap: launch === 'no-overlap' };
   const wire = {
     ID: id,
+    Namespace: keyOf(id).namespace,
     Name: id,
     Type: type,
     Priority: file.priority,
@@ -126,6 +151,7 @@ export function jobOf(id: string, file: JobFile): Job {
       ...(file.distinct === 'job-hosts' ? [{ Operand: 'distinct_hosts' }] : []),
     ],
     Affinities: file.affinity && [{ ...wireOf(file.affinity), Weight: 75 }],
+    Spreads: file.spreadsLevels ? [{ Attribute: '${meta.level}', Weight: 25 }] : [],
     TaskGroups: [
       groupOf('app', withinVolumeLimits(file)),
       ...(file.twoGroups ? [groupOf('aux', auxiliary(file))] : []),
@@ -151,13 +177,6 @@ const auxiliary = ({ type = 'service', release = 0, autoPromote = false }: JobFi
 
 function groupOf(name: string, file: JobFile): object {
   const { maxParallel = 1, canary = 0, autoPromote = false, port } = file;
-  const ports =
-    port === 'static'
-      ? { ReservedPorts: [{ Label: 'http', Value: STATIC_PORT }] }
-      : {
-          Mode: port === 'bridge' ? port : 'host',
-          DynamicPorts: [{ Label: 'http', HostNetwork: port === 'private' ? port : '' }],
-        };
   const targets = file.percent === undefined ? [] : [{ Value: 'dc1', Percent: file.percent }];
   const Update = {
     MaxParallel: maxParallel,
@@ -171,10 +190,16 @@ function groupOf(name: string, file: JobFile): object {
     Count: file.count ?? 1,
     Constraints: constraintsOf(file),
     Affinities: file.aversion && [{ ...wireOf(file.aversion), Weight: -25 }],
-    Tasks: [{ ...taskOf(file), Constraints: ownConstraint(file, 'task') }],
+    Meta: { META: String(file.meta ?? 0) },
+    Tasks: [
+      { ...taskOf(file), Constraints: ownConstraint(file, 'task') },
+      ...(file.sidecar ? [{ ...taskOf({ cpu: 50, memory: 50 }), Name: 'sidecar' }] : []),
+    ],
+    Services: file.hasCheck && port?.endsWith('task') === false ? [SERVICE] : [],
+    ShutdownDelay: file.shutdownDelay && nanos(file.shutdownDelay * SECOND),
     Disconnect: file.disconnect && DISCONNECT[file.disconnect],
     ReschedulePolicy: file.reschedule && RESCHEDULE[file.reschedule],
-    Networks: port && [ports],
+    Networks: port?.endsWith('task') === false ? [networkOf(port)] : [],
     Volumes: volumesOf(file),
     ...(!isBatch(file) && { Update }),
     ...(!isBatch(file) &&
@@ -184,12 +209,25 @@ function groupOf(name: string, file: JobFile): object {
   };
 }
 
+function networkOf(port: NonNullable<JobFile['port']>): object {
+  if (port === 'shared' || port.startsWith('static'))
+    return { ReservedPorts: [{ Label: 'http', Value: STATIC_PORT, IgnoreCollision: port === 'shared' }] };
+  if (port === 'bridge') return { Mode: port, DynamicPorts: [{ Label: 'http', To: -1 }] };
+  return { Mode: 'host', DynamicPorts: [{ Label: 'http', HostNetwork: port === 'private' ? port : '' }] };
+}
+
+const HOST_REQUESTS = {
+  sticky: { Source: VOLUME, AccessMode: 'single-node-writer', Sticky: true },
+  'single-writer': { Source: VOLUME, AccessMode: 'single-node-single-writer' },
+  writer: { Source: VOLUME },
+  reader: { Source: VOLUME, ReadOnly: true },
+  'static-writer': { Source: STATIC_VOLUME },
+  'static-reader': { Source: STATIC_VOLUME, ReadOnly: true },
+};
+
 function volumesOf({ volume, csi }: JobFile): object {
-  const AccessMode = volume === 'sticky' ? 'single-node-writer' : 'single-node-single-writer';
   return {
-    ...(volume && {
-      [VOLUME]: { Name: VOLUME, Type: 'host', Source: VOLUME, Sticky: volume === 'sticky', AccessMode },
-    }),
+    ...(volume && { [VOLUME]: { Name: VOLUME, Type: 'host', ...HOST_REQUESTS[volume] } }),
     ...(csi && { [CSI_LABEL]: { Name: CSI_LABEL, Type: 'csi', AttachmentMode: 'file-system', ...CSI_REQUESTS[csi] } }),
   };
 }
@@ -200,7 +238,7 @@ const ownConstraint = ({ constraint, scope }: JobFile, block: JobFile['scope']):
 const constraintsOf = ({ rack, distinct, ...file }: JobFile): readonly object[] => [
   ...ownConstraint(file, undefined),
   ...(rack ? [{ LTarget: RACK, Operand: '=', RTarget: rack }] : []),
-  ...(distinct === 'hosts' ? [{ Operand: 'distinct_hosts' }] : []),
+  ...(distinct === 'hosts' ? [{ Operand: 'distinct_hosts', RTarget: 'true' }] : []),
   ...(distinct === 'racks' ? [{ LTarget: RACK, Operand: 'distinct_property' }] : []),
   ...(distinct === 'two-per-rack' ? [{ LTarget: RACK, Operand: 'distinct_property', RTarget: '2' }] : []),
 ];
@@ -214,6 +252,8 @@ const taskOf = ({
   driver = 'raw_exec',
   memory = 200,
   killTimeout = 5,
+  memoryMax,
+  port,
   plugin,
 }: JobFile): object => ({
   Name: 'main',
@@ -221,6 +261,12 @@ const taskOf = ({
   Config: { command: 'app' },
   Env: { RELEASE: String(release), BEHAVIOR: behavior, WORK: String(work), ...(plugin && { PLUGIN: plugin }) },
   CSIPluginConfig: plugin && { ID: PLUGIN, Type: 'monolith' },
-  Resources: { Cores: cores, CPU: cores > 0 ? 0 : cpu, MemoryMB: memory },
+  Resources: {
+    Cores: cores,
+    CPU: cores > 0 ? 0 : cpu,
+    MemoryMB: memory,
+    MemoryMaxMB: memoryMax,
+    Networks: port?.endsWith('task') ? [networkOf(port)] : [],
+  },
   KillTimeout: nanos(killTimeout * SECOND),
 });

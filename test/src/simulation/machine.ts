@@ -1,7 +1,7 @@
 import type { NodeRegistration } from '@steppe/domain';
 import { DISK_PRESSURE_ATTRIBUTE } from '@steppe/domain/internal';
 import * as v from 'valibot';
-import { AMOUNT, STATIC_PORT } from './job-file.js';
+import { AMOUNT, STATIC_PORT, STATIC_VOLUME } from './job-file.js';
 
 const amount = v.exactOptional(AMOUNT);
 const flag = v.exactOptional(v.boolean());
@@ -30,6 +30,12 @@ export const MACHINE = v.strictObject({
   hasNetworks: flag,
   hasDiskPressure: flag,
   hasVolume: flag,
+  /** A host volume of its configuration. */
+  staticVolume: v.exactOptional(v.picklist(['read-only', 'writable'])),
+  /** It has an IPv6 address too, and prefers one family. */
+  prefers: v.exactOptional(v.picklist(['ipv4', 'ipv6'])),
+  disablesCore: flag,
+  hasSickPlugin: flag,
   /** The limit of its CSI plugin. */
   maxVolumes: amount,
   /** Longest delay of its reports and of its view of the state, in seconds. */
@@ -50,6 +56,12 @@ const INTERFACES = [
   { ...INTERFACE, mode: 'host', addresses: [{ ...ADDRESS, alias: 'private', address: '192.0.2.2' }] },
 ];
 
+export const IPV4 = '192.0.2.2';
+export const IPV6 = '2001:db8::2';
+
+export const staticVolumes = ({ staticVolume }: Machine): NodeRegistration['hostVolumes'] =>
+  staticVolume && { [STATIC_VOLUME]: { path: '/static', readOnly: staticVolume === 'read-only' } };
+
 export function registrationOf(id: string, machine: Machine): NodeRegistration {
   const { datacenter = 'dc1', rack = 'r1', level = 0, reserved = 0, exec } = machine;
   return {
@@ -64,6 +76,7 @@ export function registrationOf(id: string, machine: Machine): NodeRegistration {
       'kernel.name': 'linux',
       'nomad.version': '2.0.6',
       'nomad.csi_plugins': 'true',
+      'nomad.service_discovery': 'true',
       'plugins.host_volume.mkdir.version': '0.0.1',
       ...CNI_PLUGINS,
       ...(level > 0 && { 'app.version': `1.${level}.0` }),
@@ -75,12 +88,13 @@ export function registrationOf(id: string, machine: Machine): NodeRegistration {
       ...(exec && { exec: { ...DRIVER, detected: exec !== 'undetected', healthy: exec !== 'unhealthy' } }),
     },
     maxAllocs: machine.maxAllocs ?? 0,
+    ...(machine.prefers === 'ipv6' && { prefersIpv6: true }),
     resources: resourcesOf(machine),
     reserved: {
       cpuShares: reserved,
       memoryMb: reserved,
       diskMb: reserved,
-      ports: machine.reservesPort ? String(STATIC_PORT) : '',
+      ports: machine.reservesPort ? `22,${STATIC_PORT - 1}-${STATIC_PORT}` : '',
     },
   };
 }
@@ -93,14 +107,17 @@ const resourcesOf = ({
   cores = 4,
   dynamicPorts = 24,
   hasNetworks,
+  prefers,
+  disablesCore,
 }: Machine): NodeRegistration['resources'] => ({
   cpuShares: cpu,
   totalCores: cores,
   coreMhz: CORE_MHZ,
-  reservableCores: Array.from({ length: cores }, (_, core) => core),
+  reservableCores: Array.from({ length: disablesCore ? cores - 1 : cores }, (_, core) => core),
+  ...(disablesCore && { disabledCores: [cores - 1] }),
   memoryMb: memory,
   diskMb: disk,
-  networks: [{ device: 'eth0', ip: '192.0.2.2', cidr: '192.0.2.2/32', mbits: 1_000 }],
+  networks: (prefers ? [IPV6, IPV4] : [IPV4]).map((ip) => ({ device: 'eth0', ip, cidr: '', mbits: 1_000 })),
   ...(hasNetworks && { interfaces: INTERFACES }),
   minDynamicPort: 20_000,
   maxDynamicPort: 20_000 + dynamicPorts - 1,

@@ -1,4 +1,4 @@
-import type { Allocation, NodeCredentials, NodeRegistration } from '@steppe/domain';
+import type { Allocation, AllocReport, NodeCredentials, NodeRegistration } from '@steppe/domain';
 import type { CsiClaimReply } from '@steppe/domain/csi/internal';
 import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
@@ -8,7 +8,7 @@ import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
 import { isSteppeError, Secret } from '@steppe/values';
 import { ModelMounts } from './csi/model-mounts.js';
 import { CSI_LABEL } from './csi/volume-uses.js';
-import { registrationOf, type Machine } from './machine.js';
+import { registrationOf, staticVolumes, type Machine } from './machine.js';
 import { ModelTask } from './model-task.js';
 import type { Network } from './network.js';
 import { allocationsOn, hasEnded, isLive, versionOf } from './rows.js';
@@ -84,19 +84,50 @@ export class ModelNode {
     polling.runFor(MINUTE);
     const reply = await this.#call((server) => server.get(RestartSlots).acquire(this.#credentials, id));
     if (task.restart !== 'queued') return;
+    if (reply?.status === 'queued') this.#network.didQueue(id);
     if (reply?.status !== 'granted') {
       clock.setTimer(reply?.retryMs ?? RETRY_MS, () => void (task.restart === 'queued' && this.restart(task)));
       return;
     }
     task.restart = 'restarting';
     clock.setTimer(RESTART_MS, () => {
+      // A task that has failed keeps its slot.
+      if (task.status === 'failed') return polling.runFor(6 * MINUTE);
       task.restart = undefined;
+      task.hasRestarted = true;
       void this.#call((server) => server.get(RestartSlots).release(this.#credentials, id));
     });
   }
 
-  claim(allocId: string): Promise<CsiClaimReply | undefined> {
-    return this.#call((server) => server.get(CsiAttachments).claim(this.#credentials, { allocId, volume: CSI_LABEL }));
+  async claim(allocId: string): Promise<CsiClaimReply | undefined> {
+    const { clock } = this.#network.time;
+    const askedAtMs = clock.now();
+    const reply = await this.#call((server) =>
+      server.get(CsiAttachments).claim(this.#credentials, { allocId, volume: CSI_LABEL }),
+    );
+    if (reply !== undefined && this.tasks.has(allocId)) this.#network.didClaim(allocId, reply, clock.now() - askedAtMs);
+    return reply;
+  }
+
+  /** Asks for what belongs to other nodes, and takes back what it has reported. None of it may have an effect. */
+  lie(): void {
+    const { state } = this.#network;
+    const send = (report: AllocReport): void =>
+      void this.#call(async (server) => server.get(AllocReports).report(this.#credentials, [report]));
+    for (const { id, nodeId, clientStatus, deploymentStatus, deploymentId } of state.rows(ALLOCATIONS)) {
+      const { report } = this.tasks.get(id) ?? {};
+      if (nodeId !== this.id) {
+        send({ id, clientStatus: 'failed', clientDescription: '', taskStates: {} });
+        void this.#call((server) => server.get(RestartSlots).acquire(this.#credentials, id));
+        void this.claim(id);
+      } else if (report?.clientStatus === clientStatus) {
+        const health =
+          deploymentStatus?.healthy === undefined
+            ? {}
+            : { health: { isHealthy: !deploymentStatus.healthy, atMs: 0, deploymentId } };
+        send({ ...report, ...health, clientStatus: clientStatus === 'pending' ? 'lost' : 'running' });
+      }
+    }
   }
 
   get #server(): Server | undefined {
@@ -215,7 +246,7 @@ export class ModelNode {
     );
     return {
       ...registrationOf(this.id, this.#machine),
-      hostVolumes: Object.fromEntries(volumes),
+      hostVolumes: { ...Object.fromEntries(volumes), ...staticVolumes(this.#machine) },
       ...this.mounts.registration(this.#machine),
     };
   }

@@ -26,6 +26,7 @@ export class ModelTask {
   isFinished = false;
   /** Progress of a restart for a changed secret. */
   restart: 'queued' | 'restarting' | undefined;
+  hasRestarted = false;
   readonly #clock: Clock;
   readonly #didChange: (task: ModelTask) => void;
   #isStopping = false;
@@ -100,7 +101,12 @@ export class ModelTask {
     this.#cancelTimers();
     if (cause !== undefined) this.#addEvent(cause);
     else if (this.status === 'running') this.#addEvent({ type: 'Killing' });
-    this.#exitTimer = this.#clock.setTimer(2 * SECOND, () => this.#end('complete'));
+    this.#exitTimer = this.#clock.setTimer(2 * SECOND, () => {
+      // Many programs exit with 0 when they are told to stop.
+      if (isBatch(this.job) && this.status === 'running')
+        this.#addEvent({ type: 'Terminated', details: { exit_code: '0' } });
+      this.#end('complete');
+    });
   }
 
   /** Fails with no restart attempts left. */

@@ -1,3 +1,4 @@
+import type { CsiClaimReply } from '@steppe/domain/csi/internal';
 import type { StateSnapshot } from '@steppe/state';
 import type { StorageSystem } from './csi/storage-system.js';
 import type { Server } from './server.js';
@@ -14,6 +15,9 @@ export interface Network {
   call<T>(call: (server: Server) => Promise<T>): Promise<T | undefined>;
   /** Reports a change of mounts or of the storage system. */
   didUseStorage(event: string): void;
+  didClaim(allocId: string, reply: CsiClaimReply, waitedMs: number): void;
+  /** An allocation has been told to wait for a restart slot. */
+  didQueue(allocId: string): void;
   /** A random delay of up to `maxMs`. */
   delayMs(maxMs: number): number;
 }

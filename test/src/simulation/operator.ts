@@ -1,4 +1,4 @@
-import type { SchedulerConfiguration } from '@steppe/domain';
+import { NAMESPACE_WIRE, type SchedulerConfiguration } from '@steppe/domain';
 import {
   AllocationStops,
   decodeVolume,
@@ -7,6 +7,7 @@ import {
   HostVolumes,
   JobDispatches,
   JobRegistry,
+  Namespaces,
   NodeAvailability,
   PeriodicJobs,
   SchedulerSettings,
@@ -27,10 +28,12 @@ type NodeStep = Extract<Step, { node: string }>;
 
 const WRITE = { isManagement: true, enforceIndex: undefined, evalPriority: 0, noShutdownDelay: false };
 const DISPATCH = { payload: '', meta: {}, idPrefix: '', priority: 0, idempotencyToken: '' };
-const CAPABILITIES = ['single-node-writer', 'single-node-single-writer'].map((AccessMode) => ({
-  AccessMode,
-  AttachmentMode: 'file-system',
-}));
+const CAPABILITIES = ['single-node-writer', 'single-node-single-writer', 'single-node-reader-only'].map(
+  (AccessMode) => ({
+    AccessMode,
+    AttachmentMode: 'file-system',
+  }),
+);
 
 /** Performs the steps of a history, through the services behind the HTTP API. */
 export class Operator {
@@ -78,9 +81,15 @@ export class Operator {
       }
       case 'spread-load':
         return this.#configure({ algorithm: 'spread' });
+      case 'oversubscribe':
+        return this.#configure({ memoryOversubscription: true });
+      case 'compare-few':
+        return this.#configure({ nodeLimitForFeasibilityChecks: 3 });
       case 'delay-plan':
       case 'delay-commit':
-        return region.delays.add(step.do);
+      case 'fail-commit':
+      case 'lose-commit-reply':
+        return region.mishaps.add(step.do);
       case 'await-call':
         for (let left = 200; left > 0 && !region.storage.isBusy; left -= 1) await region.wait(200);
         return undefined;
@@ -103,6 +112,8 @@ export class Operator {
       case 'resubmit': {
         const file = { ...this.#files.get(step.job), ...('with' in step && step.with) };
         this.#files.set(step.job, file);
+        if (job === undefined && key.namespace !== 'default')
+          await server.get(Namespaces).upsert({ ...NAMESPACE_WIRE.empty, name: key.namespace });
         return jobs.register(jobOf(step.job, file), { ...WRITE, preserveCounts: false, preserveResources: false });
       }
       case 'scale':
@@ -172,6 +183,8 @@ export class Operator {
       case 'reconnect':
         if (node !== undefined) node.isConnected = step.do === 'reconnect';
         return node?.connectionChanged();
+      case 'lie':
+        return node?.lie();
       case 'purge-node':
         region.time.polling.runFor(60 * SECOND);
         return region.request((server) => server.get(NodeOperations).purge(step.node));
@@ -199,7 +212,11 @@ export class Operator {
     node.configure(machine);
     await region.wait(2 * SECOND);
     if (machine.hasVolume !== true) return;
-    const volume = decodeVolume({ Name: VOLUME, NodeID: id, RequestedCapabilities: CAPABILITIES });
+    const volume = decodeVolume({
+      Name: VOLUME,
+      NodeID: id,
+      RequestedCapabilities: CAPABILITIES.slice(0, id === 'n2' ? 2 : 3),
+    });
     await region.request((server) => server.get(HostVolumes).create(volume, new AbortController()));
   }
 }

@@ -1,6 +1,6 @@
-import type { Evaluation, Plan } from '@steppe/domain';
-import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
-import { silentLogger, sleep, type LogFields, type Logger } from '@steppe/runtime';
+import type { Plan } from '@steppe/domain';
+import type { CsiCall, CsiClaimReply, CsiResult } from '@steppe/domain/csi/internal';
+import { silentLogger, sleep, type LogFields, type Clock, type Logger } from '@steppe/runtime';
 import { SeededRandom } from '@steppe/runtime/simulation';
 import type { PlannerBackend } from '@steppe/scheduler';
 import {
@@ -20,14 +20,17 @@ import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
 import type { Network } from './network.js';
 import { Server } from './server.js';
+import type { CommitModel } from './storage.js';
 import { MINUTE, RegionTime, SECOND } from './time.js';
+import { watchedBackend, type Processing } from './watched-backend.js';
 
 export interface RegionObserver {
   didCommit(commit: Commit, before: StateSnapshot): void;
   /** @param basis - the state that the worker has read */
   didPlan(plan: Plan, basis: StateSnapshot): void;
-  /** Called for an evaluation that has changed no allocation. */
-  didEvaluate(evaluation: Evaluation, basis: StateSnapshot): void;
+  didProcess(processing: Processing, basis: StateSnapshot): void;
+  didClaim(allocId: string, reply: CsiClaimReply, waitedMs: number): void;
+  didQueue(allocId: string): void;
   didUseStorage(event: string): void;
   didLog(level: 'debug' | 'error', message: string, fields?: LogFields): void;
 }
@@ -41,12 +44,14 @@ export class Region implements Network {
   readonly time = new RegionTime();
   readonly nodes = new Map<string, ModelNode>();
   readonly storage: StorageSystem = new StorageSystem(this);
-  /** What is to take long the next time that it happens. */
-  readonly delays = new Set<'delay-plan' | 'delay-commit'>();
+  /** What is to take long, or to fail, the next time that it happens. */
+  readonly mishaps = new Set<'delay-plan' | 'delay-commit' | 'fail-commit' | 'lose-commit-reply'>();
   leader: Server | undefined;
   electedAtMs = 0;
   maxCommitMs = 4;
+  failedWriteAtMs = 0;
   readonly #random: SeededRandom;
+  readonly #hasThread: boolean;
   readonly #observer: RegionObserver;
   /** Ends the calls in flight. */
   readonly #calls = new Set<(result: undefined) => void>();
@@ -57,6 +62,7 @@ export class Region implements Network {
   constructor(seed: number, observer: RegionObserver) {
     this.#random = new SeededRandom(seed);
     this.#observer = observer;
+    this.#hasThread = seed % 2 === 1;
     this.#server = this.#newServer({ index: 1, tables: new Map() });
     this.time.clock.setTicker(30 * MINUTE, () => this.#pollDisconnected());
   }
@@ -84,6 +90,14 @@ export class Region implements Network {
     this.#observe(() => this.#observer.didUseStorage(event));
   }
 
+  didClaim(...claim: Parameters<Network['didClaim']>): void {
+    this.#observe(() => this.#observer.didClaim(...claim));
+  }
+
+  didQueue(allocId: string): void {
+    this.#observe(() => this.#observer.didQueue(allocId));
+  }
+
   wait(ms: number): Promise<void> {
     return this.time.clock.advance(ms);
   }
@@ -108,9 +122,10 @@ export class Region implements Network {
   async start(): Promise<void> {
     this.electedAtMs = this.nowMs;
     let before = this.state;
-    this.#states = [before];
+
     this.#server.get(EngineStateStore).onDidCommit((commit) => {
-      if (commit !== undefined) this.#didCommit(commit, before);
+      if (commit === undefined) this.#states = [this.state];
+      else this.#didCommit(commit, before);
       before = this.state;
     });
     await this.request((server) => server.start());
@@ -142,47 +157,44 @@ export class Region implements Network {
       debug: (...line) => this.#observe(() => this.#observer.didLog('debug', ...line)),
       error: (...line) => this.#observe(() => this.#observer.didLog('error', ...line)),
     };
-    const commitMs = (mutations: readonly Mutation[]): number => {
-      const isPlan = mutations.some(
-        (each) => each.table === ALLOCATIONS.name && each.op === 'put' && !this.state.get(ALLOCATIONS, each.key),
-      );
-      return isPlan && this.delays.delete('delay-commit') ? DELAY_MS : this.delayMs(this.maxCommitMs);
-    };
     return new Server(image, {
       time: this.time,
       random: this.#random,
       logger,
-      commitMs,
+      hasThread: this.#hasThread,
+      commit: this.#fateOfCommit.bind(this),
       intercept: this.#intercept.bind(this),
       send: this.#callNode.bind(this),
     });
   }
 
-  #intercept(backend: PlannerBackend): PlannerBackend {
-    const planned = new Set<string>();
+  #fateOfCommit(mutations: readonly Mutation[]): ReturnType<CommitModel> {
+    const isPlan = mutations.some(
+      (each) => each.table === ALLOCATIONS.name && each.op === 'put' && !this.state.get(ALLOCATIONS, each.key),
+    );
+    const latencyMs = isPlan && this.mishaps.delete('delay-commit') ? DELAY_MS : this.delayMs(this.maxCommitMs);
+    // A server that cannot write at its start exits.
+    const fault =
+      this.leader && (['fail-commit', 'lose-commit-reply'] as const).find((each) => this.mishaps.delete(each));
+    if (fault !== undefined) {
+      this.failedWriteAtMs = this.nowMs;
+      this.time.polling.runFor(MINUTE);
+    }
+    return { latencyMs, fault };
+  }
+
+  /** @param clock - stops with the server */
+  #intercept(backend: PlannerBackend, clock: Clock): PlannerBackend {
     const stateAt = (index: number): StateSnapshot => this.#states.find((each) => each.index <= index) ?? this.state;
-    const evaluated = (evaluation: Evaluation, token: string): void => {
-      if (!planned.delete(token))
-        this.#observe(() => this.#observer.didEvaluate(evaluation, stateAt(evaluation.snapshotIndex)));
-    };
-    return {
-      stateAt: (...args) => backend.stateAt(...args),
-      createEval: (...args) => backend.createEval(...args),
-      reblockEval: (evaluation, token) => {
-        evaluated(evaluation, token);
-        return backend.reblockEval(evaluation, token);
+    return watchedBackend(backend, {
+      willSubmit: (plan, isRepeated) => {
+        // A further attempt rests on the newest state, but still names the first one.
+        this.#observe(() => this.#observer.didPlan(plan, isRepeated ? this.state : stateAt(plan.snapshotIndex)));
+        return this.mishaps.delete('delay-plan') ? sleep(clock, DELAY_MS) : undefined;
       },
-      updateEval: (evaluation, token) => {
-        evaluated(evaluation, token);
-        return backend.updateEval(evaluation, token);
-      },
-      submitPlan: async (plan) => {
-        if (Object.keys({ ...plan.nodeAllocation, ...plan.nodeUpdate }).length > 0) planned.add(plan.evalToken);
-        this.#observe(() => this.#observer.didPlan(plan, stateAt(plan.snapshotIndex)));
-        if (this.delays.delete('delay-plan')) await sleep(this.time.clock, DELAY_MS);
-        return backend.submitPlan(plan);
-      },
-    };
+      didProcess: (processing) =>
+        this.#observe(() => this.#observer.didProcess(processing, stateAt(processing.evaluation.snapshotIndex))),
+    });
   }
 
   async #callNode(nodeId: string, call: CsiCall): Promise<CsiResult> {

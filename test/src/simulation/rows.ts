@@ -4,6 +4,7 @@ import {
   type Allocation,
   type Deployment,
   type Job,
+  type Node,
   type SchedulerConfiguration,
   type TaskGroup,
 } from '@steppe/domain';
@@ -17,8 +18,9 @@ import {
 } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow } from '@steppe/state/internal';
 
+/** The job `d` and its launches have a namespace of their own, which has no volumes. */
 export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
-  namespace: 'default',
+  namespace: id.startsWith('d') ? 'team' : 'default',
   id,
 });
 
@@ -86,8 +88,17 @@ export const holdsSlot = ({ desiredStatus, clientStatus, jobType, nextAllocation
   desiredStatus === 'run' &&
   clientStatus !== 'lost' &&
   (clientStatus !== 'complete' || jobType === 'batch' || jobType === 'sysbatch') &&
-  (nextAllocation === '' || clientStatus !== 'failed');
+  (nextAllocation === '' || clientStatus !== 'failed' || jobType === 'service' || jobType === 'batch');
 
 /** `Infinity` unless it is unknown. */
 export const unknownSinceMs = ({ clientStatus, allocStates }: Allocation): number =>
   clientStatus === 'unknown' ? (allocStates.findLast(({ value }) => value === 'unknown')?.timeMs ?? 0) : Infinity;
+
+/** When a drain stops everything that is left. */
+export const deadlineOf = ({ drain }: Node): number =>
+  drain === undefined || drain.deadlineMs === 0
+    ? Infinity
+    : (drain.updatedAtMs ?? drain.startedAtMs) + drain.deadlineMs;
+
+export const mustLeave = ({ jobType }: Allocation, { drain }: Node): boolean =>
+  drain !== undefined && !(drain.ignoreSystemJobs && jobType === 'system');

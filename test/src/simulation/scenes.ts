@@ -197,6 +197,144 @@ export const SCENES: readonly Scene[] = [
       { do: 'enable', node: other },
     ],
   },
+  // A plugin is unhealthy while an allocation is placed, claims its volume or leaves.
+  {
+    needs: ['csi'],
+    suits: ({ csi }) => csi !== undefined,
+    steps: ({ job, node, release, pick }) => [
+      { do: 'configure', node, with: { hasSickPlugin: true } },
+      wait(pick([0, 10])),
+      pick<Step>([
+        { do: 'run', job, with: { release } },
+        { do: 'run', job, with: { killTimeout: 4 } },
+        ...mishaps(job, node, 0),
+      ]),
+      wait(30),
+      { do: 'configure', node, with: { hasSickPlugin: false } },
+    ],
+  },
+  // Two nodes with volumes are drained at once, and may take the last controller.
+  {
+    needs: ['csi', 'drains'],
+    suits: ({ csi }) => csi !== undefined,
+    steps: ({ node, other, pick }) => [
+      wait(30),
+      { do: 'storage-faults', seconds: pick([0, 200]) },
+      { do: 'drain', node, deadline: pick([-1, 0, 60]) },
+      { do: 'drain', node: other, deadline: pick([-1, 0]) },
+      wait(400),
+      { do: 'enable', node: other },
+    ],
+  },
+  // Something happens while a drain moves a group one by one.
+  {
+    needs: ['drains'],
+    suits: ({ type }) => type === 'service',
+    steps: ({ job, node, other, release, pick }) => [
+      { do: 'run', job, with: { count: 4, behavior: 'works' } },
+      wait(60),
+      pick<Step>([wait(0), { do: 'run', job, with: { release, behavior: pick(['works', 'unhealthy']) } }]),
+      wait(pick([0, 2, 15])),
+      { do: 'drain', node, deadline: pick([0, 0, 3_600]) },
+      wait(pick([0, 2, 15])),
+      pick<Step>([
+        ...mishaps(job, other, pick([0, 1])),
+        { do: 'drain', node: other, deadline: 0 },
+        { do: 'stop', job },
+      ]),
+      wait(400),
+      { do: 'enable', node: other },
+      { do: 'reconnect', node: other },
+    ],
+  },
+  // An allocation fails again and again, or is rescheduled by force.
+  {
+    needs: ['crashes'],
+    suits: () => true,
+    steps: ({ job, pick }) => [
+      wait(20),
+      ...[0, 1, 2, 3].flatMap((): readonly Step[] => [
+        { do: 'crash', job, nth: 0 },
+        wait(pick([0, 3, 3])),
+        pick<Step>([
+          wait(0),
+          wait(0),
+          { do: 'crash', job, nth: 0 },
+          { do: 'force-reschedule', job },
+          { do: 'evaluate', job },
+          { do: 'gc' },
+        ]),
+        wait(pick([45, 150, 1_000, 4_000])),
+      ]),
+    ],
+  },
+  // The count drops, or a new version comes, while some allocations do not work.
+  {
+    needs: ['scaling'],
+    suits: (file) => !isOnEveryNode(file),
+    steps: ({ job, node, release, pick }) => [
+      { do: 'scale', job, count: 4 },
+      wait(40),
+      pick(mishaps(job, node, pick([0, 1, 2]))),
+      wait(pick([2, 2, 45])),
+      pick<Step>([
+        { do: 'scale', job, count: pick([1, 2, 3]) },
+        { do: 'run', job, with: { release } },
+      ]),
+      wait(60),
+    ],
+  },
+  // An allocation loses its slot while no node has room, and its record or disk is due for collection.
+  {
+    needs: ['forced-gc'],
+    suits: (file) => !isBatch(file),
+    steps: ({ job, node, release, pick }) => [
+      wait(30),
+      pick<Step>([wait(0), { do: 'run', job, with: { release, behavior: 'crashes' } }]),
+      ...['n1', 'n2', 'n3', 'n4', 'n5'].map((each): Step => ({ do: 'disable', node: each })),
+      pick(mishaps(job, node, 0)),
+      wait(pick([60, 900, 5_000])),
+      { do: 'gc' },
+      wait(5),
+      ...['n1', 'n2', 'n3', 'n4', 'n5'].map((each): Step => ({ do: 'enable', node: each })),
+    ],
+  },
+  // A node leaves or returns while a deployment is held or has failed.
+  {
+    needs: ['deployment-commands'],
+    suits: (file) => !isBatch(file),
+    steps: ({ job, node, release, pick }) => [
+      wait(40),
+      { do: 'run', job, with: { release, behavior: pick(['works', 'crashes']), maxParallel: 1 } },
+      wait(pick([2, 8])),
+      pick<Step>([wait(0), { do: 'pause', job }, { do: 'fail', job }]),
+      pick(mishaps(job, node, pick([0, 1]))),
+      wait(90),
+      { do: 'enable', node },
+      { do: 'reconnect', node },
+      wait(30),
+      { do: 'resume', job },
+    ],
+  },
+  // Two jobs plan for the same room, port, core or volume.
+  {
+    needs: ['races'],
+    suits: () => true,
+    steps: ({ file, release, pick }) => {
+      const demand = pick<JobFile>([
+        { memory: 900 },
+        { port: 'static' },
+        { cores: 2 },
+        { volume: 'single-writer' },
+        file.csi ? { csi: file.csi } : { port: 'dynamic' },
+      ]);
+      return [
+        { do: 'delay-plan' },
+        ...['v', 'w'].map((job): Step => ({ do: 'run', job, with: { release, count: pick([1, 2]), ...demand } })),
+        wait(30),
+      ];
+    },
+  },
   // The allocation with the restart slot fails or leaves.
   {
     needs: ['restarts'],

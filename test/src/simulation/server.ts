@@ -5,11 +5,14 @@ import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
 import { Membership } from '@steppe/gossip/di';
 import {
   DeploymentService,
+  LeaderSchedulingClient,
   NodeDrainer,
   NodeRegistry,
   PeriodicLauncher,
   SchedulerSettings,
+  SchedulerThreads,
   SchedulingService,
+  type SchedulerThreadPort,
 } from '@steppe/region';
 import {
   AbandonedDeletions,
@@ -22,19 +25,21 @@ import { RpcClient } from '@steppe/rpc/di';
 import { noMetrics } from '@steppe/runtime';
 import { Clock, Logger, Metrics, Random } from '@steppe/runtime/di';
 import { DefaultWorkerPool, EvalSource, PlannerBackend, schedulerModule } from '@steppe/scheduler/di';
-import { EngineStateStore, SingleServerLeadership, type Mutation, type StateImage } from '@steppe/state';
+import { EngineStateStore, SingleServerLeadership, type StateImage } from '@steppe/state';
 import { DefaultLeadership, stateModule, StateOptions } from '@steppe/state/di';
 import { Container, type ServiceIdentifier } from 'inversify';
-import { SimulatedEngine } from './storage.js';
+import { inProcessThread } from './scheduler-thread.js';
+import { SimulatedEngine, type CommitModel } from './storage.js';
 import { DAY, type RegionTime } from './time.js';
 
 interface ServerDeps {
   readonly time: RegionTime;
   readonly random: Random;
   readonly logger: Logger;
-  readonly commitMs: (mutations: readonly Mutation[]) => number;
+  readonly hasThread: boolean;
+  readonly commit: CommitModel;
   /** Stands between the workers and the leader. */
-  readonly intercept: (backend: PlannerBackend) => PlannerBackend;
+  readonly intercept: (backend: PlannerBackend, clock: Clock) => PlannerBackend;
   readonly send: (nodeId: string, call: CsiCall) => Promise<CsiResult>;
 }
 
@@ -59,6 +64,7 @@ const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSigna
   EngineStateStore,
   SchedulerSettings,
   SchedulingService,
+  SchedulerThreads,
   DefaultLeadership,
   DefaultWorkerPool,
   NodeRegistry,
@@ -78,7 +84,7 @@ export class Server {
   readonly #services = new Map<ServiceIdentifier, unknown>();
   #csiOperations: ReturnType<typeof loadCsiOperations> | undefined;
 
-  constructor(image: StateImage, { time, random, logger, commitMs, intercept, send }: ServerDeps) {
+  constructor(image: StateImage, { time, random, logger, hasThread, commit, intercept, send }: ServerDeps) {
     const container = this.#container;
     const clock = time.createClock(this, time.clock);
     container.load(stateModule, schedulerModule, serverRoleModule);
@@ -90,12 +96,19 @@ export class Server {
     container.rebind(StateOptions).toConstantValue({
       engine: 'other',
       create: (server) => ({
-        engine: new SimulatedEngine(image, clock, commitMs),
+        engine: new SimulatedEngine(image, clock, commit),
         leadership: new SingleServerLeadership(server, { logger }),
       }),
     });
     container.onActivation(EvalSource, (_, source) => withLongPolls(source));
-    container.onActivation(PlannerBackend, (_, backend) => intercept(backend));
+    container
+      .rebind(PlannerBackend)
+      .toDynamicValue((context) => intercept(context.get(LeaderSchedulingClient), clock))
+      .inSingletonScope();
+    const spawn = hasThread ? (): SchedulerThreadPort => inProcessThread({ clock, random }) : undefined;
+    container
+      .rebind(SchedulerThreads)
+      .toConstantValue(new SchedulerThreads({ state: this.get(EngineStateStore), spawn, clock, logger }));
     container.bind(AbandonedDeletions).toConstantValue(
       new AbandonedDeletions({
         state: this.get(EngineStateStore),

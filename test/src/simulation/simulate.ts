@@ -1,24 +1,30 @@
-import type { Evaluation, Plan } from '@steppe/domain';
+import type { Plan } from '@steppe/domain';
+import type { CsiClaimReply } from '@steppe/domain/csi/internal';
+import { jobVersions } from '@steppe/region';
 import type { LogFields, Timer } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
-import { branchesOf, PLAN_REJECTED } from './branches.js';
+import { branchesOf, CLAIM_JUDGED, OUTCOME_JUDGED, PLAN_JUDGED, PLAN_REJECTED } from './branches.js';
 import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
 import { Operator } from './operator.js';
+import { checkClaim } from './promises/claims.js';
 import { checkCollected } from './promises/collection.js';
 import { checkCommit } from './promises/commits.js';
 import { checkVolumeSafety } from './promises/csi-volumes.js';
-import { checkRestarts } from './promises/disruptions.js';
-import { Ledger, Violation, type View } from './promises/ledger.js';
-import { checkPlan } from './promises/plans.js';
-import { checkPromptness, LULL_MS } from './promises/promptness.js';
-import { checkCauses } from './promises/reports.js';
+import { checkRefusedPromotion } from './promises/deployments.js';
+import { Ledger, LULL_MS, Violation, type View } from './promises/ledger.js';
+import { checkProcessing } from './promises/outcomes.js';
+import { checkPlan, checkPlanRejection } from './promises/plans.js';
+import { checkPromptness } from './promises/promptness.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
+import { checkQueued, checkRestarts } from './promises/restarts.js';
 import { Region, type RegionObserver } from './region.js';
-import { isLive, jobsIn, label } from './rows.js';
+import { isLive, jobsIn, keyOf, label } from './rows.js';
+import { STORAGE_FAULT } from './storage.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 import { describeChange } from './trace.js';
+import type { Processing } from './watched-backend.js';
 
 export interface Outcome {
   readonly violation: Violation | undefined;
@@ -75,6 +81,7 @@ class Run implements RegionObserver {
       else if (step.do === 'end-early') continue;
       else if (await this.#step(step)) this.reached.add(`step: ${step.do}`);
     }
+    region.mishaps.clear();
     await this.#settle(SETTLE_MS);
     const endsEarly = steps.some((step) => step.do === 'end-early');
     if (!endsEarly) {
@@ -108,11 +115,22 @@ class Run implements RegionObserver {
   }
 
   didPlan(plan: Plan, state: StateSnapshot): void {
+    this.reached.add(`branch: ${PLAN_JUDGED}`);
     checkPlan({ ...this.#view, state }, plan);
   }
 
-  didEvaluate(evaluation: Evaluation, state: StateSnapshot): void {
-    checkCauses({ ...this.#view, state }, evaluation);
+  didProcess(processing: Processing, state: StateSnapshot): void {
+    this.reached.add(`branch: ${OUTCOME_JUDGED}`);
+    checkProcessing({ ...this.#view, state }, processing);
+  }
+
+  didQueue(allocId: string): void {
+    checkQueued(this.#view, allocId);
+  }
+
+  didClaim(allocId: string, reply: CsiClaimReply, waitedMs: number): void {
+    this.reached.add(`branch: ${CLAIM_JUDGED}`);
+    checkClaim(this.#view, allocId, reply, waitedMs);
   }
 
   didUseStorage(event: string): void {
@@ -122,11 +140,12 @@ class Run implements RegionObserver {
 
   didLog(level: 'debug' | 'error', message: string, fields: LogFields = {}): void {
     const line = `${message} ${JSON.stringify(fields)}`;
-    // A purge overtakes the plans of its job.
-    if (level === 'error' && !line.includes('not found')) throw new Violation('the servers log no errors', line);
+
+    if (level === 'error' && !line.includes(STORAGE_FAULT)) throw new Violation('the servers log no errors', line);
     if (message !== 'plan for node rejected') return;
     this.reached.add(`branch: ${PLAN_REJECTED}`);
     this.#note(`  plan rejected by ${String(fields['node_id'])}: ${String(fields['reason'])}`);
+    checkPlanRejection(this.#view, fields);
   }
 
   get #view(): View {
@@ -147,12 +166,16 @@ class Run implements RegionObserver {
     this.#note(JSON.stringify(step));
     this.#ledger.step = step;
     if (step.do === 'gc') this.#ledger.forcedGcAtMs = this.region.nowMs;
+    const before = this.#view;
     const refusal = await this.#operator.perform(step);
     this.#ledger.step = undefined;
-    if (step.do === 'tag' && refusal === undefined) this.#ledger.tags.add(step.job);
+    if (step.do === 'tag' && jobVersions(this.region.state, keyOf(step.job)).some(({ versionTag }) => versionTag))
+      this.#ledger.tags.add(step.job);
+    if (step.do === 'promote' && refusal !== undefined && refusal !== STORAGE_FAULT)
+      checkRefusedPromotion([before, this.#view], step.job);
     // Restarts without a slot write nothing, so no commit would show them.
     if (step.do === 'rotate-secret') this.region.time.clock.setTimer(2 * SECOND, () => checkRestarts(this.#view));
-    if (refusal !== undefined && step.do === 'run' && !refusal.includes('node pool'))
+    if (refusal !== undefined && step.do === 'run' && !refusal.includes('node pool') && refusal !== STORAGE_FAULT)
       throw new Violation('valid jobs are accepted', refusal);
     if (refusal !== undefined) this.#note(`  refused: ${refusal.replaceAll(/\s+/g, ' ')}`);
     return refusal === undefined;

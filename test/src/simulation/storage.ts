@@ -1,20 +1,29 @@
 import { sleep, type Clock } from '@steppe/runtime';
+import { SteppeError } from '@steppe/values';
 import { MemoryEngine, type EngineSink, type Mutation, type StateImage } from '@steppe/state';
+
+/** Decides how long a commit takes, and whether it fails: before it is stored, or only its reply. */
+export type CommitModel = (mutations: readonly Mutation[]) => {
+  readonly latencyMs: number;
+  readonly fault: 'fail-commit' | 'lose-commit-reply' | undefined;
+};
+
+export const STORAGE_FAULT = 'simulated fault of the storage';
 
 /** Storage that starts with the previous leader's state, and whose commits take time. */
 export class SimulatedEngine extends MemoryEngine {
   readonly #image: StateImage;
   readonly #clock: Clock;
-  readonly #latencyMs: (mutations: readonly Mutation[]) => number;
+  readonly #model: CommitModel;
   #sink: EngineSink | undefined;
   #index: number;
 
-  constructor(image: StateImage, clock: Clock, latencyMs: (mutations: readonly Mutation[]) => number) {
+  constructor(image: StateImage, clock: Clock, model: CommitModel) {
     super();
     this.#image = image;
     this.#index = image.index;
     this.#clock = clock;
-    this.#latencyMs = latencyMs;
+    this.#model = model;
   }
 
   override async open(sink: EngineSink): Promise<void> {
@@ -24,11 +33,13 @@ export class SimulatedEngine extends MemoryEngine {
   }
 
   override async append(mutations: readonly Mutation[]): Promise<number> {
-    const latencyMs = this.#latencyMs(mutations);
+    const { latencyMs, fault } = this.#model(mutations);
     await sleep(this.#clock, latencyMs);
+    if (fault === 'fail-commit') throw new SteppeError({ code: 'STATE_STORAGE_FAILED' }, STORAGE_FAULT);
     // As on etcd, a transaction cannot predict its index.
     this.#index += 1 + (latencyMs % 2);
     this.#sink?.commit({ index: this.#index, mutations });
+    if (fault === 'lose-commit-reply') throw new SteppeError({ code: 'STATE_OUTCOME_UNKNOWN' }, STORAGE_FAULT);
     return this.#index;
   }
 }

@@ -44,16 +44,19 @@ export class ModelMounts {
     return this.plugin?.group.tasks[0]?.env['PLUGIN'] === 'attaches';
   }
 
-  registration({ rack = 'r1', maxVolumes = 0 }: Machine): Partial<NodeRegistration> {
+  registration({ rack = 'r1', maxVolumes = 0, hasSickPlugin }: Machine): Partial<NodeRegistration> {
     if (this.plugin === undefined) return {};
     const controller = {
       allocId: this.plugin.allocation.id,
       provider: PLUGIN,
       providerVersion: '',
       updateTimeMs: 0,
-      healthy: true,
+      healthy: hasSickPlugin !== true,
       healthDescription: '',
-      capabilities: ['CREATE_DELETE_VOLUME', ...(this.#attaches ? ['PUBLISH_UNPUBLISH_VOLUME'] : [])],
+      capabilities: [
+        'CREATE_DELETE_VOLUME',
+        ...(this.#attaches ? ['PUBLISH_UNPUBLISH_VOLUME', 'PUBLISH_READONLY'] : []),
+      ],
       requiresController: true,
       requiresTopologies: true,
     };

@@ -51,6 +51,10 @@ export class StorageSystem {
   #apply(id: string, { method, request }: CsiCall): CsiResult {
     const disk = this.disks.get(id);
     if (disk === undefined) return failure('NOT_FOUND');
+    const isWrong =
+      method === 'ControllerPublishVolume' &&
+      request.readOnly !== request.capability.accessMode.endsWith('reader-only');
+    if (isWrong) return failure('INVALID_ARGUMENT');
     if (method === 'ControllerPublishVolume') disk.set(request.externalNodeId, request.capability.accessMode);
     else if (method === 'ControllerUnpublishVolume') disk.delete(request.externalNodeId);
     else if (method === 'DeleteVolume') this.disks.delete(id);

@@ -3,7 +3,7 @@ import { CSI_VOLUMES } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import type { Step } from '../history.js';
 import type { Region } from '../region.js';
-import { csiVolumeIn, keyOf } from '../rows.js';
+import { csiVolumeIn } from '../rows.js';
 import { CSI_REQUESTS, PLUGIN } from './volume-uses.js';
 
 /** Makes a disk, and stores it as a volume. */
@@ -16,9 +16,13 @@ export async function createVolume(
   region.storage.disks.set(externalId, new Map());
   const requestedCapabilities = Object.values(CSI_REQUESTS)
     .filter(({ Source }) => id.startsWith(Source))
-    .map(({ AccessMode }) => ({ accessMode: AccessMode, attachmentMode: 'file-system' }));
+    .map((each) => ({
+      accessMode: each.AccessMode,
+      attachmentMode: 'AttachmentMode' in each ? each.AttachmentMode : 'file-system',
+    }));
   const fields = {
-    ...keyOf(id),
+    namespace: 'default',
+    id,
     name: id,
     pluginId: PLUGIN,
     externalId,
@@ -32,7 +36,9 @@ export async function createVolume(
 /** Does not wait for the outcome, so that the next steps race with the deletion. */
 export async function startDeletion(region: Region, id: string): Promise<void> {
   const operations = await region.leader?.csiOperations();
-  operations?.removals.delete(keyOf(id), {}, new AbortController().signal).catch((error: unknown) => {
-    if (!isSteppeError(error)) throw error;
-  });
+  operations?.removals
+    .delete({ namespace: 'default', id }, {}, new AbortController().signal)
+    .catch((error: unknown) => {
+      if (!isSteppeError(error)) throw error;
+    });
 }

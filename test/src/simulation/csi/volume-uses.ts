@@ -7,12 +7,17 @@ export const CSI_LABEL = 'csi';
 
 /** The `volume` blocks that jobs choose from. They compete for few volumes. */
 export const CSI_REQUESTS = {
-  'disk-writer': { Source: 'disk', AccessMode: 'single-node-writer' },
+  'disk-writer': {
+    Source: 'disk',
+    AccessMode: 'single-node-writer',
+    MountOptions: { FSType: 'xfs', MountFlags: ['noatime'] },
+  },
   'disk-reader': { Source: 'disk', AccessMode: 'single-node-reader-only', ReadOnly: true },
   'log-writer': { Source: 'log', AccessMode: 'multi-node-single-writer' },
   'log-reader': { Source: 'log', AccessMode: 'multi-node-reader-only', ReadOnly: true },
   'share-writer': { Source: 'share', AccessMode: 'multi-node-multi-writer' },
   'share-reader': { Source: 'share', AccessMode: 'multi-node-multi-writer', ReadOnly: true },
+  'share-block': { Source: 'share', AccessMode: 'multi-node-multi-writer', AttachmentMode: 'block-device' },
   'share-owner': { Source: 'share', AccessMode: 'single-node-writer' },
   'per-alloc': { Source: 'own', AccessMode: 'single-node-writer', PerAlloc: true },
 } as const;
@@ -24,6 +29,7 @@ export interface VolumeUse {
   readonly volumeId: string;
   readonly nodeId: string;
   readonly accessMode: string;
+  readonly attachmentMode: string;
   readonly readOnly: boolean;
 }
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { errorMessage } from '@steppe/values';
-import { build } from 'esbuild';
+import { build, stop } from 'esbuild';
 import type { Trial, Verdict } from './fault-thread.js';
 import { withFaults, type Fault } from './faults.js';
 
@@ -29,6 +29,7 @@ export async function bundle(entry: string, outfile: string, faults: readonly Fa
     plugins: [{ name: 'faults', setup: (plugin) => plugin.onLoad({ filter: /\.ts$/ }, load) }],
     logLevel: 'error',
   });
+  await stop();
 }
 
 /** A thread that runs the bundle. It is replaced when a fault has hung or ended it. */

@@ -15,16 +15,17 @@ import {
   allocationsOf,
   allocationsOn,
   deploymentOf,
+  groupIn,
   hasEnded,
   isActive,
+  isCanary,
   isLive,
   isParent,
   jobIn,
   jobsIn,
 } from '../rows.js';
-import { HOUR, SECOND } from '../time.js';
-import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
-import { specOf } from './room.js';
+import { HOUR, MINUTE, SECOND } from '../time.js';
+import { expectThat, hasJustChanged, PLAN_AGE_MS, type View } from './ledger.js';
 
 interface Deleted {
   readonly jobId: string;
@@ -80,7 +81,15 @@ export function checkDeletion({ ledger, region }: View, mutation: Mutation, befo
   const detail = `${mutation.table} ${mutation.key.slice(0, 12)} of ${deleted.jobId}`;
   expectThat(deleted.hasEnded, 'garbage collection keeps what has not ended', detail);
   expectThat(mutation.table !== JOBS.name || !ledger.tags.has(deleted.jobId), 'a tagged version is kept', detail);
-  const isForced = region.nowMs - ledger.forcedGcAtMs < 2 * PLAN_AGE_MS;
+  const allocation = mutation.table === ALLOCATIONS.name ? before.get(ALLOCATIONS, mutation.key) : undefined;
+  const isNeeded = (state: StateSnapshot): boolean =>
+    allocation !== undefined && decides({ ledger, region, state }, allocation, region.nowMs) === 'yes';
+  expectThat(
+    !isNeeded(before) || hasJustChanged({ ledger, region, state: before }, deleted.jobId),
+    'garbage collection keeps what decides something',
+    detail,
+  );
+  const isForced = region.nowMs - ledger.forcedGcAtMs < (region.failedWriteAtMs > 0 ? MINUTE : 2 * PLAN_AGE_MS);
   expectThat(
     isForced || region.nowMs - deleted.endedAtMs >= deleted.thresholdMs,
     'garbage collection keeps its thresholds',
@@ -98,16 +107,52 @@ function isDecisive(state: StateSnapshot, deployment: Deployment): boolean {
   return job?.stop === false && [deploymentOf(state, job)?.id, successful?.id].includes(deployment.id);
 }
 
-/** Whether an allocation may still decide something, by its slot, its failure or its disk. */
-const mayBeNeeded = (view: View, allocation: Allocation): boolean => {
-  const job = jobIn(view.state, allocation.jobId);
-  const { desiredStatus, nextAllocation, clientStatus, jobModifyIndex, allocStates } = allocation;
-  if (!hasEnded(allocation) || specOf(view, allocation).group.ephemeralDisk?.sticky) return true;
-  if (job?.stop !== false || (nextAllocation !== '' && desiredStatus !== 'run' && allocStates.length === 0))
-    return false;
-  if (isBatch(job)) return jobModifyIndex === job.jobModifyIndex;
-  return job.type === 'service' || clientStatus === 'failed';
-};
+/** Whether an allocation that has ended still decides something, by its slot, its failure or its disk. */
+function decides({ state }: View, allocation: Allocation, atMs: number): 'yes' | 'maybe' | 'no' {
+  const job = jobIn(state, allocation.jobId);
+  const group = groupIn(job, allocation.taskGroup);
+  const { desiredStatus, nextAllocation, clientStatus, jobModifyIndex, desiredDescription, modifyTimeMs, name } =
+    allocation;
+  if (job?.stop !== false) return 'no';
+  const isLast = nextAllocation === '';
+  const next = state.get(ALLOCATIONS, nextAllocation);
+  if (group?.ephemeralDisk?.sticky) {
+    if (next !== undefined && isLive(next) && Object.keys(next.taskStates).length === 0) return 'yes';
+    const isAwaited = isLast
+      ? atMs - modifyTimeMs < HOUR
+      : next !== undefined && (!next.taskStates['main']?.startedAtMs || next.desiredDescription.includes('reconnect'));
+    if (isAwaited) return 'maybe';
+  }
+  if (isBatch(job))
+    return jobModifyIndex === job.jobModifyIndex && (isLast || desiredStatus === 'run')
+      ? job.status === 'dead' || hasGone(allocation)
+        ? 'maybe'
+        : 'yes'
+      : 'no';
+  if (job.type === 'system') {
+    if (clientStatus !== 'failed' || !isLast) return 'no';
+    return atMs - modifyTimeMs < HOUR
+      ? 'yes'
+      : allocation.deploymentId !== '' &&
+          jobModifyIndex === job.jobModifyIndex &&
+          allocation.deploymentStatus?.healthy !== true
+        ? 'maybe'
+        : 'no';
+  }
+  if (!group?.count) return 'no';
+  if (clientStatus === 'failed' && desiredStatus === 'run') return 'yes';
+  const own = allocationsOf(state, job.id, group.name).filter((each) => !isCanary(each));
+  const isShort = own.filter((each) => isLive(each) && each.clientStatus !== 'unknown').length < group.count;
+  const isDisplaced =
+    hasGone(allocation) || desiredStatus === 'run' || /is lost|being migrated/.test(desiredDescription);
+  if (!isShort || !isDisplaced || isCanary(allocation) || (!isLast && allocation.allocStates.length === 0)) return 'no';
+  return isLast && own.every((each) => each === allocation || each.name !== name || each.nextAllocation !== '')
+    ? 'yes'
+    : 'maybe';
+}
+
+const hasGone = ({ desiredStatus, clientStatus }: Allocation): boolean =>
+  desiredStatus === 'evict' || clientStatus === 'lost';
 
 /** Checks that a collection has deleted what had ended before a time. */
 export function checkCollected(view: View, cutoffMs: number): void {
@@ -132,7 +177,9 @@ export function checkCollected(view: View, cutoffMs: number): void {
   for (const evaluation of state.rows(EVALUATIONS)) {
     const { id, jobId, status, triggeredBy } = evaluation;
     const own = allocationsOf(state, jobId);
-    const isUsed = own.some((each) => isNew(each) || (each.evalId === id && mayBeNeeded(view, each)));
+    const isUsed = own.some(
+      (each) => isNew(each) || (each.evalId === id && (!hasEnded(each) || decides(view, each, cutoffMs) !== 'no')),
+    );
     const hasChanged = (jobIn(state, jobId)?.submitTimeMs ?? 0) >= cutoffMs;
     expectKept(
       isUsed || hasChanged || isNew(evaluation) || status === 'pending' || status === 'blocked',

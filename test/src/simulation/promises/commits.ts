@@ -1,24 +1,44 @@
 // Keeps the ledger, and checks the promises that hold after every commit.
 import type { Allocation, Deployment, Evaluation, Job, Node } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Commit, type StateSnapshot } from '@steppe/state';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import { CSI_ATTACHMENTS, RESTART_SLOTS } from '@steppe/state/internal';
 import { dueLaunchMs, isBatch } from '../job-file.js';
-import { allocationsOf, groupIn, isCanary, isHealthy, isLive, isParent, jobIn, jobsIn, label } from '../rows.js';
+import {
+  allocationsOf,
+  groupIn,
+  isCanary,
+  isHealthy,
+  isLive,
+  isParent,
+  isRunning,
+  jobIn,
+  jobsIn,
+  label,
+} from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { checkDeletion } from './collection.js';
 import { checkDeploymentWrite, recordMember } from './deployments.js';
-import { checkDisruption, checkPromotion, checkRestarts } from './disruptions.js';
+import { checkDisruption, checkPromotion } from './disruptions.js';
 import { checkLinks, checkOutcome, checkTrigger } from './evaluations.js';
 import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey, type View } from './ledger.js';
 import { checkMark, checkNodeChange } from './nodes.js';
 import { checkPlacement } from './placements.js';
+import { checkSlot } from './restarts.js';
 import { isOpen, specOf } from './room.js';
+import { checkStatus } from './statuses.js';
+import { checkUnblocked, recordRoom } from './waiting.js';
 
 export function checkCommit(view: View, { mutations }: Commit, before: StateSnapshot): void {
   const { state, ledger } = view;
   const keysOf = ({ name }: { readonly name: string }): readonly string[] =>
     mutations.filter(({ table }) => table === name).map(({ key }) => key);
   for (const mutation of mutations) if (mutation.op === 'delete') checkDeletion(view, mutation, before);
+  for (const mutation of mutations) {
+    recordRoom(view, mutation, before);
+    const isNew = mutation.op === 'put' && mutation.createIndex === 0;
+    if (isNew && [CSI_ATTACHMENTS.name, RESTART_SLOTS.name].includes(mutation.table))
+      ledger.createdAtMs.set(mutation.key, view.region.nowMs);
+  }
   for (const id of keysOf(NODES)) nodeChanged(view, id, before.get(NODES, id));
   if (ledger.step?.do === 'purge-node') ledger.eligibility.delete(ledger.step.node);
   for (const id of keysOf(JOBS).map((key) => key.slice(key.indexOf('/') + 1))) {
@@ -29,10 +49,12 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
   for (const evaluation of keysOf(EVALUATIONS).flatMap((id) => state.get(EVALUATIONS, id) ?? [])) {
     if (before.get(EVALUATIONS, evaluation.id) === undefined) evaluationCreated(view, evaluation, before);
     else checkOutcome(view, evaluation);
+    if (evaluation.status !== before.get(EVALUATIONS, evaluation.id)?.status) checkUnblocked(view, evaluation);
   }
   const written = keysOf(ALLOCATIONS).flatMap((id) => state.get(ALLOCATIONS, id) ?? []);
   for (const allocation of written) {
     const old = before.get(ALLOCATIONS, allocation.id);
+    if (old !== undefined) checkStatus(view, before, allocation);
     if (old !== undefined) allocationChanged(view, old, allocation);
     if (allocation.desiredTransition?.migrate && !old?.desiredTransition?.migrate) checkMark(view, allocation, before);
     recordMember(view, allocation);
@@ -51,7 +73,7 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
     checkPromotion([before, state], old, deployment);
     if (old.status !== deployment.status) deploymentChanged(view, deployment);
   }
-  if (keysOf(RESTART_SLOTS).length > 0) checkRestarts(view);
+  for (const id of keysOf(RESTART_SLOTS)) checkSlot(view, id, before);
 }
 
 const settingsOf = (node: Node | undefined): string =>
@@ -130,18 +152,22 @@ function allocationChanged(view: View, old: Allocation, allocation: Allocation):
   checkDisruption(view, old, allocation);
   const { isFinished } = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id) ?? {};
   const isDrained = allocation.desiredDescription.includes('tainted') && allocation.nextAllocation === '';
-  if (isFinished && isDrained && allocation.clientStatus === 'complete') ledger.finished.add(workKey(allocation));
+  if (isFinished && isDrained && allocation.clientStatus === 'complete') recordSuccess(view, allocation);
   if (!isLive(old) || isLive(allocation)) return;
   if (allocation.clientStatus !== 'failed') ledger.stoppedAtMs.set(allocation.id, region.nowMs);
   if (isBatch(job) && allocation.desiredStatus === 'run' && allocation.clientStatus === 'complete') {
     if (isFinished !== true) throw new Violation('interrupted work does not count as finished', label(allocation));
-    if (allocation.nextAllocation === '') ledger.finished.add(workKey(allocation));
+    if (allocation.nextAllocation === '') recordSuccess(view, allocation);
   }
   const isCurrent = jobIn(state, job.id)?.jobModifyIndex === job.jobModifyIndex;
   const isNeeded = isCurrent && !isCanary(allocation) && !allocation.desiredDescription.includes('not needed');
   if (job.type === 'service' && group.ephemeralDisk?.sticky && isNeeded && allocation.nextAllocation === '') {
     ledger.disks.set(allocation.name, allocation.id);
   }
+}
+
+function recordSuccess({ ledger, state }: View, allocation: Allocation): void {
+  if (!ledger.finished.has(workKey(allocation))) ledger.finished.set(workKey(allocation), state.index);
 }
 
 function recordCount({ state, ledger }: View, { jobId, taskGroup }: Allocation): void {
@@ -185,7 +211,7 @@ function checkMissedDeadline({ state, region }: View, deployment: Deployment): v
       region.nowMs - each.modifyTimeMs < 2 * MINUTE ||
       (each.deploymentId === deployment.id &&
         each.desiredStatus === 'run' &&
-        each.nextAllocation === '' &&
+        (each.nextAllocation === '' || isRunning(each)) &&
         !isHealthy(each)) ||
       (isLive(each) && each.clientStatus === 'unknown' && each.nextAllocation === ''),
   );

@@ -179,7 +179,7 @@ function versionGaps(subject: Group): readonly Reason[] {
     // If no node has what the new version needs, the job is more likely wrong than the nodes.
     const isUnsupported = !view.state
       .rows(NODES)
-      .some((each) => isOpen(each) && isInPool(each, job) && isInDatacenters(each, job) && isEquipped(each, group));
+      .some((each) => isOpen(each) && isInPool(each, job) && isInDatacenters(each, job) && isEquipped(each, subject));
     if (isUnsupported && meetsConstraints(node, subject)) return 'no room';
     // An update places the missing allocations first.
     if (!isOnEveryNode(job) && countGaps(subject).includes('no room')) return 'no room';

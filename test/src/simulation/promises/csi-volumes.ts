@@ -1,12 +1,12 @@
 // Promises about CSI volumes, judged by what the nodes and the storage system have.
-import type { Allocation } from '@steppe/domain';
+import type { Allocation, Node } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import type { Mount } from '../csi/model-mounts.js';
 import { collide, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
-import { csiVolumeIn, hasEnded, isLive, label } from '../rows.js';
+import { allocationsOn, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';
 import { MINUTE } from '../time.js';
-import { Violation, type View } from './ledger.js';
+import { expectThat, Violation, type View } from './ledger.js';
 import { volumeUses } from './room.js';
 
 /** Runs after each commit, mount and call to the storage system. */
@@ -59,14 +59,22 @@ const trustedMounts = ({ region, ledger }: View): readonly Mount[] =>
     .flatMap(({ mounts }) => [...mounts.all.values()])
     .filter(({ task }) => !ledger.abandoned.has(task.allocation.id));
 
-/** Checks an allocation that a drain has just marked. */
-export function checkPluginDrain(view: View, { jobId, nodeId }: Allocation): void {
-  const drain = view.state.get(NODES, nodeId)?.drain;
-  if (jobId !== PLUGIN || drain === undefined) return;
-  const isOverdue = drain.deadlineMs !== 0 && view.region.nowMs >= drain.startedAtMs + drain.deadlineMs + 2 * MINUTE;
-  if (isOverdue || view.state.get(NODES, nodeId)?.status === 'down') return;
-  if (trustedMounts(view).some((mount) => mount.nodeId === nodeId))
-    throw new Violation('a drain stops plugins last', nodeId);
+/** Checks a node whose plugin a drain has just marked. */
+export function checkPluginDrain(view: View, node: Node): void {
+  if (view.region.nowMs >= deadlineOf(node) + 2 * MINUTE || node.status === 'down') return;
+  if (trustedMounts(view).some(({ nodeId }) => nodeId === node.id))
+    throw new Violation('a drain stops plugins last', node.id);
+}
+
+/** An attachment that nobody claims is detached at once. */
+export function checkDetaching({ state }: View): void {
+  for (const { status, nodeId, volumeId } of state.rows(CSI_ATTACHMENTS)) {
+    const isAway = ['down', 'disconnected'].includes(state.get(NODES, nodeId)?.status ?? 'down');
+    const isUsed = allocationsOn(state, nodeId).some(
+      (each) => (isAway ? isLive(each) : !hasEnded(each)) && each.csiClaims?.[0]?.volumeId === volumeId,
+    );
+    expectThat(isUsed || status !== 'attached', 'every attachment has a claim', `${volumeId} on ${nodeId}`);
+  }
 }
 
 export function checkVolumesAtRest(view: View): void {
@@ -94,12 +102,15 @@ export function checkVolumesAtRest(view: View): void {
   }
 }
 
+const hasPlugin = (state: View['state'], nodeId: string): boolean =>
+  state.get(NODES, nodeId)?.csiNodePlugins?.[PLUGIN]?.healthy === true;
+
 /** Whether a volume lacks a plugin that it needs, or has lost its disk to a deletion that was reported as failed. */
 export function isOutOfOrder({ state, region }: View, id: string): boolean {
   const volume = csiVolumeIn(state, id);
   if (volume === undefined) return false;
   const nodes = [...region.nodes.values()].filter(({ isConnected }) => isConnected);
-  const without = nodes.filter(({ mounts }) => mounts.plugin === undefined);
+  const without = nodes.filter((node) => !hasPlugin(state, node.id));
   const isStuck = without.some(({ mounts }) =>
     [...mounts.all.values()].some(({ volumeId, task }) => volumeId === id && task.hasEnded),
   );
@@ -111,6 +122,5 @@ export const lacksStorage = (view: View, allocation: Allocation): boolean =>
   allocation.desiredStatus === 'run' &&
   ['pending', 'failed'].includes(allocation.clientStatus) &&
   volumeUses(view, [allocation]).some(
-    ({ volumeId, nodeId }) =>
-      isOutOfOrder(view, volumeId) || view.region.nodes.get(nodeId)?.mounts.plugin === undefined,
+    ({ volumeId, nodeId }) => isOutOfOrder(view, volumeId) || !hasPlugin(view.state, nodeId),
   );

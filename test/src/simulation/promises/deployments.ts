@@ -10,7 +10,9 @@ import {
   holdsSlot,
   isActive,
   isCanary,
+  isHealthy,
   isLive,
+  isRunning,
   jobIn,
   keyOf,
   label,
@@ -18,17 +20,17 @@ import {
 import { SECOND } from '../time.js';
 import { expectThat, PLAN_AGE_MS, versionKey, type View } from './ledger.js';
 import type { Decision } from './plans.js';
-import { hasStickyVolume, isOpen, specOf } from './room.js';
+import { hasStickyVolume, isOpen, nodesWithRoom, specOf, type Spec } from './room.js';
 import { differs } from './stops.js';
 
 export function checkPlannedDeployment(decision: Decision): void {
   const { state, plan, added, stops } = decision;
   const job = jobIn(state, plan.job.id);
-  for (const { deploymentId, status } of plan.deploymentUpdates ?? []) {
+  for (const { deploymentId, status, statusDescription } of plan.deploymentUpdates ?? []) {
     const isCurrent =
       job?.stop === false && state.get(DEPLOYMENTS, deploymentId)?.jobModifyIndex === job.jobModifyIndex;
     expectThat(
-      isCurrent === (status === 'successful'),
+      isCurrent === (status === 'successful') && statusDescription.includes('stopped') === (job?.stop !== false),
       'a deployment is cancelled only by a change of its job',
       status,
     );
@@ -43,6 +45,7 @@ export function checkPlannedDeployment(decision: Decision): void {
     const isHalted = maxParallel > 0 && (current?.status === 'paused' || current?.status === 'failed');
     expectThat(!isHalted || updated === undefined, 'a halted deployment updates nothing', job.id);
     const canaries = added.filter((each) => isCanary(each) && each.taskGroup === group.name);
+    if (plan.deployment?.createIndex === 0) checkGoals(decision, { job, group }, canaries.length);
     if (canaries.length === 0) continue;
     if (isOnEveryNode(job)) {
       const { desiredCanaries = 0 } = plan.deployment?.taskGroups[group.name] ?? {};
@@ -69,21 +72,88 @@ export function checkPlannedDeployment(decision: Decision): void {
       progress.autoRevert === update?.autoRevert &&
       (isOnEveryNode(job) || (progress.desiredTotal <= count && [0, update.canary].includes(progress.desiredCanaries)));
     expectThat(isTrue, 'a deployment follows its update block', `${job.id}.${name} ${JSON.stringify(progress)}`);
+    if (!isOnEveryNode(job)) continue;
+    const written = Object.values(plan.nodeAllocation)
+      .flat()
+      .filter(({ taskGroup }) => taskGroup === name);
+    const after = [
+      ...allocationsOf(state, job.id, name).filter(
+        ({ id }) => !stops.has(id) && !written.some((each) => each.id === id),
+      ),
+      ...written,
+    ];
+    const members = after.filter(
+      (each) => each.deploymentId === plan.deployment?.id && isLive(each) && each.clientStatus !== 'unknown',
+    );
+    const isCounted =
+      progress.desiredTotal >= members.length &&
+      progress.desiredTotal <= after.filter((each) => each.desiredStatus === 'run').length;
+    expectThat(
+      isCounted,
+      'a deployment counts truly',
+      `${job.id}.${name} has ${members.length} of ${progress.desiredTotal}`,
+    );
   }
+}
+
+/** A new deployment wants every slot, and canaries if the tasks change. */
+function checkGoals(decision: Decision, spec: Spec, canaries: number): void {
+  const { state, plan, ledger, stops } = decision;
+  const { job, group } = spec;
+  const { maxParallel = 0, canary = 0 } = group.update ?? {};
+  const own = allocationsOf(state, job.id, group.name);
+  const holders = own.filter((each) => holdsSlot(each) && !isCanary(each));
+  const isCalm =
+    own.every(
+      (each) =>
+        each.jobModifyIndex !== job.jobModifyIndex &&
+        each.clientStatus !== 'lost' &&
+        !(isCanary(each) && holdsSlot(each)),
+    ) &&
+    holders.every(
+      (each) =>
+        isRunning(each) &&
+        !each.desiredTransition?.migrate &&
+        state.rows(NODES).some((node) => node.id === each.nodeId && isOpen(node)),
+    );
+  if (!isCalm || maxParallel === 0 || group.count === 0) return;
+  const { desiredTotal = 0, desiredCanaries = 0 } = plan.deployment?.taskGroups[group.name] ?? {};
+  const changing = holders.filter(
+    (each) => differs(specOf(decision, each).group, group) && !stops.get(each.id)?.includes('not needed'),
+  );
+  const isGated = changing.length > 0 && !hasStickyVolume(group) && !ledger.deployed.has(versionKey(job));
+  const fitting = changing.filter((each) => nodesWithRoom(decision, spec, each).some(({ id }) => id === each.nodeId));
+  const share = Math.min(
+    maxParallel,
+    job.taskGroups.length > 1 ? 0 : fitting.length,
+    Math.ceil((canary * changing.length) / 100),
+  );
+  const isTrue = isOnEveryNode(job)
+    ? desiredCanaries === canaries && canaries >= (isGated ? share : 0)
+    : desiredTotal === group.count && (!isGated || desiredCanaries === canary);
+  expectThat(
+    isTrue,
+    'a deployment follows its update block',
+    `${job.id}.${group.name} wants ${desiredTotal}, and ${desiredCanaries} canaries`,
+  );
 }
 
 function checkSuccess(decision: Decision, deployment: Deployment): void {
   const { state, stops } = decision;
   const job = jobIn(state, deployment.jobId) as Job;
-  for (const [name, { desiredCanaries, promoted }] of Object.entries(deployment.taskGroups)) {
+  for (const [name, { desiredCanaries, promoted }] of Object.entries(
+    (decision.plan.deployment ?? deployment).taskGroups,
+  )) {
+    const isAway = ({ id, nodeId, clientStatus }: Allocation): boolean =>
+      (decision.plan.nodeAllocation[nodeId]?.find((each) => each.id === id)?.clientStatus ?? clientStatus) ===
+      'unknown';
     const live = allocationsOf(state, job.id, name).filter(
-      (each) => isLive(each) && each.clientStatus !== 'unknown' && !stops.has(each.id),
+      (each) => isLive(each) && !isAway(each) && !stops.has(each.id),
     );
     const unproven = live.find((each) =>
       each.deploymentId === deployment.id
         ? each.deploymentStatus?.healthy === undefined
-        : !isOnEveryNode(job) &&
-          differs(specOf(decision, each).group, groupIn(job, name) ?? specOf(decision, each).group),
+        : !isOnEveryNode(job) && each.jobModifyIndex !== job.jobModifyIndex,
     );
     const hasFailedCanary = allocationsOf(state, job.id, name).some(
       (each) =>
@@ -93,6 +163,13 @@ function checkSuccess(decision: Decision, deployment: Deployment): void {
         each.clientStatus === 'failed' &&
         state.rows(NODES).some((node) => node.id === each.nodeId && isOpen(node)),
     );
+    const { desiredTotal } = (decision.plan.deployment ?? deployment).taskGroups[name] ?? {};
+    const members = live.filter(({ deploymentId }) => deploymentId === deployment.id);
+    const failed = allocationsOf(state, job.id, name).filter(
+      (each) => each.deploymentId === deployment.id && each.clientStatus === 'failed',
+    );
+    const isCounted = !isOnEveryNode(job) || failed.length > 0 || desiredTotal === members.length;
+    expectThat(isCounted, 'a deployment counts truly', `${job.id}.${name} has ${members.length} of ${desiredTotal}`);
     const isDone = unproven === undefined && !hasFailedCanary && (desiredCanaries === 0 || promoted);
     expectThat(isDone, 'a deployment succeeds only once it is done', unproven ? label(unproven) : `${job.id}.${name}`);
   }
@@ -121,12 +198,24 @@ export function checkDeploymentWrite(
     const was = old?.taskGroups[name];
     const isCommanded = ledger.step?.do === 'promote' || (ledger.step?.do === 'promote-second-group' && name === 'aux');
     const isPromoted = group.promoted && was?.promoted === false;
-    const isReset = (isCommanded && group.promoted) || ledger.step?.do === 'pause' || ledger.step?.do === 'resume';
+    const isHeld = ledger.step?.do === 'pause' || ledger.step?.do === 'resume';
+    const isReset =
+      ((isCommanded || isHeld) && group.requireProgressByMs !== was?.requireProgressByMs) ||
+      (isActive(deployment) && old?.status !== deployment.status);
     if (was === undefined || isPromoted || isReset) ledger.progressAtMs.set(key, region.nowMs);
     const isWanted =
-      isCommanded || (deployment.status === 'running' && (group.desiredCanaries === 0 || group.autoPromote));
+      isCommanded ||
+      ((ledger.step?.do !== 'promote-second-group' || group.autoPromote) &&
+        deployment.status === 'running' &&
+        (group.desiredCanaries === 0 || group.autoPromote));
     expectThat(!isPromoted || isWanted, 'canaries wait for a promotion', deployment.jobId);
     if (!isActive(old ?? deployment)) continue;
+    const dueMs = group.progressDeadlineMs && (ledger.progressAtMs.get(key) ?? 0) + group.progressDeadlineMs;
+    expectThat(
+      Math.abs(group.requireProgressByMs - dueMs) < PLAN_AGE_MS,
+      'a deployment shows its progress deadline',
+      `${deployment.jobId}.${name}`,
+    );
     const health = [...(ledger.members.get(key)?.values() ?? [])];
     const counts = [health, health.filter(Boolean), health.filter((each) => each === false)].map(
       ({ length }) => length,
@@ -141,6 +230,11 @@ export function checkDeploymentWrite(
   checkDescription(deployment, old);
   if (old === undefined || old.status === deployment.status) return;
   expectThat(isActive(old), 'a deployment ends once', deployment.jobId);
+  expectThat(
+    old.status !== 'paused' || !deployment.statusDescription.includes('deadline'),
+    'a paused deployment has no deadline',
+    deployment.jobId,
+  );
   if (deployment.status === 'failed') checkFailure(view, deployment, before);
 }
 
@@ -225,4 +319,26 @@ export function checkVersions({ state, ledger }: View, job: Job): void {
   const isKept = versions.length >= Math.min(6, job.version + 1) && untagged <= 6;
   expectThat(isKept, 'six versions are kept', `${job.id} has ${versions.length}`);
   expectThat(!ledger.tags.has(job.id) || versions.some((each) => each.versionTag), 'a tagged version is kept', job.id);
+}
+
+/** Whether canaries wait, and enough of them are healthy. */
+export function isPromotable(state: StateSnapshot, { taskGroups, status }: Deployment): boolean {
+  const groups = Object.values(taskGroups);
+  const healthyOf = (ids: readonly string[]): number =>
+    ids.flatMap((id) => state.get(ALLOCATIONS, id) ?? []).filter(isHealthy).length;
+  return (
+    status === 'running' &&
+    groups.some(({ desiredCanaries, promoted }) => desiredCanaries > 0 && !promoted) &&
+    groups.every(({ desiredCanaries, placedCanaries }) => healthyOf(placedCanaries) >= desiredCanaries)
+  );
+}
+
+/** @param views - before and after the command */
+export function checkRefusedPromotion(views: readonly View[], jobId: string): void {
+  const wasPossible = views.every(({ state }) => {
+    const job = jobIn(state, jobId);
+    const deployment = job && deploymentOf(state, job);
+    return deployment !== undefined && isPromotable(state, deployment);
+  });
+  expectThat(!wasPossible, 'healthy canaries can be promoted', jobId);
 }

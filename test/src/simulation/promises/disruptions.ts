@@ -1,6 +1,6 @@
 // Promises about voluntary changes to allocations that run.
 import type { Allocation, Deployment } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
 import {
   allocationsOf,
   awaitsPromotion,
@@ -12,9 +12,7 @@ import {
   jobIn,
   label,
 } from '../rows.js';
-import { MIN_HEALTHY_MS } from '../model-task.js';
-import { checkPluginDrain } from './csi-volumes.js';
-import { hasJustChanged, PLAN_AGE_MS, slotKey, versionKey, Violation, type View } from './ledger.js';
+import { hasJustChanged, PLAN_AGE_MS, versionKey, Violation, type View } from './ledger.js';
 import { hasStickyVolume, specOf } from './room.js';
 
 export function checkDisruption(view: View, before: Allocation, after: Allocation): void {
@@ -22,10 +20,6 @@ export function checkDisruption(view: View, before: Allocation, after: Allocatio
   if (after.desiredStatus === 'evict') checkEviction(view, after);
   else if (after.desiredDescription === 'alloc is being updated due to job update') checkUpdate(view, after);
   else if (after.desiredDescription === 'alloc not needed due to job update') checkScaleIn(view, after);
-  else if (after.desiredTransition?.migrate && !before.desiredTransition?.migrate) {
-    checkDrain(view, after);
-    checkPluginDrain(view, after);
-  }
 }
 
 function checkEviction(view: View, evicted: Allocation): void {
@@ -86,26 +80,6 @@ function checkScaleIn(view: View, stopped: Allocation): void {
   }
 }
 
-function checkDrain({ state, region, ledger }: View, marked: Allocation): void {
-  const drain = state.get(NODES, marked.nodeId)?.drain;
-  const job = jobIn(state, marked.jobId);
-  const group = groupIn(job, marked.taskGroup);
-  if (drain === undefined || group === undefined || job?.type !== 'service' || job.stop || isCanary(marked)) return;
-  const isForced = drain.deadlineMs !== 0 && region.nowMs >= drain.startedAtMs + drain.deadlineMs;
-  if (isForced || ledger.step?.do === 'stop-allocation') return;
-  const serving = allocationsOf(state, job.id, group.name).filter(
-    (each) =>
-      (isRunning(each) &&
-        !isCanary(each) &&
-        !each.desiredTransition?.migrate &&
-        region.nowMs - each.createTimeMs >= MIN_HEALTHY_MS) ||
-      (each.modifyIndex === marked.modifyIndex && each.nodeId !== marked.nodeId),
-  );
-  if (serving.length < (group.count ?? 1) - (group.migrate?.maxParallel ?? 1)) {
-    throw new Violation('a drain respects max_parallel', `${label(marked)} leaves ${serving.length} running`);
-  }
-}
-
 /** @param states - before and after the commit, which may also contain a report */
 export function checkPromotion(states: readonly View['state'][], before: Deployment, after: Deployment): void {
   for (const [name, { promoted, desiredCanaries, placedCanaries }] of Object.entries(after.taskGroups)) {
@@ -121,21 +95,6 @@ export function checkPromotion(states: readonly View['state'][], before: Deploym
         'a promotion needs healthy canaries',
         `${after.jobId}.${name} has ${healthy.length} of ${desiredCanaries}`,
       );
-    }
-  }
-}
-
-export function checkRestarts({ region, state }: View): void {
-  const restarting = region.runningTasks.filter(({ restart, allocation }) => {
-    const stored = state.get(ALLOCATIONS, allocation.id);
-    return restart === 'restarting' && stored !== undefined && isLive(stored);
-  });
-  for (const { group, allocation } of restarting) {
-    // A reconnected allocation and its replacement count as one.
-    const together = new Set(restarting.flatMap((other) => (other.group === group ? slotKey(other.allocation) : [])));
-    const limit = group.update?.maxParallel || Infinity;
-    if (together.size > limit && jobIn(state, allocation.jobId)?.jobModifyIndex === allocation.jobModifyIndex) {
-      throw new Violation('restarts respect max_parallel', label(allocation));
     }
   }
 }

@@ -2,9 +2,9 @@
 import type { Allocation, Evaluation } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, NODES, type StateSnapshot } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
-import { allocationsOf, hasEnded, isActive, label } from '../rows.js';
+import { allocationsOf, groupIn, hasEnded, isActive, jobIn, label } from '../rows.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
-import { specOf } from './room.js';
+import { isInDatacenters, isInPool, specOf } from './room.js';
 
 export function checkTrigger(view: View, evaluation: Evaluation, before: StateSnapshot): void {
   const { state, region } = view;
@@ -14,22 +14,70 @@ export function checkTrigger(view: View, evaluation: Evaluation, before: StateSn
     own.some((now) => change(before.get(ALLOCATIONS, now.id) ?? now, now));
   const needsReplacement = (old: Allocation, now: Allocation): boolean => {
     const stopsItself = Boolean(specOf(view, now).group.disconnect?.stopOnClientAfterMs);
-    if (old.clientStatus === 'lost')
-      return now.clientStatus !== 'lost' && old.followupEvalId !== '' && old.nextAllocation === '';
-    const isFailure = now.clientStatus === 'failed' ? now.jobType !== 'sysbatch' : stopsItself;
+    if (old.clientStatus === 'lost' || old.desiredDescription.includes('is lost'))
+      return (
+        now.clientStatus !== old.clientStatus && hasEnded(now) && old.followupEvalId !== '' && old.nextAllocation === ''
+      );
+    const { unlimited, attempts = 0 } = groupIn(jobIn(state, jobId), now.taskGroup)?.reschedulePolicy ?? {};
+    const mayRetry =
+      now.jobType === 'system' || unlimited === true || attempts > 0 || now.desiredTransition?.forceReschedule === true;
+    const isFailure = now.clientStatus === 'failed' ? mayRetry : stopsItself;
     return !hasEnded(old) && hasEnded(now) && old.desiredStatus === 'run' && isFailure;
   };
   const isFollowUp = waitUntilMs > region.nowMs - PLAN_AGE_MS;
+  const created = state
+    .rows(EVALUATIONS)
+    .filter((each) => each.jobId === jobId && each.triggeredBy === triggeredBy && each.createIndex === state.index);
+  const concernsNode = (): boolean => {
+    const [job, node] = [jobIn(state, jobId), state.get(NODES, nodeId) ?? before.get(NODES, nodeId)];
+    const isSystem = job?.type === 'system' && node !== undefined && isInPool(node, job) && isInDatacenters(node, job);
+    const isOver = ({ jobType, clientStatus, nextAllocation }: Allocation): boolean =>
+      jobType === 'sysbatch' &&
+      (['complete', 'failed'].includes(clientStatus) ||
+        (clientStatus === 'lost' && (nextAllocation !== '' || node?.status !== 'ready')));
+    return (
+      isSystem || [...allocationsOf(before, jobId), ...own].some((each) => each.nodeId === nodeId && !isOver(each))
+    );
+  };
+  const isNews = (old: Allocation, { deploymentStatus, desiredTransition }: Allocation): boolean =>
+    old.desiredTransition?.reschedule !== desiredTransition?.reschedule ||
+    (deploymentStatus?.healthy === true &&
+      before
+        .rows(EVALUATIONS)
+        .every(
+          (each) =>
+            each.jobId !== jobId || each.status !== 'complete' || each.snapshotIndex < deploymentStatus.modifyIndex,
+        ));
   const causes: Readonly<Record<string, () => boolean>> = {
     'alloc-failure': () => isFollowUp || has(needsReplacement),
     'alloc-reschedule': () => isFollowUp,
     'max-disconnect-timeout': () => isFollowUp,
     reconnect: () => has((old, now) => old.clientStatus === 'unknown' && now.clientStatus !== 'unknown'),
-    preemption: () => has((old, now) => old.desiredStatus !== 'evict' && now.desiredStatus === 'evict'),
-    'node-drain': () => has((old, now) => old.desiredTransition?.migrate !== now.desiredTransition?.migrate),
+    preemption: () =>
+      has((old, now) => old.desiredStatus !== 'evict' && now.desiredStatus === 'evict') &&
+      created.length <=
+        new Set(
+          own
+            .filter((each) => each.modifyIndex === state.index)
+            .map((each) => state.get(ALLOCATIONS, each.preemptedByAllocation ?? '')?.evalId),
+        ).size,
+    'node-drain': () => {
+      const marked = own.filter(
+        (now) => before.get(ALLOCATIONS, now.id)?.desiredTransition?.migrate !== now.desiredTransition?.migrate,
+      );
+
+      const nodes = new Set(marked.map((each) => each.nodeId));
+      return nodes.has(nodeId) && (isOnEveryNode(evaluation) || created.length === 1);
+    },
     'node-update': () =>
-      before.get(NODES, nodeId) !== state.get(NODES, nodeId) || region.nowMs - region.electedAtMs < PLAN_AGE_MS,
-    'deployment-watcher': () => before.rows(DEPLOYMENTS).some((each) => each.jobId === jobId && isActive(each)),
+      (before.get(NODES, nodeId) !== state.get(NODES, nodeId) || region.nowMs - region.electedAtMs < PLAN_AGE_MS) &&
+      concernsNode(),
+    'deployment-watcher': () =>
+      before
+        .rows(DEPLOYMENTS)
+        .some(
+          (each) => each.jobId === jobId && isActive(each) && (each !== state.get(DEPLOYMENTS, each.id) || has(isNews)),
+        ),
     'queued-allocs': () => Object.keys(failedTgAllocs).length > 0 && previousEval !== '',
   };
   expectThat(causes[triggeredBy]?.() ?? true, 'an evaluation has its cause', `${triggeredBy} of ${jobId}`);

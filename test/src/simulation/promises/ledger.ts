@@ -1,4 +1,4 @@
-import type { Allocation, Job, TaskGroup } from '@steppe/domain';
+import type { Allocation, Evaluation, Job, TaskGroup } from '@steppe/domain';
 import type { StateSnapshot } from '@steppe/state';
 import type { Step } from '../history.js';
 import { isOnEveryNode } from '../job-file.js';
@@ -22,6 +22,9 @@ export function expectThat(holds: boolean, promise: string, detail: string): voi
 /** A plan rests on a state that may be this old when it commits. */
 export const PLAN_AGE_MS = 10 * SECOND;
 
+/** Longer than the servers take to react, and shorter than `min_healthy_time`. */
+export const LULL_MS = 8 * SECOND;
+
 /** The knowledge of a user who has watched the whole run. Unlike the state, it is never collected. */
 export class Ledger {
   /** The step in progress. */
@@ -34,8 +37,8 @@ export class Ledger {
   readonly placed = new Set<string>();
   /** Deployed versions, and automatic reverts to them. */
   readonly stable = new Set<string>();
-  /** By {@link workKey}: batch work whose success the servers have accepted. */
-  readonly finished = new Set<string>();
+  /** By {@link workKey}: batch work that has succeeded, with the index at which the servers learned of it. */
+  readonly finished = new Map<string, number>();
   /** Ids of allocations. An in-place update resets their health, but does not interrupt them. */
   readonly wasHealthy = new Set<string>();
   /** By the id of an allocation: when it gave up its slot. */
@@ -66,6 +69,16 @@ export class Ledger {
   readonly requested = new Set<string>();
   /** Ids of jobs with a tagged version. */
   readonly tags = new Set<string>();
+  /** By the id of an evaluation: the state on which its last plan rests. */
+  readonly planned = new Map<string, { readonly state: StateSnapshot; readonly job: string }>();
+  /** By the id of a blocked evaluation: its last result, which need not be stored. */
+  readonly reblocked = new Map<string, Evaluation>();
+  /** By node or class: the index at which it may last have gained room. */
+  readonly roomIndexes = new Map<string, number>();
+  /** By the key of an attachment or the id of a restart slot: when it was created. */
+  readonly createdAtMs = new Map<string, number>();
+  /** By the id of an allocation: when it was last told to wait for a restart slot, by the polling clock. */
+  readonly queuedAtMs = new Map<string, number>();
   forcedGcAtMs = 0;
   /** By the id of a periodic job: when it was last submitted or launched. */
   readonly launchedAtMs = new Map<string, number>();

@@ -2,19 +2,11 @@
 import type { Allocation, Node } from '@steppe/domain';
 import { NODES } from '@steppe/state';
 import { PLUGIN } from '../csi/volume-uses.js';
-import { allocationsOn, hasEnded, isLive, jobIn, label } from '../rows.js';
+import { allocationsOn, deadlineOf, hasEnded, isLive, jobIn, label, mustLeave, unknownSinceMs } from '../rows.js';
 import { MINUTE } from '../time.js';
+import { checkDrained, checkPace, checkPluginMark, checkWarning } from './drains.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
 import { specOf } from './room.js';
-
-/** When a drain stops everything that is left. */
-export const deadlineOf = ({ drain }: Node): number =>
-  drain === undefined || drain.deadlineMs === 0
-    ? Infinity
-    : (drain.updatedAtMs ?? drain.startedAtMs) + drain.deadlineMs;
-
-export const mustLeave = ({ jobType }: Allocation, { drain }: Node): boolean =>
-  drain !== undefined && !(drain.ignoreSystemJobs && jobType === 'system');
 
 export function checkNodeChange(view: View, old: Node, node: Node): void {
   const { state, ledger, region } = view;
@@ -29,12 +21,35 @@ export function checkNodeChange(view: View, old: Node, node: Node): void {
     );
     expectThat(!waits || node.status === 'disconnected', 'a node with lost_after is disconnected first', node.id);
   }
+  const hasReported = allocationsOn(state, node.id).some(
+    ({ modifyIndex, allocModifyIndex, clientStatus }) =>
+      modifyIndex > (node.lastMissedHeartbeatIndex ?? 0) &&
+      (modifyIndex > allocModifyIndex || clientStatus !== 'unknown'),
+  );
+  const silent = present.find(
+    (each) => isLive(each) && each.clientStatus === 'unknown' && each.modifyIndex < old.modifyIndex,
+  );
+  expectThat(
+    ['ready', 'down'].includes(old.status) || node.status !== 'ready' || silent === undefined || hasReported,
+    'a node is ready once it has reported its allocations',
+    node.id,
+  );
+  const isReportNoted = old.lastAllocUpdateIndex !== node.lastAllocUpdateIndex;
+  const isAwaited =
+    (node.lastMissedHeartbeatIndex ?? 0) > 0 && (node.lastMissedHeartbeatIndex ?? 0) >= (old.lastAllocUpdateIndex ?? 0);
+  expectThat(!isReportNoted || isAwaited, 'a report rewrites only a node that has been away', node.id);
+  const waiting = present.find(
+    (each) => isLive(each) && each.clientStatus === 'unknown' && windowEndMs(view, each) > region.nowMs + PLAN_AGE_MS,
+  );
+  expectThat(
+    old.status === 'down' || node.status !== 'down' || waiting === undefined,
+    'a node is down once its disconnect windows have ended',
+    node.id,
+  );
   const isCommanded = ledger.step !== undefined && 'node' in ledger.step && ledger.step.node === node.id;
   if (isCommanded && ledger.step?.do !== 'configure') return;
   expectThat(old.schedulingEligibility === node.schedulingEligibility, 'a node keeps its eligibility', node.id);
-  if (old.drain === undefined || node.drain !== undefined) return;
-  const left = present.find((each) => mustLeave(each, old));
-  expectThat(left === undefined, 'a drain is complete once every task has ended', left ? label(left) : '');
+  if (old.drain !== undefined && node.drain === undefined) checkDrained(view, old);
 }
 
 /** Checks an allocation that has just been marked for migration. */
@@ -44,7 +59,10 @@ export function checkMark(view: View, marked: Allocation, before: View['state'])
   const nodes = [before, state].flatMap((each) => each.get(NODES, marked.nodeId) ?? []);
   const draining = nodes.filter((node) => mustLeave(marked, node));
   expectThat(draining.length > 0, 'a drain moves only what must leave', label(marked));
-  if (draining.some((node) => deadlineOf(node) <= region.nowMs) || marked.jobId === PLUGIN) return;
+  checkWarning(view, marked, before);
+  if (marked.jobId === PLUGIN) return checkPluginMark(view, draining.at(-1) as Node, before);
+  if (draining.some((node) => deadlineOf(node) <= region.nowMs)) return;
+  checkPace(view, marked, before);
   const type = jobIn(state, marked.jobId)?.type ?? marked.jobType;
   expectThat(type === 'service' || type === 'system', 'a drain lets batch work finish', label(marked));
   const other = allocationsOn(state, marked.nodeId).find(
@@ -52,3 +70,7 @@ export function checkMark(view: View, marked: Allocation, before: View['state'])
   );
   expectThat(type !== 'system' || other === undefined, 'a drain stops system jobs last', label(marked));
 }
+
+/** When the disconnect window of an allocation ends, by the version of the job that it runs. */
+export const windowEndMs = (view: View, allocation: Allocation): number =>
+  unknownSinceMs(allocation) + (specOf(view, allocation).group.disconnect?.lostAfterMs || -Infinity);

@@ -6,6 +6,7 @@ import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
   allocationsOn,
+  configurationOf,
   deploymentOf,
   groupIn,
   hasEnded,
@@ -26,11 +27,12 @@ import {
   type View,
 } from './ledger.js';
 import type { Decision } from './plans.js';
+import { hasItsPort, portsOf } from './ports.js';
 import {
   demandOf,
   hasStickyVolume,
-  isOpen,
   isAllowedOn,
+  isOpen,
   isVolumeFor,
   nodesWithRoom,
   shortage,
@@ -44,7 +46,8 @@ export function checkPlacement(view: View, placed: Allocation, before: View['sta
     throw new Violation('a stopped job does not run', label(placed));
   if (![before, state].map((each) => each.get(NODES, placed.nodeId)).some((node) => node && isOpen(node)))
     throw new Violation('only a ready and eligible node without disk pressure gets work', label(placed));
-  if (ledger.finished.has(workKey(placed))) throw new Violation('finished work does not run again', label(placed));
+  if ((ledger.finished.get(workKey(placed)) ?? Infinity) <= (ledger.planned.get(placed.evalId)?.state.index ?? 0))
+    throw new Violation('finished work does not run again', label(placed));
   if (ledger.unasked.has(placed.evalId) && !hasJustChanged(view, placed.jobId))
     throw new Violation('the fate of a node does not restart a finished sysbatch job', label(placed));
   if (isCanary(placed) && ledger.deployed.has(versionKey(placed)))
@@ -97,35 +100,63 @@ export function checkDecision(decision: Decision, placed: Allocation): void {
   const node = decision.state.get(NODES, placed.nodeId) as Node;
   expectThat(isOpen(node) && isAllowedOn(node, spec), 'constraints hold', label(placed));
   const { tasks, shared } = placed.allocatedResources ?? {};
-  const { cpu, memory } = tasks?.['main'] ?? {};
-  const given = { cpu: cpu?.cpuShares, memory: memory?.memoryMb, disk: shared?.diskMb, cores: cpu?.cores?.length ?? 0 };
-  const { minDynamicPort, maxDynamicPort } = node.resources;
-  const hasPorts = spec.group.networks.every(({ reservedPorts: [fixed] }) => {
-    const [port = 0] = portsOf(placed);
-    return fixed === undefined ? port >= minDynamicPort && port <= maxDynamicPort : port === fixed.value;
-  });
-  const isRight = hasPorts && JSON.stringify(given) === JSON.stringify(demandOf([spec.group]));
-  expectThat(isRight, 'an allocation gets what it asks for', `${label(placed)} has ${JSON.stringify(given)}`);
+  const given = { cpu: 0, memory: 0, disk: shared?.diskMb, cores: coresOf(placed).length };
+  for (const { cpu, memory } of Object.values(tasks ?? {})) {
+    given.cpu += cpu?.cpuShares ?? 0;
+    given.memory += memory?.memoryMb ?? 0;
+  }
+  const memoryMax = configurationOf(decision.state).memoryOversubscription
+    ? spec.group.tasks[0]?.resources?.memoryMaxMb
+    : 0;
+  const isRight =
+    hasItsPort(node, spec.group, placed) &&
+    tasks?.['main']?.memory?.memoryMaxMb === memoryMax &&
+    coresOf(placed).every((core) => node.resources.reservableCores?.includes(core)) &&
+    JSON.stringify(given) === JSON.stringify(demandOf([spec.group]));
+  expectThat(
+    isRight,
+    'an allocation gets what it asks for',
+    `${label(placed)} has ${JSON.stringify(placed.allocatedResources)}`,
+  );
+  const stays = (other: Allocation): boolean =>
+    isLive(other) && !decision.stops.has(other.id) && !decision.evicted.has(other.id);
+  const lacking = shortage(decision, node, spec, stays);
+  expectThat(lacking === undefined, `no ${lacking} is overbooked`, `${label(placed)}, as planned`);
+  checkHome(decision, placed);
+}
+
+function checkHome(decision: Decision, placed: Allocation): void {
+  const { state, added, stops } = decision;
+  const spec = specOf(decision, placed);
+  const previous = state.get(ALLOCATIONS, placed.previousAllocation);
+  if (previous === undefined || !spec.group.ephemeralDisk?.sticky || hasStickyVolume(spec.group)) return;
+  const isAlone =
+    added.length === 1 ||
+    (added.every(({ nodeId }) => nodeId !== previous.nodeId) &&
+      spec.group.constraints.length === 0 &&
+      !(CSI_LABEL in spec.group.volumes));
+  const fits = nodesWithRoom(decision, spec, stops.has(previous.id) ? previous : undefined).some(
+    ({ id }) => id === previous.nodeId,
+  );
+  expectThat(!isAlone || !fits || placed.nodeId === previous.nodeId, 'a sticky disk prefers its node', label(placed));
 }
 
 const coresOf = ({ allocatedResources }: Allocation): readonly number[] =>
   allocatedResources?.tasks['main']?.cpu?.cores ?? [];
-
-const portsOf = ({ allocatedResources }: Allocation): readonly number[] =>
-  allocatedResources?.shared?.ports.map(({ value }) => value) ?? [];
 
 function checkFit(view: View, placed: Allocation): void {
   const node = view.state.get(NODES, placed.nodeId);
   const counts = (other: Allocation): boolean => other !== placed && isLive(other);
   const others = allocationsOn(view.state, placed.nodeId).filter(counts);
   for (const [kind, numbersOf] of Object.entries({ port: portsOf, core: coresOf })) {
-    const taken = new Set(others.flatMap(numbersOf));
+    const taken = new Set(others.flatMap<string | number>(numbersOf));
     expectThat(!numbersOf(placed).some((each) => taken.has(each)), `no ${kind} is held twice`, label(placed));
   }
   if (node === undefined || [...view.region.nodes.keys()].some((id) => hasJustChanged(view, id))) return;
   const spec = specOf(view, placed);
   const lacking = shortage(view, node, spec, counts);
-  if (lacking !== undefined) throw new Violation(`no ${lacking} is overbooked`, label(placed));
+  // A port with `ignore_collision` may be shared in either order.
+  if (lacking !== undefined && lacking !== 'port') throw new Violation(`no ${lacking} is overbooked`, label(placed));
 }
 
 /** A canary shares its name with the allocation that it is to replace, and so does the replacement of an unknown one. */
@@ -192,7 +223,7 @@ function checkSpread(view: View, placed: Allocation): void {
   const spec = specOf(view, placed);
   const { spreads, count = 1, name } = spec.group;
   if (spreads.length === 0 || count < 2 || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return;
-  const hasOtherWishes = spec.job.affinities.length + spec.group.affinities.length > 0;
+  const hasOtherWishes = spec.job.spreads.length + spec.job.affinities.length + spec.group.affinities.length > 0;
   if (hasOtherWishes || spreads.some(({ targets }) => targets.length > 0)) return;
   const batch = allocationsOf(state, placed.jobId, name).filter(
     (each) =>

@@ -1,15 +1,17 @@
 // Promises about what a scheduler decides, judged by the state that it has read. Races are the subject of `commits.ts`.
 import { isDeepStrictEqual } from 'node:util';
 import type { Allocation, Plan } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import type { LogFields } from '@steppe/runtime';
+import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, JOB_VERSIONS, NODES, type StateSnapshot } from '@steppe/state';
+import { CSI_VOLUMES } from '@steppe/state/internal';
 import { checkPlannedDeployment } from './deployments.js';
 import { expectThat, type View } from './ledger.js';
+import { checkDecision } from './placements.js';
 import { checkPreemption } from './preemption.js';
 import { checkReschedule } from './rescheduling.js';
 import { checkScores } from './scores.js';
 import { checkInPlace, checkStop } from './stops.js';
 import { checkVersion } from './versions.js';
-import { checkDecision } from './placements.js';
 
 /** A plan, with the state on which it rests. */
 export interface Decision extends View {
@@ -21,12 +23,12 @@ export interface Decision extends View {
   readonly evicted: ReadonlySet<string>;
 }
 
-export function checkPlan(view: View, plan: Plan): void {
+export function decisionOf(view: View, plan: Plan): Decision {
   const { state } = view;
   const written = Object.values(plan.nodeAllocation).flat();
   const stops = Object.values(plan.nodeUpdate).flat();
   const evictions = Object.values(plan.nodePreemptions ?? {}).flat();
-  const decision: Decision = {
+  return {
     ...view,
     plan,
     added: written
@@ -35,6 +37,18 @@ export function checkPlan(view: View, plan: Plan): void {
     stops: new Map(stops.map(({ allocationId, desiredDescription }) => [allocationId, desiredDescription])),
     evicted: new Set(evictions.map(({ allocationId }) => allocationId)),
   };
+}
+
+export function checkPlan(view: View, plan: Plan): void {
+  const { state, ledger } = view;
+  const decision = decisionOf(view, plan);
+  const written = Object.values(plan.nodeAllocation).flat();
+  ledger.planned.set(plan.evalId, { state, job: plan.job.id });
+  expectThat(
+    new Set(written.map(({ id }) => id)).size === written.length,
+    'a plan writes an allocation once',
+    plan.job.id,
+  );
   for (const id of decision.stops.keys()) checkStop(decision, state.get(ALLOCATIONS, id) as Allocation);
   for (const each of written) {
     const old = state.get(ALLOCATIONS, each.id);
@@ -49,5 +63,29 @@ export function checkPlan(view: View, plan: Plan): void {
   const changesDeployment =
     deploymentUpdates.length > 0 || !isDeepStrictEqual(deployment?.taskGroups, stored?.taskGroups);
   const changes = written.some((each) => !isDeepStrictEqual(each, state.get(ALLOCATIONS, each.id)));
-  expectThat(changes || stops.length > 0 || changesDeployment, 'a plan changes something', plan.job.id);
+  expectThat(changes || decision.stops.size > 0 || changesDeployment, 'a plan changes something', plan.job.id);
+}
+
+/** Tables that a plan reads for every node. */
+const SHARED = [HOST_VOLUMES, CSI_VOLUMES, JOB_VERSIONS];
+
+/** The scheduler and the leader agree about what fits, so only a later change makes a node reject a plan. */
+export function checkPlanRejection(
+  { state, ledger }: View,
+  { eval_id: evalId, node_id: nodeId, reason }: LogFields,
+): void {
+  const basis = ledger.planned.get(String(evalId));
+  if (basis === undefined || reason === 'a replacement was rejected') return;
+  const inputsOf = (each: StateSnapshot): readonly unknown[] => [
+    ...SHARED.map((table) => each.tableIndex(table)),
+    ...each.rows(NODES),
+    ...each
+      .rows(ALLOCATIONS)
+      .filter((row) => row.nodeId === nodeId || row.jobId === basis.job || row.csiClaims !== undefined),
+  ];
+  expectThat(
+    !isDeepStrictEqual(inputsOf(basis.state), inputsOf(state)),
+    'only a later change rejects a plan',
+    `${basis.job}: ${String(reason)}`,
+  );
 }

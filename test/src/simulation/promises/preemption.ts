@@ -6,10 +6,11 @@ import { isOnEveryNode } from '../job-file.js';
 import { allocationsOn, configurationOf, hasEnded, isLive, label } from '../rows.js';
 import { expectThat, type View } from './ledger.js';
 import type { Decision } from './plans.js';
+import { hasStaticPort } from './ports.js';
 import {
   conflict,
+  demandOf,
   groupsOn,
-  hasStaticPort,
   hasStickyVolume,
   isAllowedOn,
   isOpen,
@@ -19,11 +20,20 @@ import {
   type Spec,
 } from './room.js';
 
-const isEnabled = ({ state }: View, { job }: Spec): boolean =>
+export const mayPreempt = ({ state }: View, { job }: Spec): boolean =>
   configurationOf(state).preemption?.[job.type as 'system'] === true;
 
 const isWeaker = (view: View, other: Allocation, { job }: Spec): boolean =>
   other.jobId !== job.id && other.jobId !== PLUGIN && specOf(view, other).job.priority <= job.priority - 10;
+
+/** The priority, and then how far its resources are from those that are asked. */
+function costOf(victim: Spec, { group }: Spec): number {
+  const [has, asked] = [demandOf([victim.group]), demandOf([group])];
+  return (
+    1_000 * victim.job.priority +
+    Math.hypot(...(['cpu', 'memory', 'disk'] as const).map((kind) => 1 - has[kind] / asked[kind]))
+  );
+}
 
 export function checkPreemption(decision: Decision, placed: Allocation): void {
   const { state, added, stops } = decision;
@@ -32,7 +42,7 @@ export function checkPreemption(decision: Decision, placed: Allocation): void {
   const spec = specOf(decision, placed);
   const node = state.get(NODES, placed.nodeId) as Node;
   const detail = `${label(placed)} evicts ${victims.map(label).join(', ')}`;
-  expectThat(isEnabled(decision, spec), 'preemption follows the configuration', detail);
+  expectThat(mayPreempt(decision, spec), 'preemption follows the configuration', detail);
   const isAllowed = victims.every((each) => isLive(each) && each.nodeId === node.id && isWeaker(decision, each, spec));
   expectThat(isAllowed, 'only lower priorities are evicted', detail);
   if (added.some((each) => each !== placed && (each.nodeId === node.id || !isOnEveryNode(spec.job)))) return;
@@ -45,6 +55,20 @@ export function checkPreemption(decision: Decision, placed: Allocation): void {
       spec.group,
       groupsOn(decision, node, (each) => staying.includes(each) && !gone.includes(each)),
     ).length === 0;
+  const weaker = staying.filter((each) => isWeaker(decision, each, spec));
+  const [best, second] = weaker
+    .map((each) => ({ each, cost: costOf(specOf(decision, each), spec) }))
+    .toSorted((a, b) => a.cost - b.cost);
+  const isClear =
+    best !== undefined &&
+    best.cost < (second?.cost ?? Infinity) - 1e-6 &&
+    fitsWithout([best.each]) &&
+    !hasStaticPort(spec.group);
+  expectThat(
+    !isClear || victims.includes(best.each),
+    'the closest allocation of the lowest priority is evicted',
+    detail,
+  );
   for (const victim of victims) {
     const others = victims.filter((each) => each !== victim);
     const { priority } = specOf(decision, victim).job;
@@ -59,7 +83,7 @@ export function checkPreemption(decision: Decision, placed: Allocation): void {
 
 /** The nodes that could take an allocation after evictions. */
 export function nodesToClear(view: View, spec: Spec): readonly Node[] {
-  if (!isEnabled(view, spec) || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return [];
+  if (!mayPreempt(view, spec) || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return [];
   // Nothing is evicted for a dynamic port.
   const isShort = (node: Node): boolean =>
     !hasStaticPort(spec.group) &&

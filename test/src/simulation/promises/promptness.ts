@@ -1,7 +1,7 @@
 // Nothing waits without a reason. These promises hold whenever the servers have written nothing for some seconds.
 import type { Allocation, Deployment, Node } from '@steppe/domain';
 import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
-import { CSI_LABEL, PLUGIN } from '../csi/volume-uses.js';
+import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
@@ -23,29 +23,36 @@ import {
   unknownSinceMs,
 } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
-import { hasSecondChance, lateGroups } from './deployments.js';
-import { expectThat, versionKey, type View } from './ledger.js';
-import { deadlineOf, mustLeave } from './nodes.js';
+import { checkDetaching } from './csi-volumes.js';
+import { hasSecondChance, isPromotable, lateGroups } from './deployments.js';
+import { checkDrainGoesOn } from './drains.js';
+import { expectThat, LULL_MS, versionKey, type View } from './ledger.js';
+import { windowEndMs } from './nodes.js';
 import { nodesToClear } from './preemption.js';
 import { checkSummary } from './reports.js';
 import { dueAtMs } from './rescheduling.js';
+import { checkSlotsFreed } from './restarts.js';
 import { hasStickyVolume, nodesWithRoom, specOf, type Spec } from './room.js';
-
-/** Longer than the servers take to react, and shorter than `min_healthy_time`. */
-export const LULL_MS = 8 * SECOND;
 
 export function checkPromptness(view: View): void {
   const { state, region } = view;
   // A new leader gives nodes time to report.
   if (region.leader === undefined || region.nowMs - region.electedAtMs < 2 * MINUTE) return;
+  // What has failed is repeated after a delay.
+  if (region.nowMs - region.failedWriteAtMs < 30 * SECOND) return;
   const pastMs = region.nowMs - LULL_MS;
   for (const { status, waitUntilMs, waitMs, createTimeMs, triggeredBy, jobId } of state.rows(EVALUATIONS)) {
     const isDue = status === 'pending' && Math.max(waitUntilMs, createTimeMs + waitMs) < pastMs;
     expectThat(!isDue, 'an evaluation runs when it is due', `${triggeredBy} of ${jobId}`);
   }
+  checkDetaching(view);
+  checkSlotsFreed(view, pastMs);
   for (const node of state.rows(NODES)) checkNode(view, node, pastMs);
   for (const deployment of state.rows(DEPLOYMENTS)) if (isActive(deployment)) checkDeployment(view, deployment, pastMs);
   for (const job of jobsIn(state)) {
+    const waits =
+      job.stop && state.rows(EVALUATIONS).some(({ jobId, status }) => jobId === job.id && status === 'blocked');
+    expectThat(!waits, 'nothing stays blocked for a stopped job', job.id);
     if (job.stop || isParent(job)) continue;
     checkSummary(view, job);
     for (const group of job.taskGroups) checkGroup(view, { job, group }, pastMs);
@@ -58,6 +65,22 @@ function checkNode(view: View, node: Node, pastMs: number): void {
   const isSilent = !isConnected && connectionChangedAtMs < pastMs - MINUTE && region.electedAtMs < pastMs - 7 * MINUTE;
   expectThat(!isSilent || node.status !== 'ready', 'a silent node is noticed', node.id);
   const present = allocationsOn(state, node.id).filter((each) => !hasEnded(each));
+  // The leader polls for this, which an idle simulation does only twice an hour.
+  const mayReturn = present.some((each) => isLive(each) && windowEndMs(view, each) > pastMs - 35 * MINUTE);
+  expectThat(
+    node.status !== 'disconnected' ||
+      mayReturn ||
+      region.time.idleMs < 2 * MINUTE ||
+      region.electedAtMs > pastMs - 7 * MINUTE,
+    'a node is down once its disconnect windows have ended',
+    node.id,
+  );
+  const stopping = present.find((each) => !isLive(each));
+  expectThat(
+    node.status !== 'down' || stopping === undefined,
+    'an allocation of an absent node is unknown or lost',
+    stopping ? label(stopping) : '',
+  );
   for (const each of present.filter(isLive)) {
     const job = jobIn(state, each.jobId);
     const group = groupIn(job, each.taskGroup);
@@ -70,25 +93,11 @@ function checkNode(view: View, node: Node, pastMs: number): void {
     const mayWait = isUnknown && (hasChanged || replace === false || unknownSinceMs(each) + lostAfterMs > pastMs);
     expectThat(!isAway || mayWait, 'an allocation of an absent node is unknown or lost', label(each));
     expectThat(isAway || isUnknown || !each.desiredTransition?.migrate, 'a marked allocation moves', label(each));
-    if (!mustLeave(each, node) || each.desiredTransition?.migrate || each.jobId === PLUGIN) continue;
-    expectThat(deadlineOf(node) > pastMs, 'a drain keeps its deadline', label(each));
-    expectThat(!mayMove(view, each, present), 'a drain keeps its pace', label(each));
+    const isSettled =
+      node.status === 'ready' && each.clientStatus === 'running' && !isOnEveryNode({ type: each.jobType });
+    expectThat(!isSettled || each.followupEvalId === '', 'a running allocation has no follow-up', label(each));
   }
-}
-
-function mayMove(view: View, allocation: Allocation, present: readonly Allocation[]): boolean {
-  const { state } = view;
-  if (allocation.jobType === 'system') return present.every(({ jobType }) => jobType === 'system');
-  const { migrate, count = 1 } = groupIn(jobIn(state, allocation.jobId), allocation.taskGroup) ?? {};
-  if (allocation.jobType !== 'service' || isCanary(allocation) || !isRunning(allocation)) return false;
-  const serving = allocationsOf(state, allocation.jobId, allocation.taskGroup).filter(
-    (each) =>
-      isHealthy(each) &&
-      !isCanary(each) &&
-      !each.desiredTransition?.migrate &&
-      state.get(NODES, each.nodeId)?.status === 'ready',
-  );
-  return serving.length > count - (migrate?.maxParallel ?? 1);
+  if (node.drain !== undefined) checkDrainGoesOn(view, node, pastMs);
 }
 
 function checkDeployment(view: View, deployment: Deployment, pastMs: number): void {
@@ -116,6 +125,10 @@ function checkDeployment(view: View, deployment: Deployment, pastMs: number): vo
     return !isOnEveryNode(job) && own.length === count && own.every(isProven);
   });
   expectThat(!isDone, 'a finished deployment succeeds', jobId);
+  const promotesItself = Object.values(taskGroups).every(
+    ({ desiredCanaries, autoPromote }) => desiredCanaries === 0 || autoPromote,
+  );
+  expectThat(!promotesItself || !isPromotable(state, deployment), 'healthy canaries are promoted automatically', jobId);
   for (const group of job.taskGroups) {
     if (!(group.name in taskGroups) || awaitsPromotion(state, job, group.name) || hasVolumes({ job, group })) continue;
     const own = allocationsOf(state, jobId, group.name).filter(holdsSlot);
@@ -125,7 +138,11 @@ function checkDeployment(view: View, deployment: Deployment, pastMs: number): vo
     const outdated = own.filter((each) => each.jobModifyIndex !== job.jobModifyIndex);
     const fits = (old: Allocation): boolean =>
       nodesWithRoom(view, { job, group }, old).some((node) => !isOnEveryNode(job) || node.id === old.nodeId);
-    expectThat(outdated.length === 0 || !outdated.every(fits), 'an update keeps its pace', `${jobId}.${group.name}`);
+    expectThat(
+      outdated.length === 0 || !(isOnEveryNode(job) ? outdated.every(fits) : outdated.some(fits)),
+      'an update keeps its pace',
+      `${jobId}.${group.name}`,
+    );
   }
 }
 
@@ -138,8 +155,37 @@ function checkGroup(view: View, spec: Spec, pastMs: number): void {
   const deployment = deploymentOf(state, job);
   const isHalted =
     deployment?.status === 'paused' || deployment?.status === 'failed' || ledger.rejectedAtMs.has(versionKey(job));
-  if (job.type === 'sysbatch' || hasVolumes(spec) || isHalted || awaitsPromotion(state, job, group.name)) return;
+  // A missed deadline alone says nothing about the only version of a service.
+  const hasOnlyTimedOut =
+    job.type === 'service' &&
+    job.version === 0 &&
+    deployment?.statusDescription.includes('deadline') === true &&
+    deployment.taskGroups[group.name]?.unhealthyAllocs === 0;
+  if (
+    job.type === 'sysbatch' ||
+    hasVolumes(spec) ||
+    (isHalted && !hasOnlyTimedOut) ||
+    awaitsPromotion(state, job, group.name)
+  )
+    return;
   const own = allocationsOf(state, job.id, group.name).filter((each) => !isCanary(each) || isOnEveryNode(job));
+  // While a new version fails, replacements keep their old one, which may need other room.
+  const isFailing = deployment?.status === 'running' && (deployment.taskGroups[group.name]?.unhealthyAllocs ?? 0) > 0;
+  if (isFailing && !isOnEveryNode(job) && own.some((each) => each.jobModifyIndex !== job.jobModifyIndex)) return;
+  const isRequested = ({ clientStatus, desiredTransition, modifyIndex, nodeId }: Allocation): boolean =>
+    clientStatus === 'failed' &&
+    (desiredTransition?.forceReschedule === true ||
+      (job.type === 'system' &&
+        state
+          .rows(EVALUATIONS)
+          .some(
+            (each) =>
+              each.jobId === job.id &&
+              ledger.requested.has(each.id) &&
+              each.status === 'complete' &&
+              Object.keys(each.failedTgAllocs).length === 0 &&
+              each.createIndex > Math.max(modifyIndex, state.get(NODES, nodeId)?.modifyIndex ?? 0),
+          )));
   const isOverdue = (each: Allocation): boolean =>
     (each.clientStatus === 'failed' ||
       (each.clientStatus === 'unknown' &&
@@ -148,7 +194,7 @@ function checkGroup(view: View, spec: Spec, pastMs: number): void {
         state.get(NODES, each.nodeId)?.status === 'disconnected')) &&
     each.jobModifyIndex === job.jobModifyIndex &&
     !(job.type === 'system' && each.deploymentId !== '' && each.deploymentStatus?.healthy !== true) &&
-    dueAtMs(job, each, region.nowMs) < pastMs;
+    (dueAtMs(job, each, region.nowMs) < pastMs || isRequested(each));
   const isReserved = (each: Allocation): boolean =>
     each.nextAllocation === '' &&
     ((job.type === 'batch' && each.desiredDescription.includes('tainted')) ||

@@ -1,11 +1,12 @@
 // What `job status` and `eval status` say about work that waits is true.
-import type { Allocation, Evaluation, Job, Node } from '@steppe/domain';
+import type { Allocation, AllocMetric, Evaluation, Job, Node } from '@steppe/domain';
 import { groupSummaries } from '@steppe/region';
 import { EVALUATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode, VOLUME } from '../job-file.js';
 import { allocationsOf, deploymentOf, hasEnded, holdsSlot, isActive, isLive, isRunning, jobIn } from '../rows.js';
 import { expectThat, type View } from './ledger.js';
+import { hasStaticPort } from './ports.js';
 import {
   groupsOn,
   hasDrivers,
@@ -79,6 +80,21 @@ function supports(view: View, node: Node, spec: Spec): Readonly<Record<string, b
   };
 }
 
+const total = (counts: Readonly<Record<string, number>>): number => Object.values(counts).reduce((a, b) => a + b, 0);
+
+function checkTallies(nodes: readonly Node[], metric: AllocMetric, detail: string): void {
+  const { nodesFiltered, nodesExhausted, constraintFiltered, dimensionExhausted, classFiltered, classExhausted } =
+    metric;
+  const classes = [...Object.keys(classFiltered), ...Object.keys(classExhausted)];
+  const addsUp =
+    total(constraintFiltered) === nodesFiltered &&
+    total(dimensionExhausted) === nodesExhausted &&
+    total(classFiltered) <= nodesFiltered &&
+    total(classExhausted) <= nodesExhausted &&
+    classes.every((name) => name !== '' && nodes.some(({ nodeClass }) => nodeClass === name));
+  expectThat(addsUp, 'the counts of a failed placement are true', detail);
+}
+
 /** Checks an evaluation that has changed nothing, so that the state that it has read explains its failures. */
 export function checkCauses(view: View, { jobId, failedTgAllocs }: Evaluation): void {
   const { state } = view;
@@ -97,19 +113,21 @@ export function checkCauses(view: View, { jobId, failedTgAllocs }: Evaluation): 
       ({ kind, nodes: count }) => facts.filter((each) => each[kind]).length >= Math.min(count, nodes.length),
     );
     expectThat(causes.length > 0 && isTrue, 'the causes of a failed placement are true', detail);
-    const port = group.networks[0]?.reservedPorts.length ? 'reserved port collision' : 'dynamic port selection failed';
+    const port = hasStaticPort(group) ? 'reserved port collision' : 'dynamic port selection failed';
     const kindOf = (dimension: string): string =>
       dimension.includes(port) ? 'port' : dimension.replace('max allocation exceeded', 'allocations');
     const isExhausted = Object.keys(metric.dimensionExhausted).every((name) =>
       facts.some((each) => each[kindOf(name)]),
     );
     expectThat(isExhausted, 'the exhausted dimensions are true', detail);
+    checkTallies(nodes, metric, detail);
     if (isOnEveryNode(job)) continue;
     const inPool = nodes.filter((node) => isOpen(node) && isInPool(node, job));
     const addsUp =
       nodesInPool === inPool.length &&
       nodesEvaluated >= inPool.filter((node) => isInDatacenters(node, job)).length &&
-      nodesEvaluated === nodesFiltered + nodesExhausted;
+      nodesEvaluated === nodesFiltered + nodesExhausted &&
+      total(metric.nodesAvailable) === inPool.filter((node) => isInDatacenters(node, job)).length;
     expectThat(addsUp, 'the counts of a failed placement are true', detail);
     const lacking = ['cpu', 'memory', 'disk'].filter((kind) => facts.some((each) => each[kind]));
     const isComplete = nodesFiltered > 0 || lacking.every((kind) => causes.some((each) => each.kind === kind));

@@ -55,27 +55,50 @@ export function checkReschedule(decision: Decision, placed: Allocation): void {
   if (previous === undefined) return;
   const { disconnect, shutdownDelayMs, tasks } = groupIn(job, placed.taskGroup) ?? {};
   const isCurrent = previous.jobModifyIndex === job.jobModifyIndex;
-  if (previous.clientStatus === 'lost' && disconnect?.stopOnClientAfterMs && isCurrent) {
+  if (
+    previous.clientStatus === 'lost' &&
+    previous.desiredStatus !== 'run' &&
+    disconnect?.stopOnClientAfterMs &&
+    isCurrent
+  ) {
     const stopMs = disconnect.stopOnClientAfterMs + (shutdownDelayMs ?? 0) + (tasks?.[0]?.killTimeoutMs ?? 0);
     const waitedMs = region.nowMs - (ledger.stoppedAtMs.get(previous.id) ?? 0);
     expectThat(waitedMs >= stopMs - 5 * SECOND, 'a replacement waits for stop_on_client_after', label(placed));
   }
+  const isCutOff = stops.get(previous.id)?.includes('is lost') === true && previous.desiredStatus === 'run';
+  expectThat(
+    !isCutOff || !disconnect?.stopOnClientAfterMs,
+    'a replacement waits for stop_on_client_after',
+    label(placed),
+  );
   const events = placed.rescheduleTracker?.events ?? [];
   const past = previous.rescheduleTracker?.events ?? [];
   const isLeaving = stops.has(previous.id) && previous.clientStatus !== 'failed';
-  if (previous.desiredStatus !== 'run' || isLeaving || previous.clientStatus === 'complete') {
+  if (previous.desiredStatus !== 'run' || isLeaving || ['complete', 'lost'].includes(previous.clientStatus)) {
     const isFree = isOnEveryNode(job) || events.every(({ previousAllocId }) => previousAllocId !== previous.id);
     return expectThat(isFree, 'only a failure uses a reschedule attempt', label(placed));
   }
-  if (!isCurrent || previous.desiredTransition?.forceReschedule || isCanary(previous)) return;
+  if (
+    previous.jobModifyIndex !== placed.jobModifyIndex ||
+    previous.desiredTransition?.forceReschedule ||
+    isCanary(previous)
+  )
+    return;
   if (job.type === 'system' && ledger.requested.has(plan.evalId)) return;
   const dueMs = dueAtMs(job, previous, region.nowMs);
+  // If it has failed while its node was away, the delay counts from the disconnect.
+  const hasWaited = previous.clientStatus === 'failed' && previous.desiredDescription.includes('disconnected');
   const detail = `${label(placed)} is ${(dueMs - region.nowMs) / SECOND} s early`;
-  expectThat(region.nowMs >= dueMs - SECOND, 'rescheduling keeps its delays and attempts', detail);
+  expectThat(
+    hasWaited || region.nowMs >= dueMs - (previous.followupEvalId === '' ? SECOND : 5 * SECOND),
+    'rescheduling keeps its delays and attempts',
+    detail,
+  );
   const { intervalMs = 0, attempts = 0 } = policyOf(job, previous) ?? {};
   const needed =
     attempts > 0 ? past.filter((each) => region.nowMs - each.rescheduleTimeMs < intervalMs) : past.slice(-2);
   const isRecorded =
+    events.length <= (attempts > 0 ? needed.length + 2 : 5) &&
     events.at(-1)?.delayMs === dueMs - endOf(previous, region.nowMs) &&
     events.at(-1)?.previousNodeId === previous.nodeId &&
     needed.every(({ previousAllocId }) => events.some((each) => each.previousAllocId === previousAllocId));

@@ -8,6 +8,7 @@ import { VOLUME } from '../job-file.js';
 import { CORE_MHZ } from '../machine.js';
 import { allocationsOf, allocationsOn, csiVolumeIn, groupIn, hasEnded, isLive } from '../rows.js';
 import { versionKey, type View } from './ledger.js';
+import { lacksPort } from './ports.js';
 
 /** A group in one version of its job. */
 export interface Spec {
@@ -44,53 +45,55 @@ export const hasNetworks = (node: Node, { networks }: TaskGroup): boolean =>
   node.resources.interfaces !== undefined ||
   networks.every(({ mode, dynamicPorts }) => mode !== 'bridge' && dynamicPorts[0]?.hostNetwork !== 'private');
 
-export const isEquipped = (node: Node, group: TaskGroup): boolean =>
-  hasDrivers(node, group) &&
-  hasNetworks(node, group) &&
-  (group.volumes[VOLUME] === undefined || node.hostVolumes?.[VOLUME] !== undefined);
+/** Dynamic host volumes belong to a namespace, and allow some access modes. */
+function hasVolume(node: Node, { job, group }: Spec): boolean {
+  const request = group.volumes[VOLUME];
+  const volume = request && node.hostVolumes?.[request.source];
+  if (request === undefined || volume === undefined) return request === undefined;
+  if (volume.created === undefined) return request.readOnly || !volume.readOnly;
+  const allowsReaders = volume.created.requestedCapabilities.some(({ accessMode }) => accessMode.includes('reader'));
+  return job.namespace === volume.created.namespace && (allowsReaders || !request.readOnly);
+}
 
-export const isAllowedOn = (node: Node, spec: Spec): boolean =>
-  meetsConstraints(node, spec) && isEquipped(node, spec.group);
+export const isEquipped = (node: Node, spec: Spec): boolean =>
+  hasDrivers(node, spec.group) && hasNetworks(node, spec.group) && hasVolume(node, spec);
+
+export const isAllowedOn = (node: Node, spec: Spec): boolean => meetsConstraints(node, spec) && isEquipped(node, spec);
 
 /** The amounts that groups ask for. */
 export function demandOf(groups: readonly TaskGroup[]): Record<'cpu' | 'memory' | 'disk' | 'cores', number> {
   const sum = { cpu: 0, memory: 0, disk: 0, cores: 0 };
   for (const { tasks, ephemeralDisk } of groups) {
-    const { cpu = 0, memoryMb = 0, cores = 0 } = tasks[0]?.resources ?? {};
-    sum.cpu += cores > 0 ? cores * CORE_MHZ : cpu;
-    sum.memory += memoryMb;
     sum.disk += ephemeralDisk?.sizeMb ?? 0;
-    sum.cores += cores;
+    for (const { resources } of tasks) {
+      const { cpu = 0, memoryMb = 0, cores = 0 } = resources ?? {};
+      sum.cpu += cores > 0 ? cores * CORE_MHZ : cpu;
+      sum.memory += memoryMb;
+      sum.cores += cores;
+    }
   }
   return sum;
 }
 
 export const capacityOf = ({ resources, reserved }: Node): Record<'cpu' | 'memory' | 'disk', number> => ({
-  cpu: resources.cpuShares - reserved.cpuShares,
+  cpu: resources.cpuShares - reserved.cpuShares - CORE_MHZ * (resources.disabledCores?.length ?? 0),
   memory: resources.memoryMb - reserved.memoryMb,
   disk: resources.diskMb - reserved.diskMb,
 });
-
-export const hasStaticPort = ({ networks }: TaskGroup): boolean =>
-  networks.some(({ reservedPorts }) => reservedPorts.length > 0);
-const hasDynamicPort = ({ networks }: TaskGroup): boolean =>
-  networks.some(({ dynamicPorts }) => dynamicPorts.length > 0);
 
 /** The resources that a node lacks for a group beside others, by the kinds of their causes. */
 export function lackingResources(node: Node, group: TaskGroup, others: readonly TaskGroup[]): readonly string[] {
   const all = [group, ...others];
   const [asked, capacity] = [demandOf(all), capacityOf(node)];
-  const { totalCores, minDynamicPort, maxDynamicPort } = node.resources;
-  const sharesCores = all.some((each) => demandOf([each]).cores === 0);
+
+  const sharesCores = all.some(({ tasks }) => tasks.some(({ resources }) => !resources?.cores));
   const lacks = {
     cpu: asked.cpu > capacity.cpu,
     memory: asked.memory > capacity.memory,
     disk: asked.disk > capacity.disk,
-    cores: asked.cores > 0 && asked.cores > totalCores - Number(sharesCores),
+    cores: asked.cores > 0 && asked.cores > (node.resources.reservableCores?.length ?? 0) - Number(sharesCores),
     allocations: all.length > (node.maxAllocs || Infinity),
-    port:
-      (hasStaticPort(group) && (node.reserved.ports !== '' || others.some(hasStaticPort))) ||
-      (hasDynamicPort(group) && others.filter(hasDynamicPort).length > maxDynamicPort - minDynamicPort),
+    port: lacksPort(node, group, others),
   };
   return Object.entries(lacks).flatMap(([kind, isLacking]) => (isLacking ? kind : []));
 }
@@ -120,8 +123,10 @@ export function conflict(
   counts: (other: Allocation) => boolean,
 ): string | undefined {
   const { job, group } = spec;
-  const writers = [group, ...groupsOn(view, node, counts)].flatMap(({ volumes }) => volumes[VOLUME] ?? []);
-  if (VOLUME in group.volumes && writers.length > 1 && writers.some(({ sticky }) => !sticky))
+  const [own, ...others] = [group, ...groupsOn(view, node, counts)].map(({ volumes }) => volumes[VOLUME]);
+  const writes = (request: typeof own): boolean => request?.source === VOLUME && !request.readOnly;
+  const isExclusive = (request: typeof own): boolean => request?.accessMode === 'single-node-single-writer';
+  if (writes(own) && others.some((other) => writes(other) && [own, other].some(isExclusive)))
     return 'single-writer volume';
   const ofJob = allocationsOf(view.state, job.id).filter((each) => counts(each) && isLive(each));
   const ofGroup = ofJob.filter(({ taskGroup }) => taskGroup === group.name);
@@ -142,23 +147,29 @@ export const volumeUses = (view: View, allocations: readonly Allocation[]): read
   allocations.flatMap((each) => useOf(specOf(view, each).group, each) ?? []);
 
 /** Whether the group's CSI volume is usable, but the node lacks its plugin or is in another rack. */
-export function isOutOfReach({ state }: View, node: Node, { group, name = '' }: Spec): boolean {
+export function isOutOfReach({ state }: View, node: Node, { job, group, name = '' }: Spec): boolean {
   const volume = csiVolumeIn(state, useOf(group, { name, nodeId: node.id })?.volumeId ?? '');
-  if (volume?.isDeleting !== false) return false;
-  return node.csiNodePlugins === undefined || volume.topologies.some(({ rack }) => rack !== node.meta['rack']);
+  if (volume?.isDeleting !== false || volume.namespace !== job.namespace) return false;
+  const plugin = node.csiNodePlugins?.[PLUGIN];
+  return plugin === undefined || (plugin.healthy && volume.topologies.some(({ rack }) => rack !== node.meta['rack']));
 }
 
 function csiShortage(view: View, node: Node, spec: Spec, counts: (other: Allocation) => boolean): string | undefined {
   const use = useOf(spec.group, { name: spec.name ?? '', nodeId: node.id });
   if (use === undefined) return undefined;
-  if (csiVolumeIn(view.state, use.volumeId)?.isDeleting !== false || isOutOfReach(view, node, spec))
+  const volume = csiVolumeIn(view.state, use.volumeId);
+  if (volume?.isDeleting !== false || volume.namespace !== spec.job.namespace || isOutOfReach(view, node, spec))
     return 'absent CSI volume';
+  if (node.csiNodePlugins?.[PLUGIN]?.healthy !== true) return 'CSI plugin';
   const others = volumeUses(
     view,
     view.state.rows(ALLOCATIONS).filter((each) => counts(each) && isLive(each)),
   );
   const isRival = (other: VolumeUse): boolean =>
-    collide(use, other) || (other.volumeId === use.volumeId && isSingleNode(other) !== isSingleNode(use));
+    collide(use, other) ||
+    (other.volumeId === use.volumeId &&
+      (isSingleNode(other) !== isSingleNode(use) ||
+        (other.nodeId === use.nodeId && other.attachmentMode !== use.attachmentMode)));
   if (others.some(isRival)) return 'CSI volume';
   const present = new Set(others.flatMap(({ nodeId, volumeId }) => (nodeId === node.id ? volumeId : [])));
   const isFull = present.size >= (node.csiNodePlugins?.[PLUGIN]?.maxVolumes || Infinity);

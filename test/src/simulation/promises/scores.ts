@@ -4,10 +4,30 @@ import { ALLOCATIONS, NODES } from '@steppe/state';
 import { meets } from '../conditions.js';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
-import { allocationsOf, allocationsOn, configurationOf, hasEnded, isCanary, isLive, label } from '../rows.js';
+import {
+  allocationsOf,
+  allocationsOn,
+  configurationOf,
+  hasEnded,
+  isCanary,
+  isLive,
+  isRunning,
+  label,
+} from '../rows.js';
 import { expectThat } from './ledger.js';
 import type { Decision } from './plans.js';
-import { capacityOf, demandOf, hasStickyVolume, nodesWithRoom, specOf, type Spec } from './room.js';
+import { mayPreempt } from './preemption.js';
+import {
+  capacityOf,
+  demandOf,
+  hasStickyVolume,
+  isInDatacenters,
+  isInPool,
+  isOpen,
+  nodesWithRoom,
+  specOf,
+  type Spec,
+} from './room.js';
 
 type Scores = Readonly<Record<string, number>>;
 
@@ -22,24 +42,42 @@ export function checkScores(decision: Decision, placed: Allocation): void {
   const detail = `${label(placed)}: ${JSON.stringify(rated)}`;
   const best = Math.max(...rated.map(({ normScore }) => normScore));
   const won = rated.find(({ nodeId }) => nodeId === placed.nodeId)?.normScore;
-  // The search passes over the first three nodes without a positive score.
-  expectThat(won === best || (best <= 0 && rated.length > 3), 'the highest score wins', detail);
+
+  expectThat(won === best, 'the highest score wins', detail);
+  const isSorted = rated.every(({ normScore }, at) => normScore <= (rated[at - 1]?.normScore ?? Infinity));
+  const { nodesEvaluated = 0, nodesFiltered = 0, nodesExhausted = 0 } = placed.metrics ?? {};
+  expectThat(
+    isSorted && rated.length === Math.min(5, nodesEvaluated - nodesFiltered - nodesExhausted),
+    'the five best scores are shown',
+    detail,
+  );
   // Only for new slots is the order within a plan known.
   const isPlain = evicted.size === 0 && (added.length === 1 || added.every((each) => each.previousAllocation === ''));
   const isOrdered =
     isPlain && [...stops.keys()].every((id) => added.length === 1 || !isLive(state.get(ALLOCATIONS, id) as Allocation));
+  const hasAllCanaries =
+    added.every(isCanary) &&
+    added.length === spec.group.update?.canary &&
+    added.every(({ name }) =>
+      allocationsOf(state, placed.jobId).some((old) => old.name === name && isRunning(old) && !stops.has(old.id)),
+    );
   const earlier = added.slice(0, added.indexOf(placed));
   for (const { nodeId, scores, normScore } of rated) {
     const node = state.get(NODES, nodeId) as Node;
     const counted = Object.entries(scores).flatMap(([name, score]) => (score !== 0 || name === 'binpack' ? score : []));
     expectThat(isClose(normScore, sum(counted) / counted.length), 'a score is the mean of its parts', detail);
+    // A search that may evict does not count the allocations that are stopping.
+    const isClearing =
+      'preemption' in scores ||
+      (mayPreempt(decision, spec) && allocationsOn(state, nodeId).some((each) => !isLive(each) && !hasEnded(each)));
     const expected = {
       ...preferences(decision, placed, node),
-      ...(isOrdered && !added.some(isCanary) && loadScores(decision, spec, node, earlier)),
+      ...(isOrdered && !isClearing && !added.some(isCanary) && loadScores(decision, spec, node, earlier)),
     };
     for (const [name, score] of Object.entries(expected))
       expectThat(isClose(scores[name] ?? 0, score), `the score ${name} is true`, `${detail}; ${nodeId} has ${score}`);
-    if (isOrdered && !added.some(isCanary)) checkSpreadScore(decision, placed, { node, scores, earlier });
+    if (isOrdered && (hasAllCanaries || !added.some(isCanary)))
+      checkSpreadScore(decision, placed, { node, scores, earlier });
   }
   if (isOrdered && earlier.length === 0 && [...stops.keys()].every((id) => id === placed.previousAllocation))
     checkSample(decision, placed, rated.length);
@@ -83,25 +121,50 @@ interface Rated {
   readonly earlier: readonly Allocation[];
 }
 
-/** The score is positive where the group has less than its share, and negative where it would have more. */
 function checkSpreadScore(decision: Decision, placed: Allocation, { node, scores, earlier }: Rated): void {
-  const { state, stops } = decision;
+  const { state, stops, added } = decision;
   const { job, group } = specOf(decision, placed);
-  const [spread] = group.spreads;
-  const homes = [...allocationsOf(state, job.id).filter((each) => isLive(each) && !stops.has(each.id)), ...earlier]
-    .filter(({ taskGroup }) => taskGroup === group.name)
-    .flatMap(({ nodeId }) => state.get(NODES, nodeId)?.datacenter ?? []);
-  const here = homes.filter((each) => each === node.datacenter).length;
-  const [target] = spread?.targets ?? [];
-  const percent = target && (target.value === node.datacenter ? target.percent : 100 - target.percent);
-  const even = homes.length === 0 ? 0 : homes.length - 2 * here || -1;
-  const gap = percent === undefined ? even : (percent / 100) * (group.count ?? 1) - here - 1;
-  const isTrue = Math.sign(scores['allocation-spread'] ?? 0) === (spread === undefined ? 0 : Math.sign(gap));
+  const spreads = [...group.spreads, ...job.spreads];
+  const live = allocationsOf(state, job.id, group.name).filter((each) => isLive(each) && !stops.has(each.id));
+  const isSuperseded = (old: Allocation): boolean =>
+    isCanary(placed) &&
+    old.jobModifyIndex !== job.jobModifyIndex &&
+    [...added, ...live].some(({ name, jobModifyIndex }) => name === old.name && jobModifyIndex === job.jobModifyIndex);
+  const homes = [
+    ...live.filter((each) => !isSuperseded(each)),
+    ...earlier.filter(({ taskGroup }) => taskGroup === group.name),
+  ].flatMap(({ nodeId }) => state.get(NODES, nodeId) ?? []);
+  const parts = spreads.map(({ attribute, targets: [target], weight }) => {
+    const valueOf = (each: Node): string | undefined =>
+      attribute.includes('level') ? each.meta['level'] : each.datacenter;
+    const values = homes.flatMap((each) => valueOf(each) ?? []);
+    const countOf = (value: string | undefined): number => values.filter((each) => each === value).length;
+    const here = countOf(valueOf(node));
+    if (valueOf(node) === undefined) return -1;
+    if (target === undefined) return evenScore(here, values.map(countOf));
+    const desired =
+      ((target.value === node.datacenter ? target.percent : 100 - target.percent) / 100) * (group.count ?? 1);
+    // A share of 0 gets the lowest score of the search.
+    if (desired === 0) return target.value === node.datacenter ? -Infinity : -1;
+    return (((desired - here - 1) / desired) * weight) / sum(spreads.map((each) => each.weight));
+  });
+  const score = scores['allocation-spread'] ?? 0;
+  const isTrue = parts.includes(-Infinity)
+    ? score <= sum(parts.map((each) => Math.max(-1, each))) + 1e-6
+    : isClose(score, sum(parts));
   expectThat(
     isTrue,
     'the score allocation-spread is true',
-    `${label(placed)}: ${node.id} has ${JSON.stringify(scores)}`,
+    `${label(placed)}: ${node.id} has ${score}, not ${sum(parts)}`,
   );
+}
+
+/** Positive where the group has the fewest allocations. @param counts - those of the values in use */
+function evenScore(here: number, counts: readonly number[]): number {
+  const [least, most] = [Math.min(here, ...counts), Math.max(...counts)];
+  if (counts.length === 0) return 0;
+  if (least === 0) return here === 0 ? 1 : -1;
+  return least === most ? -1 : (here === least ? most - least : least - here) / least;
 }
 
 function checkSample(decision: Decision, placed: Allocation, compared: number): void {
@@ -111,9 +174,19 @@ function checkSample(decision: Decision, placed: Allocation, compared: number): 
   const previous = decision.state.get(ALLOCATIONS, placed.previousAllocation);
   const fitting = nodesWithRoom(decision, spec, decision.stops.size > 0 ? previous : undefined).map(({ id }) => id);
   const home = previous?.nodeId ?? '';
-  if (group.ephemeralDisk?.sticky && fitting.includes(home))
-    return expectThat(placed.nodeId === home, 'a sticky disk prefers its node', label(placed));
+  if (group.ephemeralDisk?.sticky && fitting.includes(home)) return;
   const hasPreferences = [job, group].some(({ affinities, spreads }) => affinities.length + spreads.length > 0);
-  const least = Math.min(fitting.length, hasPreferences ? 5 : 2);
-  expectThat(compared >= least, 'enough nodes are compared', `${label(placed)} after ${compared} of ${fitting.join()}`);
+  const candidates = decision.state
+    .rows(NODES)
+    .filter((node) => isOpen(node) && isInPool(node, job) && isInDatacenters(node, job));
+  const plain = job.type === 'batch' || candidates.length <= 4 ? 2 : 3;
+  const limit = hasPreferences
+    ? Math.max(group.count ?? 1, configurationOf(decision.state).nodeLimitForFeasibilityChecks || 100)
+    : plain;
+  const positive = placed.metrics?.scoreMetaData.filter(({ normScore }) => normScore > 0).length ?? 0;
+  expectThat(
+    compared >= Math.min(5, fitting.length, limit + (positive === 0 ? 3 : 0)) && positive <= limit,
+    'a sample of the nodes is compared',
+    `${label(placed)} after ${compared} of ${fitting.join()}`,
+  );
 }

@@ -16,8 +16,9 @@ import {
   label,
   unknownSinceMs,
 } from '../rows.js';
-import { expectThat } from './ledger.js';
+import { expectThat, PLAN_AGE_MS } from './ledger.js';
 import type { Decision } from './plans.js';
+import { dueAtMs } from './rescheduling.js';
 import { hasStickyVolume, isAllowedOn, isEquipped, isOpen, meetsConstraints, shortage, specOf } from './room.js';
 
 interface Stop extends Decision {
@@ -67,8 +68,8 @@ function isExcluded(stop: Stop): boolean {
       job: { ...job, constraints: [] },
       group: { ...group, constraints: [], tasks: [] },
     });
-  const fitsElsewhere = state.rows(NODES).some((each) => isOpen(each) && isEquipped(each, group));
-  return !meetsConstraints(node, stop) || (!isEquipped(node, group) && fitsElsewhere);
+  const fitsElsewhere = state.rows(NODES).some((each) => isOpen(each) && isEquipped(each, stop));
+  return !meetsConstraints(node, stop) || (!isEquipped(node, stop) && fitsElsewhere);
 }
 
 function isSurplus(stop: Stop): boolean {
@@ -83,13 +84,31 @@ function isSurplus(stop: Stop): boolean {
   const { count = 1 } = group;
   if (hasStickyVolume(group) && indexOf(stopped) >= count) return true;
   // Allocations that leave are replaced only if there is room, and finished or abandoned batch work keeps its slot.
-  const reserved = own.filter((each) => !holdsSlot(each) && each.nextAllocation === '' && job.type === 'batch');
+  const reserved = own.filter(
+    (each) =>
+      !holdsSlot(each) &&
+      each.nextAllocation === '' &&
+      (job.type === 'batch' || (each.clientStatus === 'lost' && each.followupEvalId !== '')),
+  );
   const isLeaving = stopped.desiredTransition?.migrate === true || !isRunning(stopped);
   if (left.length + reserved.length < count) return false;
   const works = (each: Allocation): boolean => isRunning(each) && each.deploymentStatus?.healthy !== false;
   const hasTwin = own.some((each) => each !== stopped && holdsSlot(each) && each.name === stopped.name);
   const kept = left.filter((each) => !stops.has(each.id) && isLive(each) && each.clientStatus !== 'unknown');
   const passed = kept.find((each) => (works(each) ? indexOf(each) > indexOf(stopped) : isRunning(each)));
+  const failed = left.find(
+    (each) =>
+      each.clientStatus === 'failed' &&
+      (job.type === 'service' || each.jobModifyIndex === job.jobModifyIndex) &&
+      !stops.has(each.id) &&
+      each.followupEvalId !== '' &&
+      dueAtMs(job, each, stop.region.nowMs) > stop.region.nowMs + PLAN_AGE_MS,
+  );
+  expectThat(
+    isLeaving || hasTwin || hasStickyVolume(group) || failed === undefined,
+    'scaling in follows its order',
+    `${label(stopped)} before ${failed && label(failed)}`,
+  );
   const detail = `${label(stopped)} before ${passed && label(passed)}`;
   expectThat(isLeaving || hasTwin || !works(stopped) || !passed, 'scaling in follows its order', detail);
   return true;
@@ -97,8 +116,14 @@ function isSurplus(stop: Stop): boolean {
 
 /** Whether the tasks of two versions would start with other settings. */
 export function differs(a: TaskGroup, b: TaskGroup): boolean {
-  const settingsOf = ({ tasks, networks, volumes, ephemeralDisk }: TaskGroup): string =>
-    JSON.stringify([networks, volumes, ephemeralDisk, tasks.map((task) => [task.driver, task.env, task.resources])]);
+  const settingsOf = ({ tasks, networks, volumes, ephemeralDisk, meta }: TaskGroup): string =>
+    JSON.stringify([
+      meta,
+      networks,
+      volumes,
+      ephemeralDisk,
+      tasks.map((task) => [task.driver, task.env, task.resources]),
+    ]);
   return settingsOf(a) !== settingsOf(b);
 }
 

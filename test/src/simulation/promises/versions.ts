@@ -1,6 +1,6 @@
 // A new allocation has the right name, version and deployment.
-import type { Allocation, Job } from '@steppe/domain';
-import { ALLOCATIONS } from '@steppe/state';
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
@@ -11,12 +11,14 @@ import {
   isActive,
   isCanary,
   isHealthy,
+  isRunning,
   jobIn,
   label,
+  versionOf,
 } from '../rows.js';
 import { expectThat, versionKey } from './ledger.js';
 import type { Decision } from './plans.js';
-import { hasStickyVolume } from './room.js';
+import { hasStickyVolume, nodesWithRoom, specOf } from './room.js';
 
 export function checkVersion(decision: Decision, placed: Allocation): void {
   const { state, plan, ledger } = decision;
@@ -28,11 +30,20 @@ export function checkVersion(decision: Decision, placed: Allocation): void {
   const isCanarying = progress !== undefined && progress.desiredCanaries > 0 && !progress.promoted;
   const isHalted = isRolling && (deployment?.status === 'paused' || deployment?.status === 'failed');
   const previous = state.get(ALLOCATIONS, placed.previousAllocation);
+  if (isRolling && deployment !== undefined) checkHeld(decision, placed, deployment);
   if (placed.jobModifyIndex !== job.jobModifyIndex) {
     const isHeld = isHalted || isCanarying || (progress?.unhealthyAllocs ?? 0) > 0;
     const isSame = isOnEveryNode(job) || previous?.jobModifyIndex === placed.jobModifyIndex;
     return expectThat(isHeld && isSame, 'an old version is placed only while its update is held', label(placed));
   }
+  const isGivenUp = (each: Allocation): boolean =>
+    each.name === placed.name &&
+    each.jobModifyIndex === job.jobModifyIndex &&
+    each.allocStates.length === 0 &&
+    each.nextAllocation === '' &&
+    (decision.stops.get(each.id) ?? each.desiredDescription).includes('tainted');
+  const isRepeated = job.type === 'batch' && allocationsOf(state, job.id).some(isGivenUp);
+  expectThat(!isRepeated, 'batch work that a deadline has stopped does not run again', label(placed));
   const isOld =
     previous !== undefined &&
     previous.jobModifyIndex !== job.jobModifyIndex &&
@@ -56,23 +67,94 @@ export function checkVersion(decision: Decision, placed: Allocation): void {
   );
   const isNew = !ledger.stable.has(versionKey(job)) && deployment === undefined && !ledger.placed.has(versionKey(job));
   expectThat(!isRolling || !isNew, 'a new version gets a deployment', label(placed));
-  if (isKept) checkOrder(decision, previous);
+  if (isKept && isRolling) checkOrder(decision, previous);
   checkIndex(decision, placed, previous);
 }
 
+/** A deployment that is paused, has failed or is failing spreads neither its version nor its count. */
+function checkHeld(
+  decision: Decision,
+  placed: Allocation,
+  { id, status, statusDescription, taskGroups, jobModifyIndex }: Deployment,
+): void {
+  const { state, stops } = decision;
+  const own = allocationsOf(state, placed.jobId, placed.taskGroup);
+  if (isOnEveryNode({ type: placed.jobType })) {
+    const [deployed] = state
+      .rows(DEPLOYMENTS)
+      .filter(
+        (each) => each.jobId === placed.jobId && each.status === 'successful' && placed.taskGroup in each.taskGroups,
+      )
+      .toSorted((a, b) => b.createIndex - a.createIndex);
+    const isStored =
+      deployed !== undefined && versionOf(state, { ...placed, jobModifyIndex: deployed.jobModifyIndex }) !== undefined;
+    return expectThat(
+      status !== 'failed' || !isStored || placed.jobModifyIndex === deployed.jobModifyIndex,
+      'a rejected version does not spread',
+      label(placed),
+    );
+  }
+  const hasOldVersion = own.some(
+    (each) => isRunning(each) && each.jobModifyIndex < jobModifyIndex && !stops.has(each.id),
+  );
+  const hasOnlyTimedOut =
+    statusDescription.includes('deadline') && taskGroups[placed.taskGroup]?.unhealthyAllocs === 0 && !hasOldVersion;
+  const isHalted = (status === 'paused' || status === 'failed') && !hasOnlyTimedOut;
+  expectThat(!isHalted || placed.previousAllocation !== '', 'a halted deployment adds nothing', label(placed));
+  const previous = state.get(ALLOCATIONS, placed.previousAllocation);
+  const isFailing = own.some(
+    (each) =>
+      each.deploymentId === id &&
+      isRunning(each) &&
+      !isCanary(each) &&
+      each.deploymentStatus?.healthy === false &&
+      !stops.has(each.id),
+  );
+  const isMoved = previous !== undefined && !isCanary(previous) && stops.get(previous.id) === 'alloc is being migrated';
+  expectThat(
+    !isFailing || !isMoved || placed.jobModifyIndex === previous.jobModifyIndex,
+    'a replacement keeps its version while an update is held',
+    label(placed),
+  );
+}
+
 /** An update replaces what does not work first. */
-function checkOrder({ state, stops }: Decision, replaced: Allocation): void {
+function checkOrder(decision: Decision, replaced: Allocation): void {
+  const { state, stops, added } = decision;
   if (stops.get(replaced.id) !== 'alloc is being updated due to job update' || !isHealthy(replaced)) return;
+  const isBroken = (each: Allocation): boolean =>
+    each.clientStatus === 'failed' || (isRunning(each) && each.deploymentId !== '' && !isHealthy(each));
   const broken = allocationsOf(state, replaced.jobId, replaced.taskGroup).find(
     (each) =>
-      each.jobModifyIndex === replaced.jobModifyIndex &&
-      holdsSlot(each) &&
-      each.clientStatus === 'failed' &&
-      !stops.has(each.id) &&
-      each.rescheduleTracker?.lastReschedule !== 'no placement',
+      each.jobModifyIndex === replaced.jobModifyIndex && holdsSlot(each) && isBroken(each) && !stops.has(each.id),
   );
-  const hasRoom = replaced.metrics?.nodesExhausted === 0 && replaced.metrics.nodesFiltered === 0;
+  const spec = specOf(decision, added[0] as Allocation);
+  const hasRoom =
+    added.length === 1 &&
+    !hasStickyVolume(spec.group) &&
+    nodesWithRoom(decision, { ...spec, name: broken?.name ?? '' }, broken).length > 0;
   expectThat(broken === undefined || !hasRoom, 'an update replaces broken allocations first', label(replaced));
+}
+
+/** A new allocation continues one that has lost its slot, and none that was given up on purpose. */
+function checkPredecessor(own: readonly Allocation[], placed: Allocation, previous: Allocation | undefined): void {
+  if (isOnEveryNode({ type: placed.jobType })) return;
+  const wasGivenUp = (each: Allocation): boolean =>
+    each.clientStatus !== 'lost' && /not needed|being updated/.test(each.desiredDescription);
+  const last = own.filter(({ name }) => name === placed.name).toSorted((a, b) => b.createIndex - a.createIndex)[0];
+  const isAwaiting =
+    last !== undefined &&
+    last.nextAllocation === '' &&
+    last.jobModifyIndex === placed.jobModifyIndex &&
+    !isCanary(last) &&
+    (last.desiredStatus === 'evict' ||
+      last.clientStatus === 'lost' ||
+      /is lost|being migrated/.test(last.desiredDescription));
+  expectThat(
+    previous === undefined ? !isAwaiting : !wasGivenUp(previous),
+    'a replacement is linked',
+    `${label(placed)} after ${last && label(last)}`,
+  );
 }
 
 function checkIndex({ state, added, stops }: Decision, placed: Allocation, previous: Allocation | undefined): void {
@@ -80,6 +162,7 @@ function checkIndex({ state, added, stops }: Decision, placed: Allocation, previ
   const group = groupIn(job, placed.taskGroup);
   if (group === undefined || isCanary(placed)) return;
   const own = allocationsOf(state, placed.jobId, group.name);
+  checkPredecessor(own, placed, previous);
   const hasTwin = own.some((each) => each !== previous && each.name === previous?.name && each.desiredStatus === 'run');
   const isRenamed = previous !== undefined && previous.name !== placed.name && !hasTwin;
   const isTaken = added.some((each) => each !== placed && each.name === previous?.name);

@@ -1,0 +1,49 @@
+// Which port an allocation gets, and on which address.
+import type { Allocation, JobNetwork, Node, TaskGroup } from '@steppe/domain';
+import { STATIC_PORT } from '../job-file.js';
+import { IPV4, IPV6 } from '../machine.js';
+
+const askedBy = ({ networks, tasks }: TaskGroup): JobNetwork | undefined =>
+  networks[0] ?? tasks[0]?.resources?.networks[0];
+
+export const hasStaticPort = (group: TaskGroup): boolean => askedBy(group)?.reservedPorts.length === 1;
+const hasDynamicPort = (group: TaskGroup): boolean => askedBy(group)?.dynamicPorts.length === 1;
+const sharesPort = (group: TaskGroup): boolean => askedBy(group)?.reservedPorts[0]?.ignoreCollision === true;
+
+/** The bridge and the private network have only IPv4. */
+function addressOf(node: Node, group: TaskGroup): string {
+  const { mode, dynamicPorts } = askedBy(group) ?? {};
+  return node.prefersIpv6 === true && mode !== 'bridge' && dynamicPorts?.[0]?.hostNetwork !== 'private' ? IPV6 : IPV4;
+}
+
+export function lacksPort(node: Node, group: TaskGroup, others: readonly TaskGroup[]): boolean {
+  if (askedBy(group) === undefined || sharesPort(group)) return false;
+  const rivals = others.filter((other) => addressOf(node, other) === addressOf(node, group));
+  if (hasStaticPort(group)) return node.reserved.ports !== '' || rivals.some(hasStaticPort);
+  return rivals.filter(hasDynamicPort).length > node.resources.maxDynamicPort - node.resources.minDynamicPort;
+}
+
+/** As `ADDRESS:PORT`. */
+export function portsOf({ allocatedResources }: Allocation): readonly string[] {
+  const ofTask = (allocatedResources?.tasks['main']?.networks ?? []).flatMap(({ ip, reservedPorts, dynamicPorts }) =>
+    [...reservedPorts, ...dynamicPorts].map(({ value }) => `${ip}:${value}`),
+  );
+  const exclusive = allocatedResources?.shared?.ports.filter(({ ignoreCollision }) => !ignoreCollision) ?? [];
+  return [...ofTask, ...exclusive.map(({ hostIp, value }) => `${hostIp}:${value}`)];
+}
+
+export function hasItsPort(node: Node, group: TaskGroup, placed: Allocation): boolean {
+  const { tasks, shared } = placed.allocatedResources ?? {};
+  const network = shared?.networks[0] ?? tasks?.['main']?.networks?.[0];
+  const port = network?.reservedPorts[0] ?? network?.dynamicPorts[0];
+  if (port === undefined) return askedBy(group) === undefined;
+  const { minDynamicPort, maxDynamicPort } = node.resources;
+  return (
+    (hasStaticPort(group)
+      ? port.value === STATIC_PORT
+      : port.value >= minDynamicPort && port.value <= maxDynamicPort) &&
+    port.to === (network?.mode === 'bridge' ? port.value : 0) &&
+    network?.ip === addressOf(node, group) &&
+    portsOf(placed).join() === (sharesPort(group) ? '' : `${network.ip}:${port.value}`)
+  );
+}
