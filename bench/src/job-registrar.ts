@@ -8,6 +8,19 @@ const WITHIN_MS = 300_000;
 const CHECK_MS = 200;
 const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }' };
 
+const PARENT = 'parent';
+
+function jobOf(id: string): object {
+  const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
+  return {
+    ID: id,
+    Name: id,
+    Type: 'batch',
+    Datacenters: ['*'],
+    TaskGroups: [{ Name: 'main', Count: 0, Tasks: [task] }],
+  };
+}
+
 /** Registers jobs in a region without nodes, using a token with a policy. */
 export class JobRegistrar {
   readonly servers: readonly BuiltAgent[];
@@ -15,6 +28,7 @@ export class JobRegistrar {
   readonly #agent: Agent;
   #token: string;
   #registered = 0;
+  #dispatches = false;
 
   constructor(servers: readonly BuiltAgent[]) {
     this.servers = servers;
@@ -38,12 +52,15 @@ export class JobRegistrar {
 
   /** @param writer - chooses the server */
   async register(writer = 0): Promise<void> {
-    const id = `job-${this.#registered}`;
     this.#registered += 1;
-    const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
-    const group = { Name: 'main', Count: 0, Tasks: [task] };
-    const job = { ID: id, Name: id, Type: 'batch', Datacenters: ['*'], TaskGroups: [group] };
-    await this.#ask(writer, '/v1/jobs', { Job: job });
+    if (this.#dispatches) await this.#ask(writer, `/v1/job/${PARENT}/dispatch`, {});
+    else await this.#ask(writer, '/v1/jobs', { Job: jobOf(`job-${this.#registered}`) });
+  }
+
+  /** Makes all further jobs dispatches of one parent. */
+  async useDispatches(): Promise<void> {
+    await this.#ask(0, '/v1/jobs', { Job: { ...jobOf(PARENT), ParameterizedJob: {} } });
+    this.#dispatches = true;
   }
 
   /** Registers jobs with concurrent writers until the region has this many. */

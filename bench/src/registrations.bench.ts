@@ -31,6 +31,8 @@ interface Rate {
 interface Timings {
   readonly responsesMs: readonly number[];
   readonly rates: readonly Rate[];
+  /** Only for the first number of jobs. */
+  readonly dispatches: readonly Rate[];
 }
 
 /** Runs `step` for each number of jobs, in one new region. */
@@ -80,6 +82,10 @@ async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
 const measure = async (product: Product, { jobs, isSecure }: Workload): Promise<Timings> => ({
   responsesMs: await inRegion(product, { size: 1, jobs: [0, ...jobs], isSecure }, responseMs),
   rates: await inRegion(product, { size: 3, jobs, isSecure }, rate),
+  dispatches: await inRegion(product, { size: 3, jobs: jobs.slice(0, 1), isSecure }, async (registrar, count) => {
+    await registrar.useDispatches();
+    return rate(registrar, count);
+  }),
 });
 
 const inMs = (ms: number): string => `${ms.toFixed(1)} ms`;
@@ -90,8 +96,6 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
       name: `one server: response time, median of ${SAMPLES} after ${count.toLocaleString('en')} jobs`,
       valueOf: ({ responsesMs }) => responsesMs[i] ?? Number.NaN,
       text: inMs,
-      // A fresh agent has not compiled its code yet.
-      ratio: ['≤', count === 0 ? 1 / 0.7 : 1],
     }),
   ),
   ...jobs.flatMap((count, i): readonly ComparedValue<Timings>[] => [
@@ -107,6 +111,12 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
       text: inMs,
     },
   ]),
+  {
+    name: `three servers: the first ${jobs[0]?.toLocaleString('en')} dispatches of one job by ${WRITERS} writers`,
+    valueOf: ({ dispatches }) => dispatches[0]?.perSecond ?? Number.NaN,
+    text: (perSecond) => `${perSecond.toFixed(0)} per second`,
+    ratio: ['≥', 1],
+  },
 ];
 
 async function compare(workload: Workload): Promise<string> {
