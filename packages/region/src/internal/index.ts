@@ -79,5 +79,4 @@ export { UploadRegistry } from '../uploads/upload-registry.js';
 export { UploadReplica } from '../uploads/upload-replica.js';
 export { versionsWith, type Upload } from '../uploads/upload-rows.js';
 export { deleteUploadsOf } from '../uploads/upload-rows.js';
-
 export { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';

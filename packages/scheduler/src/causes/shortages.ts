@@ -96,7 +96,9 @@ function portCause(dimension: string, full: readonly FullNode[], namespace: stri
   if (port === undefined) return undefined;
   const holds = ({ allocatedResources }: Allocation): boolean =>
     allocatedResources !== undefined && allPortsOf(allocatedResources).some(({ value }) => value === Number(port));
+  // Sorted, so that each attempt names the same holder, and a blocked evaluation is not written again.
   const holders = full
+    .toSorted((a, b) => (a.node.id < b.node.id ? -1 : 1))
     .slice(0, MAX_SEARCHED_NODES)
     .flatMap(({ node, proposed }) => proposed.allocations.filter(holds).map((holder) => ({ node, holder })));
   const found = holders.find(({ holder }) => holder.namespace === namespace) ?? holders[0];

@@ -23,7 +23,6 @@ export class GenericAttempt {
   readonly #failures = new Map<string, FailedMetric>();
   /** By version of a group. */
   readonly #failedSearches = new Map<TaskGroup, number>();
-
   readonly #triedAlternatives = new Set<Wanted>();
 
   /** Reconciles the job's allocations and finds nodes for the missing ones. */

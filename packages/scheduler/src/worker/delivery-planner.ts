@@ -99,12 +99,14 @@ function isSameQueued({ queuedAllocations: a }: Evaluation, { queuedAllocations:
 }
 
 /**
- * Compares only the kinds, because amounts change with every allocation that ends; the causes of CSI volumes have none.
+ * Compares only the kinds, because amounts change with every allocation that ends. CSI volumes and ports have none, and
+ * name a holder instead.
  * A leader of an earlier release stores no causes, which must not lead to a write for each attempt.
  */
 function hasOtherCauses({ failedTgAllocs }: Evaluation, stored: Evaluation): boolean {
-  const kinds = (causes: readonly PlacementCause[] = []): string =>
-    [...new Set(causes.map(({ kind, message }) => (kind === 'csi' ? message : kind)))].toSorted().join();
+  const keyOf = ({ kind, message, details }: PlacementCause): string =>
+    kind === 'csi' ? message : kind === 'port' ? (details?.[0]?.message ?? message) : kind;
+  const kinds = (causes: readonly PlacementCause[] = []): string => [...new Set(causes.map(keyOf))].toSorted().join();
   return Object.entries(stored.failedTgAllocs).some(
     ([group, { causes }]) => causes !== undefined && kinds(causes) !== kinds(failedTgAllocs[group]?.causes),
   );

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { isSchedulerType } from '@steppe/domain';
 import {
   collectByKey,
@@ -92,6 +93,8 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
 
   /** @throws SCHEDULER_CONFIG_INVALID */
   constructor({ cpuCount, numSchedulers, enabledSchedulers }: WorkerPoolOptions, deps: WorkerPoolDeps) {
+    // Each evaluation in progress listens to it.
+    setMaxListeners(0, this.#shutdown.signal);
     this.#cpuCount = cpuCount;
     this.#deps = deps;
     this.#schedulers = collectByKey('SchedulerContribution', deps.schedulers, ({ type }) => type);

@@ -1,7 +1,7 @@
 // What `job status` and `eval status` say about work that waits is true.
 import type { Allocation, AllocMetric, Evaluation, Job, Node } from '@steppe/domain';
 import { groupSummaries } from '@steppe/region';
-import { EVALUATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode, VOLUME } from '../job-file.js';
 import { allocationsOf, deploymentOf, hasEnded, holdsSlot, isActive, isLive, isRunning, jobIn } from '../rows.js';
@@ -26,6 +26,11 @@ export function checkSummary({ state }: View, job: Job): void {
     .filter(({ jobId, status }) => jobId === job.id && ['blocked', 'pending'].includes(status));
   const blocked = open.filter(({ status }) => status === 'blocked');
   expectThat(isOnEveryNode(job) || blocked.length <= 1, 'a job has one blocked evaluation', job.id);
+  const [, holder] =
+    /holds it with allocation (\w+)/.exec(JSON.stringify(blocked.map(({ failedTgAllocs }) => failedTgAllocs))) ?? [];
+  const holds =
+    holder === undefined || state.rows(ALLOCATIONS).some((each) => each.id.startsWith(holder) && !hasEnded(each));
+  expectThat(holds, 'the causes of a failed placement are true', `${job.id} waits for the port of ${holder}`);
   const deployment = deploymentOf(state, job);
   const isRunningJob =
     job.type === 'system' ||
