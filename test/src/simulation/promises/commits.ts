@@ -153,6 +153,8 @@ function allocationChanged(view: View, old: Allocation, allocation: Allocation):
   const { isFinished } = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id) ?? {};
   const isDrained = allocation.desiredDescription.includes('tainted') && allocation.nextAllocation === '';
   if (isFinished && isDrained && allocation.clientStatus === 'complete') recordSuccess(view, allocation);
+  if (old.clientStatus === 'failed' && old.desiredStatus !== allocation.desiredStatus)
+    ledger.stoppedAtMs.set(allocation.id, region.nowMs);
   if (!isLive(old) || isLive(allocation)) return;
   if (allocation.clientStatus !== 'failed') ledger.stoppedAtMs.set(allocation.id, region.nowMs);
   if (isBatch(job) && allocation.desiredStatus === 'run' && allocation.clientStatus === 'complete') {

@@ -36,7 +36,7 @@ const REASONS = {
   'no room': /(cannot|could not) be placed|No (client )?node|has no (client )?node|waits for its data/,
   'late node': /could not be placed|No node has run it/,
   'failed task': /Task "main"|has failed|(?:keep|kept) failing|not healthy|nhealthy/,
-  'disconnected node': /disconnected|node is down/,
+  'disconnected node': /disconnected|node (that )?is down/,
   'interrupted work': /drain|lost|node is down|interrupted/,
   'failed deployment': /failed to deploy/,
   'paused deployment': /is paused/,

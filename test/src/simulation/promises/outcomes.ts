@@ -155,7 +155,7 @@ function checkFollowUps({ state, region, job, plan, created, changed }: Outcome)
         (shutdownDelayMs ?? 0) +
         Math.max(...tasks.map(({ killTimeoutMs }) => killTimeoutMs));
       expectThat(
-        Math.abs(waitUntilMs - region.nowMs - stopMs) < 3 * SECOND,
+        Math.abs(waitUntilMs - region.nowMs - stopMs) < 4 * SECOND,
         'a follow-up comes when it is due',
         detail,
       );

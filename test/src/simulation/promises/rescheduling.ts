@@ -86,8 +86,10 @@ export function checkReschedule(decision: Decision, placed: Allocation): void {
     return;
   if (job.type === 'system' && ledger.requested.has(plan.evalId)) return;
   const dueMs = dueAtMs(job, previous, region.nowMs);
-  // If it has failed while its node was away, the delay counts from the disconnect.
-  const hasWaited = previous.clientStatus === 'failed' && previous.desiredDescription.includes('disconnected');
+  // A delay that has begun, at a disconnect or under the policy of an earlier version, keeps its end.
+  const hasWaited =
+    previous.clientStatus === 'failed' &&
+    (previous.desiredDescription.includes('disconnected') || (!isCurrent && previous.followupEvalId !== ''));
   const detail = `${label(placed)} is ${(dueMs - region.nowMs) / SECOND} s early`;
   expectThat(
     hasWaited || region.nowMs >= dueMs - (previous.followupEvalId === '' ? SECOND : 5 * SECOND),
