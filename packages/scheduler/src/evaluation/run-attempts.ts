@@ -30,7 +30,8 @@ export async function runAttempts<T extends { readonly books: Attempt }>(
     attempt = make(state);
     const draft = attempt.books.plan();
     // Follow-ups must exist before allocations refer to them.
-    for (const followUp of followUps.take()) await planner.createEval(followUp);
+    const placed = Object.values(draft?.nodeAllocation ?? {}).flat();
+    for (const followUp of followUps.take(placed)) await planner.createEval(followUp);
     if (draft === undefined) return { attempt, isExhausted: false };
     const { result, newState } = await planner.submitPlan(draft);
     const isFull = attempt.books.account(result);

@@ -1,4 +1,4 @@
-import type { Evaluation, EvaluationTrigger } from '@steppe/domain';
+import type { Allocation, Evaluation, EvaluationTrigger } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import { followUpEvaluation } from '../evaluation/follow-up-evaluation.js';
 
@@ -11,7 +11,7 @@ export class FollowUps {
   readonly #random: Random;
   readonly #nowMs: number;
   readonly #all: Evaluation[] = [];
-  #created = 0;
+  readonly #taken = new Set<string>();
 
   constructor(evaluation: Evaluation, { random, nowMs }: { readonly random: Random; readonly nowMs: number }) {
     this.#evaluation = evaluation;
@@ -34,10 +34,16 @@ export class FollowUps {
     return this.#scheduleAt(dueMs, 'alloc-failure', 'created for delayed rescheduling');
   }
 
-  /** Takes the follow-ups that have not been taken yet. */
-  take(): readonly Evaluation[] {
-    const fresh = this.#all.slice(this.#created);
-    this.#created = this.#all.length;
+  /**
+   * Takes the follow-ups that have not been taken yet. The replacement of an allocation needs none if the plan has stopped it.
+   * @param placed - the allocations that the plan writes
+   */
+  take(placed: readonly Allocation[]): readonly Evaluation[] {
+    const named = new Set(placed.map(({ followupEvalId }) => followupEvalId));
+    const fresh = this.#all.filter(
+      ({ id, triggeredBy }) => !this.#taken.has(id) && (triggeredBy !== 'alloc-reschedule' || named.has(id)),
+    );
+    for (const { id } of fresh) this.#taken.add(id);
     return fresh;
   }
 

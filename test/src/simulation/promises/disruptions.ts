@@ -67,8 +67,9 @@ function checkScaleIn(view: View, stopped: Allocation): void {
   if (isHeld && others.filter((each) => !isCanary(each)).length < (specOf(view, stopped).group.count ?? 1))
     throw new Violation('a lower count waits for the promotion', label(stopped));
   const isRecent = (timeMs: number): boolean => view.region.nowMs - timeMs < PLAN_AGE_MS;
-  const { disconnect, reschedulePolicy } = specOf(view, stopped).group;
-  const awaitsNodes = disconnect?.replace === false || reschedulePolicy?.unlimited !== true;
+  const awaitsNodes = [specOf(view, stopped).group, groupIn(job, stopped.taskGroup)].some(
+    (group) => group?.disconnect?.replace === false || group?.reschedulePolicy?.unlimited !== true,
+  );
   const working = others.filter(
     (each) => (isLive(each) && (each.clientStatus !== 'unknown' || awaitsNodes)) || isRecent(each.modifyTimeMs),
   );

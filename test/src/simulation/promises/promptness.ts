@@ -135,6 +135,8 @@ function checkDeployment(view: View, deployment: Deployment, pastMs: number): vo
     const unproven = own.filter((each) => each.deploymentId === id && each.deploymentStatus?.healthy !== true);
     if (!own.every(isRunning) || unproven.some((each) => each.deploymentStatus?.healthy === false)) continue;
     if (unproven.length >= (group.update?.maxParallel ?? 0) || own.length < (group.count ?? 1)) continue;
+    // Replacements of the old version may have taken the free slots, and the next verdict on the new one resumes the update.
+    if (unproven.length > 0 && (taskGroups[group.name]?.unhealthyAllocs ?? 0) > 0) continue;
     const outdated = own.filter((each) => each.jobModifyIndex !== job.jobModifyIndex);
     const fits = (old: Allocation): boolean =>
       nodesWithRoom(view, { job, group }, old).some((node) => !isOnEveryNode(job) || node.id === old.nodeId);
