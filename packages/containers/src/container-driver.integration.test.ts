@@ -420,7 +420,11 @@ test('returns the latest usage while the engine hangs', async () => {
   await started.detach();
 });
 
-test('removes an image some time after its last task', async () => {
+test.each([
+  ['Docker', 'force=1&'],
+  ['Podman', ''],
+])('removes an image from %s some time after its last task', async (kind, force) => {
+  engine.isPodman = kind === 'Podman';
   const clock = new SimClock();
   const driver = newDriver({ gc: { image_delay: '5s' } }, clock);
   const started = await driver.start(task());
@@ -429,7 +433,7 @@ test('removes an image some time after its last task', async () => {
   await clock.advance(4_999);
   expect(count('DELETE /images')).toBe(0);
   await clock.advance(1);
-  await eventually(() => expect(engine.names.at(-1)).toBe('DELETE /images/sha256:1a2b3c?force=1&noprune=1'));
+  await eventually(() => expect(engine.names.at(-1)).toBe(`DELETE /images/sha256:1a2b3c?${force}noprune=1`));
 });
 
 test('refuses invalid settings of the plugin', () => {

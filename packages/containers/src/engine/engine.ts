@@ -353,7 +353,9 @@ export class Engine {
   }
 
   async removeImage(id: string): Promise<void> {
-    const query = { force: '1', noprune: '1' };
+    // Docker needs force for an image with several names. Podman before 5.6 would first kill every container of the image.
+    const { isPodman } = await this.#client.detectDialect();
+    const query = { force: isPodman ? undefined : '1', noprune: '1' };
     await this.#client.json({ method: 'DELETE', path: `/images/${id}`, query });
   }
 

@@ -37,6 +37,7 @@ export class FakeEngine {
   oomKilled = false;
   /** When the containers were created, Unix milliseconds. */
   createdMs = 0;
+  isPodman = false;
   /** Addresses of containers by network. */
   networks: Readonly<Record<string, { readonly IPAddress: string }>> = { podman: { IPAddress: '10.88.0.5' } };
   #server: EngineServer | undefined;
@@ -99,6 +100,7 @@ export class FakeEngine {
     const { call, answer } = received;
     if (call === 'GET /_ping') {
       answer.setHeader('api-version', '1.41');
+      if (this.isPodman) answer.setHeader('libpod-api-version', '4.3.1');
       answer.end('OK');
       return;
     }
