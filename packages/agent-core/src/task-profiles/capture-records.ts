@@ -72,6 +72,7 @@ const RECORD = v.variant('type', [
     durationMs: v.pipe(v.number(), v.minValue(0), v.maxValue(3_600_000)),
     root: v.string(),
   }),
+  v.object({ type: v.literal('others'), count: integer(1, 2 ** 22) }),
   v.object({ type: v.literal('error'), message: v.string() }),
 ]);
 

@@ -31,12 +31,15 @@ export async function decodeCapture(
   };
   const totals = new StackTotals(MAX_STACKS, MAX_FRAMES);
   let period = 0;
+  let others = 0;
   for (const record of decodeRecords(capture)) {
     if (record.type === 'heap') period = record.interval;
+    if (record.type === 'others') others = record.count;
     for (const sample of samplesOf(record)) totals.add(sample);
   }
   const head = kind === 'cpu' ? cpuProfile([], positions, facts) : { ...HEAP_PROFILE, period, timeMs, durationMs };
-  return { ...head, samples: totals.samples() };
+  const notice = `The task has ${others} other Node.js process${others === 1 ? '' : 'es'}, which this profile does not show`;
+  return { ...head, comments: [...head.comments, ...(others === 0 ? [] : [notice])], samples: totals.samples() };
 }
 
 const HEAP_PROFILE = {

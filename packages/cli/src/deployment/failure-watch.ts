@@ -1,8 +1,9 @@
-import type { ApiClient, Deployment } from '@steppe/api';
+import type { AllocationListStub, ApiClient, Deployment } from '@steppe/api';
 import { withSignals } from '@steppe/runtime/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import { failuresOf, type Failure } from '../alloc/causes/failure.js';
 import { buildFailureTexts } from '../alloc/causes/failure-text.js';
+import { oneLine } from '../format/control-characters.js';
 import { fetchDeploymentFailures, unreadableAllocs } from './deployment-failures.js';
 
 /** Shortest time before each read of the allocations, milliseconds. */
@@ -11,6 +12,7 @@ const PAUSE_MS = 1_000;
 const PAUSE_PER_ALLOC_MS = 10;
 /** A job can make each failure look different. */
 const MAX_REPORTED = 20;
+const PORT_NOTE = 'The app listens on ';
 
 interface FailureWatchOptions {
   readonly isVerbose: boolean;
@@ -64,9 +66,21 @@ export class FailureWatch {
     const parameters = { id: ID, namespace: Namespace };
     const options = { signal, whileWaiting: { stale: 'true' } };
     for await (const allocs of this.#client.watch('/v1/deployment/allocations/{id}', parameters, options)) {
+      this.#reportPorts(allocs ?? []);
       await this.#report(failuresOf(allocs ?? [], Date.now()));
       await wait(Math.max(PAUSE_MS, (allocs ?? []).length * PAUSE_PER_ALLOC_MS), undefined, { signal });
     }
+  }
+
+  /** The `node` driver notes an app that listens on the wrong port, long before its deadline. */
+  #reportPorts(allocs: readonly AllocationListStub[]): void {
+    const events = allocs.flatMap(({ TaskStates }) =>
+      Object.values(TaskStates ?? {}).flatMap(({ Events }) => Events ?? []),
+    );
+    const note = events.find(({ Type, DisplayMessage }) => Type === 'Driver' && DisplayMessage.startsWith(PORT_NOTE));
+    if (note === undefined || this.#reported.has(PORT_NOTE)) return;
+    this.#reported.add(PORT_NOTE);
+    this.#options.print(`\n${oneLine(note.DisplayMessage)}.\n\n`);
   }
 
   async #report(failures: readonly Failure[]): Promise<void> {

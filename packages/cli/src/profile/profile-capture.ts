@@ -5,6 +5,7 @@ import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { readBody } from '../shared/read-body.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { oneLine } from '../format/control-characters.js';
 import { profileTable } from '../format/profile-table.js';
 import { datedName, requireNewFile } from '../shared/new-file.js';
 import { resolveNodeId } from '../node/node-lookup.js';
@@ -138,7 +139,9 @@ function saveTaskStacks(
     writeOut(`Profiling ${subject} of task ${goQuote(task)} in allocation ${alloc.ID.slice(0, 8)} for ${seconds}s\n`);
     const query = { id: alloc.ID, ...inNamespace(alloc.Namespace), task, kind, seconds };
     const bytes = await readProfile(client, '/v1/client/allocation/{id}/profile', query);
-    if (decodePprof(bytes).durationMs < Number(seconds) * 1_000) {
+    const { durationMs, comments } = decodePprof(bytes);
+    for (const comment of comments) if (comment.startsWith('The task ')) writeOut(`${oneLine(comment)}\n`);
+    if (durationMs < Number(seconds) * 1_000) {
       writeOut('The capture ended early, to stay within the limits on its size and on the memory of the task\n');
     }
     return bytes;

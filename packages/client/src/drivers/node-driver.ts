@@ -11,6 +11,7 @@ import { isFile } from '../host/file-checks.js';
 import { clientError } from '../errors.js';
 import type { DriverAbilities } from './alloc-context.js';
 import { execOptions, type ExecOptions } from './exec/exec-options.js';
+import { libcAttribute } from './node/c-library.js';
 import { RUN_MODES, type ModuleTask } from './node/module-task.js';
 import { nodeCommand, withLeastMemory } from './node/node-command.js';
 import {
@@ -97,6 +98,8 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       attributes: {
         'driver.node': '1',
         'driver.node.version': process.versions.node,
+        'driver.node.modules': process.versions.modules,
+        ...libcAttribute(),
         'driver.node.isolation': modes.join(','),
         // Earlier releases refuse the setting.
         'driver.node.run': RUN_MODES.join(','),

@@ -1,5 +1,5 @@
 import { PROCESSES, statOf } from '@steppe/runtime';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers';
 import type { TaskUsage } from './task-driver.js';
@@ -33,6 +33,16 @@ export function usageOfGroup(
 /** The resident memory of processes without mapped files, which the kernel can reclaim. */
 export const readAnonymousBytes = (pids: readonly number[]): number =>
   pids.reduce((sum, pid) => sum + readResidentBytes(pid, PROCESSES, /^RssAnon:\s*(\d+) kB$/m), 0);
+
+/** It goes by their programs, because processes can change their names. */
+export const countNodeProcesses = (pids: readonly number[]): number =>
+  pids.filter((pid) => {
+    try {
+      return /\/node(?:js)?(?: \(deleted\))?$/.test(readlinkSync(join(PROCESSES, `${pid}`, 'exe')));
+    } catch {
+      return false;
+    }
+  }).length;
 
 interface Member extends Pick<TaskUsage, 'userMs' | 'systemMs'> {
   readonly pid: number;

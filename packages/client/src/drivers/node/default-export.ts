@@ -1,6 +1,6 @@
 import { errorMonitor, getEventListeners, type EventEmitter } from 'node:events';
 import type { Server as HttpServer } from 'node:http';
-import { Server } from 'node:net';
+import { Server, type AddressInfo } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
 import type { TaskContext } from './module-task.js';
@@ -23,6 +23,12 @@ let beforeListen: ((server: Server, address: unknown) => void) | undefined;
 
 /** Whether the program has called `listen` on any server since {@link watchServers}. */
 export const hasServer = (): boolean => hasListened;
+
+/** The TCP addresses on which the program listens now. */
+export const listeningAddresses = (): readonly AddressInfo[] =>
+  [...openServers]
+    .map((server) => server.address())
+    .filter((address) => typeof address === 'object' && address !== null);
 
 /** Whether the program has passed an app or a function to one of its servers. */
 export const isServed = (handler: object): boolean => servedHandlers.has(handler);

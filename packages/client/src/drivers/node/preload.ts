@@ -19,6 +19,7 @@ import {
   watchServers,
   type TaskFunction,
 } from './default-export.js';
+import { checkListening } from './listen-check.js';
 import type { PreloadSettings } from './module-task.js';
 import { NOTE_FILES } from './note-files.js';
 import { analyzeProgram, findExportedFunction, readsContext } from './program-source.js';
@@ -56,6 +57,7 @@ export function accompanyProgram(settings: PreloadSettings, beat: () => void): v
   beat();
   const heartbeat = setInterval(beat, settings.beatMs).unref();
   watchServers();
+  checkListening(process.env['STEPPE_LISTEN_ADDRESS'] ?? '', (text) => leaveNote(settings, NOTE_FILES.listen, text));
   const observer = settings.run === undefined && mayExport(settings.module) ? CallObserver.start() : undefined;
   const onEarlyExit = (code: number): void => (code === 0 ? noteEarlyExit(settings, observer) : undefined);
   if (observer !== undefined || settings.run === 'function') process.once('exit', onEarlyExit);

@@ -9,10 +9,10 @@ import { addAbortSignal } from 'node:stream';
 import * as v from 'valibot';
 import { hasCode, openBelow, using } from '../../../alloc-fs/directory.js';
 import { SECRETS_DIR } from '../../../alloc-fs/secrets-mounts.js';
-import { readAnonymousBytes } from '../../process-usage.js';
+import { countNodeProcesses, readAnonymousBytes } from '../../process-usage.js';
 import type { RunningTask, RuntimeReadings, TaskStart } from '../../task-driver.js';
 import { memoryLimitMb } from '../node-command.js';
-import { PROFILER_SOCKET, type ProfilerRequest } from './protocol.js';
+import { PROFILER_SOCKET, type CaptureRecord, type ProfilerRequest } from './protocol.js';
 
 interface ProfilerClientOptions {
   readonly clock: Clock;
@@ -61,9 +61,13 @@ export function withProfiler<T extends RunningTask | undefined>(
     const isRetryable = (error: unknown): boolean => hasCode(error, 'ENOENT', 'ECONNREFUSED');
     try {
       return await retry({ ...WHILE_STARTING, clock, signal, isRetryable }, async () => {
-        const usedBytes = readAnonymousBytes((await readUsage()).pids);
+        const { pids } = await readUsage();
+        const usedBytes = readAnonymousBytes(pids);
         const spareBytes = isLimited() ? memoryLimitMb(resources) * MIB - usedBytes : undefined;
-        return sendRequest(taskFolder, { ...request, spareBytes }, signal);
+        const reply = await sendRequest(taskFolder, { ...request, spareBytes }, signal);
+        const count = countNodeProcesses(pids) - 1;
+        if (count > 0) reply.unshift(`${JSON.stringify({ type: 'others', count } satisfies CaptureRecord)}\n`);
+        return reply;
       });
     } catch (error) {
       if (!isRetryable(error)) throw error;

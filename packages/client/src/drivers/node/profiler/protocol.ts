@@ -14,6 +14,8 @@ export type ProfilerRequest = CaptureRequest | { readonly kind: 'usage' };
 
 /** A line of the reply to a capture. The last one is `end` or `error`. */
 export type CaptureRecord =
+  /** The number of other Node.js processes in the task. The agent adds it. */
+  | { readonly type: 'others'; readonly count: number }
   /** V8's call tree for a slice of the time. */
   | { readonly type: 'cpu'; readonly nodes: readonly object[] }
   | { readonly type: 'heap'; readonly profile: object; readonly interval: number }
