@@ -37,7 +37,7 @@ export class FailoverTransport implements Transport {
   #choice: Promise<string> | undefined;
 
   constructor(options: ConnectionOptions, saved: SavedConnection, warn: (text: string) => void) {
-    this.file = connectionFile(options.environment);
+    this.file = options.environment['STEPPE_CONNECTION'] ? 'in STEPPE_CONNECTION' : connectionFile(options.environment);
     this.#options = options;
     this.#saved = saved;
     this.#warn = warn;

@@ -15,7 +15,7 @@ export function isSecretName(name: string): boolean {
 
 /** Variables of well-known programs that hold credentials or lead to them, although `isSecretName` does not match. */
 const CREDENTIAL_VARIABLE =
-  /^(?:(?:CONSUL|NOMAD|VAULT)_LICENSE(?:_PATH)?|AWS_ACCESS_KEY_ID|AWS_METADATA_URL|DOCKER_AUTH_CONFIG|SSHPASS)$/;
+  /^(?:(?:CONSUL|NOMAD|VAULT)_LICENSE(?:_PATH)?|AWS_ACCESS_KEY_ID|AWS_METADATA_URL|DOCKER_AUTH_CONFIG|SSHPASS|STEPPE_CONNECTION)$/;
 
 /** Whether an environment variable is hidden from tasks and from diagnostic output, whatever its value. */
 export const isCredentialVariable = (name: string): boolean =>

@@ -1,11 +1,13 @@
 import { errorMessage, SteppeError } from '@steppe/values';
 import type { Environment } from '@steppe/runtime/internal';
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
 import { systemCode } from '../errors.js';
 import { connectionFile, parseFields } from './connection-file.js';
 
 const MAX_SERVERS = 32;
+const CONNECTION_VARIABLE = 'STEPPE_CONNECTION';
 
 /** How to reach a cluster. The names are those of the options of `createClient` in `@steppe/api/node`. */
 export interface SavedConnection {
@@ -28,13 +30,16 @@ const isServerUrl = (url: unknown): url is string =>
 
 /**
  * The connection that `steppe init`, `steppe join`, `steppe connection import` or `steppe login -save` has saved for the user of an environment, if any.
+ * The variable `STEPPE_CONNECTION` replaces it with the output of `steppe connection export`.
  * @throws SAVED_CONNECTION_INVALID
  */
 export function savedConnection(environment: Environment): SavedConnection | undefined {
+  const given = environment[CONNECTION_VARIABLE] ?? '';
+  if (given !== '') return decodeVariable(given);
   const file = connectionFile(environment);
   if (file === undefined) return undefined;
   try {
-    return decode(readFileSync(file, 'utf8'), dirname(file));
+    return decode(parseFields(readFileSync(file, 'utf8')), dirname(file));
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes(systemCode(error) ?? '') || isForeignHome(error, file)) return undefined;
     // The message of a syntax error quotes the text, which has the token.
@@ -49,8 +54,38 @@ export function savedConnection(environment: Environment): SavedConnection | und
 /** A process that has switched users often keeps a `HOME` that it cannot enter. */
 const isForeignHome = (error: unknown, file: string): boolean => systemCode(error) === 'EACCES' && !existsSync(file);
 
-function decode(text: string, directory: string): SavedConnection {
-  const fields = parseFields(text);
+function decodeVariable(text: string): SavedConnection {
+  try {
+    const { address, servers, tlsServerName, token, ca } = parseFields(text);
+    return decode(
+      { address, servers, tlsServerName, token, caCert: typeof ca === 'string' && ca !== '' ? caFileOf(ca) : '' },
+      '.',
+    );
+  } catch (error) {
+    const reason = (error as Error).name === 'SyntaxError' ? 'it is not valid JSON' : errorMessage(error);
+    throw new SteppeError(
+      { code: 'SAVED_CONNECTION_INVALID', file: CONNECTION_VARIABLE },
+      `${CONNECTION_VARIABLE} cannot be used: ${reason}. Set it to the whole output of \`steppe connection export\`.`,
+    );
+  }
+}
+
+const caFiles = new Map<string, string>();
+
+/** Clients take a CA only as a file, so this writes one that lasts as long as the process. */
+function caFileOf(pem: string): string {
+  let file = caFiles.get(pem);
+  if (file === undefined) {
+    const directory = mkdtempSync(join(tmpdir(), 'steppe-ca-'));
+    process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+    file = join(directory, 'ca.pem');
+    writeFileSync(file, pem);
+    caFiles.set(pem, file);
+  }
+  return file;
+}
+
+function decode(fields: Readonly<Record<string, unknown>>, directory: string): SavedConnection {
   const field = (name: keyof SavedConnection | 'serversFile'): string => {
     const value = fields[name] ?? '';
     if (typeof value !== 'string') throw new Error(`"${name}" must be a string`);
