@@ -172,7 +172,13 @@ if (isServer) {
     metafile: true,
     banner,
   });
-  metafiles.push(evaluator.metafile, await bundleConsole(`${OUT}/console`));
+  // `steppe deploy` uploads this one file.
+  const helper = await build({
+    entryPoints: { 'app-helper': '@steppe/cli/programs/app-helper' },
+    ...alone,
+    metafile: true,
+  });
+  metafiles.push(evaluator.metafile, helper.metafile, await bundleConsole(`${OUT}/console`));
 }
 // A running agent reads this to notice that it has been replaced.
 const { version } = JSON.parse(readFileSync('../../package.json', 'utf8'));

@@ -1,11 +1,66 @@
 import type { CommandGroup } from '../shared/command-group.js';
 
 export const DEPLOY_GROUP: CommandGroup = {
+  synopses: {
+    app: 'manage an app that `steppe deploy` has created',
+    'app env': 'manage the stored environment of an app',
+    ingress: 'manage the proxy that serves the domains of apps',
+  },
   commands: [
     {
       name: 'deploy',
       synopsis: 'build a Node.js project, and run it as a service',
       load: async () => (await import('./deploy.js')).deploy,
+    },
+    {
+      name: 'app destroy',
+      synopsis: 'remove all jobs and values of an app',
+      load: async () => (await import('../app/app-destroy.js')).appDestroy,
+    },
+    {
+      name: 'app env list',
+      synopsis: 'list the stored values',
+      load: async () => (await import('../app/app-env.js')).appEnvList,
+    },
+    {
+      name: 'app env set',
+      synopsis: 'change values, and roll them out',
+      load: async () => (await import('../app/app-env.js')).appEnvSet,
+    },
+    {
+      name: 'app env unset',
+      synopsis: 'remove values, and roll that out',
+      load: async () => (await import('../app/app-env.js')).appEnvUnset,
+    },
+    {
+      name: 'app revert',
+      synopsis: 'return all jobs of an app to an earlier release',
+      load: async () => (await import('../app/app-revert.js')).appRevert,
+    },
+    {
+      name: 'app run',
+      synopsis: 'run a command with the code and values of an app',
+      load: async () => (await import('../app/app-run.js')).appRun,
+    },
+    {
+      name: 'app schema',
+      synopsis: 'print the JSON schema of the settings in package.json',
+      load: async () => (await import('../app/app-schema.js')).appSchema,
+    },
+    {
+      name: 'app status',
+      synopsis: 'show the processes, cron tasks, volumes and addresses of an app',
+      load: async () => (await import('../app/app-status.js')).appStatus,
+    },
+    {
+      name: 'ingress disable',
+      synopsis: 'stop serving the domains of a namespace',
+      load: async () => (await import('../ingress/ingress.js')).ingressDisable,
+    },
+    {
+      name: 'ingress enable',
+      synopsis: 'serve the domains of a namespace with HTTPS',
+      load: async () => (await import('../ingress/ingress.js')).ingressEnable,
     },
   ],
 };

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parseJobFile } from '@steppe/domain';
 import { closedPort, createTempDirectory, writeFiles } from '@steppe/testing';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { runInMemory, startScriptedAgent, type Script } from '../testing/scripted-agent.js';
 
 const project = writeFiles(createTempDirectory(), {
@@ -113,4 +113,111 @@ test('a file that -env-file has named stays out of later releases', async () => 
   await output({ 'PUT /v1/var/nomad/jobs/shop/web/app': {} }, `-env-file=${project}/my [keys].txt`);
   expect(await output({})).toMatchObject({ code: 0 });
   expect(readdirSync(`${project}/.steppe-release/app`)).toEqual(['.steppeignore', 'a.js', 'package.json']);
+});
+
+const createProject = (manifest: object, files: Record<string, string | Uint8Array> = {}): string =>
+  writeFiles(createTempDirectory(), {
+    'package.json': JSON.stringify({ name: 'shop', ...manifest }),
+    'server.js': '',
+    ...files,
+  });
+
+async function outputOf(directory: string, script: Script, flags: readonly string[] = [], input = '') {
+  const agent = await startScriptedAgent({ 'GET /v1/nodes': DENIED, ...script });
+  const result = await agent.run('deploy', ['-output', ...flags, directory], input, {
+    environment: { PATH: process.env['PATH'] },
+  });
+  await agent.stop();
+  return { ...result, requests: agent.requests };
+}
+
+const VARIABLE = '/v1/var/nomad/jobs/shop/web/app';
+const withEnv = (Env: object) => ({ Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Name: 'web', Tasks: [{ Env }] }] });
+
+test('the build gets the stored values, but none that would run code on this machine', async () => {
+  const Items = { 'API-1700000000000': 'stored', 'NODE_OPTIONS-1700000000000': '--require=./absent.js' };
+  const directory = createProject({ scripts: { build: 'node -p process.env.API > api.txt' } });
+  const Env = Object.fromEntries(Object.keys(Items).map((key) => [key.split('-')[0], `\${secret.env.${key}}`]));
+  expect(await outputOf(directory, { 'GET /v1/job/shop': withEnv(Env), [`GET ${VARIABLE}`]: { Items } })).toMatchObject(
+    { code: 0 },
+  );
+  expect(readFileSync(`${directory}/api.txt`, 'utf8')).toBe('stored\n');
+});
+
+test('a value stays while any job of the app names it anywhere', async () => {
+  const Items = { 'A-1700000000000': 'template', 'B-1700000000000': 'cron', 'C-1700000000000': 'unused' };
+  const script = {
+    [`GET ${VARIABLE}`]: { Items },
+    [`PUT ${VARIABLE}`]: {},
+    'GET /v1/jobs': [{ ID: 'shop/cron-a', ParentID: '', Meta: { steppe_deploy_app: 'shop' } }],
+    'GET /v1/job/shop/versions': {
+      Versions: [{ TaskGroups: [{}, { Tasks: [{ Templates: [{ EmbeddedTmpl: 'x A-1700000000000' }] }] }] }],
+    },
+    'GET /v1/job/shop/cron-a/versions': { Versions: [withEnv({ B: '${secret.env.B-1700000000000}' })] },
+  };
+  const { requests } = await outputOf(createProject({}), script, ['-env-file=-'], 'D=new');
+  const body = JSON.stringify(requests.find(({ method }) => method === 'PUT')?.body);
+  expect(body.match(/template|cron|unused|new/g)).toEqual(['template', 'cron', 'new']);
+});
+
+test.each([
+  [
+    'node_register_module_v115',
+    {},
+    'is built for Node.js 20, and will not load on nodes with Node.js 24. Switch to Node.js 24',
+  ],
+  [
+    'GLIBC_2.17\0GLIBC_2.38',
+    { 'driver.node.libc': 'glibc 2.36' },
+    'needs glibc 2.38, and will not load on nodes with glibc 2.36',
+  ],
+  ['libc.musl-x86_64.so.1', {}, 'needs musl, and will not load on nodes with glibc'],
+  ['node_register_module_v137\0GLIBC_2.17', { 'driver.node.libc': 'glibc 2.36' }, undefined],
+])('an addon with %j on a node with %j is judged before the upload', async (symbols, attributes, problem) => {
+  const addon = Buffer.concat([Buffer.from(`7f454c460201${'00'.repeat(12)}3e00`, 'hex'), Buffer.from(`${symbols}\0`)]);
+  const { error } = await outputOf(createProject({}, { 'a.node': addon }), {
+    'GET /v1/nodes': [nodeWith('a', { Attributes: { 'driver.node.isolation': 'sandbox' } })],
+    'GET /v1/node/a': {
+      Attributes: { 'kernel.name': 'linux', 'cpu.arch': 'amd64', 'driver.node.version': '24.1.0', ...attributes },
+    },
+  });
+  expect(/native module shop (.*)/.exec(error)?.[1]).toEqual(problem && expect.stringContaining(problem));
+});
+
+test('an app that 0.3.0 has deployed keeps its database until it opts in', async () => {
+  const directory = createProject({}, { 'app.db': 'SQLite format 3\0' });
+  const script = { 'GET /v1/job/shop': withEnv({}) };
+  expect((await outputOf(directory, script)).error).toMatch(/each release replaces .*app\.db[^]*-legacy=false/);
+  expect(readdirSync(`${directory}/.steppe-release/app`)).toContain('app.db');
+  expect((await outputOf(directory, script, ['-legacy=false'])).error).toMatch(/leaves out .*app\.db/);
+  expect(readdirSync(`${directory}/.steppe-release/app`)).not.toContain('app.db');
+});
+
+test('-output prints every job and volume of an app, and flags override its settings', async () => {
+  const steppe = {
+    web: false,
+    memory: 512,
+    cpu: 50,
+    release: 'a',
+    processes: { mail: 'node server.js' },
+    cron: { b: { at: '@daily', run: 'b $X' } },
+    volumes: { data: '/data' },
+  };
+  const { out } = await outputOf(createProject({ steppe }), {}, ['-cpu=70']);
+  const [service = '', volume, ...others] = out.split(/^# A.* file.*\n/m);
+  expect(volume).toContain('"steppe-shop--data"');
+  const tasks = [{ Resources: { CPU: 70 }, VolumeMounts: [{ Destination: '/data' }] }];
+  expect([service, ...others].map((text) => parseJobFile(text, { name: 'job' }).job)).toMatchObject([
+    { ID: 'shop', TaskGroups: [{ Name: 'mail', Tasks: [{ Resources: { MemoryMB: 512 } }] }] },
+    { ID: 'shop/release', TaskGroups: [{ Tasks: tasks }] },
+    { ID: 'shop/cron-b', Periodic: { ProhibitOverlap: true }, TaskGroups: [{ Tasks: tasks }] },
+  ]);
+});
+
+test('the schema for editors describes the settings', async () => {
+  expect(JSON.parse((await runInMemory(['app', 'schema'])).out)).toMatchObject({
+    properties: {
+      steppe: { additionalProperties: false, properties: { memory: { minimum: 64, description: expect.any(String) } } },
+    },
+  });
 });

@@ -1,13 +1,40 @@
 import { UnexpectedResponse, type Job, type Task } from '@steppe/api';
 
-/** The key of `meta` that lets `steppe deploy` replace a job. */
-export const OWNER_KEY = 'steppe_deploy';
-/** The key of `meta` with the value of `-entry`. */
-export const ENTRY_KEY = 'steppe_deploy_entry';
+/** The keys of `meta` in the jobs of an app. */
+export const META = {
+  /** Lets `steppe deploy` replace the job. */
+  owner: 'steppe_deploy',
+  /** The value of `-entry`. */
+  entry: 'steppe_deploy_entry',
+  /** Missing while the entry point and the files are chosen as 0.3.0 did. */
+  rules: 'steppe_deploy_rules',
+  framework: 'steppe_deploy_framework',
+  /** The cron tasks of the version, so that a revert restores them. */
+  cron: 'steppe_deploy_cron',
+  /** The working directory of commands, if the first process has another. */
+  directory: 'steppe_deploy_directory',
+  /** The CPU and the memory of the app, if the first process has its own. */
+  resources: 'steppe_deploy_resources',
+  /** In the other jobs of an app: its name. */
+  app: 'steppe_deploy_app',
+} as const;
 
-export const isFromDeploy = (job: Job): boolean => job.Meta?.[OWNER_KEY] === 'true';
+export const isFromDeploy = (job: Job): boolean => job.Meta?.[META.owner] === 'true';
+
+/** The only group of an app that has nothing but cron tasks. It never runs. */
+export const IDLE_GROUP = 'idle';
+
+export const isIdle = ({ TaskGroups }: Job): boolean =>
+  TaskGroups?.every(({ Name, Count }) => Name === IDLE_GROUP && Count === 0) === true;
 
 export const taskOf = (job: Job | undefined): Task | undefined => job?.TaskGroups?.[0]?.Tasks?.[0];
+
+/** What the tasks of an app get unless they have resources of their own. */
+export function resourcesOf(job: Job | undefined): { readonly cpu: number; readonly memory: number } {
+  const [cpu, memory] = job?.Meta?.[META.resources]?.split(' ').map(Number) ?? [];
+  const own = taskOf(job)?.Resources;
+  return { cpu: cpu ?? own?.CPU ?? 100, memory: memory ?? own?.MemoryMB ?? 256 };
+}
 
 export const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> =>
   request.catch((error: unknown) => {
@@ -15,11 +42,8 @@ export const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> =>
     throw error;
   });
 
-/** The key of the item for each environment variable that a task takes from its variable. */
-export const storedKeysOf = (task: Task | undefined): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    Object.entries(task?.Env ?? {}).flatMap(([name, value]) => {
-      const key = /^\$\{secret\.env\.([\w.-]+-\d{13})\}$/.exec(value)?.[1];
-      return key === undefined ? [] : [[name, key]];
-    }),
-  );
+/** The variable with the values of an app. The task of its web process can read it without a policy. */
+export const variablePath = (name: string, process = 'web'): string => `nomad/jobs/${name}/${process}/app`;
+
+/** The ID of another job of an app. With the slash, the policy for the app's variables also covers that of this job. */
+export const partId = (app: string, part: string): string => `${app}/${part}`;

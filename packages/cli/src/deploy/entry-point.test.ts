@@ -9,12 +9,17 @@ const directory = writeFiles(createTempDirectory(), {
   'dist/main.js': '',
   'node_modules/next/package.json': '{ "bin": { "next": "cli.js" } }',
   'node_modules/next/cli.js': '',
+  'src/index.ts': '',
+  'node_modules/tsx/package.json': '{ "version": "4.0.0", "bin": { "tsx": "cli.js" }, "main": "loader.js" }',
+  'node_modules/tsx/cli.js': '',
+  'node_modules/tsx/loader.js': '',
 });
 
-function find(start: string, main = 'dist/main.js', given?: string) {
-  const manifest = { main, scripts: { start, serve: 'node server' }, dependencies: { next: '*' } };
+function find(start: string, main = 'dist/main.js', given?: string, isLegacy = false) {
+  const scripts = { start, serve: 'node server', outer: 'yarn serve' };
+  const manifest = { main, scripts, dependencies: { next: '*' }, devDependencies: { tsx: '4' } };
   const project = readPackage(writeFiles(directory, { 'package.json': `\uFEFF${JSON.stringify(manifest)}` }));
-  const entry = findEntryPoint(project, given);
+  const entry = findEntryPoint(project, given, { isLegacy });
   return { ...entry, module: relative(project.directory, entry.module) };
 }
 
@@ -26,15 +31,35 @@ test.each([
   [`node dist/main '' 'a&$b'`, { module: 'dist/main.js', args: ['', 'a&$b'] }],
   ['node -r a --max-old-space-size=99 server.js', { env: { NODE_OPTIONS: '-r a --max-old-space-size=99' } }],
   ['node --env-file .env server.js', { warnings: ['--env-file .env in the script "start" is ignored'] }],
+  ['node --run serve', { module: 'server.js' }],
+  ['bun run outer', { module: 'server.js' }],
+  ['npm run -s serve -- --port $PORT "a b"', { module: 'server.js', args: ['--port', '${NOMAD_PORT_http}', 'a b'] }],
+  ['npx next start', { module: 'node_modules/next/cli.js' }],
+  ['dotenv -e .env -- node server.js', { module: 'server.js', warnings: [expect.stringContaining('dotenv')] }],
+  ['export A=1 && cd dist && node main.js', { module: 'dist/main.js', directory: 'dist', env: { A: '1' } }],
+  ['node migrate.js && node server.js', { module: 'server.js' }],
+  [
+    'tsx --tsconfig a.json src/index.ts -v',
+    {
+      module: 'src/index.ts',
+      args: ['-v'],
+      env: { TSX_TSCONFIG_PATH: 'a.json' },
+      loader: expect.stringMatching(/tsx.loader\.js$/),
+      tools: [expect.stringMatching(/tsx$/)],
+    },
+  ],
   ['next start -p $PORT', { module: 'node_modules/next/cli.js', args: ['start', '-p', '${NOMAD_PORT_http}'] }],
 ])('the start script %j is understood', (start, entry) => {
   expect(find(start)).toMatchObject(entry);
 });
 
 test.each([
-  ['node migrate.js && node server.js', 'needs a shell'],
-  ['ts-node src/main.ts', 'neither node nor a production dependency'],
-  ['npm start', 'neither node nor a production dependency'],
+  ['node server.js | pino-pretty', 'needs a shell'],
+  ['ts-node src/main.ts', 'neither node nor an installed dependency'],
+  ['npm start', 'neither node nor an installed dependency'],
+  ['npm run serve -w other', 'neither node nor an installed dependency'],
+  ['bun src/index.ts', 'nodes run Node.js'],
+  ['next dev', 'runs a development server'],
   ['node build/a.js', 'build/a.js, which does not exist'],
 ])('the start script %j needs -entry', (start, problem) => {
   expect(() => find(start)).toThrow(problem);
@@ -43,4 +68,11 @@ test.each([
 
 test('a main that does not exist gives way to the usual names', () => {
   expect(find('', 'index.js').module).toBe('server.js');
+});
+
+test('an app of 0.3.0 keeps its launcher', () => {
+  expect(find('tsx src/index.ts', '', undefined, true)).toMatchObject({
+    module: 'node_modules/tsx/cli.js',
+    args: ['src/index.ts'],
+  });
 });

@@ -1,121 +1,147 @@
-import { realpathSync, statSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
-import { findPackage, readPackage, type Package } from './packages.js';
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { findFramework, findOutput, type Framework } from './frameworks.js';
+import {
+  capitalized,
+  findFile,
+  findTools,
+  isFile,
+  readNodeCommand,
+  requireFile,
+  type NodeCommand,
+} from './node-command.js';
+import { findPackage, isWorkspaceRoot, type Package } from './packages.js';
+import { readLine, readScript, type Step } from './start-script.js';
 
-/** How to start a project without a shell or a package manager. */
-export interface EntryPoint {
-  /** A real path. */
-  readonly module: string;
-  readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-  readonly warnings: readonly string[];
+/** What answers the requests of an app. */
+export interface EntryPoint extends NodeCommand {
+  /** Whether `module` is the `index.html` of a site without a server. */
+  readonly isSite: boolean;
+  /** Whether it is the server that its framework has built. */
+  readonly isBuiltServer: boolean;
+  /** The paths of the packages that its command names. */
+  readonly tools: readonly string[];
+}
+
+/** The command that starts an app. */
+export interface Start {
+  /** Where it is written, for messages. */
+  readonly subject: string;
+  /** The last one keeps running. */
+  readonly steps: readonly Step[];
+}
+
+interface EntryOptions {
+  readonly start?: Start | undefined;
+  /** Whether the choices of 0.3.0 apply. */
+  readonly isLegacy?: boolean;
 }
 
 const ADVICE = 'Name the file to run with -entry.';
+const IN_WORKSPACE = 'This is the root of a workspace. Name the directory of a package: steppe deploy DIRECTORY';
 const DEFAULT_FILES = ['server.js', 'index.js', 'app.js', 'dist/server.js', 'dist/index.js', 'dist/main.js'];
-/** Options of Node.js whose value may be the next word. */
-const TAKES_VALUE =
-  /^(?:-r|-C|--(?:require|import|conditions|(?:experimental-)?loader|env-file(?:-if-exists)?|watch-path|disable-warning|dns-result-order|unhandled-rejections|max-http-header-size))$/;
-const FOR_DEVELOPMENT = /^--(?:env-file|watch|inspect)/;
+const SITES = ['dist', 'build', 'out', '_site', 'public'];
+const PLAIN = { args: [], env: {}, directory: '.', warnings: [], isSite: false, isBuiltServer: false, tools: [] };
 
-/** @param given - the value of `-entry` */
-export function findEntryPoint(project: Package, given?: string): EntryPoint {
+/** @param line - a command that replaces the start script */
+export function readStart(project: Package, line?: string): Start | undefined {
+  if (line !== undefined) return { subject: `the command "${line}"`, steps: readLine(project, line) };
+  const { scripts } = project.manifest;
+  const name = ['start:prod', 'start'].find((each) => Boolean(scripts[each]));
+  return name === undefined ? undefined : { subject: `the script "${name}"`, steps: readScript(project, name) };
+}
+
+/** Whether the command only develops or previews the app, so that what precedes it is not meant for production. */
+export const isForDevelopment = (project: Package, { steps }: Start): boolean => {
+  const [program = '', action = ''] = steps.at(-1)?.words ?? [];
+  const isLauncher = findFramework(project)?.launchers?.includes(program) === true;
+  return isLauncher && (!/^(?:start|preview)$/.test(action) || program === 'react-scripts');
+};
+
+/** The directory in which the commands of a project run, relative to it. */
+export function commandDirectory(project: Package, isLegacy: boolean): string {
+  const { directory } = findFramework(project) ?? {};
+  const isBuilt = directory !== undefined && existsSync(join(project.directory, directory, 'package.json'));
+  return isBuilt && !isLegacy ? directory : '.';
+}
+
+/** Moves a command into the directory that its framework requires, unless it goes there itself. */
+export function inDirectory(step: Step, directory: string): Step {
+  const isThere =
+    step.directory !== '.' || step.words?.some((word) => posix.normalize(word).startsWith(`${directory}/`));
+  return isThere === true ? step : { ...step, directory };
+}
+
+/** Call it after the build. @param given - the value of `-entry` */
+export function findEntryPoint(
+  project: Package,
+  given?: string,
+  { start = readStart(project), isLegacy = false }: EntryOptions = {},
+): EntryPoint {
+  const framework = findFramework(project);
+  const entry = given === undefined ? chooseEntry(project, framework, { start, isLegacy }) : givenEntry(project, given);
+  const server = findOutput(project, framework?.servers?.(project.directory));
+  const needed = Object.entries(framework?.tools ?? {}).filter(([file]) => existsSync(join(project.directory, file)));
+  const isBuiltServer = server !== undefined && realpathSync(server) === entry.module;
+  const tools =
+    isBuiltServer || entry.isSite ? [] : needed.flatMap(([, name]) => findPackage(name, project.directory) ?? []);
+  return { ...entry, isBuiltServer, tools: [...entry.tools, ...tools] };
+}
+
+function givenEntry({ directory }: Package, given: string): EntryPoint {
+  const site = findFile(directory, given) === undefined ? findSite(directory, [given]) : undefined;
+  if (site !== undefined && dirname(site.module) === directory)
+    throw new Error('A site needs a directory of its own, because all files in it are public.');
+  return site ?? { ...PLAIN, module: requireFile(directory, given, '-entry, which lasts until -entry= resets it,') };
+}
+
+function chooseEntry(
+  project: Package,
+  framework: Framework | undefined,
+  { start, isLegacy = false }: EntryOptions,
+): EntryPoint {
   const { directory, manifest } = project;
-  const plain = { args: [], env: {}, warnings: [] };
-  if (given !== undefined)
-    return { ...plain, module: requireFile(directory, given, '-entry, which lasts until -entry= resets it,') };
-  const name = ['start:prod', 'start'].find((each) => Boolean(manifest.scripts[each]));
-  if (name !== undefined) {
-    const entry = readScript(project, name);
-    const skipped = `pre${name}` in manifest.scripts ? [`the script "pre${name}" is not run`] : [];
-    return { ...entry, warnings: [...entry.warnings, ...skipped] };
+  const server = findOutput(project, framework?.servers?.(directory));
+  const built = server === undefined ? undefined : { ...PLAIN, module: realpathSync(server) };
+  const site = findSite(directory, framework?.site === undefined ? [] : [framework.site]);
+  const last = start?.steps.at(-1);
+  if (start !== undefined && last !== undefined) {
+    const isLauncher = framework?.launchers?.includes(last.words?.[0] ?? '') === true;
+    const output = isLauncher && !isLegacy ? (built ?? site) : undefined;
+    if (output !== undefined) return { ...output, env: last.env };
+    if (!isLegacy && isForDevelopment(project, start))
+      throw new Error(`${capitalized(start.subject)} runs a development server. ${framework?.advice ?? ADVICE}`);
+    const step = inDirectory(last, commandDirectory(project, isLegacy));
+    const command = readNodeCommand(project, step, { subject: start.subject, keepsLauncher: isLegacy });
+    if (command === undefined) throw new Error(refusal(project, start.subject, step));
+    return { ...PLAIN, ...command, tools: findTools(project, [step]) };
   }
   // `npm init` writes a `main` whether or not that file exists.
   const files = [manifest.main, ...DEFAULT_FILES].filter((file) => file !== '');
   const module = files.map((file) => findFile(directory, file)).find((path) => path !== undefined);
-  if (module !== undefined) return { ...plain, module };
-  if (manifest.workspaces.length > 0 || findFile(directory, 'pnpm-workspace.yaml') !== undefined)
-    throw new Error('This is the root of a workspace. Name the directory of a package: steppe deploy DIRECTORY');
+  const main = module === undefined ? undefined : { ...PLAIN, module };
+  const found = (isLegacy ? (main ?? built) : (built ?? main)) ?? site;
+  if (found !== undefined) return found;
+  if (framework?.advice !== undefined)
+    throw new Error(`The build of ${framework.name} has written neither a server nor a site. ${framework.advice}`);
+  const plain = findSite(directory, SITES);
+  if (plain !== undefined) return plain;
+  if (isWorkspaceRoot(directory)) throw new Error(IN_WORKSPACE);
   throw new Error(`package.json has no start script, and none of ${files.join(', ')} exists. ${ADVICE}`);
 }
 
-function readScript(project: Package, name: string, callers: readonly string[] = []): EntryPoint {
-  const script = project.manifest.scripts[name] ?? '';
-  const subject = `The script "${name}" (${script})`;
-  const words = splitWords(script);
-  if (words === undefined) throw new Error(`${subject} needs a shell, but the service runs a single module. ${ADVICE}`);
-  const env: Record<string, string> = {};
-  while (/^(?:\w+=|(?:cross-env|env|exec)$)/.test(words[0] ?? '')) {
-    const [key = '', ...value] = (words.shift() ?? '').split('=');
-    if (value.length > 0) env[key] = value.join('=');
-  }
-  const program = words.shift() ?? '';
-  const called = words.join(' ').replace(/^run /, '');
-  if (/^p?npm$/.test(program) && Object.hasOwn(project.manifest.scripts, called) && !callers.includes(called)) {
-    const entry = readScript(project, called, [...callers, name]);
-    return { ...entry, env: { ...env, ...entry.env } };
-  }
-  if (program !== 'node' && !(program === 'nodemon' && words.length === 1)) {
-    const module = findProgram(project, program);
-    if (module !== undefined) return { module, args: words, env, warnings: [] };
-    throw new Error(`${subject} runs ${program}, which is neither node nor a production dependency. ${ADVICE}`);
-  }
-  const warnings: string[] = [];
-  while (words[0]?.startsWith('-') === true) {
-    const option = words.splice(0, TAKES_VALUE.test(words[0]) ? 2 : 1);
-    const [flag = ''] = option;
-    const text = option.map((word) => (/[\s"]/.test(word) ? JSON.stringify(word) : word)).join(' ');
-    if (FOR_DEVELOPMENT.test(flag) || !process.allowedNodeEnvironmentFlags.has(flag))
-      warnings.push(`${text} in the script "${name}" is ignored`);
-    else env['NODE_OPTIONS'] = `${env['NODE_OPTIONS'] ?? ''} ${text}`.trim();
-  }
-  const [file = '.', ...args] = words;
-  const path = /^\.\/?$/.test(file) ? project.manifest.main || file : file;
-  return { module: requireFile(project.directory, path, subject), args, env, warnings };
+function findSite(project: string, directories: readonly string[]): EntryPoint | undefined {
+  const pages = directories.flatMap((each) => ['index.html', '200.html'].map((name) => join(project, each, name)));
+  const index = pages.find(isFile);
+  return index === undefined ? undefined : { ...PLAIN, module: realpathSync(index), isSite: true };
 }
 
-/** `undefined` if the script has operators or expansions. `$PORT` becomes a reference that the node resolves. */
-function splitWords(script: string): string[] | undefined {
-  const words: string[] = [];
-  let word: string | undefined;
-  let quote = '';
-  for (const [token] of `${script} `.matchAll(/\$PORT\b|\$\{PORT(?::-\d{1,5})?\}|[^]/g)) {
-    if (token === quote) quote = '';
-    else if (quote === "'") word = `${word}${token}`;
-    else if ((quote === '' ? /^[$`\\&|;<>()]$/ : /^[$`\\]$/).test(token)) return undefined;
-    else if (quote === '' && /\s/.test(token)) {
-      if (word !== undefined) words.push(word);
-      word = undefined;
-    } else if (quote === '' && /["']/.test(token)) {
-      quote = token;
-      word ??= '';
-    } else word = `${word ?? ''}${token.length > 1 ? '${NOMAD_PORT_http}' : token}`;
-  }
-  return quote === '' ? words : undefined;
-}
-
-/** The module behind a command of a dependency, such as `next`. */
-function findProgram({ directory, manifest }: Package, program: string): string | undefined {
-  for (const name of Object.keys(manifest.dependencies)) {
-    const path = findPackage(name, directory);
-    if (path === undefined) continue;
-    const { bin = {} } = readPackage(path).manifest;
-    const file = (typeof bin === 'string' ? { [basename(name)]: bin } : bin)[program];
-    if (typeof file === 'string') return findFile(path, file);
-  }
-  return undefined;
-}
-
-function findFile(directory: string, name: string): string | undefined {
-  const path = resolve(directory, name);
-  const found = [path, `${path}.js`, join(path, 'index.js')].find(
-    (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,
-  );
-  return found === undefined ? undefined : realpathSync(found);
-}
-
-function requireFile(directory: string, name: string, subject: string): string {
-  const path = findFile(directory, name);
-  if (path === undefined) throw new Error(`${subject} names ${name}, which does not exist in ${directory}.`);
-  return path;
+function refusal({ directory }: Package, subject: string, { text, words }: Step): string {
+  const start = `${capitalized(subject)} runs \`${text}\`, which`;
+  if (words === undefined) return `${start} needs a shell, but the service runs a single module. ${ADVICE}`;
+  const [program = ''] = words;
+  if (/^(?:bun|deno)$/.test(program))
+    return `${start} needs ${program}, but nodes run Node.js. Use node or tsx. ${ADVICE}`;
+  const advice = isWorkspaceRoot(directory) && /^(?:p?npm|yarn|turbo)$/.test(program) ? IN_WORKSPACE : ADVICE;
+  return `${start} needs ${program}, and that is neither node nor an installed dependency. ${advice}`;
 }

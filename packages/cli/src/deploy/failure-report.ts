@@ -8,7 +8,10 @@ function advise(failures: readonly Failure[], evidence: string): readonly string
   const causes = failures.map(({ cause }) => cause);
   return [
     causes.some(({ reason }) => reason.includes('connection refused')) &&
-      'The app must listen on process.env.PORT, on all addresses and not only on localhost. -port sets a fixed port, and -healthy-deadline allows a slower start.',
+      'The app must listen on process.env.PORT, on all addresses and not only on localhost. -port sets a fixed port, and -healthy-deadline allows a slower start. An app without a port is one of "processes", with "web": false, under "steppe" in package.json.',
+    // Node.js says it only in the output of the task.
+    /Cannot find (?:module|package)/.test(evidence) &&
+      'A release has only production dependencies. Move a missing package to "dependencies", or add !node_modules/NAME to .steppeignore.',
     // V8 says it only in the output of the task.
     (causes.some(({ kind }) => kind === 'oom') || evidence.includes('heap out of memory')) &&
       '-memory raises the memory of each instance.',

@@ -1,119 +1,186 @@
-import { ConnectionFailed, type ApiClient, type Job } from '@steppe/api';
+import { ConnectionFailed, type Job } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readText } from '../shared/read-input.js';
-import { relativeName } from '../upload/file-tree.js';
-import { findCredentials } from '../upload/find-credentials.js';
-import { listingText } from '../upload/listing-text.js';
+import { unlessDenied } from '../shared/unless-denied.js';
+import { readCommands } from './app-commands.js';
+import type { AppIdentity } from './app-identity.js';
+import type { AppPlan } from './app-jobs.js';
+import type { Strings } from './app-runtime.js';
+import { planVolumes } from './app-volumes.js';
 import { runBuilds } from './build.js';
-import { ENTRY_KEY, isFromDeploy, storedKeysOf, taskOf, unlessMissing } from './deployed-job.js';
+import { isFromDeploy, META, taskOf, unlessMissing, variablePath } from './deployed-job.js';
 import { parseDotenv } from './dotenv.js';
-import { findEntryPoint } from './entry-point.js';
+import { findFramework } from './frameworks.js';
 import { ensureIgnored } from './ignore-file.js';
-import { variablePath, type ServiceJob } from './job-text.js';
 import { findNativeModules } from './native-modules.js';
-import { readInstallation, type Package } from './packages.js';
-import { listRelease, type Release } from './release.js';
-import { checkSettings, serviceName, SETTING_FLAGS, settingsOf } from './settings.js';
-import { requireItems, storeEnv } from './stored-env.js';
+import { isFile } from './node-command.js';
+import { packageApp } from './package-app.js';
+import { readInstallation, type Installation, type Package } from './packages.js';
+import { describeRelease, PORT_IGNORED, warnTo } from './release-notices.js';
+import { hasLegacyStaging } from './release.js';
+import { checkSettings, SETTING_FLAGS, settingsOf, withPackageSettings, type Settings } from './settings.js';
+import { readValues, storeEnv } from './stored-env.js';
 import { checkEngine, checkPlatforms, findTargets, withRunSetting, type Targets } from './target-nodes.js';
+import { splitStored } from './task-env.js';
+import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
 export const PROJECT_FLAGS = {
   ...SETTING_FLAGS,
-  name: { kind: 'string', usage: 'name of the job and its service; default the name of the package' },
   entry: {
     kind: 'string',
     value: 'file',
-    usage: 'module to run; initially empty, for that of the start script, or main',
+    usage: 'module to run, or directory of a site; initially empty, for what the project names or builds',
+  },
+  legacy: {
+    kind: 'bool',
+    usage: 'choose the entry point and the files as 0.3.0 did; initially true for an app that it has deployed',
   },
   'env-file': { kind: 'string', value: 'file', usage: 'file of NAME=value lines to store for the environment, or -' },
   'skip-build': { kind: 'bool', usage: 'do not run build scripts' },
   force: { kind: 'bool', usage: 'replace a job that this command did not create' },
-  output: { kind: 'bool', usage: 'copy the files to .steppe-release, and print the job instead of running it' },
+  output: { kind: 'bool', usage: 'copy the files to .steppe-release, and print the jobs instead of running them' },
 } as const satisfies FlagTable;
 
-interface Context {
-  readonly client: ApiClient;
+interface Context extends AppIdentity {
   readonly flags: FlagValues<typeof PROJECT_FLAGS>;
   readonly io: CliIo;
 }
 
-interface Prepared {
-  readonly job: Omit<ServiceJob, 'sources' | 'scope'>;
-  readonly release: Release;
-  /** The job of that name that is registered now. */
-  readonly current: Job | undefined;
-}
-
 /** Builds a project, lists its files, and stores its environment. None of that affects a running service. */
-export async function prepareService(project: Package, context: Context): Promise<Prepared> {
-  const { client, flags, io } = context;
+export async function prepareApp(project: Package, context: Context): Promise<AppPlan> {
+  const { client, name, scope, flags, io, settings: written } = context;
   const warn = warnTo(io);
-  checkSettings(flags);
-  const name = serviceName(project, flags.name);
-  const envFile = flags['env-file'];
-  const values = envFile === undefined ? undefined : await readEnvFile(envFile, io);
+  const chosen = withPackageSettings(flags, written);
+  checkSettings(chosen);
+  const volumes = planVolumes(name, written.volumes ?? {});
+  const file = Object.keys(volumes.links).find((path) => isFile(join(project.directory, path)));
+  if (file !== undefined)
+    throw new Error(`A volume is a directory, but ${file} is a file. Move it into a directory, and name that.`);
   const installation = readInstallation(project);
-  if (envFile !== undefined && envFile !== '-' && statSync(envFile).isFile()) {
-    const changed = installation.local.flatMap(
-      ({ directory }) => ensureIgnored(directory, realpathSync(envFile)) ?? [],
-    );
-    for (const file of changed) io.writeError(`Added ${envFile} to ${file}, so that no release includes it\n`);
-  }
-  const { current, targets } = await readRegion(name, context);
+  const given = await readEnvFile(installation, context);
+  const { current, targets } = await readRegion((job) => settingsOf(chosen, job), context);
+  if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
+    throw new Error('Volumes need the sandbox. Without it, the app can use any directory of its node.');
   checkEngine(project, targets, warn);
-  if (flags['skip-build'] !== true) await runBuilds(installation, io);
 
-  const entry = (flags.entry ?? ownJob(current)?.Meta?.[ENTRY_KEY]) || undefined;
-  const { module, args, env, warnings } = findEntryPoint(project, entry);
-  io.writeError(`Entry point: ${oneLine(relativeName(project.directory, module))}\n`);
-  for (const warning of warnings) warn(warning);
-  const release = listRelease(installation, { module });
-  for (const [part, listing] of release.parts)
-    io.writeError(listingText(part, listing) + (part === 'app' ? findCredentials(listing) : ''));
-  const platform = await checkPlatforms(client, targets, { modules: findNativeModules(installation, release), warn });
-  if (values?.delete('PORT') === true || /^\d/.test(env['PORT'] ?? ''))
-    warn('the value for PORT is ignored, because the job sets it; -port chooses a static port');
-  const keys = await updateEnv({ name, values, current }, context);
-  if ('NODE_OPTIONS' in keys && 'NODE_OPTIONS' in env)
-    warn('the stored NODE_OPTIONS replaces the options of the start script');
+  // A job that -force replaces is another app, but one from -output is this one.
+  const earlier = flags.output === true ? current : ownJob(current);
+  const wasLegacy =
+    earlier === undefined
+      ? flags.output === true && hasLegacyStaging(project.directory)
+      : earlier.Meta?.[META.rules] === undefined;
+  const isLegacy = flags.legacy ?? written.legacy ?? wasLegacy;
+  const entry =
+    (flags.entry ?? written.entry ?? (written.web === undefined ? ownJob(current)?.Meta?.[META.entry] : '')) ||
+    undefined;
+  const commands = readCommands(project, written, { hasEntry: entry !== undefined, isLegacy });
+  const domains = [written.domain ?? []].flat();
+  if (domains.length > 0 && !commands.hasWeb) throw new Error('A domain needs a web process.');
+  const before = storedKeysOf(current, name);
+  const values = given ?? (await unlessDenied(readValues(client, name, before)));
+  if (values === undefined)
+    warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(name)}`);
+  const notes = [
+    ...commands.warnings,
+    ...judgeValues(given ?? new Map()),
+    ...(values === undefined ? [] : judgeEnvFiles(project.directory, values, findFramework(project))),
+  ];
+  notes.forEach(warn);
+  if (flags['skip-build'] !== true)
+    await runBuilds(installation, { values: values ?? new Map(), steps: commands.buildSteps, io });
 
-  const job = {
-    ...settingsOf(flags, ownJob(current)),
+  const hasNodeOptions = given?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in before;
+  const packaged = packageApp(installation, commands, {
+    entry,
+    isLegacy,
+    replaced: Object.keys(volumes.links),
+    hasNodeOptions,
+  });
+  const settings = settingsOf(chosen, ownJob(current));
+  describeRelease(
+    { project, packaged, commands, settings, volumes, isLegacy, hasNodeOptions, isNew: earlier === undefined },
+    io,
+  );
+  const platform = await checkPlatforms(client, targets, { modules: findNativeModules(packaged.release), warn });
+  const storedKeys = await updateEnv(before, given, context);
+  for (const { Volume } of taskOf(ownJob(current))?.VolumeMounts ?? []) {
+    if (!volumes.mounts.some(({ source }) => source === Volume))
+      warn(
+        `the app no longer mounts the volume ${Volume}. Its data stays until you delete it with \`steppe volume delete\``,
+      );
+  }
+  if (earlier !== undefined && wasLegacy && !isLegacy && packaged.release.localData.length > 0)
+    warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
+  const host = targets.nodes.some(({ Address }) => Address?.includes(':')) ? '::' : '0.0.0.0';
+  const { isolation } = targets;
+  return {
     name,
-    meta: entry === undefined ? {} : { [ENTRY_KEY]: entry },
-    isolation: targets.isolation,
+    scope,
+    isolation,
     platform,
-    module: relativeName(release.root, module),
-    workDir: relativeName(release.root, project.directory),
-    args,
-    env: { npm_package_name: project.manifest.name, npm_package_version: project.manifest.version, ...env },
-    storedKeys: keys,
+    storedKeys,
+    project,
+    commands,
+    packaged,
+    settings,
+    volumes,
+    domains,
+    entry,
+    isLegacy,
+    host,
+    current,
   };
-  if (!job.hasCanary && job.count === 1)
-    warn('with one instance and no canary, the service is down during each update');
-  return { job, release, current };
 }
 
-const warnTo =
-  (io: CliIo) =>
-  (text: string): void =>
-    io.writeError(`Warning: ${oneLine(text)}\n`);
+/** @param values - `undefined` keeps those of the current job */
+async function updateEnv(
+  before: Strings,
+  values: ReadonlyMap<string, string> | undefined,
+  { client, name, io }: Context,
+): Promise<Strings> {
+  const keys = values === undefined ? before : await storeEnv(client, name, values);
+  const names = oneLine(Object.keys(keys).join(', '));
+  if (names !== '')
+    io.writeError(`${values === undefined ? 'Keeping' : 'Stored'} ${names} in the variable ${variablePath(name)}\n`);
+  const removed = Object.keys(before).filter((each) => !Object.hasOwn(keys, each));
+  if (removed.length > 0) warnTo(io)(`the service loses ${removed.join(', ')}, which the file does not set`);
+  return keys;
+}
 
 const ownJob = (job: Job | undefined): Job | undefined => (job !== undefined && isFromDeploy(job) ? job : undefined);
 
-async function readEnvFile(path: string, io: CliIo): Promise<Map<string, string>> {
+/** A job file of the user's may have further tasks. */
+function storedKeysOf(job: Job | undefined, name: string): Strings {
+  const tasks = job?.TaskGroups?.flatMap(({ Tasks }) => Tasks ?? []) ?? [];
+  const task =
+    ownJob(job) === undefined
+      ? tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))
+      : taskOf(job);
+  return splitStored(task?.Env).keys;
+}
+
+async function readEnvFile({ local }: Installation, { flags, io }: Context): Promise<Map<string, string> | undefined> {
+  const path = flags['env-file'];
+  if (path === undefined) return undefined;
   const text = await readText(path, io);
-  return withErrorPrefix(`Error reading ${path}: `, () => Promise.resolve(parseDotenv(text)));
+  const values = await withErrorPrefix(`Error reading ${path}: `, () => Promise.resolve(parseDotenv(text)));
+  if (path !== '-' && statSync(path).isFile()) {
+    const changed = local.flatMap(({ directory }) => ensureIgnored(directory, realpathSync(path)) ?? []);
+    for (const file of changed) io.writeError(`Added ${path} to ${file}, so that no release includes it\n`);
+  }
+  if (values.delete('PORT')) warnTo(io)(PORT_IGNORED);
+  return values;
 }
 
 async function readRegion(
-  name: string,
-  { client, flags, io }: Context,
-): Promise<Pick<Prepared, 'current'> & { readonly targets: Targets }> {
+  settingsFor: (job: Job | undefined) => Settings,
+  { client, name, flags, io }: Context,
+): Promise<{ readonly current: Job | undefined; readonly targets: Targets }> {
   try {
     const current = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
     if (current !== ownJob(current) && flags.force !== true && flags.output !== true) {
@@ -121,37 +188,12 @@ async function readRegion(
         `The job "${name}" exists, and \`steppe deploy\` did not create it. Choose another -name, or replace it with -force.`,
       );
     }
-    const { isolation, run } = settingsOf(flags, ownJob(current));
+    const { isolation, run } = settingsFor(ownJob(current));
     const targets = await findTargets(client, isolation, warnTo(io));
     return { current, targets: run === undefined ? targets : withRunSetting(targets) };
   } catch (error) {
     if (!(error instanceof ConnectionFailed) || flags.output !== true || flags['env-file'] !== undefined) throw error;
     warnTo(io)('no agent answers, so the job lacks the settings of earlier deployments');
-    return { current: undefined, targets: { isolation: flags.isolation ?? 'sandbox', nodes: [] } };
+    return { current: undefined, targets: { isolation: settingsFor(undefined).isolation ?? 'sandbox', nodes: [] } };
   }
-}
-
-interface EnvUpdate extends Pick<Prepared, 'current'> {
-  readonly name: string;
-  /** `undefined` keeps those of the current job. */
-  readonly values: ReadonlyMap<string, string> | undefined;
-}
-
-async function updateEnv(
-  { name, values, current }: EnvUpdate,
-  { client, io }: Context,
-): Promise<ServiceJob['storedKeys']> {
-  const path = variablePath(name);
-  const isStored = taskOf(current)?.Secrets?.some(({ Path }) => Path === path) === true;
-  const before = isStored ? storedKeysOf(taskOf(current)) : {};
-  if (values === undefined) await requireItems(client, name, before);
-  const keys =
-    values === undefined
-      ? before
-      : await withErrorPrefix(`Error storing the variable ${path}: `, () => storeEnv(client, name, values));
-  const names = Object.keys(keys).join(', ');
-  if (names !== '') io.writeError(`${values === undefined ? 'Keeping' : 'Stored'} ${names} in the variable ${path}\n`);
-  const removed = Object.keys(before).filter((each) => !Object.hasOwn(keys, each));
-  if (removed.length > 0) warnTo(io)(`the service loses ${removed.join(', ')}, which the file does not set`);
-  return keys;
 }

@@ -7,17 +7,21 @@ import { listRelease } from './release.js';
 
 const MANIFEST = { dependencies: { a: '1' }, optionalDependencies: { absent: '1' }, devDependencies: { tool: '1' } };
 
-function list(files: Record<string, string | Uint8Array>) {
+function list(files: Record<string, string | Uint8Array>, isLegacy = false) {
   const own = { 'package.json': JSON.stringify(MANIFEST), 'main.js': '', 'node_modules/tool/package.json': '{}' };
   const project = readPackage(writeFiles(createTempDirectory(), { ...own, ...files }));
   const installation = readInstallation(project);
-  const release = listRelease(installation, { module: join(project.directory, 'main.js') });
+  const release = listRelease(installation, { module: join(project.directory, 'main.js'), isLegacy });
   const names = (part: string) =>
     release.parts
       .get(part)
       ?.entries.flatMap(({ type, path }) => (type === 'directory' ? [] : relative(release.root, path)))
       .toSorted();
-  return { names, modules: findNativeModules(installation, release) };
+  return {
+    names,
+    localData: release.localData.map(({ path }) => relative(release.root, path)),
+    modules: findNativeModules(release),
+  };
 }
 
 test('a release has source maps and nested dependencies, but no development tools or ignored files', () => {
@@ -42,6 +46,8 @@ test('the links of pnpm go along, including hoisted ones', () => {
 
 test.each([
   [{ 'pnpm-lock.yaml': '' }, 'is not installed. Run `pnpm install`'],
+  [{ '.pnp.cjs': '', 'yarn.lock': '' }, 'Set `nodeLinker: node-modules` in .yarnrc.yml'],
+  [{ 'package.json': '{}', '.steppeignore': '!../absent' }, 'adds ../absent, which does not exist'],
   [{ 'package.json': '{}', '.steppeignore': '*.js' }, 'main.js is ignored'],
   [{ 'package.json': '{}', data: '-> ../data' }, 'outside of the upload'],
   [{ 'package.json': '{,' }, 'package.json: it is not JSON'],
@@ -61,6 +67,56 @@ test('native modules are known by their headers, or else by their manifests', ()
     ['a'],
     ['a'],
     ['b'],
-    ['b', 'a'],
+    ['a', 'b'],
   ]);
+});
+
+const LOCAL_DATA = {
+  'package.json': '{}',
+  '.aws/credentials': '',
+  '.netrc': '',
+  'app.db': 'SQLite format 3\0',
+  'app.db-wal': '',
+  'keys/jwt.pem': '-----BEGIN PRIVATE KEY-----',
+  'pglite/PG_VERSION': '',
+};
+const NAMED = ['.aws/credentials', '.netrc', 'app.db', 'keys/jwt.pem', 'pglite'];
+
+test('databases and credentials are named and left out, and a rule for other files does not add them', () => {
+  const { names, localData } = list({ ...LOCAL_DATA, '.env': '', '.steppeignore': '!keys/**\n!keys\n!.*' });
+  expect(names('app')).toEqual(['.steppeignore', 'main.js', 'package.json']);
+  expect(localData).toEqual(NAMED);
+});
+
+test('an app of 0.3.0 keeps them, and they are named', () => {
+  const { names, localData } = list(LOCAL_DATA, true);
+  expect(names('app')).toEqual([...Object.keys(LOCAL_DATA), 'main.js'].toSorted());
+  expect(localData).toEqual(NAMED);
+});
+
+test('.steppeignore adds files and packages back, with their commands', () => {
+  const { names, localData } = list({
+    ...LOCAL_DATA,
+    '.env.production': '',
+    '.steppeignore': '!*.db\n!/keys/jwt.pem\n!.env.production\n!node_modules/tool',
+    'node_modules/tool/package.json': '{ "name": "tool", "bin": "cli.js" }',
+    'node_modules/tool/cli.js': '',
+  });
+  expect(names('app')).toEqual(expect.arrayContaining(['.env.production', 'app.db', 'app.db-wal', 'keys/jwt.pem']));
+  expect(names('dependencies')).toEqual([
+    'node_modules/.bin/tool',
+    'node_modules/tool/cli.js',
+    'node_modules/tool/package.json',
+  ]);
+  expect(localData).toEqual(['.aws/credentials', '.netrc', 'pglite']);
+});
+
+test('the links in the output of a build go along, with their packages', () => {
+  const { names } = list({
+    'package.json': '{}',
+    '.next/package.json': '{ "type": "commonjs" }',
+    '.next/node_modules/tool-1f': '-> ../../node_modules/tool',
+  });
+  expect(names('app')).toContain('.next/node_modules/tool-1f');
+  expect(names('dependencies')).toEqual(['node_modules/tool/package.json']);
 });

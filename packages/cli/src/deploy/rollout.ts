@@ -1,83 +1,81 @@
-import type { ApiClient, Deployment, JobRegisterResponse } from '@steppe/api';
-import { parseJobFile, readJobDocument, type JobDocument } from '@steppe/domain';
+import type { ApiClient, Deployment, Job, JobRegisterResponse } from '@steppe/api';
 import { parseRollback } from '@steppe/domain/internal';
-import { errorMessage } from '@steppe/values';
+import type { FlagValues } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
-import { placementFailures } from '../eval/placement-failure.js';
+import { reportEvaluation, type MONITOR_FLAGS } from '../eval/report-evaluation.js';
 import { oneLine } from '../format/control-characters.js';
+import { domainsIn } from '../ingress/routes.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { isRefusal } from '../shared/is-refusal.js';
+import { syncCronTasks } from './cron-tasks.js';
 import { buildFailureReport } from './failure-report.js';
-import { jobText, type ServiceJob } from './job-text.js';
+import { groupNamed } from './settings.js';
 
-/** A deployment without a progress deadline would wait for room indefinitely. @throws an `Error` with the causes */
-export async function requireRoom(client: ApiClient, job: ServiceJob): Promise<void> {
-  const { FailedTGAllocs: failed, Annotations } = await withErrorPrefix('Error planning the job: ', () =>
-    client.put('/v1/job/{id}/plan', { id: job.name }, { Job: parse(jobText(job)) }),
-  );
-  if (Object.keys(failed ?? {}).length === 0) return;
-  const hasCanary = Object.values(Annotations?.DesiredTGUpdates ?? {}).some(({ Canary }) => Canary > 0);
-  const advice = hasCanary ? '\nAn update needs room for one more instance. -canary=false stops an old one first.' : '';
-  throw new Error(
-    `Nothing was deployed, because the job cannot be placed:\n${placementFailures(failed ?? {})}${advice}`,
-  );
-}
-
-/** @param index - the modify index of the job that the settings come from; 0 if there was none */
-export async function registerService(client: ApiClient, job: ServiceJob, index: number): Promise<JobRegisterResponse> {
-  const Source = jobText(job);
-  const Submission = { Source, Format: 'hcl2' } as const;
-  try {
-    return await client.put(
-      '/v1/jobs',
-      {},
-      { Job: parse(Source), Submission, EnforceIndex: true, JobModifyIndex: index },
-    );
-  } catch (error) {
-    const isConflict = isRefusal(error, 'JOB_INDEX_ENFORCED');
-    const problem = isConflict ? 'it has changed since this command started; run it again' : errorMessage(error);
-    throw new Error(`Error submitting job: ${problem}`, { cause: error });
-  }
-}
-
-function parse(source: string): JobDocument {
-  const { job, error } = parseJobFile(source, { name: 'generated job' });
-  if (job === undefined) throw new Error(error);
-  return readJobDocument(job);
-}
-
-/** Says what became of a version, and where the service answers now. @returns the exit code */
-export async function reportOutcome(
+/** Follows a new version of an app's service, and then gives its cron tasks the version that runs. @returns the exit code */
+export async function followRollout(
   client: ApiClient,
-  { name, count, version }: Pick<ServiceJob, 'name' | 'count'> & { readonly version: number },
-  io: CliIo,
+  name: string,
+  written: JobRegisterResponse,
+  { flags, io }: { readonly flags: FlagValues<typeof MONITOR_FLAGS>; readonly io: CliIo },
 ): Promise<number> {
-  const [deployments, allocs, instances] = await Promise.all([
-    client.get('/v1/job/{id}/deployments', { id: name }),
+  const { Versions } = await client.get('/v1/job/{id}/versions', { id: name });
+  const job = Versions?.find(({ JobModifyIndex }) => JobModifyIndex <= written.JobModifyIndex);
+  if (job === undefined) throw new Error(`The job "${name}" has been purged.`);
+  const code = await reportEvaluation(client, written, {
+    flags,
+    io,
+    success: 'Job registration successful',
+    isDeploying: true,
+  });
+  const deployments = (await client.get('/v1/job/{id}/deployments', { id: name })) ?? [];
+  const newestFirst = deployments.toSorted((a, b) => b.CreateIndex - a.CreateIndex);
+  const own = newestFirst.find(({ JobVersion }) => JobVersion === job.Version);
+  if (own === undefined || own.Status === 'successful') {
+    await syncCronTasks(client, name, io);
+    return (await reportSuccess(client, job, io)) || code;
+  }
+  const next = newestFirst.find(({ JobVersion }) => JobVersion === job.Version + 1);
+  // A command that ended meanwhile may have given them the failed version.
+  if (own.Status === 'failed' && next !== undefined) await syncCronTasks(client, name, io);
+  if (own.Status === 'failed') io.writeError(await buildFailureReport(client, own));
+  const addresses = groupNamed(job, 'web') === undefined ? '' : addressesText(name, await listAddresses(client, name));
+  io.writeError(`\n${oneLine(failureText(own, next))}\n${addresses}`);
+  return 1;
+}
+
+async function reportSuccess(client: ApiClient, job: Job, io: CliIo): Promise<number> {
+  const { ID: name, Version: version } = job;
+  const web = groupNamed(job, 'web');
+  const urls = web === undefined ? [] : await listAddresses(client, name);
+  const domains = domainsIn(web?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
+  if (web === undefined) io.writeOut(`\nVersion ${version} is deployed.\n`);
+  else if (web.Count === 0)
+    io.writeOut(`\nVersion ${version} is registered, but ${name} is scaled to 0. -count starts it.\n`);
+  else if (urls.length > 0)
+    io.writeOut(`\nVersion ${version} is deployed. ${addressesText(name, [...domains, ...urls])}`);
+  else {
+    io.writeError(`\n${addressesText(name, [])}\`steppe job status ${name}\` shows why.\n`);
+    return 1;
+  }
+  return 0;
+}
+
+/** The URLs of the healthy instances of an app. */
+export async function listAddresses(client: ApiClient, name: string): Promise<readonly string[]> {
+  const [allocs, instances] = await Promise.all([
     client.get('/v1/job/{id}/allocations', { id: name }),
     client.get('/v1/service/{path}', { path: name, healthy: true }),
   ]);
   // Replaced instances may still be registered.
   const staying = new Set(allocs.filter(({ DesiredStatus }) => DesiredStatus === 'run').map(({ ID }) => ID));
-  const urls = instances
+  return instances
     .filter(({ AllocID }) => staying.has(AllocID))
-    .map(({ Address, Port }) => `  http://${oneLine(joinHostPort(Address, Port))}\n`);
-  const addresses =
-    urls.length === 0 ? `${name} has no healthy instance.\n` : `${name} is running at:\n${urls.join('')}`;
-  const newestFirst = (deployments ?? []).toSorted((a, b) => b.CreateIndex - a.CreateIndex);
-  const own = newestFirst.find(({ JobVersion }) => JobVersion === version);
-  if (own !== undefined && own.Status !== 'successful') {
-    const next = newestFirst.find(({ JobVersion }) => JobVersion === version + 1);
-    if (own.Status === 'failed') io.writeError(await buildFailureReport(client, own));
-    io.writeError(`\n${oneLine(failureText(own, next))}\n${addresses}`);
-    return 1;
-  }
-  if (count === 0) io.writeOut(`\nVersion ${version} is registered, but ${name} is scaled to 0. -count starts it.\n`);
-  else if (urls.length > 0) io.writeOut(`\nVersion ${version} is deployed. ${addresses}`);
-  else io.writeError(`\n${addresses}\`steppe job status ${name}\` shows why.\n`);
-  return count === 0 || urls.length > 0 ? 0 : 1;
+    .map(({ Address, Port }) => `http://${joinHostPort(Address, Port)}`);
 }
+
+const addressesText = (name: string, urls: readonly string[]): string =>
+  urls.length === 0
+    ? `${name} has no healthy instance.\n`
+    : `${name} is running at:\n${urls.map((url) => `  ${oneLine(url)}\n`).join('')}`;
 
 function failureText({ JobVersion, Status, StatusDescription }: Deployment, next: Deployment | undefined): string {
   const subject = `The deployment of version ${JobVersion}`;

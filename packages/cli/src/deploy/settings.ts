@@ -1,9 +1,11 @@
-import type { Job } from '@steppe/api';
+import type { Job, TaskGroup } from '@steppe/api';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { basename } from 'node:path';
 import { UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { taskOf } from './deployed-job.js';
+import { withoutRouteTags } from '../ingress/routes.js';
+import { resourcesOf } from './deployed-job.js';
+import type { PackageSettings } from './package-settings.js';
 import type { Package } from './packages.js';
 
 export const MIN_HEALTHY_MS = 5_000;
@@ -45,6 +47,21 @@ export interface Settings {
 
 type Flags = FlagValues<typeof SETTING_FLAGS>;
 
+/** Fills in the flags that were not given from `package.json`. */
+export function withPackageSettings(flags: Flags, settings: PackageSettings): Flags {
+  const { count, cpu, memory, port, heartbeat, canary, isolation, run } = settings;
+  const renamed = {
+    tag: settings.tags,
+    'check-path': settings.checkPath,
+    'healthy-deadline': settings.healthyDeadline,
+  };
+  const all = [{ count, cpu, memory, port, heartbeat, canary, isolation, run, ...renamed }, flags];
+  return Object.fromEntries(all.flatMap((each) => Object.entries(each).filter(([, value]) => value !== undefined)));
+}
+
+export const groupNamed = (job: Job | undefined, name: string): TaskGroup | undefined =>
+  job?.TaskGroups?.find(({ Name }) => Name === name);
+
 /** @throws UsageError */
 export function checkSettings(flags: Flags): void {
   const { port = 0, isolation = 'sandbox', 'check-path': path = '' } = flags;
@@ -70,7 +87,8 @@ export function checkSettings(flags: Flags): void {
 /** Takes each setting from its flag, or else from the registered job. */
 export function settingsOf(flags: Flags, current: Job | undefined): Settings {
   const group = current?.TaskGroups?.[0];
-  const task = taskOf(current);
+  const web = groupNamed(current, 'web');
+  const task = group?.Tasks?.[0];
   const oldHeartbeat = task?.Config?.['heartbeat'];
   const oldRun = task?.Config?.['run'];
   const oldPort = group?.Networks?.[0]?.ReservedPorts?.[0]?.Value ?? 0;
@@ -78,13 +96,13 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
   const deadlineNs =
     deadline === undefined ? group?.Update?.HealthyDeadline : positiveDuration('-healthy-deadline', deadline);
   // A canary cannot share a node with the instance that has its static port.
-  const hadCanary = group === undefined || port !== oldPort ? port === 0 : group.Update?.Canary !== 0;
+  const hadCanary = web === undefined || port !== oldPort ? port === 0 : web.Update?.Canary !== 0;
   return {
-    count: flags.count ?? group?.Count ?? 1,
-    cpu: flags.cpu ?? task?.Resources?.CPU ?? 100,
-    memory: flags.memory ?? task?.Resources?.MemoryMB ?? 256,
+    count: flags.count ?? web?.Count ?? 1,
+    cpu: flags.cpu ?? resourcesOf(current).cpu,
+    memory: flags.memory ?? resourcesOf(current).memory,
     port,
-    tags: flags.tag?.filter((tag) => tag !== '') ?? group?.Services?.[0]?.Tags ?? [],
+    tags: flags.tag?.filter((tag) => tag !== '') ?? withoutRouteTags(group?.Services?.[0]?.Tags ?? []),
     checkPath: flags['check-path'] ?? group?.Services?.[0]?.Checks?.[0]?.Path ?? '',
     healthyDeadlineMs: deadlineNs === undefined ? 60_000 : deadlineNs / NS_PER_MS,
     heartbeat: flags.heartbeat ?? (typeof oldHeartbeat === 'string' ? oldHeartbeat : '10s'),
@@ -96,13 +114,12 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
 
 /** The name of the job and its service, which must be a DNS label. `@acme/shop` becomes `acme-shop`. */
 export function serviceName({ directory, manifest }: Package, given: string | undefined): string {
-  const name =
-    given ??
-    (manifest.name || basename(directory))
-      .toLowerCase()
-      .match(/[a-z\d]+/g)
-      ?.join('-') ??
-    '';
+  const words = (manifest.name || basename(directory)).toLowerCase().match(/[a-z\d]+/g) ?? [];
+  return given ?? words.join('-');
+}
+
+/** @throws UsageError */
+export function requireName(name: string): string {
   if (/^[a-z\d][a-z\d-]{0,62}$/i.test(name) && !name.endsWith('-')) return name;
   throw new UsageError(`${goQuote(name)} cannot name a service: give -name up to 63 letters, digits and inner hyphens`);
 }

@@ -1,6 +1,8 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { storedKeysOf, taskOf, unlessMissing } from './deployed-job.js';
-import { variablePath } from './job-text.js';
+import { isDeepStrictEqual } from 'node:util';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { listParts } from './app-parts.js';
+import { unlessMissing, variablePath } from './deployed-job.js';
 
 /** A job that refers to a new item may be about to be registered, by another deployment or from `-output`. */
 const GRACE_MS = 3_600_000;
@@ -11,7 +13,7 @@ type Items = Readonly<Record<string, string>>;
 
 /**
  * Gives each changed value a new item, so that every version of the job keeps its values, and drops the unused ones.
- * @param used - the keys that versions of the job refer to
+ * @param used - the keys that versions of the app's jobs refer to
  */
 export function mergeItems(
   stored: Items,
@@ -19,9 +21,7 @@ export function mergeItems(
   { used, nowMs }: { readonly used: ReadonlySet<string>; readonly nowMs: number },
 ): { readonly items: Items; readonly keys: Items } {
   const old = Object.entries(stored);
-  const items = new Map(
-    old.filter(([key]) => used.has(key) || nowMs - Number(ITEM_KEY.exec(key)?.[2] ?? nowMs) < GRACE_MS),
-  );
+  const items = withoutUnused(stored, used, nowMs);
   const keys = new Map<string, string>();
   for (const [name, value] of values) {
     const same = old.find(([key, each]) => each === value && ITEM_KEY.exec(key)?.[1] === name);
@@ -32,35 +32,81 @@ export function mergeItems(
   return { items: Object.fromEntries(items), keys: Object.fromEntries(keys) };
 }
 
-/** Stores values in the variable of a job's task. @returns the key of each */
-export async function storeEnv(client: ApiClient, id: string, values: ReadonlyMap<string, string>): Promise<Items> {
+const withoutUnused = (stored: Items, used: ReadonlySet<string>, nowMs: number): Map<string, string> =>
+  new Map(
+    Object.entries(stored).filter(
+      ([key]) => used.has(key) || nowMs - Number(ITEM_KEY.exec(key)?.[2] ?? nowMs) < GRACE_MS,
+    ),
+  );
+
+/** Stores values in the variable of an app. @returns the key of each */
+export async function storeEnv(client: ApiClient, app: string, values: ReadonlyMap<string, string>): Promise<Items> {
   if (values.size === 0) return {};
-  const path = variablePath(id);
-  const variable = await unlessMissing(client.get('/v1/var/{path}', { path }));
-  const history = await unlessMissing(client.get('/v1/job/{id}/versions', { id }));
-  const used = new Set((history?.Versions ?? []).flatMap((job) => Object.values(storedKeysOf(taskOf(job)))));
-  const { items, keys } = mergeItems(variable?.Items ?? {}, values, { used, nowMs: Date.now() });
-  await client
-    .put('/v1/var/{path}', { path, cas: variable?.ModifyIndex ?? 0 }, { Items: items })
-    .catch((error: unknown) => {
-      // The body of a conflict has the values.
-      throw error instanceof UnexpectedResponse && error.status === 409
-        ? new Error('it is locked, or has just been changed; try again')
-        : error;
-    });
+  let keys: Items = {};
+  await changeItems(client, { app, path: variablePath(app) }, (stored, used) => {
+    const merged = mergeItems(stored, values, { used, nowMs: Date.now() });
+    ({ keys } = merged);
+    return merged.items;
+  });
   return keys;
 }
 
-/** @throws an `Error` if the variable has lost some of these items, unless the token may not read it */
-export async function requireItems(client: ApiClient, id: string, keys: Items): Promise<void> {
-  if (Object.keys(keys).length === 0) return;
-  const path = variablePath(id);
-  try {
-    const items = (await unlessMissing(client.get('/v1/var/{path}', { path })))?.Items ?? {};
-    const lost = Object.entries(keys).flatMap(([name, key]) => (Object.hasOwn(items, key) ? [] : name));
-    if (lost.length > 0)
-      throw new Error(`The variable ${path} has lost the stored ${lost.join(', ')}. Pass all values with -env-file.`);
-  } catch (error) {
-    if (!(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
+/** Copies the items with these keys to the variables that the other tasks of an app can read. */
+export async function copyItems(client: ApiClient, app: string, keys: Items, paths: readonly string[]): Promise<void> {
+  const others = paths.filter((path) => path !== variablePath(app));
+  if (others.length === 0 || Object.keys(keys).length === 0) return;
+  const values = await withErrorPrefix(`Error reading the variable ${variablePath(app)}: `, () =>
+    readValues(client, app, keys),
+  );
+  const copies = Object.fromEntries(Object.entries(keys).map(([name, key]) => [key, values.get(name) ?? '']));
+  for (const path of others) {
+    await changeItems(client, { app, path }, (stored, used) => ({
+      ...Object.fromEntries(withoutUnused(stored, used, Date.now())),
+      ...copies,
+    }));
   }
+}
+
+function changeItems(
+  client: ApiClient,
+  { app, path }: { readonly app: string; readonly path: string },
+  change: (stored: Items, used: ReadonlySet<string>) => Items,
+): Promise<void> {
+  return withErrorPrefix(`Error storing the variable ${path}: `, async () => {
+    const variable = await unlessMissing(client.get('/v1/var/{path}', { path }));
+    const stored = variable?.Items ?? {};
+    const items = change(stored, await findUsed(client, app, Object.keys(stored)));
+    if (isDeepStrictEqual(items, stored)) return;
+    await client
+      .put('/v1/var/{path}', { path, cas: variable?.ModifyIndex ?? 0 }, { Items: items })
+      .catch((error: unknown) => {
+        // The body of a conflict has the values.
+        throw error instanceof UnexpectedResponse && error.status === 409
+          ? new Error('it is locked, or has just been changed; try again')
+          : error;
+      });
+  });
+}
+
+/** The keys that occur anywhere in a version of a job of the app. A job file of the user's can name them in any task or template. */
+async function findUsed(client: ApiClient, app: string, keys: readonly string[]): Promise<ReadonlySet<string>> {
+  if (keys.length === 0) return new Set();
+  // A launch that has ended never starts again.
+  const parts = (await listParts(client, app)).filter(({ ParentID, Status }) => ParentID === '' || Status !== 'dead');
+  const histories = await Promise.all(
+    [app, ...parts.map(({ ID }) => ID)].map((id) => unlessMissing(client.get('/v1/job/{id}/versions', { id }))),
+  );
+  const text = JSON.stringify(histories);
+  return new Set(keys.filter((key) => text.includes(key)));
+}
+
+/** The values with these keys. @throws an `Error` if the variable has lost some */
+export async function readValues(client: ApiClient, app: string, keys: Items): Promise<Map<string, string>> {
+  if (Object.keys(keys).length === 0) return new Map();
+  const path = variablePath(app);
+  const items = (await unlessMissing(client.get('/v1/var/{path}', { path })))?.Items ?? {};
+  const lost = Object.entries(keys).flatMap(([name, key]) => (Object.hasOwn(items, key) ? [] : name));
+  if (lost.length > 0)
+    throw new Error(`The variable ${path} has lost the stored ${lost.join(', ')}. Pass all values with -env-file.`);
+  return new Map(Object.entries(keys).map(([name, key]) => [name, items[key] ?? '']));
 }

@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, JobRegisterResponse } from '@steppe/api';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
@@ -17,11 +17,22 @@ export const jobRevert = defineCommand({
     if (id === undefined) throw new UsageError('This command takes one or two arguments: <job> [<version or tag>]');
     const client = createCommandClient({ flags, io });
     const job = await findJob(client, id);
-    const written = await (wanted === undefined ? revertToStable(client, job, io) : revertTo(client, job, wanted));
-    printWarnings(written, io);
+    const written = await revertJob(client, job, wanted, io);
     return reportEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
   },
 });
+
+/** @param wanted - a version or a tag; default: the last stable version */
+export async function revertJob(
+  client: ApiClient,
+  job: JobKey,
+  wanted: string | undefined,
+  io: CliIo,
+): Promise<JobRegisterResponse> {
+  const written = await (wanted === undefined ? revertToStable(client, job, io) : revertTo(client, job, wanted));
+  printWarnings(written, io);
+  return written;
+}
 
 async function revertToStable(client: ApiClient, job: JobKey, io: CliIo) {
   const { version, currentVersion, explanation } = lastStableVersion(await jobVersions(client, job));

@@ -41,7 +41,7 @@ export function lastStableVersion([current, ...earlier]: readonly Job[]): Revert
   return { version: target.Version, currentVersion: current.Version, explanation };
 }
 
-function isSameRelease(a: Job, b: Job): boolean {
+export function isSameRelease(a: Job, b: Job): boolean {
   const withoutCounts = (job: Job): ReturnType<typeof JOB_WIRE.decode> =>
     JOB_WIRE.decode({ ...job, TaskGroups: job.TaskGroups?.map((group) => ({ ...group, Count: 0 })) }, 'Job');
   return sameSpecification(withoutCounts(a), withoutCounts(b));

@@ -1,8 +1,7 @@
 import type { ApiClient, NodeEviction, NodeExposure } from '@steppe/api';
 import { mapLimit } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
-import { isFromDeploy } from '../deploy/deployed-job.js';
-import { variablePath } from '../deploy/job-text.js';
+import { isFromDeploy, variablePath } from '../deploy/deployed-job.js';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';

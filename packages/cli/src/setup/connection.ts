@@ -5,9 +5,11 @@ import { createFileSync } from '@steppe/runtime/internal';
 import { importConnection, parseServers, type PortableConnection } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import * as v from 'valibot';
+import { applyAppPolicy } from '../app/app-policy.js';
 import type { CliIo } from '../shared/cli-io.js';
 import {
   CLIENT_FLAGS,
+  connectionOf,
   createCommandClient,
   defineCommand,
   findLiveConnection,
@@ -24,9 +26,16 @@ const FLAGS = {
   ...CLIENT_FLAGS,
   policy: { kind: 'strings', usage: 'include a new token with this policy; may be repeated' },
   management: { kind: 'bool', usage: 'include a new management token' },
+  app: { kind: 'string', usage: 'include a new token that can deploy this app in the namespace, and never expires' },
   name: { kind: 'string', usage: 'name of the token, such as that of its holder' },
-  ttl: { kind: 'string', value: 'duration', usage: 'lifetime of the token; default 24h' },
+  ttl: {
+    kind: 'string',
+    value: 'duration',
+    usage: 'lifetime of the token, or 0 for no end; default 24h, or 0 with -app',
+  },
 } as const satisfies FlagTable;
+
+const NO_END = /^0[hms]?$/;
 
 const EXPORTED = v.object({
   address: v.pipe(v.string(), v.regex(/^https?:\/\//), v.url()),
@@ -48,14 +57,16 @@ const EXPORTED = v.object({
 export const connectionExport = defineCommand({
   flags: FLAGS,
   takes: '[<file>]',
-  help: 'Writes the servers and the CA to a file or to standard output, for `steppe connection import`. With -policy or -management, it adds a new token. Your own token is never included.',
+  help: 'Writes the servers and the CA to a file or to standard output, for `steppe connection import` or the variable STEPPE_CONNECTION. With -app, -policy or -management, it adds a new token. Your own token is never included.',
   run: async ({ flags, args: [file = '-'], io }) => {
-    const hasToken = flags.policy !== undefined || flags.management === true;
+    const hasToken = (flags.policy ?? flags.app) !== undefined || flags.management === true;
     if (!hasToken && (flags.ttl ?? flags.name) !== undefined)
-      throw new UsageError('-ttl and -name need -policy or -management');
+      throw new UsageError('-ttl and -name need -policy or -management, or -app');
     if (flags.policy !== undefined && flags.management === true)
       throw new UsageError('-management cannot be combined with -policy');
-    if (flags.ttl !== undefined) positiveDuration('-ttl', flags.ttl);
+    if (flags.app !== undefined && flags.management === true)
+      throw new UsageError('-management cannot be combined with -app');
+    if (flags.ttl !== undefined && !NO_END.test(flags.ttl)) positiveDuration('-ttl', flags.ttl);
     if (file !== '-') await requireNewFile(file);
     const connection = await describeCluster(flags, io);
     const token = hasToken ? await createToken(createCommandClient({ flags, io }), flags, io) : '';
@@ -67,7 +78,11 @@ export const connectionExport = defineCommand({
     if (file === '-') io.writeOut(text);
     else {
       createFileSync(file, text, { mode: 0o600 });
-      io.writeOut(`Wrote ${file}. Install it on the other machine with \`steppe connection import\`.\n`);
+      const use =
+        flags.app === undefined
+          ? 'Install it on the other machine with `steppe connection import`'
+          : 'Make its content the secret STEPPE_CONNECTION of your CI';
+      io.writeOut(`Wrote ${file}. ${use}.\n`);
     }
     return 0;
   },
@@ -92,7 +107,7 @@ export const connectionImport = defineCommand({
     if (connection.token === '')
       io.writeOut('It has no token. If the cluster needs one, set NOMAD_TOKEN or run `steppe login -save`.\n');
     for (const [name, value] of Object.entries(io.environment)) {
-      if (value && /^(?:STEPPE|NOMAD)_(?:ADDR|TOKEN|CACERT)$/.test(name))
+      if (value && /^(?:STEPPE|NOMAD)_(?:ADDR|TOKEN|CACERT|CONNECTION)$/.test(name))
         io.writeError(`Warning: ${name} takes precedence over the saved connection; unset it\n`);
     }
     return 0;
@@ -121,7 +136,7 @@ async function describeCluster(flags: FlagValues<typeof FLAGS>, io: CliIo): Prom
 const isLocal = (url: string): boolean => /^(?:localhost$|127\.|\[::1\])/.test(new URL(url).hostname);
 
 /** A PEM file can also hold private keys. */
-function onlyCertificates(pem: string): string {
+export function onlyCertificates(pem: string): string {
   try {
     return certificatesIn(pem).map(String).join('');
   } catch {
@@ -130,22 +145,31 @@ function onlyCertificates(pem: string): string {
 }
 
 async function createToken(client: ApiClient, flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<string> {
-  const { policy = [], name = 'exported connection', ttl = '24h' } = flags;
-  for (const wanted of policy) {
+  const {
+    app,
+    name = app === undefined ? 'exported connection' : `deploy ${app}`,
+    ttl = app === undefined ? '24h' : '0',
+  } = flags;
+  for (const wanted of flags.policy ?? []) {
     await client.get('/v1/acl/policy/{name}', { name: wanted }).catch((error: unknown) => {
       if (!(error instanceof UnexpectedResponse && error.status === 404)) throw error;
       throw new Error(`There is no policy "${wanted}"; \`steppe acl policy list\` lists them.`);
     });
   }
+  const own =
+    app === undefined
+      ? []
+      : [await applyAppPolicy(client, { app, namespace: connectionOf({ flags, io }).namespace || 'default' }, io)];
+  const policy = [...(flags.policy ?? []), ...own];
   const body = {
     Name: name,
     Type: policy.length === 0 ? 'management' : 'client',
     Policies: policy,
-    ExpirationTTL: ttl,
+    ...(!NO_END.test(ttl) && { ExpirationTTL: ttl }),
   } as const;
   const token = await withErrorPrefix('Error creating token: ', () => client.put('/v1/acl/token', {}, body));
   io.writeError(
-    `Keep the connection secret: its token is valid for ${ttl}. To revoke it: steppe acl token delete ${token.AccessorID}\n`,
+    `Keep the connection secret: its token ${NO_END.test(ttl) ? 'never expires' : `is valid for ${ttl}`}. To revoke it: steppe acl token delete ${token.AccessorID}\n`,
   );
   return token.SecretID;
 }

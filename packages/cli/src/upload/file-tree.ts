@@ -30,8 +30,12 @@ export function isWithin(directory: string, path: string): boolean {
   return name !== '..' && !name.startsWith('../') && !isAbsolute(name);
 }
 
-/** Lists everything below a directory. It follows no symlinks. */
-export function listTree(root: string, isIgnored?: (path: string, isDirectory: boolean) => boolean): Listing {
+/** Lists everything below a directory. It follows no symlinks. @param isWanted - lists a private file after all */
+export function listTree(
+  root: string,
+  isIgnored?: (path: string, isDirectory: boolean) => boolean,
+  isWanted?: (path: string) => boolean,
+): Listing {
   const entries: TreeEntry[] = [];
   const omitted: string[] = [];
   const visit = (directory: string): void => {
@@ -39,7 +43,7 @@ export function listTree(root: string, isIgnored?: (path: string, isDirectory: b
       const path = join(directory, name);
       const stats = lstatSync(path);
       if (isIgnored?.(path, stats.isDirectory()) === true) continue;
-      if (isPrivateName(name)) omitted.push(path);
+      if (isPrivateName(name) && (name === '.git' || isWanted?.(path) !== true)) omitted.push(path);
       else if (stats.isFile())
         entries.push({ type: 'file', path, size: stats.size, isExecutable: (stats.mode & 0o100) !== 0 });
       else if (stats.isSymbolicLink())

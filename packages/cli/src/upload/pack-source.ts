@@ -1,6 +1,6 @@
 import { goQuote } from '@steppe/values';
 import { realpathSync, statSync } from 'node:fs';
-import { basename, resolve, sep } from 'node:path';
+import { basename, dirname, resolve, sep } from 'node:path';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { fileProblem } from '../shared/named-file.js';
@@ -29,7 +29,8 @@ export async function packSource(
       throw new Error('.git, .env files and registry credentials are never uploaded; keep secrets in variables');
     const stats = statSync(path);
     if (stats.isFile()) {
-      io.writeError(`Reading ${oneLine(path)}\n`);
+      const entries = [{ type: 'file', path, size: stats.size, isExecutable: false }] as const;
+      io.writeError(`Reading ${oneLine(path)}\n${findCredentials({ root: dirname(path), entries })}`);
       return await hashFile(basename(given), path);
     }
     if (!stats.isDirectory()) throw new Error('it is neither a file nor a directory');

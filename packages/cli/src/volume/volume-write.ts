@@ -85,7 +85,7 @@ async function writeHostVolume(given: NamedBody, { isCreate, client, flags, io }
 }
 
 /** Waits until the volume is no longer pending. */
-async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Promise<void> {
+export async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Promise<void> {
   for (let index: number | undefined; ; ) {
     const page = await client.page('/v1/volume/host/{id}', {
       id: ID,

@@ -23,6 +23,7 @@ export type {
   PredecessorsQuery,
   RegionStamp,
 } from '../node/node-messages.js';
+export { scheduleProblems } from '../job/checks/launches.js';
 export { cniNetworkName } from '../job/network-mode.js';
 // For the scheduler, which must not load the decoders of `csi/internal`.
 export { claimsConflict, isSingleNodeMode } from '../csi/claim.js';

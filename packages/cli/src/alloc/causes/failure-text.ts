@@ -4,7 +4,8 @@ import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
 import { constants } from 'node:os';
-import { isFromDeploy, storedKeysOf } from '../../deploy/deployed-job.js';
+import { isFromDeploy } from '../../deploy/deployed-job.js';
+import { splitStored } from '../../deploy/task-env.js';
 import { displayId } from '../../format/cells.js';
 import { oneLine } from '../../format/control-characters.js';
 import { section } from '../../format/section.js';
@@ -127,7 +128,7 @@ function secretRemedy(
   const name = SECRET.exec(reason)?.[1];
   const secret = task?.Secrets?.find(({ Name }) => Name === name);
   if (secret?.Provider !== 'nomad') return [];
-  if (name === 'env' && Object.keys(storedKeysOf(task)).length > 0) {
+  if (name === 'env' && Object.keys(splitStored(task?.Env).keys).length > 0) {
     return [
       isFromDeploy(job)
         ? 'Store the values again with: steppe deploy -env-file=FILE'

@@ -2,6 +2,7 @@ import { AGENT_CHECKS } from './agent-checks.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
+import { DOMAIN_CHECK } from './domain-check.js';
 import { EXTENSION_CHECKS } from './extension-checks.js';
 import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
@@ -28,4 +29,5 @@ export const CHECKS: readonly Check[] = [
   ...CSI_CHECKS,
   VOLUME_CHECK,
   ...JOB_CHECKS,
+  DOMAIN_CHECK,
 ];

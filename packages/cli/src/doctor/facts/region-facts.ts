@@ -6,6 +6,7 @@ import { mapLimit } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
+import { collectDomainFacts, type DomainFacts } from './domain-facts.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
 import { RegionReader, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
 
@@ -25,6 +26,7 @@ export interface RegionFacts {
   /** Those with fewer healthy instances than expected. */
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
+  readonly domains?: readonly DomainFacts[];
   /** The alive servers, and the nodes that were asked; each agent once. */
   readonly agents: readonly AgentFacts[];
   /** Connected nodes outside the sample. */
@@ -79,6 +81,7 @@ export async function collectRegionFacts(
     ask(nodeSubject(node), `-node-id=${shellWord(node.ID)}`, { node_id: node.ID });
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
+  const domains = collectDomainFacts(client, deadline);
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
     reading.leader.then((leader) => (valueOf(leader)?.address === '' ? readVoters(reader) : undefined)),
     reading.leader.then((leader) =>
@@ -110,6 +113,7 @@ export async function collectRegionFacts(
     seesAllJobs,
     csiPlugins,
     csiVolumes,
+    domains: await domains,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
     unaskedNodes: (await connected).length - nodes.length,
   });

@@ -18,11 +18,11 @@ export function periodicProblems(periodic: PeriodicLaunches, type: string): read
   if (!periodic.enabled) return [];
   return [
     ...(isBatch(type) ? [] : ['Periodic can only be used with "batch" or "sysbatch" scheduler']),
-    ...partProblems('', specProblems(periodic)),
+    ...partProblems('', scheduleProblems(periodic)),
   ];
 }
 
-function specProblems(periodic: PeriodicLaunches): readonly string[] {
+export function scheduleProblems(periodic: PeriodicLaunches): readonly string[] {
   const { spec, specs, specType, timeZone: zone } = periodic;
   const problems: string[] = [];
   if (spec === '' && specs.length === 0) problems.push('Must specify a spec');

@@ -1,0 +1,37 @@
+import type { Job } from '@steppe/api';
+import type { FlagValues } from '@steppe/values';
+import { existsSync } from 'node:fs';
+import { APP_FLAGS, identifyApp, type AppIdentity } from '../deploy/app-identity.js';
+import { isFromDeploy, unlessMissing } from '../deploy/deployed-job.js';
+import { readPackage } from '../deploy/packages.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
+
+export const COMMON_FLAGS = { ...CLIENT_FLAGS, ...APP_FLAGS } as const;
+
+type Flags = FlagValues<typeof COMMON_FLAGS>;
+
+/** The app of the project in the current directory, or the one that the flags name. */
+export function chooseApp(flags: Flags, io: CliIo): AppIdentity {
+  const hasProject = existsSync('package.json');
+  if (flags.target !== undefined && !hasProject)
+    throw new UsageError('-target needs the package.json of the project in the current directory');
+  return identifyApp(hasProject ? readPackage(process.cwd()) : undefined, flags, io);
+}
+
+/** @returns `undefined` if the app has no service @throws an `Error` if a job of that name is not an app */
+export async function readService({ client, name }: AppIdentity): Promise<Job | undefined> {
+  const job = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
+  if (job === undefined || isFromDeploy(job)) return job;
+  throw new Error(`\`steppe deploy\` did not create the job "${name}", so use the commands of \`steppe job\` for it.`);
+}
+
+export async function findApp(flags: Flags, io: CliIo): Promise<AppIdentity & { readonly job: Job }> {
+  const app = chooseApp(flags, io);
+  const job = await readService(app);
+  if (job === undefined) throw noSuchApp(app);
+  return { ...app, job };
+}
+
+export const noSuchApp = ({ name, scope }: AppIdentity): Error =>
+  new Error(`The namespace "${scope['namespace'] ?? 'default'}" has no app "${name}".`);

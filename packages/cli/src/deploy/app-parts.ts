@@ -1,0 +1,30 @@
+import type { ApiClient, Job } from '@steppe/api';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { unlessDenied } from '../shared/unless-denied.js';
+import { META, partId, unlessMissing } from './deployed-job.js';
+import { CRON_TASKS, type CronTask } from './package-settings.js';
+
+export const CRON_PREFIX = 'cron-';
+
+export const cronTasksOf = (job: Job): Readonly<Record<string, CronTask>> =>
+  tryDecodeJson(CRON_TASKS, job.Meta?.[META.cron] ?? '{}') ?? {};
+
+export type Part = Pick<Job, 'ID' | 'ParentID' | 'Status' | 'Stop' | 'CreateIndex' | 'SubmitTime'> &
+  Partial<Pick<Job, 'Meta'>>;
+
+/** The release step, the cron tasks and the one-off commands of an app, with their launches if the token may list jobs. */
+export async function listParts(client: ApiClient, app: string): Promise<readonly Part[]> {
+  const jobs =
+    (await unlessDenied(client.get('/v1/jobs', { prefix: partId(app, ''), meta: true }))) ??
+    (await readParts(client, app));
+  return jobs.filter(({ Meta }) => Meta?.[META.app] === app);
+}
+
+/** Reads those that the versions of the service name, which needs only `read-job`. */
+async function readParts(client: ApiClient, app: string): Promise<readonly Part[]> {
+  const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', { id: app })))?.Versions ?? [];
+  const crons = versions.flatMap((job) => Object.keys(cronTasksOf(job))).map((name) => `${CRON_PREFIX}${name}`);
+  const ids = [...new Set(['release', 'run', ...crons])].map((part) => partId(app, part));
+  const jobs = await Promise.all(ids.map((id) => unlessMissing(client.get('/v1/job/{id}', { id }))));
+  return jobs.filter((job) => job !== undefined);
+}

@@ -1,0 +1,46 @@
+// `steppe app run` starts its command with `alloc exec`, which has a terminal. The task only lasts as long as that command.
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import { join, relative } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
+import { runProgram, runShell } from './run-command.js';
+
+const WAIT_MS = 120_000;
+const RETRY_MS = 50;
+const LINGER_MS = 5_000;
+
+/** The path of a socket is limited to about 100 bytes. */
+const socketPath = (): string => relative('.', join(process.env['NOMAD_SECRETS_DIR'] ?? '.', 'run.sock'));
+
+/** Exits with the code of the command, or with 1 if that is killed or never comes. */
+export function holdAllocation(): void {
+  const deadline = setTimeout(() => process.exit(1), WAIT_MS);
+  createServer((socket) => {
+    clearTimeout(deadline);
+    // The end of the task would also cut off the last output of the command.
+    void text(socket).then((code) => setTimeout(() => process.exit(Number(code || 1)), LINGER_MS));
+  }).listen(socketPath());
+}
+
+/** @param words - a program with its arguments, or one line for the shell */
+export async function runHeld(helper: string, [program = '', ...args]: readonly string[]): Promise<number> {
+  const socket = await connectToTask();
+  const code = await (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args));
+
+  await new Promise((resolve) => socket.write(`${code}`, resolve));
+  return code;
+}
+
+async function connectToTask(): Promise<Socket> {
+  for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
+    const socket = connect(socketPath());
+    try {
+      await once(socket, 'connect');
+      return socket;
+    } catch (error) {
+      if (waitedMs >= WAIT_MS) throw error;
+      await pause(RETRY_MS);
+    }
+  }
+}

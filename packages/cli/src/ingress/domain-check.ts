@@ -1,0 +1,30 @@
+import { UnexpectedResponse, type ApiClient, type Job } from '@steppe/api';
+import { shellWord } from '@steppe/command-line';
+import { unlessDenied } from '../shared/unless-denied.js';
+import { INGRESS_JOB, servedBy } from './ingress-job.js';
+import { listRoutes, type Route } from './routes.js';
+
+/** Refuses a domain that another app has, and warns if nothing will serve one, as far as the token can see. */
+export async function requireFreeDomains(
+  client: ApiClient,
+  { namespace, name, domains }: Route,
+  warn: (text: string) => void,
+): Promise<void> {
+  if (domains.length === 0) return;
+  for (const other of (await unlessDenied(listRoutes(client))) ?? []) {
+    const taken = other.domains.find((domain) => domains.includes(domain));
+    if (taken !== undefined && (other.namespace !== namespace || other.name !== name))
+      throw new Error(
+        `The domain ${taken} belongs to the app "${other.name}" in the namespace "${other.namespace}". Remove it there first.`,
+      );
+  }
+  const isServed = await client.get('/v1/job/{id}', INGRESS_JOB).then(
+    (job: Job) => servedBy(job).includes(namespace),
+    // Most tokens may not read it.
+    (error: unknown) => !(error instanceof UnexpectedResponse && error.status === 404),
+  );
+  if (!isServed)
+    warn(
+      `no ingress serves the domains of this namespace; \`steppe ingress enable -namespace=${shellWord(namespace)}\` changes that`,
+    );
+}

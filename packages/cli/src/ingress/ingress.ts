@@ -1,0 +1,185 @@
+import type { ApiClient, Job } from '@steppe/api';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { createVolume, listVolumes } from '../deploy/app-volumes.js';
+import { unlessMissing } from '../deploy/deployed-job.js';
+import { registerJob, requireRoom } from '../deploy/register-job.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { oneLine } from '../format/control-characters.js';
+import { resolveNodeId } from '../node/node-lookup.js';
+import { onlyCertificates } from '../setup/connection.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { isRefusal } from '../shared/is-refusal.js';
+import { readText } from '../shared/read-input.js';
+import {
+  CERTIFICATES,
+  INGRESS,
+  INGRESS_JOB,
+  ingressSettingsOf,
+  ingressText,
+  policyText,
+  servedBy,
+  type IngressSettings,
+} from './ingress-job.js';
+
+const DEFAULT_IMAGE = 'docker.io/library/traefik:v3.7';
+
+const COMMON_FLAGS = { ...CLIENT_FLAGS, ...MONITOR_FLAGS } as const;
+const FLAGS = {
+  ...COMMON_FLAGS,
+  email: { kind: 'string', usage: 'address at which the certificate authority can reach you' },
+  image: { kind: 'string', usage: `image of Traefik; initially ${DEFAULT_IMAGE} if the node runs containers` },
+  program: {
+    kind: 'string',
+    usage: 'name or path of Traefik on the node; initially traefik if the node runs no containers',
+  },
+  node: {
+    kind: 'string',
+    value: 'node id or prefix',
+    usage: 'node that the domains lead to; initially the oldest one that is ready',
+  },
+  'acme-server': {
+    kind: 'string',
+    value: 'url',
+    usage: 'directory of an ACME server; initially that of Let’s Encrypt',
+  },
+  'acme-ca': { kind: 'string', value: 'file', usage: 'PEM file of the CA of that server' },
+} as const satisfies FlagTable;
+
+interface Context {
+  readonly flags: FlagValues<typeof COMMON_FLAGS>;
+  readonly io: CliIo;
+}
+
+export const ingressEnable = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Runs Traefik on the ports 80 and 443 of one node, and lets it serve the domains of the apps in a namespace, with certificates from an ACME server whose terms you thereby accept. Run it for each namespace. Settings carry over to later runs.',
+  run: async ({ flags, io }) => {
+    if (flags.image !== undefined && flags.program !== undefined)
+      throw new UsageError('-image cannot be used with -program');
+    if (!/^(?:https:\/\/\S+)?$/.test(flags['acme-server'] ?? ''))
+      throw new UsageError('-acme-server must be an https:// URL');
+    if (!/^(?:[^\s@]+@[^\s@]+)?$/.test(flags.email ?? '')) throw new UsageError('-email must be an email address');
+    const ca = flags['acme-ca'] === undefined ? undefined : await readCa(flags['acme-ca'], io);
+    const { client, namespace, job } = await readIngress({ flags, io });
+    if ((await unlessMissing(client.get('/v1/namespace/{name}', { name: namespace }))) === undefined)
+      throw new Error(`There is no namespace "${namespace}".`);
+    const earlier = ingressSettingsOf(job);
+    const [volume] = await listVolumes(client, CERTIFICATES);
+    const node = await client.get('/v1/node/{id}', { id: await chooseNode(client, flags.node, volume?.NodeID) });
+    const engine = ['docker', 'podman'].find((name) => node.Drivers?.[name]?.Healthy === true);
+    const isImage =
+      flags.image !== undefined ||
+      (flags.program === undefined && (earlier === undefined ? engine !== undefined : earlier.driver !== 'exec'));
+    const driver = isImage ? engine : 'exec';
+    if (driver === undefined)
+      throw new Error(`The node ${oneLine(node.Name)} runs no containers. Install Traefik there, and pass -program.`);
+    const settings = {
+      namespaces: [...new Set([...servedBy(job), namespace])].toSorted(),
+      driver,
+      source: flags.image ?? flags.program ?? earlier?.source ?? (isImage ? DEFAULT_IMAGE : 'traefik'),
+      email: flags.email ?? earlier?.email ?? '',
+      server: flags['acme-server'] ?? earlier?.server ?? '',
+      ca: ca ?? earlier?.ca ?? '',
+    };
+    await withErrorPrefix(`Error creating the namespace ${INGRESS}: `, async () => {
+      if ((await unlessMissing(client.get('/v1/namespace/{name}', { name: INGRESS }))) === undefined)
+        await client.put(
+          '/v1/namespace/{name}',
+          { name: INGRESS },
+          { Name: INGRESS, Description: 'The proxy of `steppe ingress`' },
+        );
+    });
+    if (volume === undefined) await createVolume(client, { name: CERTIFICATES, requirements: [], nodeId: node.ID });
+    const code = await runIngress(client, settings, job, { flags, io });
+    const address = node.Attributes?.['unique.network.ip-address'] ?? '';
+    if (code === 0)
+      io.writeOut(
+        `\n${oneLine(`The ingress serves the namespaces ${settings.namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
+      );
+    return code;
+  },
+});
+
+export const ingressDisable = defineCommand({
+  flags: COMMON_FLAGS,
+  takes: '',
+  help: 'Stops serving the domains of a namespace. After the last one, it stops Traefik. The certificates stay on their volume.',
+  run: async ({ flags, io }) => {
+    const { client, namespace, job } = await readIngress({ flags, io });
+    const settings = ingressSettingsOf(job);
+    if (settings === undefined || !servedBy(job).includes(namespace))
+      throw new Error(`No ingress serves the namespace "${namespace}".`);
+    const namespaces = settings.namespaces.filter((each) => each !== namespace);
+    if (namespaces.length > 0) return runIngress(client, { ...settings, namespaces }, job, { flags, io });
+    await unlessWithoutAcl(client.delete('/v1/acl/policy/{name}', { name: INGRESS }));
+    return reportEvaluation(client, await client.delete('/v1/job/{id}', INGRESS_JOB), { flags, io });
+  },
+});
+
+/** The client is one for the namespace of the ingress. */
+async function readIngress({
+  flags,
+  io,
+}: Context): Promise<{ client: ApiClient; namespace: string; job: Job | undefined }> {
+  const namespace = connectionOf({ flags, io }).namespace || 'default';
+  if (namespace === '*') throw new UsageError('Name one namespace with -namespace');
+  const client = createCommandClient({ flags: { ...flags, namespace: INGRESS }, io });
+  const job = await withErrorPrefix('Error reading the ingress, which needs a management token: ', () =>
+    unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
+  );
+  return { client, namespace, job };
+}
+
+async function chooseNode(client: ApiClient, given: string | undefined, ofVolume: string | undefined): Promise<string> {
+  const wanted = given === undefined ? ofVolume : await resolveNodeId(client, given);
+  if (ofVolume !== undefined && wanted !== ofVolume) {
+    throw new Error(
+      `The certificates are on the node ${ofVolume.slice(0, 8)}. To move the ingress, stop its job and delete its volume first, both with -namespace=${INGRESS}.`,
+    );
+  }
+  if (wanted !== undefined) return wanted;
+  const ready = (await client.get('/v1/nodes', {})).filter(
+    (node) => node.Status === 'ready' && node.SchedulingEligibility === 'eligible',
+  );
+  const [first] = ready.toSorted((a, b) => a.CreateIndex - b.CreateIndex);
+  if (first === undefined)
+    throw new Error('The region has no node that is ready and eligible; see `steppe node status`.');
+  return first.ID;
+}
+
+async function runIngress(
+  client: ApiClient,
+  settings: IngressSettings,
+  job: Job | undefined,
+  context: Context,
+): Promise<number> {
+  const text = ingressText(settings);
+  await requireRoom(client, text);
+  const policy = {
+    Name: INGRESS,
+    Rules: policyText(settings.namespaces),
+    JobACL: { Namespace: INGRESS, JobID: INGRESS },
+  };
+  await withErrorPrefix('Error applying the policy: ', () =>
+    unlessWithoutAcl(client.put('/v1/acl/policy/{name}', { name: INGRESS }, policy)),
+  );
+  return reportEvaluation(client, await registerJob(client, text, job?.JobModifyIndex ?? 0), {
+    ...context,
+    isDeploying: true,
+  });
+}
+
+const unlessWithoutAcl = (request: Promise<unknown>): Promise<unknown> =>
+  request.catch((error: unknown) => {
+    if (!isRefusal(error, 'ACL_DISABLED')) throw error;
+  });
+
+/** The job gets only the certificates, because the file may also hold a key. */
+async function readCa(file: string, io: CliIo): Promise<string> {
+  const certificates = onlyCertificates(await readText(file, io));
+  if (certificates === '') throw new Error(`${file} has no certificate in PEM format.`);
+  return certificates;
+}
