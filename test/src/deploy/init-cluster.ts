@@ -1,0 +1,113 @@
+import { expect } from '@jest/globals';
+import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ADDRESSES, PageReader } from '../docs/page-reader.js';
+import { TestHosts } from '../docs/test-hosts.js';
+
+/** The build needs the real npm, and not its stand-in. */
+export const DEPLOY = 'env PATH="${PATH#*:}" steppe deploy';
+
+/** It never retries, and always has requests open. `target` is a URL, or a service and a path. */
+const LOAD = `
+  import { existsSync, writeFileSync } from 'node:fs';
+  import { setTimeout as pause } from 'node:timers/promises';
+  const [directory, target, server] = process.argv.slice(2);
+  const [, service, path] = /^([\\w-]+)(\\/.*)$/.exec(target) ?? [];
+  const headers = { 'X-Nomad-Token': process.env.TOKEN };
+  // Acts as a proxy that polls for healthy instances, and keeps the last ones during an election.
+  const discover = async () => service === undefined ? [target] :
+    (await (await fetch(server + '/v1/service/' + service + '?healthy=true', { headers })).json()).map(({ Address, Port }) => 'http://' + Address + ':' + Port + path);
+  const outcomes = new Set();
+  let urls = await discover();
+  let turn = 0;
+  const request = async () => {
+    const response = await fetch(urls[(turn += 1) % urls.length]);
+    const text = await response.text();
+    return response.ok ? (process.env.ONLY_STATUS ? pause(100, 'ok') : text) : pause(50, response.status + ' ' + text);
+  };
+  const repeat = async (step) => {
+    do await step(); while (!existsSync(directory + '/stop'));
+  };
+  const send = async () => outcomes.add(await request().catch((error) => pause(50, String(error.cause ?? error))));
+  await send();
+  writeFileSync(directory + '/started', '');
+  await Promise.all([repeat(async () => (urls = await pause(500).then(discover).catch(() => urls))), ...[1, 2, 3, 4].map(() => repeat(send))]);
+  console.log(JSON.stringify([...outcomes]));`;
+
+interface LoadOptions {
+  /** The file of the CA to trust; default: that of the cluster. */
+  readonly ca?: string;
+  /** Reports each success as `ok`, and pauses after it. */
+  readonly isOnlyStatus?: boolean;
+}
+
+/** Machines that are set up with `steppe init` and `steppe join`, and a workstation with a management token. */
+export class InitCluster {
+  readonly hosts = new TestHosts();
+  readonly reader = new PageReader(this.hosts);
+  #lastServer = ADDRESSES['server-1'];
+
+  /** @param node - another Node.js for all machines */
+  async start({
+    hasThreeServers = false,
+    node,
+  }: {
+    readonly hasThreeServers?: boolean;
+    readonly node?: string;
+  } = {}): Promise<void> {
+    const { reader } = this;
+    await this.hosts.create(
+      Object.fromEntries(Object.entries(ADDRESSES).filter(([name]) => hasThreeServers || !/^server-[23]/.test(name))),
+    );
+    if (node !== undefined) await reader.on('server and client and workstation', `ln -sf ${node} /usr/local/bin/node`);
+    await reader.on('server and workstation', 'ln -s /run/shared/server/main.mjs /usr/local/bin/steppe');
+    await reader.on('client', 'ln -s /run/shared/worker/main.mjs /usr/local/bin/steppe');
+    await this.steppe('init', 'server-1');
+    await reader.on('server-1', 'cp /etc/steppe/server-keys/{ca.pem,management.token} /run/shared');
+    if (hasThreeServers) {
+      await this.steppe('join 10.0.0.11 SERVER_TOKEN', 'server-2 and server-3');
+      await eventually(async () =>
+        expect((await this.steppe('operator raft list-peers', 'server-1')).match(/ true /g)).toHaveLength(3),
+      );
+      this.#lastServer = ADDRESSES['server-2'];
+    }
+    await this.steppe('connection export -management /run/shared/connection.json', 'server-1');
+    await this.steppe('connection import /run/shared/connection.json');
+  }
+
+  /** Runs a command once: with `env`, the reader does not repeat one that fails. */
+  steppe(line: string, host = 'workstation'): Promise<string> {
+    return this.reader.on(host, `env steppe ${line}`);
+  }
+
+  async joinClient(name: string, server = ADDRESSES['server-1']): Promise<void> {
+    await this.steppe(`join -no-start ${server} CLIENT_TOKEN`, name);
+    // Hosts share the cgroups of the real machine.
+    const edit = `s/^client {/&\\n  cgroup_parent = "deploy-${randomUUID()}"/`;
+    await this.reader.on(name, `sed -i '${edit}' /etc/steppe/worker.hcl; steppe start`);
+    await eventually(async () => expect(await this.steppe('node status')).toMatch(new RegExp(`${name} .* ready`)));
+  }
+
+  /** @param target - a URL, or a service and a path such as `shop/version` @returns the distinct answers and errors */
+  async underLoad(
+    target: string,
+    work: () => Promise<void>,
+    { ca = '/run/shared/ca.pem', isOnlyStatus = false }: LoadOptions = {},
+  ): Promise<unknown> {
+    const directory = writeFiles(createTempDirectory(), { 'load.mjs': LOAD });
+    const environment = `NODE_EXTRA_CA_CERTS=${ca} TOKEN=$(cat /run/shared/management.token) ONLY_STATUS=${isOnlyStatus ? 1 : ''}`;
+    const load = this.reader.on(
+      'workstation',
+      `env ${environment} node ${directory}/load.mjs ${directory} '${target}' https://${this.#lastServer}:4646`,
+    );
+    try {
+      await Promise.race([load, eventually(() => expect(existsSync(join(directory, 'started'))).toBe(true))]);
+      await work();
+    } finally {
+      writeFiles(directory, { stop: '' });
+    }
+    return JSON.parse(await load);
+  }
+}
