@@ -179,8 +179,9 @@ skipUnless(
   test.concurrent('a busy app on another port is noted, and can still open its own; a profile names its child', async () => {
     const source = `require('http').createServer().listen(0);
       require('child_process').spawn('node', ['-e', 'setInterval(() => {}, 1000)']);
-      process.on('SIGHUP', () => { ${server('1')} });`;
-    const result = agent.command('deploy', '-healthy-deadline=1h', create('late', {}, { 'server.js': source }));
+      // It opens its port just after a probe of the driver has been refused.
+      process.on('SIGHUP', () => require('diagnostics_channel').subscribe('net.client.socket', ({ socket }) => socket.once('error', () => { ${server('1')} })));`;
+    const result = agent.command('deploy', '-healthy-deadline=4m', create('late', {}, { 'server.js': source }));
     const { ID } = await eventually(async () => {
       const [alloc] = await agent.json<{ ID: string }[]>('/v1/job/late/allocations');
       expect(JSON.stringify(alloc)).toContain('The app listens on');
@@ -188,7 +189,7 @@ skipUnless(
     });
     const profile = await agent.command('profile cpu', '-job=late', '-seconds=1', `-o=${createTempDirectory()}/cpu`);
     expect(profile.text).toContain('The task has 1 other Node.js process, which this profile does not show');
-    // The signal goes to the child too, which ends.
+
     await agent.put(`/v1/client/allocation/${ID}/signal`, { Signal: 'SIGHUP' });
     expect(await result).toEqual({ code: 0, text: expect.stringMatching(/The app listens on/) });
   });

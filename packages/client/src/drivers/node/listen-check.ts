@@ -22,22 +22,25 @@ export function checkListening(expected: string, note: (text: string) => void): 
   const at = expected.lastIndexOf(':');
   const [host, port] = [expected.slice(0, at).replace(/^\[(.+)\]$/, '$1'), Number(expected.slice(at + 1))];
   if (!(port > 0 && port < 65_536)) return;
-  let refusals = 0;
-  const onRefusal = (): void => {
-    refusals += 1;
+  let refused = { servers: '', times: 0 };
+  const onRefusal = (probed: readonly AddressInfo[]): void => {
     const addresses = listeningAddresses();
+    const servers = addresses.map(textOf).join(', ');
+    // A refusal says nothing about a server that was opened after the probe.
+    if (servers !== probed.map(textOf).join(', ')) return;
+    refused = { servers, times: servers === refused.servers ? refused.times + 1 : 1 };
     const own = addresses.find((each) => each.port === port);
-    if (refusals < PATIENT_CHECKS || addresses.length === 0) return;
+    if (refused.times < PATIENT_CHECKS) return;
     const fixed = addresses.find((each) => each.port < FIRST_EPHEMERAL_PORT);
     const text =
       own === undefined
-        ? `The app listens on ${addresses.map(textOf).join(', ')}, and not on port ${port}. Make it listen on process.env.PORT${fixed === undefined ? '' : `, or deploy it with -port=${fixed.port}`}`
+        ? `The app listens on ${servers}, and not on port ${port}. Make it listen on process.env.PORT${fixed === undefined ? '' : `, or deploy it with -port=${fixed.port}`}`
         : `The app listens on ${textOf(own)}, which other machines cannot reach. Make it listen on all addresses; many frameworks do with HOST=0.0.0.0`;
     if (own !== undefined || process.getActiveResourcesInfo().every((kind) => WAITING.test(kind))) {
       clearInterval(timer);
       process.stderr.write(`${text}.\n`);
       exitAfterOutput(1);
-    } else if (refusals === PATIENT_CHECKS) note(text);
+    } else if (refused.times === PATIENT_CHECKS) note(text);
   };
   const timer = setInterval(() => {
     const addresses = listeningAddresses();
@@ -49,7 +52,7 @@ export function checkListening(expected: string, note: (text: string) => void): 
       clearInterval(timer);
       probe.destroy();
     });
-    probe.unref().on('error', () => probe.once('close', onRefusal));
+    probe.unref().on('error', () => probe.once('close', () => onRefusal(addresses)));
     return undefined;
   }, CHECK_MS).unref();
 }
