@@ -5,6 +5,7 @@ import { printWarnings } from '../job/job-warnings.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 import { relativeName, type FileTree } from '../upload/file-tree.js';
+import { hashUnchangedTree } from '../upload/known-digests.js';
 import { sendUploads } from '../upload/send-uploads.js';
 import { hashTree, uploadSource } from '../upload/upload.js';
 import { APP_FLAGS, identifyApp } from './app-identity.js';
@@ -47,7 +48,11 @@ export const deploy = defineCommand({
 
     await requireFreeDomains(client, { ...plan, namespace: plan.scope['namespace'] ?? 'default' }, warnTo(io));
     const parts = withAssetsPart(packaged.release.parts, packaged.assets);
-    const uploads = await Promise.all([...parts].map(([part, tree]) => hashTree(part, tree)));
+    const uploads = await Promise.all(
+      [...parts].map(([part, tree]) =>
+        part === 'dependencies' ? hashUnchangedTree(part, tree, io.environment) : hashTree(part, tree),
+      ),
+    );
     const sources = uploads.map(uploadSource);
     const previous = previousAssets(current, parts.has('assets') ? sources.at(-1) : undefined);
     const files = needsHelper(plan, previous) || hasBatchJobs(plan) ? listHelper() : undefined;

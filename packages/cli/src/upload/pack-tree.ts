@@ -7,7 +7,7 @@ import { linkText, relativeName, type FileTree } from './file-tree.js';
 
 /** Nodes replace it with the time of unpacking. */
 const NO_TIME = new Date(0);
-/** Each deployment compresses its dependencies to learn their digest, and rarely sends them. */
+/** Files are compressed twice, to learn their digest and to send them. */
 const GZIP_LEVEL = 2;
 const GZIP_OS_OFFSET = 9;
 const GZIP_OS_UNKNOWN = 255;

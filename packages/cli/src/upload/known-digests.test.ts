@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { listTree } from './file-tree.js';
+import { hashUnchangedTree } from './known-digests.js';
+import { hashTree } from './upload.js';
+
+test('a digest is reused until a file changes, even to the same size and time', async () => {
+  const environment = { XDG_CACHE_HOME: createTempDirectory() };
+  const directory = createTempDirectory();
+  const install = (text: string): void => {
+    writeFiles(directory, { new: text });
+    utimesSync(join(directory, 'new'), 1, 1);
+    renameSync(join(directory, 'new'), join(directory, 'index.js'));
+  };
+  const digest = async () => (await hashUnchangedTree('a', listTree(directory), environment)).digest;
+  install('one');
+  const first = await digest();
+  const file = join(environment.XDG_CACHE_HOME, 'steppe/digests.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(first, 'remembered'));
+  expect(await digest()).toBe('remembered');
+  install('two');
+  expect(await digest()).toBe((await hashTree('a', listTree(directory))).digest);
+});
