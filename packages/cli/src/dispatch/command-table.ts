@@ -9,12 +9,22 @@ export const ALIASES: ReadonlyMap<string, string> = new Map(
 
 /** Built-in commands whose names an extension could have before them. Such an extension keeps its name. */
 const NEWER_NAMES: ReadonlySet<string> = new Set([
+  'app destroy',
+  'app env list',
+  'app env set',
+  'app env unset',
+  'app revert',
+  'app run',
+  'app schema',
+  'app status',
   'backup',
   'connection export',
   'connection import',
   'deploy',
   'events',
   'extension init',
+  'ingress disable',
+  'ingress enable',
   'job logs',
   'leave',
   'node evict',
