@@ -72,7 +72,7 @@ async function requireAllLaunches(client: ApiClient, parts: readonly Part[]): Pr
     const { Pending = 0, Running = 0 } = (await client.get('/v1/job/{id}/summary', { id })).Children ?? {};
     if (Pending + Running > 0 && (await unlessDenied(client.get('/v1/jobs', { prefix: id }))) === undefined)
       throw new Error(
-        `A launch of ${id} is still running, and finding it needs the capability "list-jobs". Nothing was destroyed.`,
+        `A launch of ${id} is still running, and finding it needs the capability "list-jobs". Nothing was destroyed; wait for its end, or use another token.`,
       );
   }
 }

@@ -5,7 +5,7 @@ import { printWarnings } from '../job/job-warnings.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 import { relativeName, type FileTree } from '../upload/file-tree.js';
-import { hashUnchangedTree } from '../upload/known-digests.js';
+import { forgetDigests, hashUnchangedTree } from '../upload/known-digests.js';
 import { sendUploads } from '../upload/send-uploads.js';
 import { hashTree, uploadSource } from '../upload/upload.js';
 import { APP_FLAGS, identifyApp } from './app-identity.js';
@@ -64,7 +64,12 @@ export const deploy = defineCommand({
     for (const job of batch) await planJob(client, job.text);
     await ensureVolumes(client, service.runtime, io);
     await requireRoom(client, text);
-    await sendUploads(client, [...uploads, ...(upload === undefined ? [] : [upload])], io);
+    await sendUploads(client, [...uploads, ...(upload === undefined ? [] : [upload])], io).catch(
+      async (error: unknown) => {
+        await forgetDigests(io.environment);
+        throw error;
+      },
+    );
     const index = current?.JobModifyIndex ?? 0;
     if (commands.release.length > 0) {
       const step = { runtime: service.runtime, helper, line: commands.release.join(' && '), index };

@@ -88,6 +88,14 @@ test('databases and credentials are named and left out, and a rule for other fil
   expect(localData).toEqual(NAMED);
 });
 
+test('the secret of an OAuth client is left out, but not its translation', () => {
+  const files = {
+    'a.json': '{"client_secret":"Zk3a9fQ2mX7pL0vR"}',
+    'de.json': '{"client_secret":"Clientgeheimnisse"}',
+  };
+  expect(list({ 'package.json': '{}', ...files }).localData).toEqual(['a.json']);
+});
+
 test('an app of 0.3.0 keeps them, and they are named', () => {
   const { names, localData } = list(LOCAL_DATA, true);
   expect(names('app')).toEqual([...Object.keys(LOCAL_DATA), 'main.js'].toSorted());

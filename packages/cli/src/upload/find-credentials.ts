@@ -7,7 +7,8 @@ const MAX_BYTES = 16 * 1_024;
 const MAX_NAMES = 10;
 const EXTENSIONS: ReadonlySet<string> = new Set(['', '.pem', '.key', '.json']);
 /** A private key, the token of `steppe connection export`, or the secret of an OAuth client. */
-const CREDENTIAL = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----|"token": "[\da-f-]{36}"|"client_secret": ?"[\w~.-]{8}/;
+const CREDENTIAL =
+  /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----|"token": "[\da-f-]{36}"|"client_secret": ?"(?:GOCSPX-|(?=[\w~.-]{16})[A-Za-z_~.-]{0,60}\d)/;
 
 /** Where common tools keep their passwords and tokens. */
 const CREDENTIAL_FILE =

@@ -3,10 +3,12 @@ import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listTree } from './file-tree.js';
-import { hashUnchangedTree } from './known-digests.js';
+import { forgetDigests, hashUnchangedTree } from './known-digests.js';
 import { hashTree } from './upload.js';
 
-test('a digest is reused until a file changes, even to the same size and time', async () => {
+const WRONG = `sha256:${'0'.repeat(64)}`;
+
+test('a digest is reused until it is forgotten or a file changes, even to the same size and time', async () => {
   const environment = { XDG_CACHE_HOME: createTempDirectory() };
   const directory = createTempDirectory();
   const install = (text: string): void => {
@@ -18,8 +20,10 @@ test('a digest is reused until a file changes, even to the same size and time', 
   install('one');
   const first = await digest();
   const file = join(environment.XDG_CACHE_HOME, 'steppe/digests.json');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(first, 'remembered'));
-  expect(await digest()).toBe('remembered');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(first, WRONG));
+  expect(await digest()).toBe(WRONG);
+  await forgetDigests(environment);
+  expect(await digest()).toBe(first);
   install('two');
   expect(await digest()).toBe((await hashTree('a', listTree(directory))).digest);
 });

@@ -3,20 +3,22 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { replaceFileSync, userDirectory, type Environment } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
 import { lstatSync, mkdirSync, readFileSync } from 'node:fs';
+import { unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import type { FileTree } from './file-tree.js';
 import { packTree } from './pack-tree.js';
 import { hashTree, type Upload } from './upload.js';
 
-const KNOWN = v.array(v.object({ stamp: v.string(), digest: v.string(), size: v.number() }));
+const KNOWN = v.array(
+  v.object({ stamp: v.string(), digest: v.pipe(v.string(), v.regex(/^sha256:[\da-f]{64}$/)), size: v.number() }),
+);
 const MAX_KNOWN = 50;
 
 /** Like `hashTree`, but it packs nothing if no file has changed since an earlier command packed the same ones. */
 export async function hashUnchangedTree(name: string, tree: FileTree, environment: Environment): Promise<Upload> {
-  const directory = userDirectory('XDG_CACHE_HOME', environment);
-  if (directory === undefined) return hashTree(name, tree);
-  const file = join(directory, 'digests.json');
+  const file = fileOf(environment);
+  if (file === undefined) return hashTree(name, tree);
   const stamp = stampOf(tree);
   const known = readKnown(file);
   const found = known.find((each) => each.stamp === stamp);
@@ -31,6 +33,17 @@ export async function hashUnchangedTree(name: string, tree: FileTree, environmen
     // The next command packs the files again.
   }
   return upload;
+}
+
+/** Call it after an upload has failed, because a wrong digest would make every later one fail too. */
+export function forgetDigests(environment: Environment): Promise<void> {
+  const file = fileOf(environment);
+  return file === undefined ? Promise.resolve() : unlink(file).catch(() => undefined);
+}
+
+function fileOf(environment: Environment): string | undefined {
+  const directory = userDirectory('XDG_CACHE_HOME', environment);
+  return directory === undefined ? undefined : join(directory, 'digests.json');
 }
 
 function readKnown(file: string): v.InferOutput<typeof KNOWN> {
