@@ -27,6 +27,8 @@ const TURBO_TASKS = {
   changed: 'jest:system',
   smoke: 'jest:smoke',
 };
+/** The packages compile mostly one after the other, so the bundles for the tests use the core that this leaves idle. */
+const BESIDE_CHECKS = ['//#programs'];
 /** The gate installs only the tarballs of the apps, and runs containers on one engine. */
 const GATE_VARIABLES = { STEPPE_PACK_FLAGS: '--apps', STEPPE_TEST_ENGINE: 'podman' };
 const root = join(import.meta.dirname, '..');
@@ -122,7 +124,7 @@ async function runPart(part, suites) {
 /** Returns the exit code and the tasks of turbo's run summary. */
 async function runTurbo(task, variables) {
   rmSync(runs, { recursive: true, force: true });
-  const turbo = spawn('turbo', ['run', task, '--summarize', ...flags], {
+  const turbo = spawn('turbo', ['run', task, ...(task === 'checks' ? BESIDE_CHECKS : []), '--summarize', ...flags], {
     cwd: root,
     env: {
       ...process.env,

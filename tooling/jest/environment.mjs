@@ -48,6 +48,8 @@ export default class SteppeEnvironment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    // Each `expect` captures a stack, for which Jest allows 100 frames.
+    this.global.Error.stackTraceLimit = 25;
     this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
     if (runtime !== undefined) {
       this.#restoreGlobals = saveGlobals(this.global);

@@ -22,6 +22,6 @@ export default {
         transform: { useDefineForClassFields: true, legacyDecorator: true },
       },
       module: { type: filename.endsWith('.cts') ? 'commonjs' : 'es6' },
-      sourceMaps: 'inline',
+      sourceMaps: true,
     }),
 };

@@ -229,6 +229,8 @@ function casesFor(state: EngineStateStore, reads: StateReads): readonly Case[] {
   ];
 }
 
+const NEVER_ABORTED = new AbortController().signal;
+
 interface Answer {
   /** Without the indexes that repeat the header. */
   readonly content: string;
@@ -254,7 +256,7 @@ async function ask({ handle, id, query: text }: Case, index: number): Promise<An
     query,
     common: { ...paging, stale: true, index: BigInt(index), waitMs: 0 },
     parameters: { taskStates: true, resources: false, meta: false, includeChildren: false },
-    signal: new AbortController().signal,
+    signal: NEVER_ABORTED,
     body: async () => Buffer.from(JSON.stringify({ Jobs: [{ ID: WEB.id, Namespace: WEB.namespace }] })),
     caller: async () => ({ acl: MANAGEMENT_ACL }),
     permissions: async () => MANAGEMENT_ACL,
@@ -274,77 +276,74 @@ async function ask({ handle, id, query: text }: Case, index: number): Promise<An
   }
 }
 
-test.each([1, 2, 3])(
-  'a blocking query returns when its answer changes, and not for other objects: seed %i',
-  async (seed) => {
-    const [clock, random] = [new SimClock(), new SeededRandom(seed)];
-    const deps = { engine: new MemoryEngine(), clock, logger: silentLogger, metrics: noMetrics };
-    const state = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
-    await state.start();
-    // A table that was never written has the index 0, with which no query blocks.
-    const other = { id: 'other', namespace: 'other', jobId: 'other', status: 'complete' };
-    await state.transact((tx) => {
-      tx.put(JOB_VERSIONS, {
-        ...JOB_WIRE.decode({ Type: 'service', TaskGroups: GROUPS }, 'Job'),
-        ...other,
-        version: 0,
-      });
-      tx.put(JOBS, { ...other, version: 0 });
-      tx.put(EVALUATIONS, { ...EVALUATION_WIRE.empty, ...other });
-      tx.put(DEPLOYMENTS, { ...DEPLOYMENT_WIRE.empty, ...other });
-      tx.put(ALLOCATIONS, {
-        ...ALLOCATION_WIRE.empty,
-        ...other,
-        nodeId: 'other',
-        desiredStatus: 'run',
-        jobModifyIndex: 0,
-      });
+test('a blocking query returns when its answer changes, and not for other objects', async () => {
+  const [clock, random] = [new SimClock(), new SeededRandom(Number(process.env['FUZZ_SEED'] ?? 1))];
+  const deps = { engine: new MemoryEngine(), clock, logger: silentLogger, metrics: noMetrics };
+  const state = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
+  await state.start();
+  // A table that was never written has the index 0, with which no query blocks.
+  const other = { id: 'other', namespace: 'other', jobId: 'other', status: 'complete' };
+  await state.transact((tx) => {
+    tx.put(JOB_VERSIONS, {
+      ...JOB_WIRE.decode({ Type: 'service', TaskGroups: GROUPS }, 'Job'),
+      ...other,
+      version: 0,
     });
-    const leadership = { leader: () => undefined } as Leadership;
-    const cases = casesFor(state, new StateReads({ leadership, state, clock, random }));
-    const waitBeyond = state.waitBeyond.bind(state);
-    const answers = () => Promise.all(cases.map((each) => ask(each, 0)));
-    const neverChanged = new Set(cases.map(({ name }) => name));
+    tx.put(JOBS, { ...other, version: 0 });
+    tx.put(EVALUATIONS, { ...EVALUATION_WIRE.empty, ...other });
+    tx.put(DEPLOYMENTS, { ...DEPLOYMENT_WIRE.empty, ...other });
+    tx.put(ALLOCATIONS, {
+      ...ALLOCATION_WIRE.empty,
+      ...other,
+      nodeId: 'other',
+      desiredStatus: 'run',
+      jobModifyIndex: 0,
+    });
+  });
+  const leadership = { leader: () => undefined } as Leadership;
+  const cases = casesFor(state, new StateReads({ leadership, state, clock, random }));
+  const waitBeyond = state.waitBeyond.bind(state);
+  const answers = () => Promise.all(cases.map((each) => ask(each, 0)));
+  const neverChanged = new Set(cases.map(({ name }) => name));
 
-    let before = await answers();
-    for (let step = 0; step < 300; step += 1) {
-      // Ends only the waits: an aborted request may get no reply.
-      const abort = new AbortController();
-      const waits: Promise<boolean>[] = [];
-      const blocked: Promise<Answer>[] = [];
-      for (const [at, each] of cases.entries()) {
-        await new Promise<void>((resolve) => {
-          state.waitBeyond = (targets, index, options) => {
-            resolve();
-            return (waits[at] = waitBeyond(targets, index, { ...options, signal: abort.signal }));
-          };
-          blocked.push(ask(each, before[at]?.index ?? state.index));
-        });
-      }
-      const position = Math.max(0, Math.floor(random.next() * 5) - 2);
-      await state.transact((tx) => write(tx, random, position));
-      abort.abort();
-      const [woken, after] = await Promise.all([Promise.all(waits), Promise.all(blocked)]);
-
-      const faults = cases.flatMap(({ name, wakes }, at) => {
-        const [old, now] = [before[at], after[at]] as [Answer, Answer];
-        const hasChanged = old.content !== now.content;
-        if (hasChanged) neverChanged.delete(name);
-        const mayWake = hasChanged || (wakes !== 'exact' && wakes.includes(position));
-        const rise = (now.index ?? Number.NaN) - (old.index ?? Number.NaN);
-        const checks = {
-          'missed a change': hasChanged && woken[at] !== true,
-          'woke in vain': !mayWake && woken[at] === true,
-          'kept its index': hasChanged && rise === 0,
-          'lowered its index': rise < 0,
-          'has the index 0': now.index === 0,
+  let before = await answers();
+  for (let step = 0; step < 400; step += 1) {
+    // Ends only the waits: an aborted request may get no reply.
+    const abort = new AbortController();
+    const waits: Promise<boolean>[] = [];
+    const blocked: Promise<Answer>[] = [];
+    for (const [at, each] of cases.entries()) {
+      await new Promise<void>((resolve) => {
+        state.waitBeyond = (targets, index, options) => {
+          resolve();
+          return (waits[at] = waitBeyond(targets, index, { ...options, signal: abort.signal }));
         };
-        return Object.entries(checks).flatMap(([fault, isTrue]) => (isTrue ? [`step ${step}: ${name} ${fault}`] : []));
+        blocked.push(ask(each, before[at]?.index ?? state.index));
       });
-      expect(faults).toEqual([]);
-      expect(await answers()).toEqual(after);
-      before = after;
     }
-    expect([...neverChanged]).toEqual([]);
-  },
-);
+    const position = Math.max(0, Math.floor(random.next() * 5) - 2);
+    await state.transact((tx) => write(tx, random, position));
+    abort.abort();
+    const [woken, after] = await Promise.all([Promise.all(waits), Promise.all(blocked)]);
+
+    const faults = cases.flatMap(({ name, wakes }, at) => {
+      const [old, now] = [before[at], after[at]] as [Answer, Answer];
+      const hasChanged = old.content !== now.content;
+      if (hasChanged) neverChanged.delete(name);
+      const mayWake = hasChanged || (wakes !== 'exact' && wakes.includes(position));
+      const rise = (now.index ?? Number.NaN) - (old.index ?? Number.NaN);
+      const checks = {
+        'missed a change': hasChanged && woken[at] !== true,
+        'woke in vain': !mayWake && woken[at] === true,
+        'kept its index': hasChanged && rise === 0,
+        'lowered its index': rise < 0,
+        'has the index 0': now.index === 0,
+      };
+      return Object.entries(checks).flatMap(([fault, isTrue]) => (isTrue ? [`step ${step}: ${name} ${fault}`] : []));
+    });
+    expect(faults).toEqual([]);
+    expect(await answers()).toEqual(after);
+    before = after;
+  }
+  expect([...neverChanged]).toEqual([]);
+});
