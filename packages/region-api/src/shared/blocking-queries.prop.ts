@@ -229,8 +229,6 @@ function casesFor(state: EngineStateStore, reads: StateReads): readonly Case[] {
   ];
 }
 
-const NEVER_ABORTED = new AbortController().signal;
-
 interface Answer {
   /** Without the indexes that repeat the header. */
   readonly content: string;
@@ -256,7 +254,7 @@ async function ask({ handle, id, query: text }: Case, index: number): Promise<An
     query,
     common: { ...paging, stale: true, index: BigInt(index), waitMs: 0 },
     parameters: { taskStates: true, resources: false, meta: false, includeChildren: false },
-    signal: NEVER_ABORTED,
+    signal: new AbortController().signal,
     body: async () => Buffer.from(JSON.stringify({ Jobs: [{ ID: WEB.id, Namespace: WEB.namespace }] })),
     caller: async () => ({ acl: MANAGEMENT_ACL }),
     permissions: async () => MANAGEMENT_ACL,
