@@ -76,3 +76,18 @@ test('an app of 0.3.0 keeps its launcher', () => {
     args: ['src/index.ts'],
   });
 });
+
+test.each([
+  [{ output: 'export' }, 'out/index.html'],
+  [{}, 'node_modules/next/cli.js'],
+])('after a build of Next.js with %j, a project that has once been exported runs %s', (config, module) => {
+  const files = {
+    'package.json': JSON.stringify({ scripts: { start: 'next start' }, dependencies: { next: '*' } }),
+    'node_modules/next/package.json': '{ "bin": { "next": "cli.js" } }',
+    'node_modules/next/cli.js': '',
+    'out/index.html': '',
+    '.next/required-server-files.json': JSON.stringify({ config }),
+  };
+  const project = readPackage(writeFiles(createTempDirectory(), files));
+  expect(relative(project.directory, findEntryPoint(project).module)).toBe(module);
+});

@@ -107,7 +107,8 @@ function chooseEntry(
   const last = start?.steps.at(-1);
   if (start !== undefined && last !== undefined) {
     const isLauncher = framework?.launchers?.includes(last.words?.[0] ?? '') === true;
-    const output = isLauncher && !isLegacy ? (built ?? site) : undefined;
+    const current = framework?.hasStaleSite?.(directory) === true ? undefined : site;
+    const output = isLauncher && !isLegacy ? (built ?? current) : undefined;
     if (output !== undefined) return { ...output, env: last.env };
     if (!isLegacy && isForDevelopment(project, start))
       throw new Error(`${capitalized(start.subject)} runs a development server. ${framework?.advice ?? ADVICE}`);

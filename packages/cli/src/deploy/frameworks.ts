@@ -1,5 +1,7 @@
-import { existsSync } from 'node:fs';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import * as v from 'valibot';
 import { relativeName } from '../upload/file-tree.js';
 import { ancestorsOf, type Package } from './packages.js';
 
@@ -22,6 +24,8 @@ export interface Framework {
   readonly directory?: string;
   /** Where a build without a server writes its pages. */
   readonly site?: string;
+  /** Whether the last build has not written that site, but has left an earlier one in place. */
+  readonly hasStaleSite?: (project: string) => boolean;
   /** Whether that site has a file for each page, so that other paths are not found. */
   readonly hasAllPages?: boolean;
   /** Directories of files whose names have a hash of their content. The first that exists counts. */
@@ -35,6 +39,8 @@ export interface Framework {
   /** What to do if the build has written neither a server nor a site. */
   readonly advice?: string;
 }
+
+const NEXT_BUILD = v.object({ config: v.object({ output: v.optional(v.string()) }) });
 
 /** The first that a project depends on counts, so Vite comes after those that build on it. */
 const FRAMEWORKS: readonly Framework[] = [
@@ -52,6 +58,11 @@ const FRAMEWORKS: readonly Framework[] = [
     }),
     addressVariables: ['HOSTNAME'],
     site: 'out',
+    hasStaleSite: (project) => {
+      const file = join(project, '.next/required-server-files.json');
+      const build = existsSync(file) ? tryDecodeJson(NEXT_BUILD, readFileSync(file, 'utf8')) : undefined;
+      return build !== undefined && build.config.output !== 'export';
+    },
     hasAllPages: true,
     assets: ['out/_next/static', '.next/static'],
     caches: ['.next/cache', '.next/dev'],
