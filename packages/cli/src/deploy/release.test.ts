@@ -55,6 +55,11 @@ test.each([
   expect(() => list(files)).toThrow(problem);
 });
 
+test('an app of 0.3.0 gets nothing from outside of its package', () => {
+  const files = { 'package.json': '{}', '.steppeignore': '!../absent' };
+  expect(list(files, true).names('app')).toEqual(list({ ...files, '.steppeignore': '' }, true).names('app'));
+});
+
 test('native modules are known by their headers, or else by their manifests', () => {
   const { modules } = list({
     'node_modules/a/package.json': '{ "name": "a", "dependencies": { "b": "1" } }',

@@ -76,7 +76,7 @@ export function listRelease(declared: Installation, options: ReleaseOptions): Re
     TYPESCRIPT_LOADERS.includes(basename(path)),
   );
   // A file above the former root would move the others, whose paths are in users' job files.
-  const additions = [...packages.map(readAdditions), ...(hasLoader && !isLegacy ? [findExtended(packages)] : [])];
+  const additions = isLegacy ? [] : [...packages.map(readAdditions), ...(hasLoader ? [findExtended(packages)] : [])];
   const further = [...tools, ...findLinkedPackages(own), ...additions.flatMap((each) => each.packages)];
   const installation = further.length === 0 ? base : readInstallation(base.project, further);
   const added = [...installation.local.map((each) => each.directory), ...additions.flatMap((each) => each.paths)];
