@@ -137,7 +137,7 @@ async function chooseNode(client: ApiClient, given: string | undefined, ofVolume
   const wanted = given === undefined ? ofVolume : await resolveNodeId(client, given);
   if (ofVolume !== undefined && wanted !== ofVolume) {
     throw new Error(
-      `The certificates are on the node ${ofVolume.slice(0, 8)}. To move the ingress, stop its job and delete its volume first, both with -namespace=${INGRESS}.`,
+      `The certificates are on the node ${ofVolume.slice(0, 8)}. To move the ingress, run \`steppe ingress disable\` for each namespace that it serves, delete its volume in the namespace ${INGRESS}, and enable it again for each.`,
     );
   }
   if (wanted !== undefined) return wanted;
