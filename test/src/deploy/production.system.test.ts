@@ -153,6 +153,8 @@ skipUnless(
     );
     expect(await get(`${URL}/uploads/file`)).toBe('kept\n');
     expect(await run(`steppe app run -- node -e 'process.exit(7)' || echo code $?`)).toBe('code 7\n');
+    const limitWith = (mb: number) => `steppe app run -memory=${mb} -- 'echo ${mb} $NOMAD_MEMORY_LIMIT' </dev/null`;
+    expect(await run(`(${limitWith(100)} & ${limitWith(120)}; wait) | sort`)).toBe('100 164\n120 184\n');
     expect(await run(`script -qec "steppe app run -- 'test -t 0 -a -t 1 && echo in a terminal'" /dev/null`)).toContain(
       'in a terminal',
     );

@@ -1,8 +1,10 @@
+import type { ApiClient, JobDispatchResponse } from '@steppe/api';
 import { posix } from 'node:path';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
-import { HELPER_DIRECTORY, runtimeOf } from '../deploy/app-runtime.js';
+import { HELPER_DIRECTORY, runtimeOf, type Runtime } from '../deploy/app-runtime.js';
 import { awaitAllocation, explainFailure, hasEnded, hasStarted } from '../deploy/batch-allocation.js';
-import { oneOffJob } from '../deploy/batch-jobs.js';
+import { oneOffJob, type BatchJob } from '../deploy/batch-jobs.js';
+import { META } from '../deploy/deployed-job.js';
 import { sendHelper } from '../deploy/helper-files.js';
 import { registerPart } from '../deploy/register-job.js';
 import { copyItems } from '../deploy/stored-env.js';
@@ -32,10 +34,7 @@ export const appRun = defineCommand({
     const helper = await sendHelper(client, io);
     const parent = oneOffJob(runtime, helper);
     await copyItems(client, name, runtime.storedKeys, [parent.variable]);
-    await registerPart(client, name, parent);
-    const { DispatchedJobID: id, EvalID } = await withErrorPrefix('Error starting the command: ', () =>
-      client.put('/v1/job/{id}/dispatch', { id: parent.id }, {}),
-    );
+    const { DispatchedJobID: id, EvalID } = await dispatch(client, runtime, parent);
     try {
       for await (const { Status, FailedTGAllocs } of client.watch('/v1/evaluation/{id}', { id: EvalID })) {
         if (Object.keys(FailedTGAllocs ?? {}).length > 0)
@@ -64,3 +63,17 @@ export const appRun = defineCommand({
     }
   },
 });
+
+/** All commands of an app share one parent, which another of them may change just before the dispatch. */
+async function dispatch(client: ApiClient, { name, memory }: Runtime, parent: BatchJob): Promise<JobDispatchResponse> {
+  for (;;) {
+    await registerPart(client, name, parent);
+    const reply = await withErrorPrefix('Error starting the command: ', () =>
+      client.put('/v1/job/{id}/dispatch', { id: parent.id }, {}),
+    );
+    const id = reply.DispatchedJobID;
+    const asked = (await client.get('/v1/job/{id}', { id })).Meta?.[META.memory];
+    if (asked === undefined || asked === `${memory}`) return reply;
+    await client.delete('/v1/job/{id}', { id });
+  }
+}

@@ -50,7 +50,12 @@ export const cronJob = (
   });
 
 export const oneOffJob = (runtime: Runtime, helper: ShippedHelper): BatchJob =>
-  batchJob(runtime, helper, { part: 'run', args: ['hold'], launch: block('parameterized') });
+  batchJob(runtime, helper, {
+    part: 'run',
+    args: ['hold'],
+    launch: block('parameterized'),
+    meta: { [META.memory]: `${runtime.memory}` },
+  });
 
 interface Part {
   readonly part: string;

@@ -131,6 +131,21 @@ async function outputOf(directory: string, script: Script, flags: readonly strin
   return { ...result, requests: agent.requests };
 }
 
+test('the settings of package.json reach the jobs', async () => {
+  const cron = { sums: { at: '0 3 * * *', run: 'node server.js', timeZone: 'Asia/Tokyo' } };
+  const steppe = { namespace: 'team', checkPath: '/up', tags: ['a'], cron };
+  const { out } = await outputOf(createProject({ steppe }), {});
+  for (const line of [
+    'namespace += "team"',
+    'path += "/up"',
+    'tags += \\["a"]',
+    'time_zone += "Asia/Tokyo"',
+    'canary += 1',
+  ])
+    expect(out).toMatch(new RegExp(line));
+  expect((await outputOf(createProject({ steppe: { canary: false } }), {})).out).not.toMatch(/canary +=/);
+});
+
 const VARIABLE = '/v1/var/nomad/jobs/shop/web/app';
 const withEnv = (Env: object) => ({ Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Name: 'web', Tasks: [{ Env }] }] });
 

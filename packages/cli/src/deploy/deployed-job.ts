@@ -9,6 +9,8 @@ export const META = {
   /** Missing while the entry point and the files are chosen as 0.3.0 did. */
   rules: 'steppe_deploy_rules',
   framework: 'steppe_deploy_framework',
+  /** The memory of a one-off command. */
+  memory: 'steppe_deploy_memory',
   /** The cron tasks of the version, so that a revert restores them. */
   cron: 'steppe_deploy_cron',
   /** The working directory of commands, if the first process has another. */
