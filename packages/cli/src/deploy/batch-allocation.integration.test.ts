@@ -16,10 +16,9 @@ async function wait(script: Script) {
   const agent = await startScriptedAgent(script);
   let error = '';
   const io = { environment: {}, writeError: (text: string) => void (error += text) } as CliIo;
-  const client = createCommandClient({ flags: { address: agent.address } as never, io });
-  const result = await awaitAllocation(client, 'a', (all) => all.find(hasEnded), io)
-    .then(({ ID }) => ID, String)
-    .finally(() => agent.stop());
+  const client = createCommandClient({ flags: { address: agent.address }, io });
+  const result = await awaitAllocation(client, 'a', (all) => all.find(hasEnded), io).then(({ ID }) => ID, String);
+  await agent.stop();
   return { result, error };
 }
 
