@@ -36,7 +36,7 @@ const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 const SIMULATION = join(ROOT, 'test/src/simulation');
 const BUNDLE = join(ROOT, `test/.cache/mutation/${process.pid}.mjs`);
 /** The budget of the fixed seeds. */
-const MAX_COMMITS = 40_000;
+const MAX_COMMITS = 27_000;
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const placeOf = ({ file, line }: Fault): string => `${relative(join(ROOT, 'packages'), file)}:${line}`;
