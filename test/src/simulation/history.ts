@@ -40,7 +40,8 @@ const STEP = v.variant('do', [
     job: NAME,
   }),
   v.strictObject({ do: v.literal('create-volume'), volume: v.string(), rack: v.exactOptional(v.string()) }),
-  v.strictObject({ do: v.literal('delete-volume'), volume: v.string() }),
+  // `lose-disk` deletes an unused disk behind the back of the servers.
+  v.strictObject({ do: v.picklist(['delete-volume', 'lose-disk']), volume: v.string() }),
   // Adds a machine, or changes its settings.
   v.strictObject({ do: v.literal('configure'), node: NAME, with: MACHINE }),
   v.strictObject({

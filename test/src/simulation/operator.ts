@@ -14,7 +14,7 @@ import {
 } from '@steppe/region';
 import { NodeOperations } from '@steppe/region/internal';
 import { isSteppeError } from '@steppe/values';
-import { createVolume, startDeletion } from './csi/volume-steps.js';
+import { createVolume, loseDisk, startDeletion } from './csi/volume-steps.js';
 import type { Step } from './history.js';
 import { jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
@@ -72,6 +72,8 @@ export class Operator {
         return createVolume(region, step);
       case 'delete-volume':
         return startDeletion(region, step.volume);
+      case 'lose-disk':
+        return loseDisk(region, step.volume);
       case 'storage-faults':
         return (region.storage.faultyUntilMs = region.nowMs + step.seconds * SECOND);
       case 'enable-preemption':

@@ -47,6 +47,7 @@ export class Region implements Network {
   /** What is to take long, or to fail, the next time that it happens. */
   readonly mishaps = new Set<'delay-plan' | 'delay-commit' | 'fail-commit' | 'lose-commit-reply'>();
   leader: Server | undefined;
+  /** The first leader has nothing to take over, and so gets no time for that. */
   electedAtMs = 0;
   maxCommitMs = 4;
   failedWriteAtMs = 0;
@@ -120,7 +121,6 @@ export class Region implements Network {
   }
 
   async start(): Promise<void> {
-    this.electedAtMs = this.nowMs;
     let before = this.state;
 
     this.#server.get(EngineStateStore).onDidCommit((commit) => {
@@ -142,6 +142,7 @@ export class Region implements Network {
     this.#server = this.#newServer(imageOf(this.state.index, imagePieces(this.state)));
     // Nodes get five minutes to find a new leader.
     this.time.polling.runFor(7 * MINUTE);
+    this.electedAtMs = this.nowMs;
     await this.start();
   }
 

@@ -12,7 +12,7 @@ import { checkClaim } from './promises/claims.js';
 import { checkCollected } from './promises/collection.js';
 import { checkCommit } from './promises/commits.js';
 import { checkVolumeSafety } from './promises/csi-volumes.js';
-import { checkRefusedPromotion } from './promises/deployments.js';
+import { checkPromoted, checkRefusedPromotion } from './promises/deployments.js';
 import { Ledger, LULL_MS, Violation, type View } from './promises/ledger.js';
 import { checkProcessing } from './promises/outcomes.js';
 import { checkPlan, checkPlanRejection } from './promises/plans.js';
@@ -20,7 +20,7 @@ import { checkPromptness } from './promises/promptness.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
 import { checkQueued, checkRestarts } from './promises/restarts.js';
 import { Region, type RegionObserver } from './region.js';
-import { isLive, jobsIn, keyOf, label } from './rows.js';
+import { deploymentOf, isLive, jobIn, jobsIn, keyOf, label } from './rows.js';
 import { STORAGE_FAULT } from './storage.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 import { describeChange } from './trace.js';
@@ -88,8 +88,12 @@ class Run implements RegionObserver {
       await this.#settle(RETENTION_MS);
       checkBounds(this.#view);
     }
-    await this.#probe([{ do: 'gc' }, { do: 'wait', seconds: 5 }, { do: 'new-leader', seconds: 0 }]);
-    checkCollected(this.#view, this.#ledger.forcedGcAtMs - MINUTE);
+    await this.#probe(async () => {
+      await this.#step({ do: 'gc' });
+      await this.#step({ do: 'wait', seconds: 10 });
+      checkCollected(this.#view, this.#ledger.forcedGcAtMs - MINUTE);
+      await this.#step({ do: 'new-leader', seconds: 0 });
+    });
     if (endsEarly) return;
     // The plugin stays, to release the volumes of the others.
     for (const { id } of jobsIn(region.state)) if (id !== PLUGIN) await this.#step({ do: 'stop', job: id });
@@ -173,6 +177,10 @@ class Run implements RegionObserver {
       this.#ledger.tags.add(step.job);
     if (step.do === 'promote' && refusal !== undefined && refusal !== STORAGE_FAULT)
       checkRefusedPromotion([before, this.#view], step.job);
+    if (step.do === 'promote-second-group' && refusal === undefined) {
+      const job = jobIn(before.state, step.job);
+      checkPromoted(this.#view, (job && deploymentOf(before.state, job)?.id) ?? '', 'aux');
+    }
     // Restarts without a slot write nothing, so no commit would show them.
     if (step.do === 'rotate-secret') this.region.time.clock.setTimer(2 * SECOND, () => checkRestarts(this.#view));
     if (refusal !== undefined && step.do === 'run' && !refusal.includes('node pool') && refusal !== STORAGE_FAULT)
@@ -186,7 +194,7 @@ class Run implements RegionObserver {
     await this.region.wait(ms);
     await this.#awaitQuiet();
     for (const reason of checkRest(this.#view)) this.reached.add(`at rest: ${reason}`);
-    await this.#probe([]);
+    await this.#probe();
   }
 
   /** Waits for a gap between the rounds of crash loops and periodic jobs. */
@@ -199,13 +207,13 @@ class Run implements RegionObserver {
   }
 
   /** Takes steps that must be invisible, and evaluates every job. */
-  async #probe(steps: readonly Step[]): Promise<void> {
+  async #probe(disturb?: () => Promise<void>): Promise<void> {
     const { region } = this;
     await this.#awaitQuiet();
     const before = region.state;
     const hasBatchWork = region.runningTasks.some(({ job }) => isBatch(job));
     const jobs = jobsIn(before).filter(({ stop }) => !stop);
-    for (const step of steps) await this.#step(step);
+    await disturb?.();
     for (const { id, type } of jobs) if (type !== 'sysbatch') await this.#step({ do: 'evaluate', job: id });
     await region.wait(10 * SECOND);
     const isDue = before.rows(EVALUATIONS).some(

@@ -1,10 +1,11 @@
-import type { Evaluation, Plan } from '@steppe/domain';
+import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
 import type { PlannerBackend } from '@steppe/scheduler';
 
 /** What a worker has done with an evaluation. */
 export interface Processing {
   readonly evaluation: Evaluation;
   readonly plans: readonly Plan[];
+  readonly results: readonly PlanResult[];
   /** Whether the leader has rejected a part of a plan. */
   readonly isPartial: boolean;
   /** Its follow-up and blocked evaluations. */
@@ -19,9 +20,12 @@ interface Watcher {
 
 /** Shows the requests of workers to a watcher, on their way to the leader. */
 export function watchedBackend(backend: PlannerBackend, watcher: Watcher): PlannerBackend {
-  const byToken = new Map<string, { plans: Plan[]; created: Evaluation[]; isPartial: boolean; hasEnded: boolean }>();
+  const byToken = new Map<
+    string,
+    { plans: Plan[]; results: PlanResult[]; created: Evaluation[]; isPartial: boolean; hasEnded: boolean }
+  >();
   const recordOf = (token: string) => {
-    const record = byToken.get(token) ?? { plans: [], created: [], isPartial: false, hasEnded: false };
+    const record = byToken.get(token) ?? { plans: [], results: [], created: [], isPartial: false, hasEnded: false };
     byToken.set(token, record);
     return record;
   };
@@ -49,6 +53,7 @@ export function watchedBackend(backend: PlannerBackend, watcher: Watcher): Plann
       record.plans.push(plan);
       await watcher.willSubmit(plan, record.isPartial);
       const result = await backend.submitPlan(plan);
+      record.results.push(result);
       record.isPartial ||= result.refreshIndex > 0;
       return result;
     },

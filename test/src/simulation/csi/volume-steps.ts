@@ -1,5 +1,5 @@
 import { EngineStateStore } from '@steppe/state';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import type { Step } from '../history.js';
 import type { Region } from '../region.js';
@@ -41,4 +41,9 @@ export async function startDeletion(region: Region, id: string): Promise<void> {
     .catch((error: unknown) => {
       if (!isSteppeError(error)) throw error;
     });
+}
+
+export function loseDisk({ state, storage }: Region, id: string): void {
+  const isUsed = state.rows(CSI_ATTACHMENTS).some(({ volumeId }) => volumeId === id);
+  if (!isUsed) storage.disks.delete(csiVolumeIn(state, id)?.externalId ?? '');
 }

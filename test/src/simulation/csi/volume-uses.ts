@@ -19,6 +19,7 @@ export const CSI_REQUESTS = {
   'share-reader': { Source: 'share', AccessMode: 'multi-node-multi-writer', ReadOnly: true },
   'share-block': { Source: 'share', AccessMode: 'multi-node-multi-writer', AttachmentMode: 'block-device' },
   'share-owner': { Source: 'share', AccessMode: 'single-node-writer' },
+  'image-reader': { Source: 'image', AccessMode: 'multi-node-reader-only', ReadOnly: true },
   'per-alloc': { Source: 'own', AccessMode: 'single-node-writer', PerAlloc: true },
 } as const;
 

@@ -33,6 +33,15 @@ export function checkClaim(view: View, allocId: string, reply: CsiClaimReply, wa
   );
   if (reply.status === 'granted') {
     const { readOnly, capability } = reply.grant;
+    const older = state
+      .rows(ALLOCATIONS)
+      .filter(
+        (each) =>
+          !hasEnded(each) &&
+          each.createIndex < allocation.createIndex &&
+          state.get(NODES, each.nodeId)?.status === 'ready',
+      );
+    expectTrue(!volumeUses(view, older).some((other) => collide(use, other)));
     const { fsType = '', mountFlags = [] } = specOf(view, allocation).group.volumes[CSI_LABEL]?.mountOptions ?? {};
     expectTrue(capability.fsType === fsType && capability.mountFlags.join() === mountFlags.join());
     return expectTrue(
@@ -44,6 +53,21 @@ export function checkClaim(view: View, allocId: string, reply: CsiClaimReply, wa
     const hasFailed = !region.storage.disks.has(volume?.externalId ?? '') || region.nowMs - sinceMs >= 10 * MINUTE;
     return expectTrue(isOver || (hasFailed && here?.status === 'attaching'));
   }
+  // The first call has shown that the disk is gone.
+  const isHopeless =
+    here?.status === 'attaching' &&
+    !region.storage.disks.has(volume?.externalId ?? '') &&
+    region.storage.faultyUntilMs === 0 &&
+    node?.csiControllerPlugins?.[PLUGIN]?.healthy === true &&
+    !isAway &&
+    allocation.createIndex < here.createIndex &&
+    [
+      region.electedAtMs,
+      region.failedWriteAtMs,
+      ledger.changedAtMs.get(nodeId),
+      ledger.createdAtMs.get(csiAttachmentKey(here)),
+    ].every((atMs = 0) => region.nowMs - atMs > MINUTE);
+  expectTrue(!isHopeless);
   const others = state
     .rows(ALLOCATIONS)
     .filter((each) => each !== allocation && !hasEnded(each) && each.createIndex <= allocation.createIndex);

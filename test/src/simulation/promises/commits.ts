@@ -17,9 +17,10 @@ import {
 } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { checkDeletion } from './collection.js';
+import { checkAttachment } from './csi-volumes.js';
 import { checkDeploymentWrite, recordMember } from './deployments.js';
 import { checkDisruption, checkPromotion } from './disruptions.js';
-import { checkLinks, checkOutcome, checkTrigger } from './evaluations.js';
+import { checkEvaluated, checkLinks, checkOutcome, checkTrigger } from './evaluations.js';
 import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey, type View } from './ledger.js';
 import { checkMark, checkNodeChange } from './nodes.js';
 import { checkPlacement } from './placements.js';
@@ -73,6 +74,7 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
     checkPromotion([before, state], old, deployment);
     if (old.status !== deployment.status) deploymentChanged(view, deployment);
   }
+  for (const key of keysOf(CSI_ATTACHMENTS)) checkAttachment(view, key, before);
   for (const id of keysOf(RESTART_SLOTS)) checkSlot(view, id, before);
 }
 
@@ -150,6 +152,7 @@ function allocationChanged(view: View, old: Allocation, allocation: Allocation):
   const { job, group } = specOf(view, allocation);
   if (allocation.deploymentStatus?.healthy === true) ledger.wasHealthy.add(allocation.id);
   checkDisruption(view, old, allocation);
+  checkEvaluated(view, old, allocation);
   const { isFinished } = region.nodes.get(allocation.nodeId)?.tasks.get(allocation.id) ?? {};
   const isDrained = allocation.desiredDescription.includes('tainted') && allocation.nextAllocation === '';
   if (isFinished && isDrained && allocation.clientStatus === 'complete') recordSuccess(view, allocation);

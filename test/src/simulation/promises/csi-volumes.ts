@@ -66,6 +66,21 @@ export function checkPluginDrain(view: View, node: Node): void {
     throw new Violation('a drain stops plugins last', node.id);
 }
 
+/** A volume is not taken from an allocation that may still run. */
+export function checkAttachment({ state }: View, key: string, before: View['state']): void {
+  const [old, now] = [before.get(CSI_ATTACHMENTS, key), state.get(CSI_ATTACHMENTS, key)];
+  if (old?.status !== 'attached' || now?.status !== 'detaching') return;
+  const usersIn = (each: View['state']): readonly Allocation[] =>
+    allocationsOn(each, now.nodeId).filter(
+      (one) =>
+        one.csiClaims?.[0]?.volumeId === now.volumeId &&
+        (one.clientStatus === 'running' || one.clientStatus === 'unknown') &&
+        (isLive(one) || each.get(NODES, now.nodeId)?.status === 'ready'),
+    );
+  const user = usersIn(before).find(({ id }) => usersIn(state).some((each) => each.id === id));
+  expectThat(user === undefined, 'a volume is detached after its users', user ? label(user) : '');
+}
+
 /** An attachment that nobody claims is detached at once. */
 export function checkDetaching({ state }: View): void {
   for (const { status, nodeId, volumeId } of state.rows(CSI_ATTACHMENTS)) {

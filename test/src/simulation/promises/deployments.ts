@@ -44,6 +44,19 @@ export function checkPlannedDeployment(decision: Decision): void {
     const updated = own.find(({ id }) => stops.get(id) === 'alloc is being updated due to job update');
     const isHalted = maxParallel > 0 && (current?.status === 'paused' || current?.status === 'failed');
     expectThat(!isHalted || updated === undefined, 'a halted deployment updates nothing', job.id);
+    const unhealthy = own.find(
+      (each) =>
+        each.deploymentId === current?.id &&
+        each.deploymentStatus?.healthy === false &&
+        job.type === 'service' &&
+        !isCanary(each) &&
+        (isRunning(each)
+          ? state.get(NODES, each.nodeId)?.status === 'ready'
+          : holdsSlot(each) && each.clientStatus === 'failed' && each.nextAllocation === '') &&
+        !stops.get(each.id)?.includes('not needed'),
+    );
+    const isFailing = maxParallel > 0 && current?.status === 'running' && unhealthy !== undefined;
+    expectThat(!isFailing || updated === undefined, 'an unhealthy allocation holds up its update', job.id);
     const canaries = added.filter((each) => isCanary(each) && each.taskGroup === group.name);
     if (plan.deployment?.createIndex === 0) checkGoals(decision, { job, group }, canaries.length);
     if (canaries.length === 0) continue;
@@ -243,6 +256,11 @@ function checkDescription(
   old: Deployment | undefined,
 ): void {
   const groups = Object.values(taskGroups).filter(({ desiredCanaries, promoted }) => desiredCanaries > 0 && !promoted);
+  expectThat(
+    (status === 'paused') === statusDescription.includes('paused'),
+    'a deployment says what it waits for',
+    `${jobId}: ${statusDescription}`,
+  );
   // Nomad describes a deployment when it begins, and after each command.
   if (status !== 'running' || (groups.length > 0 && old?.statusDescription === statusDescription)) return;
   const waitsFor =
@@ -341,4 +359,10 @@ export function checkRefusedPromotion(views: readonly View[], jobId: string): vo
     return deployment !== undefined && isPromotable(state, deployment);
   });
   expectThat(!wasPossible, 'healthy canaries can be promoted', jobId);
+}
+
+/** Checks the deployment that a command has just promoted. */
+export function checkPromoted({ state }: View, deploymentId: string, group: string): void {
+  const { jobId = '', taskGroups } = state.get(DEPLOYMENTS, deploymentId) ?? {};
+  expectThat(taskGroups?.[group]?.promoted !== false, 'a promotion has its effect', jobId);
 }

@@ -149,7 +149,13 @@ function isNeededPlugin(view: View, node: Node, atMs: number): boolean {
 /** Checks a plugin that a drain has just marked. */
 export function checkPluginMark(view: View, node: Node, before: StateSnapshot): void {
   const isNeeded = [before, view.state].every((state) => isNeededPlugin({ ...view, state }, node, view.region.nowMs));
-  expectThat(!isNeeded, 'a drain stops plugins last', node.id);
+  const isEarly =
+    node.status !== 'down' &&
+    view.region.nowMs < deadlineOf(node) &&
+    allocationsOn(view.state, node.id).some(
+      (each) => each.jobId !== PLUGIN && !hasEnded(each) && mustLeave(each, node) && each.createIndex < before.index,
+    );
+  expectThat(!isNeeded && !isEarly, 'a drain stops plugins last', node.id);
   checkPluginDrain(view, node);
 }
 

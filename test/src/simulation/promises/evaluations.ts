@@ -12,6 +12,17 @@ export function checkTrigger(view: View, evaluation: Evaluation, before: StateSn
   const own = allocationsOf(state, jobId);
   const has = (change: (old: Allocation, now: Allocation) => boolean): boolean =>
     own.some((now) => change(before.get(ALLOCATIONS, now.id) ?? now, now));
+  const failsDeployment = ({ deploymentId, deploymentStatus, jobModifyIndex, nextAllocation }: Allocation): boolean =>
+    [before, state].every((each) => {
+      const job = jobIn(each, jobId);
+      return (
+        job?.stop === false &&
+        job.jobModifyIndex === jobModifyIndex &&
+        each.get(DEPLOYMENTS, deploymentId)?.status === 'running'
+      );
+    }) &&
+    deploymentStatus?.healthy === false &&
+    nextAllocation === '';
   const needsReplacement = (old: Allocation, now: Allocation): boolean => {
     const stopsItself = Boolean(specOf(view, now).group.disconnect?.stopOnClientAfterMs);
     if (old.clientStatus === 'lost' || old.desiredDescription.includes('is lost'))
@@ -20,8 +31,13 @@ export function checkTrigger(view: View, evaluation: Evaluation, before: StateSn
       );
     const { unlimited, attempts = 0 } = groupIn(jobIn(state, jobId), now.taskGroup)?.reschedulePolicy ?? {};
     const mayRetry =
-      now.jobType === 'system' || unlimited === true || attempts > 0 || now.desiredTransition?.forceReschedule === true;
-    const isFailure = now.clientStatus === 'failed' ? mayRetry : stopsItself;
+      now.jobType === 'system'
+        ? !failsDeployment(now)
+        : unlimited === true || attempts > 0 || now.desiredTransition?.forceReschedule === true;
+    const isFailure =
+      now.clientStatus === 'failed'
+        ? mayRetry
+        : stopsItself && (now.jobType === 'service' || now.clientStatus === 'lost');
     return !hasEnded(old) && hasEnded(now) && old.desiredStatus === 'run' && isFailure;
   };
   const isFollowUp = waitUntilMs > region.nowMs - PLAN_AGE_MS;
@@ -106,4 +122,21 @@ export function checkLinks({ state }: View, placed: Allocation): void {
     .flatMap((id) => state.get(ALLOCATIONS, id) ?? [])
     .find((each) => each.desiredStatus === 'run' && !hasEnded(each));
   expectThat(spared === undefined, 'an eviction stops its allocation', label(placed));
+}
+
+/** Checks that a change of an allocation, which somebody has to act on, comes with an evaluation. */
+export function checkEvaluated({ state, ledger }: View, old: Allocation, now: Allocation): void {
+  const isBack = old.clientStatus === 'unknown' && !['unknown', 'lost'].includes(now.clientStatus);
+  const isDrained =
+    !old.desiredTransition?.migrate && now.desiredTransition?.migrate === true && ledger.step?.do !== 'stop-allocation';
+  if (!isBack && !isDrained) return;
+  const isOwn = ({ jobId, createIndex, nodeId }: Evaluation): boolean =>
+    jobId === now.jobId &&
+    createIndex === state.index &&
+    (!isDrained || !isOnEveryNode({ type: now.jobType }) || nodeId === now.nodeId);
+  expectThat(
+    jobIn(state, now.jobId) === undefined || state.rows(EVALUATIONS).some(isOwn),
+    'a reconnect and a drain are evaluated',
+    label(now),
+  );
 }

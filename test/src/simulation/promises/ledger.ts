@@ -79,6 +79,8 @@ export class Ledger {
   readonly createdAtMs = new Map<string, number>();
   /** By the id of an allocation: when it was last told to wait for a restart slot, by the polling clock. */
   readonly queuedAtMs = new Map<string, number>();
+  /** By the id of an allocation: since when it has been asking for a restart slot. */
+  readonly queuedSinceMs = new Map<string, number>();
   forcedGcAtMs = 0;
   /** By the id of a periodic job: when it was last submitted or launched. */
   readonly launchedAtMs = new Map<string, number>();

@@ -19,6 +19,9 @@ export function checkNodeChange(view: View, old: Node, node: Node): void {
     const waits = settled.some(
       (each) => each.clientStatus !== 'unknown' && specOf(view, each).group.disconnect?.lostAfterMs,
     );
+    const mayWait = present.some((each) => specOf(view, each).group.disconnect?.lostAfterMs);
+    const hasJustEnded = allocationsOn(state, node.id).some((each) => each.modifyTimeMs > region.nowMs - PLAN_AGE_MS);
+    expectThat(mayWait || hasJustEnded || node.status === 'down', 'a node without lost_after is down at once', node.id);
     expectThat(!waits || node.status === 'disconnected', 'a node with lost_after is disconnected first', node.id);
   }
   const hasReported = allocationsOn(state, node.id).some(

@@ -11,6 +11,7 @@ import { decisionOf, type Decision } from './plans.js';
 import { checkCauses } from './reports.js';
 import { dueAtMs } from './rescheduling.js';
 import { isAllowedOn, isInDatacenters, isInPool, isOpen, isOutOfReach } from './room.js';
+import { checkAttempts, checkExplained, checkQueued } from './unplaced.js';
 import { checkClasses, checkWakeUp } from './waiting.js';
 
 interface Outcome extends Decision {
@@ -21,8 +22,10 @@ interface Outcome extends Decision {
   readonly changed: readonly (readonly [Allocation, Allocation])[];
 }
 
-export function checkProcessing(view: View, { evaluation, plans, isPartial, created }: Processing): void {
+export function checkProcessing(view: View, processing: Processing): void {
+  const { evaluation, plans, isPartial, created } = processing;
   checkWakeUp(view, evaluation);
+  checkAttempts(processing);
   const job = jobIn(view.state, evaluation.jobId);
   if (job === undefined || isPartial || isOnEveryNode(job) !== isOnEveryNode(evaluation)) return;
   const [plan = { job, nodeAllocation: {}, nodeUpdate: {} } as unknown as Plan] = plans;
@@ -34,7 +37,11 @@ export function checkProcessing(view: View, { evaluation, plans, isPartial, crea
       return old === undefined ? [] : [[old, now] as const];
     });
   const outcome = { ...decision, evaluation, created, job, changed };
-  if (changed.length + decision.added.length + decision.stops.size === 0) checkCauses(view, evaluation);
+  if (changed.length + decision.added.length + decision.stops.size === 0) {
+    checkCauses(view, evaluation);
+    for (const group of job.stop ? [] : job.taskGroups) checkQueued(view, evaluation, { job, group });
+  }
+  for (const each of [evaluation, ...created]) checkExplained(each);
   for (const { name } of job.taskGroups) checkCounts(outcome, name);
   checkDeploymentId(outcome);
   checkFollowUps(outcome);
@@ -134,10 +141,11 @@ function checkFollowUps({ state, region, job, plan, created, changed }: Outcome)
     const isTwin = (other: Evaluation): boolean =>
       other.id !== id && other.triggeredBy === triggeredBy && other.waitUntilMs === waitUntilMs;
     const users = changed.filter(([, now]) => now.followupEvalId === id);
+    const isEndless = users.some(([, now]) => groupIn(job, now.taskGroup)?.disconnect?.replace === false);
     const isUsed =
-      users.length > 0 ||
+      (users.length > 0 && !(isEndless && triggeredBy === 'max-disconnect-timeout')) ||
       stopped.some(({ followupEvalId }) => followupEvalId === id) ||
-      triggeredBy === 'max-disconnect-timeout';
+      (triggeredBy === 'max-disconnect-timeout' && job.taskGroups.some(({ disconnect }) => disconnect?.replace));
     const isRepeated = users.some(
       ([old, now]) =>
         old.clientStatus === now.clientStatus &&

@@ -7,7 +7,8 @@ import { CSI_VOLUMES } from '@steppe/state/internal';
 import { checkPlannedDeployment } from './deployments.js';
 import { expectThat, type View } from './ledger.js';
 import { checkDecision } from './placements.js';
-import { checkPreemption } from './preemption.js';
+import { checkContents } from './plan-contents.js';
+import { checkEvictionSpread, checkPreemption } from './preemption.js';
 import { checkReschedule } from './rescheduling.js';
 import { checkScores } from './scores.js';
 import { checkInPlace, checkStop } from './stops.js';
@@ -58,6 +59,8 @@ export function checkPlan(view: View, plan: Plan): void {
     for (const check of [checkDecision, checkVersion, checkScores, checkReschedule, checkPreemption])
       check(decision, each);
   checkPlannedDeployment(decision);
+  checkContents(decision);
+  checkEvictionSpread(decision);
   const { deployment, deploymentUpdates = [] } = plan;
   const stored = state.get(DEPLOYMENTS, deployment?.id ?? '');
   const changesDeployment =

@@ -81,6 +81,32 @@ export function checkPreemption(decision: Decision, placed: Allocation): void {
   }
 }
 
+/** A group loses more than its `migrate.max_parallel` only if no other group could give up an equal allocation. */
+export function checkEvictionSpread(decision: Decision): void {
+  const { state, added, evicted } = decision;
+  const [first] = added;
+  if (first === undefined || evicted.size < 2 || added.some((each) => each.nodeId !== first.nodeId)) return;
+  const spec = specOf(decision, first);
+  if (added.some((each) => each.preemptedAllocations?.length !== 1 || hasStaticPort(specOf(decision, each).group)))
+    return;
+  const weaker = allocationsOn(state, first.nodeId).filter((each) => isLive(each) && isWeaker(decision, each, spec));
+  const spareOf = (one: Allocation): number =>
+    (specOf(decision, one).group.migrate?.maxParallel || Infinity) -
+    weaker.filter((each) => evicted.has(each.id) && each.jobId === one.jobId && each.taskGroup === one.taskGroup)
+      .length;
+  const covers = (other: Spec, victim: Spec): boolean => {
+    const [has, needed] = [demandOf([other.group]), demandOf([victim.group])];
+    const kinds = ['cpu', 'memory', 'disk', 'cores'] as const;
+    return other.job.priority === victim.job.priority && kinds.every((kind) => has[kind] >= needed[kind]);
+  };
+  for (const victim of weaker.filter((each) => evicted.has(each.id) && spareOf(each) < 0)) {
+    const spared = weaker.find(
+      (each) => !evicted.has(each.id) && spareOf(each) > 0 && covers(specOf(decision, each), specOf(decision, victim)),
+    );
+    expectThat(spared === undefined, 'evictions are spread over groups', label(victim));
+  }
+}
+
 /** The nodes that could take an allocation after evictions. */
 export function nodesToClear(view: View, spec: Spec): readonly Node[] {
   if (!mayPreempt(view, spec) || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return [];

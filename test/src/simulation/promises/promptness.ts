@@ -2,7 +2,7 @@
 import type { Allocation, Deployment, Node } from '@steppe/domain';
 import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
-import { isOnEveryNode } from '../job-file.js';
+import { dueLaunchMs, isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
   allocationsOn,
@@ -53,6 +53,9 @@ export function checkPromptness(view: View): void {
     const waits =
       job.stop && state.rows(EVALUATIONS).some(({ jobId, status }) => jobId === job.id && status === 'blocked');
     expectThat(!waits, 'nothing stays blocked for a stopped job', job.id);
+    const isDue = !job.stop && job.periodic?.prohibitOverlap === false && job.submitTimeMs < dueLaunchMs(pastMs);
+    const isLaunched = (view.ledger.launchedAtMs.get(job.id) ?? 0) >= dueLaunchMs(pastMs);
+    expectThat(!isDue || isLaunched, 'periodic jobs are launched on schedule', job.id);
     if (job.stop || isParent(job)) continue;
     checkSummary(view, job);
     for (const group of job.taskGroups) checkGroup(view, { job, group }, pastMs);

@@ -1,8 +1,9 @@
 // A failed or disconnected allocation is replaced when its `reschedule` block says so.
+import { isDeepStrictEqual } from 'node:util';
 import type { Allocation, Job, ReschedulePolicy } from '@steppe/domain';
 import { ALLOCATIONS } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
-import { groupIn, isCanary, jobIn, label, unknownSinceMs } from '../rows.js';
+import { deploymentOf, groupIn, isActive, isCanary, jobIn, label, unknownSinceMs } from '../rows.js';
 import { HOUR, SECOND } from '../time.js';
 import { expectThat } from './ledger.js';
 import type { Decision } from './plans.js';
@@ -53,6 +54,8 @@ export function checkReschedule(decision: Decision, placed: Allocation): void {
   const previous = state.get(ALLOCATIONS, placed.previousAllocation);
   const job = jobIn(state, placed.jobId) as Job;
   if (previous === undefined) return;
+  checkHistory(decision, placed, previous);
+  checkVerdict(decision, job, previous);
   const { disconnect, shutdownDelayMs, tasks } = groupIn(job, placed.taskGroup) ?? {};
   const isCurrent = previous.jobModifyIndex === job.jobModifyIndex;
   if (
@@ -105,4 +108,28 @@ export function checkReschedule(decision: Decision, placed: Allocation): void {
     events.at(-1)?.previousNodeId === previous.nodeId &&
     needed.every(({ previousAllocId }) => events.some((each) => each.previousAllocId === previousAllocId));
   expectThat(isRecorded, 'a replacement records its attempts', `${label(placed)} ${JSON.stringify(events)}`);
+}
+
+/** Attempts follow an allocation that moves. A new version starts without any. */
+function checkHistory({ stops }: Decision, placed: Allocation, previous: Allocation): void {
+  const { rescheduleTracker: tracker } = placed;
+  const reason = stops.get(previous.id) ?? '';
+  const isRight = isOnEveryNode({ type: placed.jobType })
+    ? tracker === undefined || previous.jobModifyIndex === placed.jobModifyIndex
+    : (!reason.includes('being updated') || tracker === undefined) &&
+      (!reason.includes('being migrated') || isDeepStrictEqual(tracker, previous.rescheduleTracker));
+  expectThat(isRight, 'a replacement records its attempts', `${label(placed)} after ${label(previous)}`);
+}
+
+/** The deployment decides first whether an allocation that has never been healthy gets a second chance. */
+function checkVerdict({ state, stops }: Decision, job: Job, previous: Allocation): void {
+  const deployment = deploymentOf(state, job);
+  const { deploymentId, deploymentStatus, desiredTransition } = previous;
+  if (job.type !== 'service' || deployment?.id !== deploymentId || deployment.status === 'successful') return;
+  if (deploymentStatus?.healthy !== false || !stops.get(previous.id)?.includes('rescheduled')) return;
+  expectThat(
+    desiredTransition?.forceReschedule === true || (isActive(deployment) && desiredTransition?.reschedule === true),
+    'an unhealthy allocation waits for the verdict of its deployment',
+    label(previous),
+  );
 }

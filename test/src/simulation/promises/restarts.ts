@@ -23,6 +23,8 @@ export function checkRestarts({ region, state }: View): void {
 }
 
 const LEASE_MS = 30 * SECOND;
+/** An allocation that has not asked for this long may have lost its place in the queue. */
+const POLL_MS = 3 * SECOND;
 
 /** A failed allocation keeps its slot until a replacement is healthy, so that a bad secret does not spread. */
 function awaitsReplacement(state: StateSnapshot, failed: Allocation): boolean {
@@ -48,6 +50,7 @@ export function checkSlot(view: View, id: string, before: StateSnapshot): void {
       holders.length,
       Math.max(...holders.map((each) => specOf(view, each).group.update?.maxParallel ?? 0)),
     ];
+    checkTurn(view, allocation, maxParallel);
     return expectThat(
       taken <= maxParallel && (task?.restart !== undefined || task?.hasEnded === true),
       'restarts respect max_parallel',
@@ -73,11 +76,28 @@ export function checkSlot(view: View, id: string, before: StateSnapshot): void {
   );
 }
 
+/** Those that have asked earlier, and still ask, come first. */
+function checkTurn({ state, region, ledger }: View, granted: Allocation, maxParallel: number): void {
+  const nowMs = region.time.polling.monotonic();
+  const sinceOf = ({ id }: Allocation): number => ledger.queuedSinceMs.get(id) ?? Infinity;
+  const ahead = allocationsOf(state, granted.jobId, granted.taskGroup).filter(
+    (each) =>
+      isLive(each) &&
+      sinceOf(each) < Math.min(sinceOf(granted), region.nowMs - POLL_MS) &&
+      sinceOf(each) > Math.max(region.electedAtMs, region.failedWriteAtMs + MINUTE) &&
+      nowMs - (ledger.queuedAtMs.get(each.id) ?? 0) < POLL_MS,
+  );
+  ledger.queuedSinceMs.delete(granted.id);
+  expectThat(ahead.length < maxParallel, 'restarts come in their order', label(granted));
+}
+
 /** An allocation waits only while the slots are taken, or others have asked before it. */
 export function checkQueued(view: View, id: string): void {
   const { state, region, ledger } = view;
   const allocation = state.get(ALLOCATIONS, id);
   const nowMs = region.time.polling.monotonic();
+  const isAsking = nowMs - (ledger.queuedAtMs.get(id) ?? -Infinity) < POLL_MS && ledger.queuedSinceMs.has(id);
+  if (!isAsking) ledger.queuedSinceMs.set(id, region.nowMs);
   ledger.queuedAtMs.set(id, nowMs);
   if (allocation === undefined || !isLive(allocation)) return;
   const isAhead = (other: Allocation): boolean =>

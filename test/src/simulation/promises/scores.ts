@@ -43,7 +43,13 @@ export function checkScores(decision: Decision, placed: Allocation): void {
   const best = Math.max(...rated.map(({ normScore }) => normScore));
   const won = rated.find(({ nodeId }) => nodeId === placed.nodeId)?.normScore;
 
-  expectThat(won === best, 'the highest score wins', detail);
+  expectThat(won === best && (best <= 0 || rated[0]?.nodeId === placed.nodeId), 'the highest score wins', detail);
+  const { scores: ofWinner = {} } = rated.find(({ nodeId }) => nodeId === placed.nodeId) ?? {};
+  expectThat(
+    'preemption' in ofWinner === Boolean(placed.preemptedAllocations?.length),
+    'the score preemption is true',
+    detail,
+  );
   const isSorted = rated.every(({ normScore }, at) => normScore <= (rated[at - 1]?.normScore ?? Infinity));
   const { nodesEvaluated = 0, nodesFiltered = 0, nodesExhausted = 0 } = placed.metrics ?? {};
   expectThat(

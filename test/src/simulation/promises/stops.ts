@@ -94,8 +94,23 @@ function isSurplus(stop: Stop): boolean {
   if (left.length + reserved.length < count) return false;
   const works = (each: Allocation): boolean => isRunning(each) && each.deploymentStatus?.healthy !== false;
   const hasTwin = own.some((each) => each !== stopped && holdsSlot(each) && each.name === stopped.name);
+  const isReturned = left.some(
+    (each) =>
+      each.name === stopped.name &&
+      each.jobModifyIndex === stopped.jobModifyIndex &&
+      isRunning(each) &&
+      !stops.has(each.id),
+  );
+  if (isReturned && !isLeaving) return false;
   const kept = left.filter((each) => !stops.has(each.id) && isLive(each) && each.clientStatus !== 'unknown');
   const passed = kept.find((each) => (works(each) ? indexOf(each) > indexOf(stopped) : isRunning(each)));
+  const mayStillRun = stopped.clientStatus === 'unknown' && group.disconnect?.replace === false;
+  const higher = kept.find((each) => indexOf(each) > indexOf(stopped));
+  expectThat(
+    !mayStillRun || hasTwin || stopped.desiredTransition?.migrate === true || higher === undefined,
+    'scaling in follows its order',
+    `${label(stopped)} may still run`,
+  );
   const failed = left.find(
     (each) =>
       each.clientStatus === 'failed' &&
@@ -187,7 +202,7 @@ export function checkInPlace(decision: Decision, old: Allocation, updated: Alloc
   }
   if (updated.jobModifyIndex === old.jobModifyIndex || state.get(ALLOCATIONS, old.id) === undefined) return;
   const spec = specOf(decision, updated);
-  const fits = node !== undefined && isLive(old) && meetsConstraints(node, spec);
+  const fits = node !== undefined && isLive(old) && old.clientStatus !== 'unknown' && meetsConstraints(node, spec);
   expectThat(
     fits && !differs(specOf(decision, old).group, spec.group),
     'only what can stay is updated in place',

@@ -163,6 +163,16 @@ function checkIndex({ state, added, stops }: Decision, placed: Allocation, previ
   if (group === undefined || isCanary(placed)) return;
   const own = allocationsOf(state, placed.jobId, group.name);
   checkPredecessor(own, placed, previous);
+  const isSkipped = (each: Allocation): boolean =>
+    each.name === placed.name &&
+    each.clientStatus === 'failed' &&
+    each.nextAllocation === '' &&
+    holdsSlot(each) &&
+    !isCanary(each) &&
+    !stops.has(each.id) &&
+    each.jobModifyIndex >= (job?.createIndex ?? 0);
+  const skipped = previous === undefined && job?.type === 'service' ? own.find(isSkipped) : undefined;
+  expectThat(skipped === undefined, 'a replacement is linked', `${label(placed)} after ${skipped && label(skipped)}`);
   const hasTwin = own.some((each) => each !== previous && each.name === previous?.name && each.desiredStatus === 'run');
   const isRenamed = previous !== undefined && previous.name !== placed.name && !hasTwin;
   const isTaken = added.some((each) => each !== placed && each.name === previous?.name);

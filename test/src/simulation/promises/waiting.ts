@@ -1,5 +1,5 @@
 // A blocked evaluation knows which nodes could help it, runs again only if they may have room, and ends with its cause.
-import type { Evaluation, Job } from '@steppe/domain';
+import type { Evaluation, Job, Node } from '@steppe/domain';
 import {
   ALLOCATIONS,
   EVALUATIONS,
@@ -11,11 +11,12 @@ import {
   type StateSnapshot,
 } from '@steppe/state';
 import { CSI_VOLUMES } from '@steppe/state/internal';
+import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
 import { hasEnded, isLive, jobIn } from '../rows.js';
 import { MINUTE } from '../time.js';
 import { expectThat, type View } from './ledger.js';
-import { hasDrivers, isAllowedOn, meetsConstraints, type Spec } from './room.js';
+import { hasDrivers, isAllowedOn, isInDatacenters, isInPool, isOpen, meetsConstraints, type Spec } from './room.js';
 
 const ANY = '*';
 const CSI = 'csi';
@@ -42,7 +43,10 @@ export function checkWakeUp({ state, ledger, region }: View, processed: Evaluati
   const last = ledger.reblocked.get(processed.id) ?? stored;
   if (processed.status === 'blocked') ledger.reblocked.set(processed.id, processed);
   if (stored?.status !== 'blocked' || stored.triggeredBy !== 'queued-allocs' || last === undefined) return;
-  if (region.nowMs - Math.max(region.electedAtMs, region.failedWriteAtMs) < 2 * MINUTE) return;
+  if (region.nowMs - region.failedWriteAtMs < 2 * MINUTE) return;
+  // A new leader knows only whether anything has changed since the stored result.
+  const changeIndex = Math.max(state.tableIndex(NODES), state.tableIndex(ALLOCATIONS), ...ledger.roomIndexes.values());
+  if (region.nowMs - region.electedAtMs < 2 * MINUTE && changeIndex > stored.snapshotIndex) return;
   const mayHelp = (place: string): boolean =>
     place === CSI
       ? last.escapedComputedClass || last.missingNonNodeResources.length > 0
@@ -56,7 +60,7 @@ export function checkWakeUp({ state, ledger, region }: View, processed: Evaluati
 export function checkClasses(
   { state, ledger }: View,
   job: Job,
-  { classEligibility, escapedComputedClass, failedTgAllocs }: Evaluation,
+  { classEligibility, escapedComputedClass, failedTgAllocs, missingNonNodeResources }: Evaluation,
 ): void {
   const versions = [...ledger.versions.values()].filter(({ id }) => id === job.id);
   const specs = versions.flatMap((version) => version.taskGroups.map((group) => ({ job: version, group })));
@@ -71,20 +75,53 @@ export function checkClasses(
     'a blocked evaluation knows its classes of nodes',
     `${job.id} has escaped: ${escapedComputedClass}`,
   );
+  const usesCsi = ({ group }: Spec): boolean => CSI_LABEL in group.volumes;
+  expectThat(
+    missingNonNodeResources.length > 0 ? specs.some(usesCsi) : failed.length === 0 || !failed.every(usesCsi),
+    'a blocked evaluation knows its volumes',
+    job.id,
+  );
+  // A search that fails has visited every node.
+  const hasSeen = (node: Node): boolean =>
+    !isOnEveryNode(job) &&
+    !escapedComputedClass &&
+    failed.length > 0 &&
+    isOpen(node) &&
+    versions.every((each) => isInPool(node, each) && isInDatacenters(node, each));
   for (const node of state.rows(NODES)) {
     const suits = (spec: Spec): boolean => meetsConstraints(node, spec) && hasDrivers(node, spec.group);
     const isEligible = classEligibility[node.computedClass];
     const isTrue =
-      isEligible === undefined ||
-      failed.length === 0 ||
-      (isEligible ? specs.some(suits) : isOnEveryNode(job) || !failed.every((spec) => isAllowedOn(node, spec)));
+      isEligible === undefined
+        ? !hasSeen(node)
+        : failed.length === 0 ||
+          (isEligible ? specs.some(suits) : isOnEveryNode(job) || !failed.every((spec) => isAllowedOn(node, spec)));
     expectThat(isTrue, 'a blocked evaluation knows its classes of nodes', `${job.id} on ${node.id}: ${isEligible}`);
   }
 }
 
 /** Checks an evaluation that has just been written. */
-export function checkUnblocked({ state }: View, { jobId, status, failedTgAllocs }: Evaluation): void {
+export function checkUnblocked(view: View, evaluation: Evaluation): void {
+  const { state } = view;
+  const { jobId, status, failedTgAllocs } = evaluation;
+  if (status === 'canceled') checkCanceled(view, evaluation);
   if (status !== 'complete' || jobIn(state, jobId) === undefined || Object.keys(failedTgAllocs).length > 0) return;
   const left = state.rows(EVALUATIONS).some((each) => each.jobId === jobId && each.status === 'blocked');
   expectThat(!left, 'nothing stays blocked after a successful evaluation', jobId);
+}
+
+/** Of two blocked evaluations, the one with the newer result stays. */
+function checkCanceled({ state, ledger }: View, canceled: Evaluation): void {
+  const { id, jobId, nodeId, statusDescription } = canceled;
+  expectThat(!statusDescription.includes(id), 'an evaluation is canceled for another one', jobId);
+  // Of those in the queue, the one that runs reads the newest state anyway.
+  if (!statusDescription.startsWith('existing blocked')) return;
+  const indexOf = (each: Evaluation): number =>
+    Math.max(each.createIndex, (ledger.reblocked.get(each.id) ?? each).snapshotIndex);
+  const others = state.rows(EVALUATIONS).filter((each) => each.jobId === jobId && each !== canceled);
+  const isStale = (each: Evaluation): boolean =>
+    each.status === 'blocked' && each.nodeId === nodeId && indexOf(each) < canceled.createIndex;
+  const isNewest = others.every((each) => indexOf(each) < canceled.createIndex || each.id === canceled.previousEval);
+  const isWanted = jobIn(state, jobId)?.stop === false;
+  expectThat(!isWanted || !isNewest || !others.some(isStale), 'the newest blocked evaluation stays', jobId);
 }
