@@ -15,7 +15,10 @@ const NOTES = defineTable<{ id: string; text: string; createIndex: number; modif
   name: 'notes',
   key: ({ id }) => id,
 });
-const supervisorProgram = fileURLToPath(new URL('../../dist/supervisor/supervisor-main.js', import.meta.url));
+/** The bundled program starts in a fraction of the time that the package's own modules take. */
+const supervisorProgram = fileURLToPath(
+  new URL('../../../../apps/server/dist/bundle/etcd-keeper.mjs', import.meta.url),
+);
 const { signal } = new AbortController();
 export const KEY = new Secret('the key of the cluster');
 const PORT = 4_649;
