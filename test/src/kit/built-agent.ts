@@ -6,9 +6,17 @@ import { locationConfig } from './agent-config.js';
 import { ApiClient } from './api-client.js';
 import { bundlePath, killWithDescendants, runProgram, type App } from './programs.js';
 
-/** Tests use an agent too briefly for optimized code to pay off. Later versions of Node.js reject this flag. */
-const LATE_OPTIMIZATION = process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : [];
-const STORED_KEY = fileURLToPath(new URL('../../../tooling/jest/stored-key.cjs', import.meta.url));
+const preload = (name: string): string =>
+  `--require=${fileURLToPath(new URL(`../../../tooling/jest/${name}.cjs`, import.meta.url))}`;
+const QUICK_START_OF_NODE_20 = [
+  // Tests use an agent too briefly for optimized code to pay off.
+  '--interrupt-budget=500000',
+  // With a random seed, a third of the agents crash after V8 has read their saved code.
+  '--hash-seed=7',
+  '--expose-internals',
+  '--disable-warning=internal/test/binding',
+  preload('program-cache'),
+];
 
 /** Servers that start one after another get different keys. */
 let serverStarts = 0;
@@ -92,14 +100,14 @@ export class BuiltAgent extends ApiClient {
     return this.#program;
   }
 
-  /** An agent with a `runner` of its own starts exactly as that says. */
+  /** An agent with a `runner` of its own starts exactly as that says, and that of a benchmark as it does for users. */
   #cheaply(options: ProgramOptions): ProgramOptions {
-    if (options.runner !== undefined) return options;
-    const runner = [process.execPath, ...LATE_OPTIMIZATION];
+    if (options.runner !== undefined || process.env['JEST_RUN_ID'] === undefined) return options;
+    const runner = [process.execPath, ...(process.version.startsWith('v20.') ? QUICK_START_OF_NODE_20 : [])];
     if (this.app === 'worker') return { ...options, runner };
     serverStarts += 1;
     const environment = { ...options.environment, TEST_KEY_POSITION: `${serverStarts}` };
-    return { ...options, runner: [...runner, `--require=${STORED_KEY}`], environment };
+    return { ...options, runner: [...runner, preload('stored-key')], environment };
   }
 
   /** Writes the configuration file, with further HCL at its end. @returns its path */
