@@ -1,3 +1,4 @@
+// @needs registry
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
