@@ -21,7 +21,7 @@ import {
   type CoreStore,
   type SchedulingStore,
 } from '@steppe/scheduler';
-import { holdsSlot, preemptionWrites } from '@steppe/scheduler/internal';
+import { holdsSlot, lateCanaries, preemptionWrites } from '@steppe/scheduler/internal';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -117,9 +117,11 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           requireReadableInputs(tx, plan);
           const view = new SchedulingStateView(tx);
           const part = resultOf(steps);
-          // A volume or node may have gone since the plan was checked, by a write in this commit or between two batches.
-          if (volumeConflicts(view, { ...plan, ...part }).size > 0 || steps.some((step) => hasLostNode(tx, step)))
-            return false;
+          // The state may have changed since the plan was checked, by a write in this commit or between two batches.
+          const isOutdated =
+            [volumeConflicts, lateCanaries].some((find) => find(view, { ...plan, ...part }).size > 0) ||
+            steps.some((step) => hasLostNode(tx, step));
+          if (isOutdated) return false;
           const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
           claimVolumes(tx, writes, view);
           const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
