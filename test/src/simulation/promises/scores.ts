@@ -67,6 +67,8 @@ export function checkScores(decision: Decision, placed: Allocation): void {
     added.every(({ name }) =>
       allocationsOf(state, placed.jobId).some((old) => old.name === name && isRunning(old) && !stops.has(old.id)),
     );
+  // Canaries that take the names of failed allocations come before the others.
+  const isInOrder = isOrdered && (hasAllCanaries || !added.some(isCanary));
   const earlier = added.slice(0, added.indexOf(placed));
   for (const { nodeId, scores, normScore } of rated) {
     const node = state.get(NODES, nodeId) as Node;
@@ -82,10 +84,10 @@ export function checkScores(decision: Decision, placed: Allocation): void {
     };
     for (const [name, score] of Object.entries(expected))
       expectThat(isClose(scores[name] ?? 0, score), `the score ${name} is true`, `${detail}; ${nodeId} has ${score}`);
-    if (isOrdered && (hasAllCanaries || !added.some(isCanary)))
-      checkSpreadScore(decision, placed, { node, scores, earlier });
+    if (isInOrder) checkSpreadScore(decision, placed, { node, scores, earlier });
   }
-  if (isOrdered && earlier.length === 0 && [...stops.keys()].every((id) => id === placed.previousAllocation))
+  const isFirst = (isOrdered && added.length === 1) || (isInOrder && earlier.length === 0);
+  if (isFirst && [...stops.keys()].every((id) => id === placed.previousAllocation))
     checkSample(decision, placed, rated.length);
 }
 
