@@ -91,3 +91,13 @@ test.each([
   const project = readPackage(writeFiles(createTempDirectory(), files));
   expect(relative(project.directory, findEntryPoint(project).module)).toBe(module);
 });
+
+test('an old export of Next.js is not deployed for want of a start script', () => {
+  const files = {
+    'package.json': JSON.stringify({ dependencies: { next: '*' } }),
+    'out/index.html': '',
+    '.next/required-server-files.json': JSON.stringify({ config: {} }),
+  };
+  const project = readPackage(writeFiles(createTempDirectory(), files));
+  expect(() => findEntryPoint(project)).toThrow('package.json has no start script');
+});

@@ -103,12 +103,12 @@ function chooseEntry(
   const { directory, manifest } = project;
   const server = findOutput(project, framework?.servers?.(directory));
   const built = server === undefined ? undefined : { ...PLAIN, module: realpathSync(server) };
-  const site = findSite(directory, framework?.site === undefined ? [] : [framework.site]);
+  const isStale = framework?.hasStaleSite?.(directory) === true;
+  const site = findSite(directory, framework?.site === undefined || isStale ? [] : [framework.site]);
   const last = start?.steps.at(-1);
   if (start !== undefined && last !== undefined) {
     const isLauncher = framework?.launchers?.includes(last.words?.[0] ?? '') === true;
-    const current = framework?.hasStaleSite?.(directory) === true ? undefined : site;
-    const output = isLauncher && !isLegacy ? (built ?? current) : undefined;
+    const output = isLauncher && !isLegacy ? (built ?? site) : undefined;
     if (output !== undefined) return { ...output, env: last.env };
     if (!isLegacy && isForDevelopment(project, start))
       throw new Error(`${capitalized(start.subject)} runs a development server. ${framework?.advice ?? ADVICE}`);
@@ -125,7 +125,7 @@ function chooseEntry(
   if (found !== undefined) return found;
   if (framework?.advice !== undefined)
     throw new Error(`The build of ${framework.name} has written neither a server nor a site. ${framework.advice}`);
-  const plain = findSite(directory, SITES);
+  const plain = isStale ? undefined : findSite(directory, SITES);
   if (plain !== undefined) return plain;
   if (isWorkspaceRoot(directory)) throw new Error(IN_WORKSPACE);
   throw new Error(`package.json has no start script, and none of ${files.join(', ')} exists. ${ADVICE}`);
