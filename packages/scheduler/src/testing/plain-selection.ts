@@ -58,7 +58,7 @@ export class PlainSelection {
       this.#offset = (this.#offset + 1) % this.#nodes.length;
       if (scored !== undefined) (scored.score <= 0 && poor.length < 3 ? poor : good).push(scored);
     }
-    const compared = [...good, ...poor].slice(0, limit);
+    const compared = [...good, ...poor];
     const highest = Math.max(...compared.map(({ score }) => score));
     return compared.find(({ score }) => score === highest);
   }
