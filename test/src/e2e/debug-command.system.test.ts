@@ -180,7 +180,10 @@ describe('steppe operator debug with faulty agents', () => {
         case '/v1/agent/host':
           return reply(200, '<html>');
         case '/v1/agent/monitor':
-          return reply(200, encodeFrame({ data: Buffer.from(`token=${SECRET} hello\n`), fileEvent: 'log', offset: 0 }));
+          // The stream stays open, because the command would connect again and get the line twice.
+          return void response.write(
+            encodeFrame({ data: Buffer.from(`token=${SECRET} hello\n`), fileEvent: 'log', offset: 0 }),
+          );
         case '/v1/agent/pprof/heap':
           return reply(200, Buffer.from(`a profile with ${SECRET}`));
         case '/v1/agent/pprof/goroutine':
@@ -214,7 +217,9 @@ describe('steppe operator debug with faulty agents', () => {
   });
 
   test('captures what works, reports the rest, writes only inside the directory, and includes no secrets', async () => {
-    const { code, text } = await debug(url, '-server-id=leader', '-log-lookback=1h', '-event-topic=Node,Job:web');
+    // The log must arrive within the duration, also on a busy machine.
+    const flags = ['-duration=5s', '-server-id=leader', '-log-lookback=1h', '-event-topic=Node,Job:web'];
+    const { code, text } = await debug(url, ...flags);
     expect(code).toBe(0);
     expect(text).toContain('Servers: (1/2) [b.r]\n');
     expect(text).toContain('Cannot parse the version of ../../up: "new"\n');
