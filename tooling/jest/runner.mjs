@@ -47,7 +47,9 @@ export default class SteppeRunner extends TestRunner {
 
   async #runSharingFiles(tests, isInterrupted, signal) {
     const start = () => new FileWorker(tests, this._globalConfig);
-    const workers = Array.from({ length: this._globalConfig.maxWorkers }, () => ({ process: start() }));
+    const workers = Array.from({ length: Math.min(tests.length, this._globalConfig.maxWorkers) }, () => ({
+      process: start(),
+    }));
     await runByPackage(tests, {
       workers,
       packageOf: ({ context }) => context.config.id,
@@ -59,6 +61,7 @@ export default class SteppeRunner extends TestRunner {
           this.#hasFailed ||= hasFailed(result);
           await this.#emit('test-file-success', test, result);
         } catch (error) {
+          if (signal.aborted) return;
           this.#hasFailed = true;
           await this.#emit('test-file-failure', test, error);
           // The file may have ended the process.
