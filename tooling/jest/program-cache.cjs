@@ -1,11 +1,14 @@
 // Preloaded into built agents on Node.js 20, which has no cache for the code of ES modules. Compiling the bundle again and again
 // would cost a quarter of each start. The smoke tests on later versions, and agents with a `runner`, start without this file.
 const { readFileSync } = require('node:fs');
-const { internalBinding } = require('internal/test/binding');
+
+/** Needs the flag `--expose-internals`. */
+const requireOfNode = (name) => require(`internal/${name}`);
+const { internalBinding } = requireOfNode('test/binding');
 // The modules of the loader import each other, and only work in this order.
-require('internal/modules/esm/resolve');
-const loader = require('internal/modules/esm/load');
-const { translators } = require('internal/modules/esm/translators');
+requireOfNode('modules/esm/resolve');
+const loader = requireOfNode('modules/esm/load');
+const { translators } = requireOfNode('modules/esm/translators');
 const { findCode } = require('./code-cache.mjs');
 
 const { ModuleWrap } = internalBinding('module_wrap');
@@ -21,7 +24,9 @@ globalThis[LOADER] = DEFAULT_LOADER;
 // Reading hundreds of small files through the thread pool costs more than reading them at once.
 const { defaultLoad } = loader;
 loader.defaultLoad = async (url, context) =>
-  isBundled(url) ? { format: 'module', responseURL: url, source: readFileSync(new URL(url)) } : defaultLoad(url, context);
+  isBundled(url)
+    ? { format: 'module', responseURL: url, source: readFileSync(new URL(url)) }
+    : defaultLoad(url, context);
 
 /** @returns {object | undefined} the module, if there is saved code for it */
 function restore(url, source) {
@@ -40,5 +45,6 @@ function restore(url, source) {
 
 const translate = translators.get('module');
 translators.set('module', function translateWithCache(url, source, isMain) {
-  return (isBundled(url) ? restore(url, Buffer.from(source).toString()) : undefined) ?? translate.call(this, url, source, isMain);
+  const restored = isBundled(url) ? restore(url, Buffer.from(source).toString()) : undefined;
+  return restored ?? translate.call(this, url, source, isMain);
 });
