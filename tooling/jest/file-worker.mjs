@@ -24,8 +24,10 @@ export class FileWorker {
     this.#worker = new Worker(TEST_WORKER, {
       exposedMethods: ['worker'],
       forkOptions: { serialization: 'json', stdio: 'pipe', ...command },
-      idleMemoryLimit: tests.length > 1 ? globalConfig.workerIdleMemoryLimit : undefined,
-      maxRetries: 0,
+      // Jest counts the replacement of a process that has grown too large as a retry.
+      ...(tests.length > 1
+        ? { idleMemoryLimit: globalConfig.workerIdleMemoryLimit, maxRetries: 1 }
+        : { maxRetries: 0 }),
       numWorkers: 1,
       setupArgs: [{ serializableResolvers }],
     });
