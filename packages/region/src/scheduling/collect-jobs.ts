@@ -6,13 +6,14 @@ import { deleteAllocations } from './allocation-deletes.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { allocationsOfJob, deleteJob, readJob } from './job-rows.js';
 import { scalingEventKeys } from './scaling-events.js';
+import { SchedulingStateView } from './scheduling-state-view.js';
 
 /** A job with more allocations is not deleted in one transaction. */
 const MAX_ALLOCATIONS_AT_ONCE = 16;
 /** The keys of more groups' scaling events may not fit into one commit. */
 const MAX_SCALED_GROUPS_AT_ONCE = 100;
 
-/** Deletes those of the jobs that are still over. If that is interrupted, no finished work runs again. */
+/** Deletes those of the jobs that are still over and have no tag. If that is interrupted, no finished work runs again. */
 export async function collectJobs(state: StateStore, keys: readonly JobKey[]): Promise<void> {
   const writeAll = <T>(
     items: readonly T[],
@@ -25,24 +26,24 @@ export async function collectJobs(state: StateStore, keys: readonly JobKey[]): P
     );
   for (const key of keys) {
     await writeAll(scalingEventKeys(state.snapshot(), key).slice(MAX_SCALED_GROUPS_AT_ONCE), (tx, batch) => {
-      if (jobIfOver(tx, key) !== undefined) for (const each of batch) tx.delete(SCALING_EVENTS, each);
+      if (jobIfUnneeded(tx, key) !== undefined) for (const each of batch) tx.delete(SCALING_EVENTS, each);
     });
     const allocations = [...allocationsOfJob(state.snapshot(), key)];
     if (allocations.length <= MAX_ALLOCATIONS_AT_ONCE) continue;
     await state.transact((tx) => {
-      const job = jobIfOver(tx, key);
+      const job = jobIfUnneeded(tx, key);
       if (job?.stop === false) storeStoppedJob(tx, job, { keep: Infinity });
     });
     await writeAll(allocations, (tx, batch) => {
-      if (jobIfOver(tx, key)?.stop === true) deleteAllocations(tx, batch);
+      if (jobIfUnneeded(tx, key)?.stop === true) deleteAllocations(tx, batch);
     });
   }
   await writeAll(keys, (tx, batch) => {
-    for (const key of batch) if (jobIfOver(tx, key) !== undefined) deleteJob(tx, key);
+    for (const key of batch) if (jobIfUnneeded(tx, key) !== undefined) deleteJob(tx, key);
   });
 }
 
-function jobIfOver(reader: StateReader, key: JobKey): Job | undefined {
+function jobIfUnneeded(reader: StateReader, key: JobKey): Job | undefined {
   const job = readJob(reader, key);
-  return job !== undefined && isJobOver(job) ? job : undefined;
+  return job !== undefined && isJobOver(job) && !new SchedulingStateView(reader).hasTag(key) ? job : undefined;
 }
