@@ -45,8 +45,11 @@ function describe({ table, key }: Mutation, state: StateSnapshot): Deleted | und
     isBatch({ type }) ? (isOver(jobIn(state, jobId)) ? JOB_THRESHOLD_MS : 24 * HOUR) : HOUR;
   const allocation = table === ALLOCATIONS.name && state.get(ALLOCATIONS, key);
   if (allocation) {
-    const { jobId, jobType, modifyTimeMs } = allocation;
-    return { jobId, hasEnded: hasEnded(allocation), endedAtMs: modifyTimeMs, thresholdMs: thresholdOf(jobType, jobId) };
+    const { jobId, jobType, modifyTimeMs, nextAllocation, taskStates } = allocation;
+    // A successor changes the modify time, perhaps long after the end.
+    const finishedAtMs = nextAllocation === '' ? 0 : (taskStates['main']?.finishedAtMs ?? 0);
+    const endedAtMs = finishedAtMs > 0 ? Math.min(finishedAtMs, modifyTimeMs) : modifyTimeMs;
+    return { jobId, hasEnded: hasEnded(allocation), endedAtMs, thresholdMs: thresholdOf(jobType, jobId) };
   }
   const evaluation = table === EVALUATIONS.name && state.get(EVALUATIONS, key);
   if (evaluation) {
