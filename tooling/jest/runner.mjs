@@ -1,10 +1,7 @@
-// Jest's runner, except that each system test file gets a process and namespaces of its own, that other files stay in the worker
-// of their package, and that a failure can end the run.
+// Jest's runner, except that each system test file gets a process and namespaces of its own, and that a failure can end the run.
 import { relative } from 'node:path';
 import TestRunner from 'jest-runner';
-import { FileWorker } from './file-worker.mjs';
 import { findObstacle, runIsolated } from './isolated-file.mjs';
-import { runByPackage } from './package-pool.mjs';
 import { runPool } from './system-pool.mjs';
 import { readNeeds, tierOf } from './tiers.mjs';
 
@@ -34,50 +31,17 @@ export default class SteppeRunner extends TestRunner {
     const shared = tests.filter((test) => !isIsolated(test));
     // Unlike Jest's `bail`, this lets the running files finish, so that they stop their agents.
     const isInterrupted = () => watcher.isInterrupted() || (STEPPE_ON_FAILURE === 'stop' && this.#hasFailed);
-    const interrupt = new AbortController();
-    const { signal } = interrupt;
-    watcher.on('change', ({ interrupted }) => interrupted && interrupt.abort());
-    const sharesModules = shared.some(({ context }) => context.config.runtime !== undefined);
-    if (sharesModules && !options.serial && this._globalConfig.maxWorkers > 1) {
-      await this.#runSharingFiles(shared, isInterrupted, signal);
-    } else if (shared.length > 0)
-      await super.runTests(shared, { isInterrupted, on: watcher.on.bind(watcher) }, options);
-    if (tests.some(isIsolated) && !isInterrupted()) await this.#runSystemFiles(tests.filter(isIsolated), signal);
+    if (shared.length > 0) await super.runTests(shared, { isInterrupted, on: watcher.on.bind(watcher) }, options);
+    if (tests.some(isIsolated) && !isInterrupted()) await this.#runSystemFiles(tests.filter(isIsolated), watcher);
   }
 
-  async #runSharingFiles(tests, isInterrupted, signal) {
-    const start = () => new FileWorker(tests, this._globalConfig);
-    const workers = Array.from({ length: Math.min(tests.length, this._globalConfig.maxWorkers) }, () => ({
-      process: start(),
-    }));
-    await runByPackage(tests, {
-      workers,
-      packageOf: ({ context }) => context.config.id,
-      run: async (test, worker) => {
-        if (isInterrupted()) return;
-        await this.#emit('test-file-start', test);
-        try {
-          const result = await worker.process.run(test, signal);
-          this.#hasFailed ||= hasFailed(result);
-          await this.#emit('test-file-success', test, result);
-        } catch (error) {
-          if (signal.aborted) return;
-          this.#hasFailed = true;
-          await this.#emit('test-file-failure', test, error);
-          // The file may have ended the process.
-          await worker.process.end();
-          worker.process = start();
-        }
-      },
-    });
-    await Promise.all(workers.map((worker) => worker.process.end()));
-  }
-
-  async #runSystemFiles(tests, signal) {
+  async #runSystemFiles(tests, watcher) {
     const obstacle = await findObstacle();
     if (obstacle !== undefined) process.stderr.write(`System tests run without namespaces, because ${obstacle}.\n`);
+    const interrupt = new AbortController();
+    watcher.on('change', ({ interrupted }) => interrupted && interrupt.abort());
     const needs = new Map(tests.map((test) => [test, readNeeds(test.path)]));
-    const settings = { globalConfig: this._globalConfig, canIsolate: obstacle === undefined, signal };
+    const settings = { globalConfig: this._globalConfig, context: {}, canIsolate: obstacle === undefined };
 
     await runPool(tests, {
       size: this._globalConfig.maxWorkers,
@@ -85,10 +49,11 @@ export default class SteppeRunner extends TestRunner {
       stopsEarly: STEPPE_ON_FAILURE === 'stop',
       isRealTime: (test) => needs.get(test).has('real-time'),
       run: async (test) => {
-        if (signal.aborted) return { hasFailed: false };
+        if (watcher.isInterrupted()) return { hasFailed: false };
         if (!this.#started.has(test.path)) await this.#emit('test-file-start', test);
         this.#started.add(test.path);
-        const outcome = await runIsolated(test, { ...settings, needs: needs.get(test) }).then(
+        const signal = AbortSignal.any([interrupt.signal]);
+        const outcome = await runIsolated(test, { ...settings, needs: needs.get(test), signal }).then(
           (result) => ({ result, hasFailed: hasFailed(result), message: result.failureMessage }),
           (error) => ({ error, hasFailed: true, message: error.stack ?? error.message }),
         );
@@ -99,7 +64,7 @@ export default class SteppeRunner extends TestRunner {
         return outcome;
       },
       report: async (test, { result, error }, first) => {
-        if (signal.aborted) return;
+        if (watcher.isInterrupted()) return;
         if (result === undefined) await this.#emit('test-file-failure', test, error);
         else await this.#emit('test-file-success', test, { ...result, firstFailure: first?.message });
       },

@@ -11,9 +11,15 @@ const GROUPS = [
 
 const rank = ({ path }) => GROUPS.indexOf(GROUPS.find((group) => group?.test(path)));
 
+/**
+ * Files of one package share their modules, which are lost when a worker is replaced, so they run in a row. Those of `test/` take
+ * longest, and come first.
+ */
+const packageOf = ({ context: { config } }) => (config.runtime === undefined || config.id === 'test' ? '' : config.id);
+
 export default class GroupSequencer extends Sequencer {
   async sort(tests) {
     const sorted = await super.sort(tests);
-    return sorted.toSorted((a, b) => rank(a) - rank(b));
+    return sorted.toSorted((a, b) => rank(a) - rank(b) || packageOf(a).localeCompare(packageOf(b)));
   }
 }
