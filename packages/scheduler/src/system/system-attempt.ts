@@ -140,9 +140,7 @@ export class SystemAttempt {
     for (const [group, left] of lacking) {
       if (left === 0) continue;
       const due = new Set(wanted.map(({ previous }) => previous));
-      const returning = books.allocations.filter(
-        (each) => each.taskGroup === group.name && this.#isCanary(each) && !due.has(each) && this.#isBackingOff(each),
-      );
+      const returning = this.#returningCanaries(group).filter((each) => !due.has(each));
       if (left > returning.length) this.#dropCanaries(group, left - returning.length, job);
     }
     this.#count(job);
@@ -169,7 +167,9 @@ export class SystemAttempt {
       this.#present.add(group.name);
       this.#change(group);
     }
-    let left = limit;
+    // Otherwise each crash would bring the version to one more node, without a promotion.
+    const reserved = isCanarying ? Math.min(limit, this.#returningCanaries(group).length) : 0;
+    let left = limit - reserved;
     for (const each of outdated) {
       if (left > 0) {
         if (!this.#place(each, job, isCanarying)) continue;
@@ -180,17 +180,22 @@ export class SystemAttempt {
       }
       this.#change(group);
     }
-    return isCanarying ? left : 0;
+    return isCanarying ? left + reserved : 0;
   }
 
   #isCanary(allocation: Allocation | undefined): boolean {
     return allocation?.deploymentStatus?.canary === true && allocation.deploymentId === this.books.deployment?.id;
   }
 
-  /** Whether a failed allocation is replaced on its node after a delay. */
-  #isBackingOff({ clientStatus, nextAllocation, nodeId }: Allocation): boolean {
-    const node = this.books.options.state.node(nodeId);
-    return clientStatus === 'failed' && nextAllocation === '' && node !== undefined && isReady(node);
+  /** The failed canaries that are replaced on their nodes after a delay. */
+  #returningCanaries({ name }: TaskGroup): readonly Allocation[] {
+    return this.books.allocations.filter((each) => {
+      const { taskGroup, clientStatus, nextAllocation, nodeId } = each;
+      if (taskGroup !== name || clientStatus !== 'failed' || nextAllocation !== '' || !this.#isCanary(each))
+        return false;
+      const node = this.books.options.state.node(nodeId);
+      return node !== undefined && isReady(node);
+    });
   }
 
   /** Reduces the number of canaries, because no other node can take one. */
