@@ -20,7 +20,7 @@ const on = (left: string, operand: string, right: string, holds: Condition['hold
 });
 
 /** Levels are 2, 9 and 10, whose order as strings differs. The version and the tags of a node follow from its level. */
-export const CONDITIONS = {
+const USUAL = {
   'in-r1': on(RACK, '=', 'r1', ({ meta }) => meta['rack'] === 'r1'),
   'in-r2': on(RACK, '=', 'r2', ({ meta }) => meta['rack'] === 'r2'),
   'in-r3': on(RACK, '=', 'r3', ({ meta }) => meta['rack'] === 'r3'),
@@ -45,7 +45,17 @@ export const CONDITIONS = {
   'no-level': on(LEVEL, 'is_not_set', '', (node) => Number.isNaN(levelOf(node))),
 } as const;
 
-export const CONDITION_NAMES = Object.keys(CONDITIONS) as (keyof typeof CONDITIONS)[];
+/** A number is compared with a text as a text, and an attribute may stand on the right. */
+const RARE = {
+  'rack-above-1': on(RACK, '>', '1', () => true),
+  'level-before-x': on(LEVEL, '<', 'x', (node) => levelOf(node) > 0),
+  'n2-only': on('n2', '=', '${node.unique.name}', ({ id }) => id === 'n2'),
+} as const;
+
+const CONDITIONS = { ...USUAL, ...RARE };
+
+export const CONDITION_NAMES = Object.keys(USUAL) as (keyof typeof USUAL)[];
+export const RARE_CONDITION_NAMES = Object.keys(RARE) as (keyof typeof RARE)[];
 export const AFFINITY_NAMES = CONDITION_NAMES.filter((name) => !CONDITIONS[name].operand.startsWith('is_'));
 
 const ALL = Object.values(CONDITIONS);

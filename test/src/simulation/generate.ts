@@ -4,9 +4,10 @@ import { CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 import type { Machine } from './machine.js';
+import { RARE_FEATURES, withRareInputs } from './rare-inputs.js';
 import { SCENES, type Scene } from './scenes.js';
 
-export const FEATURES = [
+const USUAL_FEATURES = [
   'batch',
   'system',
   'sysbatch',
@@ -51,7 +52,9 @@ export const FEATURES = [
   'csi',
 ] as const;
 
-type Feature = (typeof FEATURES)[number];
+type Feature = (typeof USUAL_FEATURES)[number];
+
+export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
 const THEMES: readonly (readonly Feature[])[] = [
@@ -77,10 +80,15 @@ const THEMES: readonly (readonly Feature[])[] = [
 /** From races, through heartbeats and deadlines, to the thresholds of garbage collection. */
 const WAITS = [0, 0, 0.01, 0.3, 2, 8, 15, 15, 40, 40, 90, 90, 400, 700, 1_500, 5_000, 20_000];
 
+/** Every seventh seed has rare inputs too. */
+const RARE_REMAINDER = 2;
+
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */
-export function generate(seed: number): History & { readonly features: readonly Feature[] } {
+export function generate(seed: number): History & { readonly features: readonly string[] } {
   const generator = new Generator(seed);
-  return { seed, features: generator.features, steps: generator.steps() };
+  const steps = generator.steps();
+  const rare = seed % 7 === RARE_REMAINDER ? withRareInputs(steps, new SeededRandom(seed)) : { features: [], steps };
+  return { seed, features: [...generator.features, ...rare.features], steps: rare.steps };
 }
 
 class Generator {
@@ -98,7 +106,7 @@ class Generator {
     this.#random = new SeededRandom(~seed);
     const share = this.#pick([0.1, 0.25, 0.4, 0.6]);
     const theme = this.#pick(THEMES);
-    this.features = FEATURES.filter((feature) => this.#chance(share) || theme.includes(feature));
+    this.features = USUAL_FEATURES.filter((feature) => this.#chance(share) || theme.includes(feature));
     this.#nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, this.#pick([1, 2, 2, 3, 3, 4, 5]));
     this.#sources = this.#pick([['disk'], ['log'], ['share'], ['own'], ['disk', 'log', 'share', 'own']]);
     this.#jobs = (this.#chance(0.8) ? ['a', 'b', 'c', 'd'] : ['d', 'a', 'b', 'c'])

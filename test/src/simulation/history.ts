@@ -11,16 +11,22 @@ const STEP = v.variant('do', [
   // `settle` waits until the region is at rest, and checks the promises about that.
   v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
   v.strictObject({ do: v.picklist(['disable-preemption', 'spread-load', 'oversubscribe', 'compare-few']) }),
+  // Each brings a new leader: one that counts rejected plans, or one that finds the rows of an early release.
+  v.strictObject({ do: v.picklist(['track-rejections', 'upgrade']) }),
   // Leaves out the days of rest at the end, which take most of the time.
   v.strictObject({ do: v.literal('end-early') }),
-  // Aim the next steps at a moment: the next plan, or its commit, is delayed, or a call to a plugin is awaited.
-  v.strictObject({ do: v.picklist(['delay-plan', 'delay-commit', 'await-call']) }),
+  // Aim the next steps at a moment: the next plan, or its commit, is delayed, or a plan or a call to a plugin is awaited.
+  v.strictObject({ do: v.picklist(['delay-plan', 'delay-commit', 'await-plan', 'await-call']) }),
   // The next commit fails, without or with its effect.
   v.strictObject({ do: v.picklist(['fail-commit', 'lose-commit-reply']) }),
   // Edits the job's file, and submits it.
   v.strictObject({ do: v.literal('run'), job: NAME, with: JOB_FILE }),
   v.strictObject({ do: v.literal('scale'), job: NAME, count: AMOUNT }),
-  v.strictObject({ do: v.picklist(['revert', 'crash', 'finish', 'stop-allocation']), job: NAME, nth: AMOUNT }),
+  v.strictObject({
+    do: v.picklist(['revert', 'crash', 'finish', 'restart-task', 'stop-allocation', 'mark-unhealthy']),
+    job: NAME,
+    nth: AMOUNT,
+  }),
   v.strictObject({
     do: v.picklist([
       'stop',
@@ -36,10 +42,19 @@ const STEP = v.variant('do', [
       'pause',
       'resume',
       'tag',
+      'mark-healthy',
     ]),
     job: NAME,
   }),
-  v.strictObject({ do: v.literal('create-volume'), volume: v.string(), rack: v.exactOptional(v.string()) }),
+  v.strictObject({
+    do: v.literal('create-volume'),
+    volume: v.string(),
+    rack: v.exactOptional(v.string()),
+    /** Another volume, whose disk it shares. */
+    on: v.exactOptional(v.string()),
+  }),
+  // The disk cannot be attached for a while.
+  v.strictObject({ do: v.literal('break-disk'), volume: v.string(), seconds: AMOUNT }),
   // `lose-disk` deletes an unused disk behind the back of the servers.
   v.strictObject({ do: v.picklist(['delete-volume', 'lose-disk']), volume: v.string() }),
   // Adds a machine, or changes its settings.

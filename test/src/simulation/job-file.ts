@@ -1,6 +1,6 @@
 import { JOB_WIRE, type Job, type TaskGroup } from '@steppe/domain';
 import * as v from 'valibot';
-import { AFFINITY_NAMES, CONDITION_NAMES, RACK, wireOf } from './conditions.js';
+import { AFFINITY_NAMES, CONDITION_NAMES, RACK, RARE_CONDITION_NAMES, wireOf } from './conditions.js';
 import { CSI_LABEL, CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import { keyOf } from './rows.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
@@ -34,6 +34,10 @@ export const JOB_FILE = v.strictObject({
   /** A change replaces the allocations. */
   meta: amount,
   hasCheck: flag,
+  /** The `health_check` of its updates, and of its migrations. */
+  updateCheck: v.exactOptional(v.picklist(['task_states', 'manual'])),
+  migrateCheck: v.exactOptional(v.literal('task_states')),
+  hasScalingPolicy: flag,
   /** In seconds. */
   shutdownDelay: amount,
   priority: amount,
@@ -48,7 +52,7 @@ export const JOB_FILE = v.strictObject({
   autoRevert: flag,
   datacenter: v.exactOptional(v.string()),
   pool: v.exactOptional(v.string()),
-  constraint: v.exactOptional(v.picklist(CONDITION_NAMES)),
+  constraint: v.exactOptional(v.picklist([...CONDITION_NAMES, ...RARE_CONDITION_NAMES])),
   /** The block with `constraint`. Default: the group. */
   scope: v.exactOptional(v.picklist(['job', 'task'])),
   /** The job prefers nodes that match this, and the group avoids those that match `aversion`. */
@@ -56,7 +60,7 @@ export const JOB_FILE = v.strictObject({
   aversion: v.exactOptional(v.picklist(AFFINITY_NAMES)),
   /** Empty for any. */
   rack: v.exactOptional(v.string()),
-  distinct: v.exactOptional(v.picklist(['hosts', 'racks', 'two-per-rack', 'job-hosts'])),
+  distinct: v.exactOptional(v.picklist(['hosts', 'racks', 'two-per-rack', 'job-hosts', 'job-racks', 'off'])),
   spread: flag,
   /** The target of `spread` for the first datacenter. Default: an even spread. */
   percent: amount,
@@ -149,6 +153,7 @@ export function jobOf(id: string, file: JobFile): Job {
     Constraints: [
       ...ownConstraint(file, 'job'),
       ...(file.distinct === 'job-hosts' ? [{ Operand: 'distinct_hosts' }] : []),
+      ...(file.distinct === 'job-racks' ? [{ LTarget: RACK, Operand: 'distinct_property', RTarget: '2' }] : []),
     ],
     Affinities: file.affinity && [{ ...wireOf(file.affinity), Weight: 75 }],
     Spreads: file.spreadsLevels ? [{ Attribute: '${meta.level}', Weight: 25 }] : [],
@@ -183,6 +188,7 @@ function groupOf(name: string, file: JobFile): object {
     Canary: canary,
     AutoPromote: autoPromote && canary > 0,
     AutoRevert: file.autoRevert,
+    HealthCheck: file.updateCheck,
     ProgressDeadline: nanos((file.progressDeadline ?? 600) * SECOND),
   };
   return {
@@ -203,7 +209,10 @@ function groupOf(name: string, file: JobFile): object {
     Volumes: volumesOf(file),
     ...(!isBatch(file) && { Update }),
     ...(!isBatch(file) &&
-      !isOnEveryNode(file) && { Migrate: { MaxParallel: file.maxMigrating ?? Math.max(1, maxParallel) } }),
+      !isOnEveryNode(file) && {
+        Migrate: { MaxParallel: file.maxMigrating ?? Math.max(1, maxParallel), HealthCheck: file.migrateCheck },
+      }),
+    ...(file.hasScalingPolicy && { Scaling: { Min: 0, Max: 100, Enabled: true } }),
     ...(file.spread && { Spreads: [{ Attribute: '${node.datacenter}', Weight: 100, SpreadTarget: targets }] }),
     EphemeralDisk: { Sticky: file.stickyDisk, Migrate: file.stickyDisk, SizeMB: file.disk ?? 300 },
   };
@@ -239,6 +248,7 @@ const constraintsOf = ({ rack, distinct, ...file }: JobFile): readonly object[] 
   ...ownConstraint(file, undefined),
   ...(rack ? [{ LTarget: RACK, Operand: '=', RTarget: rack }] : []),
   ...(distinct === 'hosts' ? [{ Operand: 'distinct_hosts', RTarget: 'true' }] : []),
+  ...(distinct === 'off' ? [{ Operand: 'distinct_hosts', RTarget: 'false' }] : []),
   ...(distinct === 'racks' ? [{ LTarget: RACK, Operand: 'distinct_property' }] : []),
   ...(distinct === 'two-per-rack' ? [{ LTarget: RACK, Operand: 'distinct_property', RTarget: '2' }] : []),
 ];

@@ -18,6 +18,8 @@ import { MINUTE, SECOND } from './time.js';
 const RETRY_MS = 5 * SECOND;
 const RESTART_MS = 12 * SECOND;
 
+let turns = 0;
+
 /** A client agent: it registers, sends heartbeats, follows its allocations with a delay, and reports on them. */
 export class ModelNode {
   readonly id: string;
@@ -82,9 +84,10 @@ export class ModelNode {
     task.restart ??= 'queued';
     if (this.#server === undefined) return;
     polling.runFor(MINUTE);
+    const turn = (turns += 1);
     const reply = await this.#call((server) => server.get(RestartSlots).acquire(this.#credentials, id));
     if (task.restart !== 'queued') return;
-    if (reply?.status === 'queued') this.#network.didQueue(id);
+    if (reply?.status === 'queued') this.#network.didQueue(id, { ...reply, turn });
     if (reply?.status !== 'granted') {
       clock.setTimer(reply?.retryMs ?? RETRY_MS, () => void (task.restart === 'queued' && this.restart(task)));
       return;
@@ -105,7 +108,8 @@ export class ModelNode {
     const reply = await this.#call((server) =>
       server.get(CsiAttachments).claim(this.#credentials, { allocId, volume: CSI_LABEL }),
     );
-    if (reply !== undefined && this.tasks.has(allocId)) this.#network.didClaim(allocId, reply, clock.now() - askedAtMs);
+    if (reply !== undefined)
+      this.#network.didClaim({ nodeId: this.id, allocId, reply, waitedMs: clock.now() - askedAtMs });
     return reply;
   }
 

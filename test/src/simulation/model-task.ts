@@ -16,6 +16,7 @@ import { MINUTE, SECOND } from './time.js';
 /** The defaults of `min_healthy_time` and `healthy_deadline`. */
 export const MIN_HEALTHY_MS = 10 * SECOND;
 const UNHEALTHY_MS = 5 * MINUTE;
+const RESTART_DELAY_MS = 30 * SECOND;
 
 /** An allocation as its node runs it: one task that works, crashes or stays unhealthy, as its job says. */
 export class ModelTask {
@@ -30,6 +31,7 @@ export class ModelTask {
   readonly #clock: Clock;
   readonly #didChange: (task: ModelTask) => void;
   #isStopping = false;
+  #isRestarting = false;
   #startedAtMs = 0;
   #finishedAtMs = 0;
   #events: readonly TaskEvent[] = [];
@@ -57,9 +59,10 @@ export class ModelTask {
   }
 
   get report(): AllocReport {
+    const status = this.#isRestarting && !this.hasEnded ? 'pending' : this.status;
     const main = {
       ...TASK_STATE_WIRE.empty,
-      state: this.hasEnded ? 'dead' : this.status,
+      state: this.hasEnded ? 'dead' : status,
       failed: this.status === 'failed',
       startedAtMs: this.#startedAtMs,
       finishedAtMs: this.#finishedAtMs,
@@ -68,7 +71,7 @@ export class ModelTask {
     const health = this.#health && { health: this.#health };
     return {
       id: this.allocation.id,
-      clientStatus: this.status,
+      clientStatus: status,
       clientDescription: '',
       taskStates: { main },
       ...health,
@@ -116,6 +119,19 @@ export class ModelTask {
     this.#end('failed');
   }
 
+  /** Restarts a service on its node, after the delay of its restart policy. */
+  restartInPlace(): void {
+    if (isBatch(this.job) || this.#isRestarting || this.#isStopping) return;
+    this.#isRestarting = true;
+    this.#didChange(this);
+    this.#clock.setTimer(RESTART_DELAY_MS, () => {
+      this.#isRestarting = false;
+      if (this.hasEnded) return;
+      this.#startedAtMs = this.#clock.now();
+      this.#didChange(this);
+    });
+  }
+
   failSetup(): void {
     if (!this.canStart) return;
     this.#addEvent({ type: 'Setup Failure' });
@@ -151,6 +167,7 @@ export class ModelTask {
   }
 
   #decideHealth(isHealthy: boolean): void {
+    if (isHealthy && this.allocation.deploymentId !== '' && this.group.update?.healthCheck === 'manual') return;
     this.#health ??= { isHealthy, atMs: this.#clock.now(), deploymentId: this.allocation.deploymentId };
   }
 

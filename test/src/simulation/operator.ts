@@ -14,12 +14,13 @@ import {
 } from '@steppe/region';
 import { NodeOperations } from '@steppe/region/internal';
 import { isSteppeError } from '@steppe/values';
-import { createVolume, loseDisk, startDeletion } from './csi/volume-steps.js';
+import { breakDisk, createVolume, loseDisk, startDeletion } from './csi/volume-steps.js';
+import { asEarlyRelease } from './early-release.js';
 import type { Step } from './history.js';
 import { jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
 import type { Region } from './region.js';
-import { configurationOf, deploymentOf, jobIn, keyOf } from './rows.js';
+import { allocationsOf, configurationOf, deploymentOf, isRunning, jobIn, keyOf } from './rows.js';
 import type { Server } from './server.js';
 import { SECOND } from './time.js';
 
@@ -64,6 +65,13 @@ export class Operator {
         return region.wait(step.seconds * SECOND);
       case 'new-leader':
         return region.replaceLeader(step.seconds * SECOND);
+      case 'track-rejections':
+        region.tracksRejections = true;
+        return region.replaceLeader(0);
+      case 'upgrade':
+        return region.replaceLeader(0, asEarlyRelease);
+      case 'break-disk':
+        return breakDisk(region, step);
       case 'gc':
         return region.request((server) => server.get(ForcedGc).request());
       case 'slow-commits':
@@ -92,6 +100,10 @@ export class Operator {
       case 'fail-commit':
       case 'lose-commit-reply':
         return region.mishaps.add(step.do);
+      case 'await-plan':
+        region.mishaps.add('delay-plan');
+        for (let left = 500; left > 0 && region.mishaps.has('delay-plan'); left -= 1) await region.wait(200);
+        return undefined;
       case 'await-call':
         for (let left = 200; left > 0 && !region.storage.isBusy; left -= 1) await region.wait(200);
         return undefined;
@@ -164,6 +176,17 @@ export class Operator {
         return server.get(Deployments).pause(deploymentId, step.do === 'pause');
       case 'crash':
         return chosen?.crash();
+      case 'restart-task':
+        return chosen?.restartInPlace();
+      case 'mark-healthy':
+      case 'mark-unhealthy': {
+        const members = allocationsOf(state, step.job).filter((each) => each.deploymentId === deploymentId);
+        const unjudged = members.filter((each) => isRunning(each) && each.deploymentStatus?.healthy === undefined);
+        const healthy = step.do === 'mark-healthy' ? unjudged.map(({ id }) => id) : [];
+        return server
+          .get(Deployments)
+          .setHealth(deploymentId, { healthy, unhealthy: chosen ? [chosen.allocation.id] : [] });
+      }
       case 'finish':
         return chosen?.finish();
       case 'stop-allocation':

@@ -1,5 +1,5 @@
 import type { Plan } from '@steppe/domain';
-import type { CsiCall, CsiClaimReply, CsiResult } from '@steppe/domain/csi/internal';
+import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
 import { silentLogger, sleep, type LogFields, type Clock, type Logger } from '@steppe/runtime';
 import { SeededRandom } from '@steppe/runtime/simulation';
 import type { PlannerBackend } from '@steppe/scheduler';
@@ -18,7 +18,8 @@ import {
 import { StorageSystem } from './csi/storage-system.js';
 import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
-import type { Network } from './network.js';
+import type { Claim, Network, QueuedReply } from './network.js';
+import type { LogLevel } from './promises/logs.js';
 import { Server } from './server.js';
 import type { CommitModel } from './storage.js';
 import { MINUTE, RegionTime, SECOND } from './time.js';
@@ -29,10 +30,11 @@ export interface RegionObserver {
   /** @param basis - the state that the worker has read */
   didPlan(plan: Plan, basis: StateSnapshot): void;
   didProcess(processing: Processing, basis: StateSnapshot): void;
-  didClaim(allocId: string, reply: CsiClaimReply, waitedMs: number): void;
-  didQueue(allocId: string): void;
+  didClaim(claim: Claim): void;
+  didQueue(allocId: string, reply: QueuedReply): void;
+  didCall(call: CsiCall): void;
   didUseStorage(event: string): void;
-  didLog(level: 'debug' | 'error', message: string, fields?: LogFields): void;
+  didLog(level: LogLevel, message: string, fields?: LogFields): void;
 }
 
 /** Long enough for several steps, and within the age that a plan may have. */
@@ -51,6 +53,7 @@ export class Region implements Network {
   electedAtMs = 0;
   maxCommitMs = 4;
   failedWriteAtMs = 0;
+  tracksRejections = false;
   readonly #random: SeededRandom;
   readonly #hasThread: boolean;
   readonly #observer: RegionObserver;
@@ -91,12 +94,12 @@ export class Region implements Network {
     this.#observe(() => this.#observer.didUseStorage(event));
   }
 
-  didClaim(...claim: Parameters<Network['didClaim']>): void {
-    this.#observe(() => this.#observer.didClaim(...claim));
+  didClaim(claim: Claim): void {
+    this.#observe(() => this.#observer.didClaim(claim));
   }
 
-  didQueue(allocId: string): void {
-    this.#observe(() => this.#observer.didQueue(allocId));
+  didQueue(allocId: string, reply: QueuedReply): void {
+    this.#observe(() => this.#observer.didQueue(allocId, reply));
   }
 
   wait(ms: number): Promise<void> {
@@ -133,13 +136,13 @@ export class Region implements Network {
   }
 
   /** Kills the leader in the middle of its work. The next one has only the stored rows. */
-  async replaceLeader(outageMs: number): Promise<void> {
+  async replaceLeader(outageMs: number, convert = (image: StateImage): StateImage => image): Promise<void> {
     this.#server.isAlive = false;
     this.#setLeader(undefined);
     for (const end of this.#calls) end(undefined);
     this.#calls.clear();
     await this.wait(outageMs);
-    this.#server = this.#newServer(imageOf(this.state.index, imagePieces(this.state)));
+    this.#server = this.#newServer(convert(imageOf(this.state.index, imagePieces(this.state))));
     // Nodes get five minutes to find a new leader.
     this.time.polling.runFor(7 * MINUTE);
     this.electedAtMs = this.nowMs;
@@ -156,6 +159,8 @@ export class Region implements Network {
       ...silentLogger,
       named: () => logger,
       debug: (...line) => this.#observe(() => this.#observer.didLog('debug', ...line)),
+      info: (...line) => this.#observe(() => this.#observer.didLog('info', ...line)),
+      warn: (...line) => this.#observe(() => this.#observer.didLog('warn', ...line)),
       error: (...line) => this.#observe(() => this.#observer.didLog('error', ...line)),
     };
     return new Server(image, {
@@ -163,6 +168,7 @@ export class Region implements Network {
       random: this.#random,
       logger,
       hasThread: this.#hasThread,
+      tracksRejections: this.tracksRejections,
       commit: this.#fateOfCommit.bind(this),
       intercept: this.#intercept.bind(this),
       send: this.#callNode.bind(this),
@@ -199,6 +205,7 @@ export class Region implements Network {
   }
 
   async #callNode(nodeId: string, call: CsiCall): Promise<CsiResult> {
+    this.#observe(() => this.#observer.didCall(call));
     const node = this.nodes.get(nodeId);
     const result = node?.isConnected ? await node.mounts.answer(call) : undefined;
     if (result === undefined || !node?.isConnected) throw new Error('no connection');

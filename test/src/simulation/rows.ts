@@ -70,6 +70,10 @@ export const isCanary = ({ deploymentStatus }: Allocation): boolean => deploymen
 export const isHealthy = (allocation: Allocation): boolean =>
   isRunning(allocation) && allocation.deploymentStatus?.healthy === true;
 
+/** Whether it has been healthy, and is about to serve again. */
+export const isRestarting = (allocation: Allocation): boolean =>
+  isLive(allocation) && allocation.clientStatus === 'pending' && allocation.deploymentStatus?.healthy === true;
+
 export const label = ({ name, id, jobVersion: version, nodeName }: Allocation): string =>
   `${name} ${id.slice(0, 4)} v${version} on ${nodeName}`;
 

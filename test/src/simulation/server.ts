@@ -30,13 +30,14 @@ import { DefaultLeadership, stateModule, StateOptions } from '@steppe/state/di';
 import { Container, type ServiceIdentifier } from 'inversify';
 import { inProcessThread } from './scheduler-thread.js';
 import { SimulatedEngine, type CommitModel } from './storage.js';
-import { DAY, type RegionTime } from './time.js';
+import { DAY, MINUTE, type RegionTime } from './time.js';
 
 interface ServerDeps {
   readonly time: RegionTime;
   readonly random: Random;
   readonly logger: Logger;
   readonly hasThread: boolean;
+  readonly tracksRejections: boolean;
   readonly commit: CommitModel;
   /** Stands between the workers and the leader. */
   readonly intercept: (backend: PlannerBackend, clock: Clock) => PlannerBackend;
@@ -44,13 +45,14 @@ interface ServerDeps {
 }
 
 const CONFIG = defaultAgentConfig();
+export const REJECTION_TRACKER = { enabled: true, nodeThreshold: 2, nodeWindowMs: 5 * MINUTE };
+const TRACKING_CONFIG = { ...CONFIG, server: { ...CONFIG.server, planRejectionTracker: REJECTION_TRACKER } };
 const ADDRESS = '192.0.2.1:4647';
 const WORKERS = 3;
 const NO_MEMBERS: readonly never[] = [];
 
 /** Stand-ins for the agent's process and network. */
 const SURROUNDINGS: readonly (readonly [ServiceIdentifier, object])[] = [
-  [AgentConfig, CONFIG],
   [AgentIdentity, { serverId: 'server', name: 'server', region: 'global' }],
   [AgentAddresses, { rpc: ADDRESS, peer: ADDRESS }],
   [AgentHost, { cpuCount: WORKERS }],
@@ -84,11 +86,13 @@ export class Server {
   readonly #services = new Map<ServiceIdentifier, unknown>();
   #csiOperations: ReturnType<typeof loadCsiOperations> | undefined;
 
-  constructor(image: StateImage, { time, random, logger, hasThread, commit, intercept, send }: ServerDeps) {
+  constructor(image: StateImage, deps: ServerDeps) {
+    const { time, random, logger, hasThread, tracksRejections, commit, intercept, send } = deps;
     const container = this.#container;
     const clock = time.createClock(this, time.clock);
     container.load(stateModule, schedulerModule, serverRoleModule);
     for (const [token, value] of SURROUNDINGS) container.bind(token).toConstantValue(value);
+    container.bind(AgentConfig).toConstantValue(tracksRejections ? TRACKING_CONFIG : CONFIG);
     container.bind(Random).toConstantValue(random);
     container.bind(Logger).toConstantValue(logger);
     container.bind(Clock).toConstantValue(clock).whenNoParent(holdsLeases);

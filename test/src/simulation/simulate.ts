@@ -1,5 +1,5 @@
 import type { Plan } from '@steppe/domain';
-import type { CsiClaimReply } from '@steppe/domain/csi/internal';
+import type { CsiCall } from '@steppe/domain/csi/internal';
 import { jobVersions } from '@steppe/region';
 import type { LogFields, Timer } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
@@ -7,13 +7,16 @@ import { branchesOf, CLAIM_JUDGED, OUTCOME_JUDGED, PLAN_JUDGED, PLAN_REJECTED } 
 import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
+import type { Claim, QueuedReply } from './network.js';
 import { Operator } from './operator.js';
-import { checkClaim } from './promises/claims.js';
-import { checkCollected } from './promises/collection.js';
+import { checkCall, checkClaim } from './promises/claims.js';
+import { checkCollected, checkForcedCollection } from './promises/collection.js';
 import { checkCommit } from './promises/commits.js';
 import { checkVolumeSafety } from './promises/csi-volumes.js';
 import { checkPromoted, checkRefusedPromotion } from './promises/deployments.js';
-import { Ledger, LULL_MS, Violation, type View } from './promises/ledger.js';
+import { Ledger, LULL_MS, PLAN_AGE_MS, Violation, type View } from './promises/ledger.js';
+import { checkLog, type LogLevel } from './promises/logs.js';
+import { recordRejection } from './promises/nodes.js';
 import { checkProcessing } from './promises/outcomes.js';
 import { checkPlan, checkPlanRejection } from './promises/plans.js';
 import { checkPromptness } from './promises/promptness.js';
@@ -128,13 +131,17 @@ class Run implements RegionObserver {
     checkProcessing({ ...this.#view, state }, processing);
   }
 
-  didQueue(allocId: string): void {
-    checkQueued(this.#view, allocId);
+  didQueue(allocId: string, reply: QueuedReply): void {
+    checkQueued(this.#view, allocId, reply);
   }
 
-  didClaim(allocId: string, reply: CsiClaimReply, waitedMs: number): void {
+  didCall(call: CsiCall): void {
+    checkCall(this.#view, call);
+  }
+
+  didClaim(claim: Claim): void {
     this.reached.add(`branch: ${CLAIM_JUDGED}`);
-    checkClaim(this.#view, allocId, reply, waitedMs);
+    checkClaim(this.#view, claim);
   }
 
   didUseStorage(event: string): void {
@@ -142,14 +149,13 @@ class Run implements RegionObserver {
     checkVolumeSafety(this.#view);
   }
 
-  didLog(level: 'debug' | 'error', message: string, fields: LogFields = {}): void {
-    const line = `${message} ${JSON.stringify(fields)}`;
-
-    if (level === 'error' && !line.includes(STORAGE_FAULT)) throw new Violation('the servers log no errors', line);
+  didLog(level: LogLevel, message: string, fields: LogFields = {}): void {
+    checkLog(this.#view, level, message, fields);
     if (message !== 'plan for node rejected') return;
     this.reached.add(`branch: ${PLAN_REJECTED}`);
     this.#note(`  plan rejected by ${String(fields['node_id'])}: ${String(fields['reason'])}`);
     checkPlanRejection(this.#view, fields);
+    recordRejection(this.#view, String(fields['node_id']));
   }
 
   get #view(): View {
@@ -170,9 +176,11 @@ class Run implements RegionObserver {
     this.#note(JSON.stringify(step));
     this.#ledger.step = step;
     if (step.do === 'gc') this.#ledger.forcedGcAtMs = this.region.nowMs;
+    if (step.do !== 'wait') this.#ledger.isGcUndisturbed = step.do === 'gc' && this.region.time.idleMs > MINUTE;
     const before = this.#view;
     const refusal = await this.#operator.perform(step);
     this.#ledger.step = undefined;
+    if (step.do === 'enable' || step.do === 'purge-node') this.#ledger.enabledAtMs = this.region.nowMs;
     if (step.do === 'tag' && jobVersions(this.region.state, keyOf(step.job)).some(({ versionTag }) => versionTag))
       this.#ledger.tags.add(step.job);
     if (step.do === 'promote' && refusal !== undefined && refusal !== STORAGE_FAULT)
@@ -181,6 +189,7 @@ class Run implements RegionObserver {
       const job = jobIn(before.state, step.job);
       checkPromoted(this.#view, (job && deploymentOf(before.state, job)?.id) ?? '', 'aux');
     }
+    if (step.do === 'gc') this.region.time.clock.setTimer(PLAN_AGE_MS, () => checkForcedCollection(this.#view));
     // Restarts without a slot write nothing, so no commit would show them.
     if (step.do === 'rotate-secret') this.region.time.clock.setTimer(2 * SECOND, () => checkRestarts(this.#view));
     if (refusal !== undefined && step.do === 'run' && !refusal.includes('node pool') && refusal !== STORAGE_FAULT)

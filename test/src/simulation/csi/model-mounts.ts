@@ -4,7 +4,7 @@ import { sleep } from '@steppe/runtime';
 import type { Machine } from '../machine.js';
 import type { ModelTask } from '../model-task.js';
 import type { Network } from '../network.js';
-import { SECOND } from '../time.js';
+import { MINUTE, SECOND } from '../time.js';
 import { collide, PLUGIN, useOf, type VolumeUse } from './volume-uses.js';
 
 export interface Mount extends VolumeUse {
@@ -104,6 +104,9 @@ export class ModelMounts {
     await sleep(network.time.clock, network.delayMs(2 * SECOND));
     this.#claims.delete(task);
     if (reply === undefined || claim.isVoid || network.state.index > index) this.#host.stateChanged();
+    // Errors of one kind write nothing after the first.
+    if (reply?.status === 'waiting' && [...network.storage.outages.keys()].some((id) => network.storage.isBroken(id)))
+      network.time.clock.setTimer(MINUTE, () => this.#host.stateChanged());
     if (reply?.status === 'refused') task.failSetup();
     if (reply?.status !== 'granted' || claim.isVoid || !task.canStart || this.plugin === undefined) return;
     if ([...this.all.values()].some((other) => collide(use, other))) return;

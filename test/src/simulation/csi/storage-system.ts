@@ -16,6 +16,8 @@ const failure = (code: string): CsiResult => ({ failure: { code, message: 'simul
 export class StorageSystem {
   /** By external ID: the access mode on each node to which the disk is attached. */
   readonly disks = new Map<string, Map<string, string>>();
+  /** By external ID: the time in which the disk cannot be attached. */
+  readonly outages = new Map<string, { readonly fromMs: number; readonly untilMs: number }>();
   faultyUntilMs = 0;
   readonly #network: Surroundings;
   readonly #busy = new Set<string>();
@@ -26,6 +28,10 @@ export class StorageSystem {
 
   get isBusy(): boolean {
     return this.#busy.size > 0;
+  }
+
+  isBroken(id: string): boolean {
+    return this.#network.time.clock.now() < (this.outages.get(id)?.untilMs ?? 0);
   }
 
   /** A call that fails may still have its effect, also after its caller has gone. */
@@ -55,6 +61,7 @@ export class StorageSystem {
       method === 'ControllerPublishVolume' &&
       request.readOnly !== request.capability.accessMode.endsWith('reader-only');
     if (isWrong) return failure('INVALID_ARGUMENT');
+    if (method === 'ControllerPublishVolume' && this.isBroken(id)) return failure('INTERNAL');
     if (method === 'ControllerPublishVolume') disk.set(request.externalNodeId, request.capability.accessMode);
     else if (method === 'ControllerUnpublishVolume') disk.delete(request.externalNodeId);
     else if (method === 'DeleteVolume') this.disks.delete(id);

@@ -4,16 +4,18 @@ import { isSteppeError } from '@steppe/values';
 import type { Step } from '../history.js';
 import type { Region } from '../region.js';
 import { csiVolumeIn } from '../rows.js';
+import { SECOND } from '../time.js';
 import { CSI_REQUESTS, PLUGIN } from './volume-uses.js';
 
 /** Makes a disk, and stores it as a volume. */
 export async function createVolume(
   region: Region,
-  { volume: id, rack }: Extract<Step, { do: 'create-volume' }>,
+  { volume: id, rack, on }: Extract<Step, { do: 'create-volume' }>,
 ): Promise<void> {
   if (csiVolumeIn(region.state, id) !== undefined) return;
-  const externalId = `${id}@${region.state.index}`;
-  region.storage.disks.set(externalId, new Map());
+  const shared = on === undefined ? undefined : csiVolumeIn(region.state, on)?.externalId;
+  const externalId = shared ?? `${id}@${region.state.index}`;
+  if (shared === undefined) region.storage.disks.set(externalId, new Map());
   const requestedCapabilities = Object.values(CSI_REQUESTS)
     .filter(({ Source }) => id.startsWith(Source))
     .map((each) => ({
@@ -41,6 +43,11 @@ export async function startDeletion(region: Region, id: string): Promise<void> {
     .catch((error: unknown) => {
       if (!isSteppeError(error)) throw error;
     });
+}
+
+export function breakDisk({ state, storage, nowMs }: Region, step: Extract<Step, { do: 'break-disk' }>): void {
+  const externalId = csiVolumeIn(state, step.volume)?.externalId ?? '';
+  storage.outages.set(externalId, { fromMs: nowMs, untilMs: nowMs + step.seconds * SECOND });
 }
 
 export function loseDisk({ state, storage }: Region, id: string): void {

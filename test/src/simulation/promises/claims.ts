@@ -1,18 +1,35 @@
 // The answer to a claim on a CSI volume is true.
-import type { CsiClaimReply } from '@steppe/domain/csi/internal';
+import type { CsiCall } from '@steppe/domain/csi/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, csiAttachmentKey } from '@steppe/state/internal';
 import { collide, CSI_LABEL, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
-import { csiVolumeIn, hasEnded, isLive, label } from '../rows.js';
+import type { Claim } from '../network.js';
+import { allocationsOn, csiVolumeIn, hasEnded, isLive, label } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { expectThat, type View } from './ledger.js';
 import { specOf, volumeUses } from './room.js';
 
-export function checkClaim(view: View, allocId: string, reply: CsiClaimReply, waitedMs: number): void {
+const ATTACH_DEADLINE_MS = 10 * MINUTE;
+
+/** A disk is attached with the mount options of one of its users on that node. */
+export function checkCall(view: View, { method, request }: CsiCall): void {
+  if (method !== 'ControllerPublishVolume') return;
+  const asked = allocationsOn(view.state, request.externalNodeId)
+    .filter(
+      ({ csiClaims }) => csiVolumeIn(view.state, csiClaims?.[0]?.volumeId ?? '')?.externalId === request.externalId,
+    )
+    .map((each) => specOf(view, each).group.volumes[CSI_LABEL]?.mountOptions?.fsType ?? '');
+  const isRight = asked.length === 0 || asked.includes(request.capability.fsType);
+  expectThat(isRight, 'a volume is attached as its job asks', request.externalId);
+}
+
+export function checkClaim(view: View, { nodeId: asker, allocId, reply, waitedMs }: Claim): void {
   const { state, region, ledger } = view;
   const allocation = state.get(ALLOCATIONS, allocId);
-  const use = allocation && useOf(specOf(view, allocation).group, allocation);
-  if (allocation === undefined || use === undefined) return;
+  if (allocation?.nodeId !== asker)
+    return expectThat(reply.status === 'refused', 'a node gets only its own volumes', `${asker} for ${allocId}`);
+  const use = useOf(specOf(view, allocation).group, allocation);
+  if (use === undefined) return;
   const { volumeId, nodeId } = use;
   const [volume, node] = [csiVolumeIn(state, volumeId), state.get(NODES, nodeId)];
   const attachments = state.rows(CSI_ATTACHMENTS).filter((each) => each.volumeId === volumeId);
@@ -42,31 +59,41 @@ export function checkClaim(view: View, allocId: string, reply: CsiClaimReply, wa
           state.get(NODES, each.nodeId)?.status === 'ready',
       );
     expectTrue(!volumeUses(view, older).some((other) => collide(use, other)));
+    // The data of a single writer is safe only once its node has unmounted the volume.
+    const isSingleWriter = ({ accessMode }: Pick<VolumeUse, 'accessMode'>): boolean =>
+      accessMode.endsWith('single-writer');
+    const isLeaving = attachments.some((each) => each.status === 'detaching' && isSingleWriter(each));
+    expectTrue(use.readOnly || !isSingleWriter(use) || !isLeaving);
     const { fsType = '', mountFlags = [] } = specOf(view, allocation).group.volumes[CSI_LABEL]?.mountOptions ?? {};
     expectTrue(capability.fsType === fsType && capability.mountFlags.join() === mountFlags.join());
     return expectTrue(
       !isOver && !isAway && here?.status === 'attached' && readOnly === use.readOnly && serves(capability),
     );
   }
+  const sinceMs = ledger.createdAtMs.get(here ? csiAttachmentKey(here) : '') ?? Infinity;
+  const outage = region.storage.outages.get(volume?.externalId ?? '');
   if (reply.status === 'refused') {
-    const sinceMs = ledger.createdAtMs.get(here ? csiAttachmentKey(here) : '') ?? Infinity;
-    const hasFailed = !region.storage.disks.has(volume?.externalId ?? '') || region.nowMs - sinceMs >= 10 * MINUTE;
+    // Without a controller, another node would be no better.
+    const hasErrors =
+      Math.max(region.storage.faultyUntilMs, outage?.untilMs ?? 0) > sinceMs + ATTACH_DEADLINE_MS - MINUTE;
+    const hasFailed =
+      !region.storage.disks.has(volume?.externalId ?? '') ||
+      (hasErrors && region.nowMs - sinceMs >= ATTACH_DEADLINE_MS);
     return expectTrue(isOver || (hasFailed && here?.status === 'attaching'));
   }
-  // The first call has shown that the disk is gone.
+  // The first call shows that a disk is gone, and other errors count after a deadline.
+  const isGone = !region.storage.disks.has(volume?.externalId ?? '');
+  const patienceMs = MINUTE + (isGone ? 0 : ATTACH_DEADLINE_MS);
   const isHopeless =
     here?.status === 'attaching' &&
-    !region.storage.disks.has(volume?.externalId ?? '') &&
+    (isGone || region.storage.isBroken(volume?.externalId ?? '')) &&
     region.storage.faultyUntilMs === 0 &&
     node?.csiControllerPlugins?.[PLUGIN]?.healthy === true &&
     !isAway &&
     allocation.createIndex < here.createIndex &&
-    [
-      region.electedAtMs,
-      region.failedWriteAtMs,
-      ledger.changedAtMs.get(nodeId),
-      ledger.createdAtMs.get(csiAttachmentKey(here)),
-    ].every((atMs = 0) => region.nowMs - atMs > MINUTE);
+    [region.electedAtMs, region.failedWriteAtMs, ledger.changedAtMs.get(nodeId), sinceMs, outage?.fromMs].every(
+      (atMs = 0) => region.nowMs - atMs > patienceMs,
+    );
   expectTrue(!isHopeless);
   const others = state
     .rows(ALLOCATIONS)

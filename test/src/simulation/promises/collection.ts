@@ -157,6 +157,12 @@ function decides({ state }: View, allocation: Allocation, atMs: number): 'yes' |
 const hasGone = ({ desiredStatus, clientStatus }: Allocation): boolean =>
   desiredStatus === 'evict' || clientStatus === 'lost';
 
+export function checkForcedCollection(view: View): void {
+  const { ledger, region } = view;
+  if (ledger.isGcUndisturbed && region.failedWriteAtMs < ledger.forcedGcAtMs)
+    checkCollected(view, ledger.forcedGcAtMs - MINUTE);
+}
+
 /** Checks that a collection has deleted what had ended before a time. */
 export function checkCollected(view: View, cutoffMs: number): void {
   const { state, ledger } = view;
@@ -193,7 +199,8 @@ export function checkCollected(view: View, cutoffMs: number): void {
     const hasClaims = job.parentId === '' && [...state.rows(VOLUME_CLAIMS)].some(({ jobId }) => jobId === job.id);
     if (!isOver(job) || hasClaims || ledger.tags.has(job.id) || isParent(job)) continue;
     const own = allocationsOf(state, job.id);
-    const rows = [...own, ...state.rows(EVALUATIONS).filter(({ jobId }) => jobId === job.id)];
-    expectKept(job.submitTimeMs >= cutoffMs || rows.some(isNew) || !own.every(hasEnded), job.id);
+    const evaluations = state.rows(EVALUATIONS).filter(({ jobId }) => jobId === job.id);
+    const isBusy = !own.every(hasEnded) || evaluations.some(({ status }) => status === 'pending');
+    expectKept(job.submitTimeMs >= cutoffMs || [...own, ...evaluations].some(isNew) || isBusy, job.id);
   }
 }

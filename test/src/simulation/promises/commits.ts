@@ -22,6 +22,7 @@ import { checkDeploymentWrite, recordMember } from './deployments.js';
 import { checkDisruption, checkPromotion } from './disruptions.js';
 import { checkEvaluated, checkLinks, checkOutcome, checkTrigger } from './evaluations.js';
 import { groupKey, PLAN_AGE_MS, versionKey, Violation, workKey, type View } from './ledger.js';
+import { LAUNCHED } from './logs.js';
 import { checkMark, checkNodeChange } from './nodes.js';
 import { checkPlacement } from './placements.js';
 import { checkSlot } from './restarts.js';
@@ -36,6 +37,7 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
   for (const mutation of mutations) if (mutation.op === 'delete') checkDeletion(view, mutation, before);
   for (const mutation of mutations) {
     recordRoom(view, mutation, before);
+    if (mutation.op === 'put' && mutation.table === ALLOCATIONS.name) ledger.isGcUndisturbed = false;
     const isNew = mutation.op === 'put' && mutation.createIndex === 0;
     if (isNew && [CSI_ATTACHMENTS.name, RESTART_SLOTS.name].includes(mutation.table))
       ledger.createdAtMs.set(mutation.key, view.region.nowMs);
@@ -123,6 +125,7 @@ function jobSubmitted({ ledger, region, state }: View, job: Job, old: Job | unde
   }
   const parent = old === undefined && ledger.step?.do !== 'launch' ? jobIn(state, job.parentId) : undefined;
   if (parent === undefined) return;
+  ledger.unlogged.set(`${LAUNCHED} ${job.id}`, region.nowMs);
   if (parent.stop && parent.jobModifyIndex < state.index) throw new Violation('a stopped job does not run', job.id);
   const isCatchingUp = region.nowMs - region.electedAtMs < PLAN_AGE_MS;
   if (!isCatchingUp && !job.id.endsWith(`-${Math.floor(dueLaunchMs(region.nowMs) / SECOND)}`))

@@ -41,6 +41,7 @@ const REASONS = {
   'failed deployment': /failed to deploy/,
   'paused deployment': /is paused/,
   'awaits promotion': /wait for promotion/,
+  'awaits manual health': /^Deploying/,
 };
 
 export type Reason = keyof typeof REASONS;
@@ -68,10 +69,14 @@ export function checkConvergence(view: View, job: Job, health: JobHealth): reado
   return reasons;
 }
 
-function holdOf({ ledger }: View, { job, group }: Spec, deployment: Deployment | undefined): Reason | undefined {
+function holdOf({ state, ledger }: View, { job, group }: Spec, deployment: Deployment | undefined): Reason | undefined {
   if (group.update?.maxParallel === 0) return undefined;
   if (ledger.rejectedAtMs.has(versionKey(job)) || deployment?.status === 'failed') return 'failed deployment';
   if (deployment?.status === 'paused') return 'paused deployment';
+  const isUnjudged = (each: Allocation): boolean =>
+    each.deploymentId === deployment?.id && isRunning(each) && each.deploymentStatus?.healthy === undefined;
+  const isManual = group.update?.healthCheck === 'manual' && deployment?.status === 'running';
+  if (isManual && allocationsOf(state, job.id, group.name).some(isUnjudged)) return 'awaits manual health';
   const { desiredCanaries = 0, promoted } = deployment?.taskGroups[group.name] ?? {};
   return deployment?.status === 'running' && desiredCanaries > 0 && !promoted ? 'awaits promotion' : undefined;
 }
@@ -195,7 +200,7 @@ function canaryGaps(subject: Group, deployment: Deployment | undefined): readonl
   const { view, job, group, hold } = subject;
   const canaries = subject.allocations.filter(isCanary);
   const stray = job.type === 'service' && canaries.find(isRunning);
-  if (stray && hold !== 'awaits promotion' && hold !== 'paused deployment')
+  if (stray && !hold?.startsWith('awaits') && hold !== 'paused deployment')
     throw new Violation('canaries end with their deployment', label(stray));
   if (hold !== 'awaits promotion') return [];
   const healthy = canaries.filter((each) => isHealthy(each) && isCurrent(each, job)).length;

@@ -1,7 +1,7 @@
 // Promises about CSI volumes, judged by what the nodes and the storage system have.
 import type { Allocation, Node } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
+import { CSI_ATTACHMENTS, CSI_VOLUMES, type CsiAttachmentRow } from '@steppe/state/internal';
 import type { Mount } from '../csi/model-mounts.js';
 import { collide, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
 import { allocationsOn, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';
@@ -66,9 +66,22 @@ export function checkPluginDrain(view: View, node: Node): void {
     throw new Violation('a drain stops plugins last', node.id);
 }
 
+/** A volume goes only to a node that can use it, and only once it has left the nodes that exclude that use. */
+function checkNewAttachment(states: readonly View['state'][], row: CsiAttachmentRow): void {
+  const isPossible = states.some((state) => {
+    const rival = state
+      .rows(CSI_ATTACHMENTS)
+      .find((each) => each.volumeId === row.volumeId && each.nodeId !== row.nodeId && [each, row].some(isSingleNode));
+    const { status = 'down' } = state.get(NODES, row.nodeId) ?? {};
+    return rival === undefined && hasPlugin(state, row.nodeId) && status !== 'down' && status !== 'disconnected';
+  });
+  expectThat(isPossible, 'a volume is attached only where it can be used', `${row.volumeId} on ${row.nodeId}`);
+}
+
 /** A volume is not taken from an allocation that may still run. */
 export function checkAttachment({ state }: View, key: string, before: View['state']): void {
   const [old, now] = [before.get(CSI_ATTACHMENTS, key), state.get(CSI_ATTACHMENTS, key)];
+  if (old === undefined && now !== undefined) checkNewAttachment([before, state], now);
   if (old?.status !== 'attached' || now?.status !== 'detaching') return;
   const usersIn = (each: View['state']): readonly Allocation[] =>
     allocationsOn(each, now.nodeId).filter(
@@ -99,18 +112,22 @@ export function checkVolumesAtRest(view: View): void {
     state.rows(ALLOCATIONS).filter((each) => !hasEnded(each)),
   );
   for (const { id, externalId } of state.rows(CSI_VOLUMES)) {
-    if (isOutOfOrder(view, id)) continue;
     const rows = state.rows(CSI_ATTACHMENTS).filter(({ volumeId }) => volumeId === id);
+    const isLeaving = rows.some(({ status }) => status === 'detaching');
+    expectThat(!isLeaving || lacksPlugin(view, id), 'every attachment has a claim', `${id} is detaching`);
+    if (isOutOfOrder(view, id)) continue;
     const stray = rows.find(
       ({ nodeId, status }) =>
         status !== 'attached' || !uses.some((use) => use.volumeId === id && use.nodeId === nodeId),
     );
     if (stray !== undefined)
       throw new Violation('every attachment has a claim', `${id} is ${stray.status} on ${stray.nodeId}`);
-    const stored = rows
-      .flatMap(({ usesController, nodeId }) => (usesController ? nodeId : []))
-      .toSorted()
-      .join();
+    const ofDisk = state
+      .rows(CSI_ATTACHMENTS)
+      .filter(
+        ({ volumeId, usesController }) => usesController && csiVolumeIn(state, volumeId)?.externalId === externalId,
+      );
+    const stored = [...new Set(ofDisk.map(({ nodeId }) => nodeId))].toSorted().join();
     const actual = [...(region.storage.disks.get(externalId)?.keys() ?? [])].toSorted().join();
     if (stored !== actual)
       throw new Violation('the servers know what is attached', `${id} is on [${actual}], not [${stored}]`);
@@ -120,16 +137,19 @@ export function checkVolumesAtRest(view: View): void {
 const hasPlugin = (state: View['state'], nodeId: string): boolean =>
   state.get(NODES, nodeId)?.csiNodePlugins?.[PLUGIN]?.healthy === true;
 
-/** Whether a volume lacks a plugin that it needs, or has lost its disk to a deletion that was reported as failed. */
-export function isOutOfOrder({ state, region }: View, id: string): boolean {
-  const volume = csiVolumeIn(state, id);
-  if (volume === undefined) return false;
+function lacksPlugin({ state, region }: View, id: string): boolean {
   const nodes = [...region.nodes.values()].filter(({ isConnected }) => isConnected);
   const without = nodes.filter((node) => !hasPlugin(state, node.id));
   const isStuck = without.some(({ mounts }) =>
     [...mounts.all.values()].some(({ volumeId, task }) => volumeId === id && task.hasEnded),
   );
-  return isStuck || without.length === nodes.length || !region.storage.disks.has(volume.externalId);
+  return isStuck || without.length === nodes.length;
+}
+
+/** Whether a volume lacks a plugin that it needs, or has lost its disk. */
+export function isOutOfOrder(view: View, id: string): boolean {
+  const volume = csiVolumeIn(view.state, id);
+  return volume !== undefined && (lacksPlugin(view, id) || !view.region.storage.disks.has(volume.externalId));
 }
 
 /** Whether an allocation cannot get its volume, for a cause outside the servers. */

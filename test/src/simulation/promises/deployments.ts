@@ -289,7 +289,7 @@ function checkFailure(view: View, deployment: Deployment, before: StateSnapshot)
         each.deploymentId === deployment.id && each.deploymentStatus?.healthy === false && each.desiredStatus === 'run',
     );
   const failed =
-    ledger.step?.do === 'fail' && statusDescription.includes('marked')
+    (ledger.step?.do === 'fail' && statusDescription.includes('marked')) || ledger.step?.do === 'mark-unhealthy'
       ? Object.keys(taskGroups)
       : statusDescription.includes('deadline')
         ? lateGroups(view, deployment, region.nowMs + 3 * SECOND)

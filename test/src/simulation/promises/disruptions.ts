@@ -8,6 +8,7 @@ import {
   isCanary,
   isHealthy,
   isLive,
+  isRestarting,
   isRunning,
   jobIn,
   label,
@@ -88,7 +89,7 @@ export function checkPromotion(states: readonly View['state'][], before: Deploym
     const healthy = placedCanaries.filter((id) =>
       states.some((state) => {
         const canary = state.get(ALLOCATIONS, id);
-        return canary !== undefined && isHealthy(canary);
+        return canary !== undefined && (isHealthy(canary) || isRestarting(canary));
       }),
     );
     if (healthy.length < desiredCanaries) {

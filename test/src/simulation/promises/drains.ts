@@ -12,6 +12,7 @@ import {
   hasEnded,
   isCanary,
   isLive,
+  isRestarting,
   isRunning,
   jobIn,
   label,
@@ -41,7 +42,9 @@ function serves(view: View, allocation: Allocation, atMs: number): boolean {
   const stableMs = (taskStates['main']?.startedAtMs ?? 0) + MIN_HEALTHY_MS;
   if (deploymentStatus?.healthy === false) return stableMs <= atMs;
   const overdueMs = Math.max(stableMs, createTimeMs + 5 * MINUTE);
-  const hasCheck = specOf(view, allocation).group.services.length > 0;
+  const { services, update, migrate } = specOf(view, allocation).group;
+  const rules = allocation.deploymentId === '' || update?.healthCheck === 'manual' ? migrate : update;
+  const hasCheck = services.length > 0 && rules?.healthCheck !== 'task_states';
   return (hasCheck ? overdueMs : Math.min(overdueMs, modifyTimeMs + MIN_HEALTHY_MS)) + 5 * SECOND <= atMs;
 }
 
@@ -66,8 +69,8 @@ export function checkPace(view: View, marked: Allocation, before: StateSnapshot)
   const { state, region } = view;
   const job = jobIn(state, marked.jobId);
   const old = before.get(ALLOCATIONS, marked.id) as Allocation;
-  if (job?.type !== 'service' || job.stop || !groupIn(job, marked.taskGroup) || !isRunning(old) || !isRunning(marked))
-    return;
+  const isUseful = (each: Allocation): boolean => isRunning(each) || isRestarting(each);
+  if (job?.type !== 'service' || job.stop || !groupIn(job, marked.taskGroup) || ![old, marked].every(isUseful)) return;
   const earlier = { ...view, state: before };
   const together = allocationsOf(before, job.id, marked.taskGroup).filter(
     (each) =>

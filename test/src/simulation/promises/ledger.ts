@@ -77,11 +77,21 @@ export class Ledger {
   readonly roomIndexes = new Map<string, number>();
   /** By the key of an attachment or the id of a restart slot: when it was created. */
   readonly createdAtMs = new Map<string, number>();
-  /** By the id of an allocation: when it was last told to wait for a restart slot, by the polling clock. */
+  /** By the id of an allocation: when it is to ask for a restart slot again, by the polling clock. */
   readonly queuedAtMs = new Map<string, number>();
-  /** By the id of an allocation: since when it has been asking for a restart slot. */
-  readonly queuedSinceMs = new Map<string, number>();
+  /** By the id of an allocation: its first request for a restart slot, if it has kept asking since. */
+  readonly firstRequests = new Map<string, { readonly atMs: number; readonly turn: number }>();
+  /** By the line that the leader has yet to log: when its cause was stored. */
+  readonly unlogged = new Map<string, number>();
+  /** By the id of a node: when it has rejected plans, since this leader began to count. */
+  readonly rejectionsMs = new Map<string, readonly number[]>();
+  /** By the id of a node: when it was to become ineligible for its rejections. */
+  readonly keptOut = new Map<string, number>();
+  /** When a user last made a node eligible, or purged one. */
+  enabledAtMs = 0;
   forcedGcAtMs = 0;
+  /** Whether the last forced collection has met a quiet region, and nothing else has happened since. */
+  isGcUndisturbed = false;
   /** By the id of a periodic job: when it was last submitted or launched. */
   readonly launchedAtMs = new Map<string, number>();
 }

@@ -3,9 +3,11 @@ import type { Allocation, Node } from '@steppe/domain';
 import { NODES } from '@steppe/state';
 import { PLUGIN } from '../csi/volume-uses.js';
 import { allocationsOn, deadlineOf, hasEnded, isLive, jobIn, label, mustLeave, unknownSinceMs } from '../rows.js';
+import { REJECTION_TRACKER } from '../server.js';
 import { MINUTE } from '../time.js';
 import { checkDrained, checkPace, checkPluginMark, checkWarning } from './drains.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
+import { DRAINED } from './logs.js';
 import { specOf } from './room.js';
 
 export function checkNodeChange(view: View, old: Node, node: Node): void {
@@ -49,10 +51,36 @@ export function checkNodeChange(view: View, old: Node, node: Node): void {
     'a node is down once its disconnect windows have ended',
     node.id,
   );
+  if (old.drain !== undefined && node.drain === undefined && node.lastDrain?.status === 'complete')
+    ledger.unlogged.set(`${DRAINED} ${node.id}`, region.nowMs);
   const isCommanded = ledger.step !== undefined && 'node' in ledger.step && ledger.step.node === node.id;
   if (isCommanded && ledger.step?.do !== 'configure') return;
-  expectThat(old.schedulingEligibility === node.schedulingEligibility, 'a node keeps its eligibility', node.id);
+  const isKeptOut = ledger.keptOut.has(node.id) && node.schedulingEligibility === 'ineligible';
+  expectThat(
+    isKeptOut || old.schedulingEligibility === node.schedulingEligibility,
+    'a node keeps its eligibility',
+    node.id,
+  );
   if (old.drain !== undefined && node.drain === undefined) checkDrained(view, old);
+}
+
+/** A leader that tracks rejections keeps work from a node that has too many within its window. */
+export function recordRejection({ region, ledger }: View, nodeId: string): void {
+  if (!region.tracksRejections) return;
+  const sinceMs = Math.max(region.electedAtMs - 1, region.nowMs - REJECTION_TRACKER.nodeWindowMs);
+  const recent = [...(ledger.rejectionsMs.get(nodeId) ?? []).filter((atMs) => atMs > sinceMs), region.nowMs];
+  const isTooMany = recent.length >= REJECTION_TRACKER.nodeThreshold;
+  ledger.rejectionsMs.set(nodeId, isTooMany ? [] : recent);
+  if (isTooMany) ledger.keptOut.set(nodeId, region.nowMs);
+}
+
+export function checkKeptOut({ state, region, ledger }: View): void {
+  for (const [id, atMs] of ledger.keptOut) {
+    const isDisturbed = Math.max(region.electedAtMs, region.failedWriteAtMs, ledger.enabledAtMs) >= atMs;
+    const isEligible = state.get(NODES, id)?.schedulingEligibility === 'eligible';
+    expectThat(isDisturbed || !isEligible, 'a node that keeps rejecting plans gets no work', id);
+  }
+  ledger.keptOut.clear();
 }
 
 /** Checks an allocation that has just been marked for migration. */

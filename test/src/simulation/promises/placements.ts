@@ -2,7 +2,7 @@
 import type { Allocation, Node } from '@steppe/domain';
 import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
-import { isOnEveryNode } from '../job-file.js';
+import { isOnEveryNode, STATIC_PORT } from '../job-file.js';
 import {
   allocationsOf,
   allocationsOn,
@@ -50,9 +50,16 @@ export function checkPlacement(view: View, placed: Allocation, before: View['sta
     throw new Violation('finished work does not run again', label(placed));
   if (ledger.unasked.has(placed.evalId) && !hasJustChanged(view, placed.jobId))
     throw new Violation('the fate of a node does not restart a finished sysbatch job', label(placed));
+  const isReserved = [before, state].every((each) => each.get(NODES, placed.nodeId)?.reserved.ports);
+  expectThat(
+    !isReserved || !portsOf(placed).join().endsWith(`:${STATIC_PORT}`),
+    'no port is held twice',
+    label(placed),
+  );
   if (isCanary(placed) && ledger.deployed.has(versionKey(placed)))
     throw new Violation('a version is promoted once', label(placed));
-  for (const check of [checkFit, checkName, checkRejection, checkData, checkSpread]) check(view, placed);
+  for (const check of [checkFit, checkName, checkRejection, checkSpread]) check(view, placed);
+  checkData({ ...view, state: before }, placed);
   checkSystemJobsFirst(view, placed, before);
 }
 
@@ -209,6 +216,8 @@ function checkData(view: View, placed: Allocation): void {
   const { name, nodeId } = placed;
   if (hasStickyVolume(specOf(view, placed).group)) {
     if (!isVolumeFor(view, name, nodeId)) throw new Violation('an allocation keeps its sticky volume', label(placed));
+    const [owner] = [...volumes].find(([other, home]) => home === nodeId && other.startsWith(`${placed.jobId}.`)) ?? [];
+    if (owner !== undefined) volumes.set(owner, volumes.get(name) ?? nodeId);
     volumes.set(name, nodeId);
   }
   if (disks.has(name) && placed.previousAllocation === '' && !isCanary(placed)) {

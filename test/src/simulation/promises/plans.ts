@@ -4,6 +4,7 @@ import type { Allocation, Plan } from '@steppe/domain';
 import type { LogFields } from '@steppe/runtime';
 import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, JOB_VERSIONS, NODES, type StateSnapshot } from '@steppe/state';
 import { CSI_VOLUMES } from '@steppe/state/internal';
+import { indexOf } from '../rows.js';
 import { checkPlannedDeployment } from './deployments.js';
 import { expectThat, type View } from './ledger.js';
 import { checkDecision } from './placements.js';
@@ -34,7 +35,7 @@ export function decisionOf(view: View, plan: Plan): Decision {
     plan,
     added: written
       .filter(({ id }) => state.get(ALLOCATIONS, id) === undefined)
-      .toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+      .toSorted((a, b) => (a.taskGroup === b.taskGroup ? indexOf(a) - indexOf(b) : a.name < b.name ? -1 : 1)),
     stops: new Map(stops.map(({ allocationId, desiredDescription }) => [allocationId, desiredDescription])),
     evicted: new Set(evictions.map(({ allocationId }) => allocationId)),
   };

@@ -27,9 +27,10 @@ import { checkDetaching } from './csi-volumes.js';
 import { hasSecondChance, isPromotable, lateGroups } from './deployments.js';
 import { checkDrainGoesOn } from './drains.js';
 import { expectThat, LULL_MS, versionKey, type View } from './ledger.js';
-import { windowEndMs } from './nodes.js';
+import { checkLogged } from './logs.js';
+import { checkKeptOut, windowEndMs } from './nodes.js';
 import { nodesToClear } from './preemption.js';
-import { checkSummary } from './reports.js';
+import { checkPolicies, checkSummary } from './reports.js';
 import { dueAtMs } from './rescheduling.js';
 import { checkSlotsFreed } from './restarts.js';
 import { hasStickyVolume, nodesWithRoom, specOf, type Spec } from './room.js';
@@ -45,7 +46,7 @@ export function checkPromptness(view: View): void {
     const isDue = status === 'pending' && Math.max(waitUntilMs, createTimeMs + waitMs) < pastMs;
     expectThat(!isDue, 'an evaluation runs when it is due', `${triggeredBy} of ${jobId}`);
   }
-  checkDetaching(view);
+  for (const check of [checkDetaching, checkLogged, checkKeptOut]) check(view);
   checkSlotsFreed(view, pastMs);
   for (const node of state.rows(NODES)) checkNode(view, node, pastMs);
   for (const deployment of state.rows(DEPLOYMENTS)) if (isActive(deployment)) checkDeployment(view, deployment, pastMs);
@@ -56,6 +57,7 @@ export function checkPromptness(view: View): void {
     const isDue = !job.stop && job.periodic?.prohibitOverlap === false && job.submitTimeMs < dueLaunchMs(pastMs);
     const isLaunched = (view.ledger.launchedAtMs.get(job.id) ?? 0) >= dueLaunchMs(pastMs);
     expectThat(!isDue || isLaunched, 'periodic jobs are launched on schedule', job.id);
+    checkPolicies(view, job);
     if (job.stop || isParent(job)) continue;
     checkSummary(view, job);
     for (const group of job.taskGroups) checkGroup(view, { job, group }, pastMs);

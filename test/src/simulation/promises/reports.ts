@@ -1,7 +1,7 @@
 // What `job status` and `eval status` say about work that waits is true.
 import type { Allocation, AllocMetric, Evaluation, Job, Node } from '@steppe/domain';
 import { groupSummaries } from '@steppe/region';
-import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, NODES, SCALING_POLICIES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode, VOLUME } from '../job-file.js';
 import { allocationsOf, deploymentOf, hasEnded, holdsSlot, isActive, isLive, isRunning, jobIn } from '../rows.js';
@@ -61,6 +61,13 @@ export function checkSummary({ state }: View, job: Job): void {
     if (!isPlain || isCut || deployment?.taskGroups[name]?.desiredCanaries) continue;
     expectThat(Queued === count - current.length, 'the summary is true', detail);
   }
+}
+
+/** An autoscaler finds the policies of a job, but none of its launches. */
+export function checkPolicies({ state }: View, job: Job): void {
+  const stored = [...state.find(SCALING_POLICIES, 'job', `${job.namespace}/${job.id}`)];
+  const wanted = job.parentId === '' ? job.taskGroups.filter(({ scaling }) => scaling !== undefined) : [];
+  expectThat(stored.length === wanted.length, 'a job has its scaling policies', job.id);
 }
 
 /** Whether a node supports each kind of cause. */

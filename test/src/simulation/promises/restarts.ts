@@ -2,6 +2,7 @@
 import type { Allocation } from '@steppe/domain';
 import { ALLOCATIONS, type StateSnapshot } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
+import type { QueuedReply } from '../network.js';
 import { allocationsOf, isLive, jobIn, label } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { expectThat, hasJustChanged, LULL_MS, PLAN_AGE_MS, slotKey, Violation, type View } from './ledger.js';
@@ -23,8 +24,10 @@ export function checkRestarts({ region, state }: View): void {
 }
 
 const LEASE_MS = 30 * SECOND;
-/** An allocation that has not asked for this long may have lost its place in the queue. */
-const POLL_MS = 3 * SECOND;
+/** An allocation that is this late with its request may have lost its place in the queue. */
+const POLL_MS = 2.5 * SECOND;
+const MIN_RETRY_MS = 500;
+const MAX_RETRY_MS = 15 * SECOND;
 
 /** A failed allocation keeps its slot until a replacement is healthy, so that a bad secret does not spread. */
 function awaitsReplacement(state: StateSnapshot, failed: Allocation): boolean {
@@ -51,6 +54,8 @@ export function checkSlot(view: View, id: string, before: StateSnapshot): void {
       Math.max(...holders.map((each) => specOf(view, each).group.update?.maxParallel ?? 0)),
     ];
     checkTurn(view, allocation, maxParallel);
+    const isWanted = isLive(allocation) || region.nowMs - allocation.modifyTimeMs < SECOND;
+    expectThat(isWanted, 'a stopped allocation gets no restart slot', label(allocation));
     return expectThat(
       taken <= maxParallel && (task?.restart !== undefined || task?.hasEnded === true),
       'restarts respect max_parallel',
@@ -76,30 +81,60 @@ export function checkSlot(view: View, id: string, before: StateSnapshot): void {
   );
 }
 
-/** Those that have asked earlier, and still ask, come first. */
-function checkTurn({ state, region, ledger }: View, granted: Allocation, maxParallel: number): void {
+/** The allocations of its group that have asked earlier, and still ask. */
+function askersBefore({ state, region, ledger }: View, allocation: Allocation): readonly Allocation[] {
   const nowMs = region.time.polling.monotonic();
-  const sinceOf = ({ id }: Allocation): number => ledger.queuedSinceMs.get(id) ?? Infinity;
-  const ahead = allocationsOf(state, granted.jobId, granted.taskGroup).filter(
-    (each) =>
+  const { turn = Infinity } = ledger.firstRequests.get(allocation.id) ?? {};
+  return allocationsOf(state, allocation.jobId, allocation.taskGroup).filter((each) => {
+    const first = ledger.firstRequests.get(each.id);
+    return (
       isLive(each) &&
-      sinceOf(each) < Math.min(sinceOf(granted), region.nowMs - POLL_MS) &&
-      sinceOf(each) > Math.max(region.electedAtMs, region.failedWriteAtMs + MINUTE) &&
-      nowMs - (ledger.queuedAtMs.get(each.id) ?? 0) < POLL_MS,
-  );
-  ledger.queuedSinceMs.delete(granted.id);
+      state.get(RESTART_SLOTS, each.id) === undefined &&
+      first !== undefined &&
+      first.turn < turn &&
+      first.atMs < region.nowMs - POLL_MS &&
+      first.atMs > Math.max(region.electedAtMs, region.failedWriteAtMs + MINUTE) &&
+      nowMs - (ledger.queuedAtMs.get(each.id) ?? 0) < POLL_MS
+    );
+  });
+}
+
+function checkTurn(view: View, granted: Allocation, maxParallel: number): void {
+  const ahead = askersBefore(view, granted);
+  view.ledger.firstRequests.delete(granted.id);
   expectThat(ahead.length < maxParallel, 'restarts come in their order', label(granted));
 }
 
+/** Those far back in the queue ask more rarely, and each learns who holds it up. */
+function checkReply(view: View, allocation: Allocation, { retryMs, holder }: QueuedReply): void {
+  const { state, region } = view;
+  const rounds = Math.floor(
+    askersBefore(view, allocation).length / (specOf(view, allocation).group.update?.maxParallel || 1),
+  );
+  const held = holder && state.get(ALLOCATIONS, holder.allocId);
+  const isNamed =
+    held === undefined ||
+    region.nowMs - held.modifyTimeMs < SECOND ||
+    holder?.hasFailed === (held.clientStatus === 'failed');
+  const isPaced =
+    retryMs >= Math.min(MIN_RETRY_MS * (1 + rounds), MAX_RETRY_MS) || hasJustChanged(view, allocation.jobId);
+  expectThat(
+    isNamed && isPaced && retryMs <= MAX_RETRY_MS,
+    'the answer to a waiting restart is true',
+    `${label(allocation)} in ${retryMs} ms`,
+  );
+}
+
 /** An allocation waits only while the slots are taken, or others have asked before it. */
-export function checkQueued(view: View, id: string): void {
+export function checkQueued(view: View, id: string, reply: QueuedReply): void {
   const { state, region, ledger } = view;
   const allocation = state.get(ALLOCATIONS, id);
   const nowMs = region.time.polling.monotonic();
-  const isAsking = nowMs - (ledger.queuedAtMs.get(id) ?? -Infinity) < POLL_MS && ledger.queuedSinceMs.has(id);
-  if (!isAsking) ledger.queuedSinceMs.set(id, region.nowMs);
-  ledger.queuedAtMs.set(id, nowMs);
+  const isAsking = nowMs - (ledger.queuedAtMs.get(id) ?? -Infinity) < POLL_MS && ledger.firstRequests.has(id);
+  if (!isAsking) ledger.firstRequests.set(id, { atMs: region.nowMs, turn: reply.turn });
+  ledger.queuedAtMs.set(id, nowMs + reply.retryMs);
   if (allocation === undefined || !isLive(allocation)) return;
+  checkReply(view, allocation, reply);
   const isAhead = (other: Allocation): boolean =>
     other !== allocation &&
     (state.get(RESTART_SLOTS, other.id) !== undefined ||

@@ -1,7 +1,7 @@
 // Where an allocation may run, by the manual's rules.
 import type { Allocation, Constraint, Job, Node, TaskGroup } from '@steppe/domain';
 import { hasDiskPressure } from '@steppe/domain/internal';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state';
 import { meets } from '../conditions.js';
 import { collide, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
 import { VOLUME } from '../job-file.js';
@@ -135,7 +135,7 @@ export function conflict(
     view.state.get(NODES, nodeId)?.meta['rack'] === node.meta['rack'];
   const breaks = (siblings: readonly Allocation[]) => (constraint: Constraint) =>
     constraint.operand === 'distinct_hosts'
-      ? siblings.some(isHere)
+      ? constraint.right !== 'false' && siblings.some(isHere)
       : constraint.operand === 'distinct_property' &&
         siblings.filter(sharesRack).length >= Number(constraint.right || 1);
   if (hasStickyVolume(group) && ofGroup.some(isHere)) return 'sticky volume';
@@ -184,7 +184,13 @@ export const nodesWithRoom = (view: View, spec: Spec, replaced?: Allocation): re
     .filter((node) => shortage(view, node, spec, (other) => other !== replaced && !hasEnded(other)) === undefined);
 
 /** Whether a node's sticky volume is the one for an allocation name: its own, or an unused one if it has none. */
-export function isVolumeFor({ ledger: { volumes } }: View, name: string, nodeId: string): boolean {
+export function isVolumeFor({ state, ledger: { volumes } }: View, name: string, nodeId: string): boolean {
+  // An early release did not store the name, so that the claims of collected allocations go to any of their group.
+  const nameless = state
+    .rows(VOLUME_CLAIMS)
+    .filter((each) => each.allocationName === undefined && state.get(ALLOCATIONS, each.allocationId) === undefined)
+    .flatMap(({ jobId, volumeId }) => (name.startsWith(`${jobId}.`) ? state.get(HOST_VOLUMES, volumeId)?.nodeId : []));
+  if (nameless.includes(volumes.get(name) ?? '')) return nameless.includes(nodeId);
   if (volumes.has(name)) return volumes.get(name) === nodeId;
   return ![...volumes].some(([other, home]) => home === nodeId && other.split('[')[0] === name.split('[')[0]);
 }

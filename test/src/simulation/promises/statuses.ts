@@ -6,7 +6,7 @@ import { label } from '../rows.js';
 import { SECOND } from '../time.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
 
-export function checkStatus({ state, region }: View, before: StateSnapshot, now: Allocation): void {
+export function checkStatus({ state, region, ledger }: View, before: StateSnapshot, now: Allocation): void {
   const old = before.get(ALLOCATIONS, now.id) as Allocation;
   const task = region.nodes.get(now.nodeId)?.tasks.get(now.id);
   const nodes = [before, state].map((each) => each.get(NODES, now.nodeId));
@@ -17,7 +17,10 @@ export function checkStatus({ state, region }: View, before: StateSnapshot, now:
   expectTrue(old.desiredStatus === 'run' || now.desiredStatus === old.desiredStatus, 'is wanted again');
   expectTrue(!becomes('failed') || task?.status === 'failed', 'has not failed');
   expectTrue(!becomes('lost') || now.desiredStatus !== 'run' || task?.hasEnded === true, 'is not lost');
-  expectTrue(!becomes('unknown') || nodes.some((node) => node?.status !== 'ready'), 'is on a ready node');
+  expectTrue(
+    !becomes('unknown') || nodes.some((node) => node?.status !== 'ready' && node?.status !== 'initializing'),
+    'is on a connected node',
+  );
   expectTrue(!becomes('unknown') || now.allocStates.length > old.allocStates.length, 'has no time of its disconnect');
   const isReported = !isDeepStrictEqual(old.taskStates, now.taskStates);
   expectTrue(
@@ -27,6 +30,7 @@ export function checkStatus({ state, region }: View, before: StateSnapshot, now:
     'is reported by an absent node',
   );
   const [was, is] = [old.deploymentStatus?.healthy, now.deploymentStatus?.healthy];
+  if (ledger.step?.do === 'mark-unhealthy' && is === false) return;
   if (old.deploymentId === now.deploymentId) expectTrue(was === undefined || is === was, 'has a second verdict');
   else
     expectTrue(

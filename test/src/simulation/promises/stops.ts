@@ -33,9 +33,10 @@ const NOT_NEEDED = 'alloc not needed due to job update';
 const REASONS: Readonly<Record<string, (stop: Stop) => boolean>> = {
   [NOT_NEEDED]: (stop) => (isOnEveryNode(stop.job) ? isExcluded(stop) : isSurplus(stop)),
   'alloc is being updated due to job update': cannotStay,
-  'alloc is being migrated': ({ stopped, job, state, region }) =>
-    stopped.desiredTransition?.migrate === true &&
-    !(job.type === 'batch' && isPastDeadline(state, stopped, region.nowMs)),
+  'alloc is being migrated': (stop) =>
+    stop.stopped.desiredTransition?.migrate === true &&
+    !(stop.job.type === 'batch' && isPastDeadline(stop.state, stop.stopped, stop.region.nowMs)) &&
+    !isCutOff(stop),
   'alloc not needed as node is tainted': ({ stopped, job, state, region }) =>
     stopped.desiredTransition?.migrate === true &&
     (isOnEveryNode(job) || (job.type === 'batch' && isPastDeadline(state, stopped, region.nowMs))),
@@ -57,6 +58,22 @@ function isPastDeadline(state: Stop['state'], { nodeId }: Allocation, nowMs: num
   const { drain, status } = state.get(NODES, nodeId) ?? {};
   if (drain === undefined || status === 'down') return false;
   return drain.deadlineMs !== 0 && nowMs >= (drain.updatedAtMs ?? drain.startedAtMs) + drain.deadlineMs;
+}
+
+/** A disconnected node does not learn of a stop, so a group that allows no second copy waits for it. */
+function isCutOff({ state, stopped, group, region, added }: Stop): boolean {
+  const { disconnect, reschedulePolicy } = group;
+  const isOpenWindow = Math.min(region.nowMs, unknownSinceMs(stopped)) + (disconnect?.lostAfterMs ?? 0) > region.nowMs;
+  const isSingle =
+    disconnect?.replace === false || (isOpenWindow && !reschedulePolicy?.unlimited && !reschedulePolicy?.attempts);
+  return (
+    isSingle &&
+    state.get(NODES, stopped.nodeId)?.status === 'disconnected' &&
+    isLive(stopped) &&
+    stopped.nextAllocation === '' &&
+    !stopped.desiredTransition?.forceReschedule &&
+    added.some(({ previousAllocation }) => previousAllocation === stopped.id)
+  );
 }
 
 function isExcluded(stop: Stop): boolean {

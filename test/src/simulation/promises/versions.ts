@@ -1,6 +1,6 @@
 // A new allocation has the right name, version and deployment.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
@@ -11,6 +11,7 @@ import {
   isActive,
   isCanary,
   isHealthy,
+  isLive,
   isRunning,
   jobIn,
   label,
@@ -18,7 +19,7 @@ import {
 } from '../rows.js';
 import { expectThat, versionKey } from './ledger.js';
 import type { Decision } from './plans.js';
-import { hasStickyVolume, nodesWithRoom, specOf } from './room.js';
+import { hasStickyVolume, isOpen, nodesWithRoom, specOf } from './room.js';
 
 export function checkVersion(decision: Decision, placed: Allocation): void {
   const { state, plan, ledger } = decision;
@@ -59,6 +60,7 @@ export function checkVersion(decision: Decision, placed: Allocation): void {
     'only an update has canaries',
     label(placed),
   );
+  if (isCanarying && isOnEveryNode(job)) checkSystemCanary(decision, placed, progress.desiredCanaries);
   const isDeploying = deployment !== undefined && isActive(deployment) && progress !== undefined;
   expectThat(
     !isDeploying || placed.deploymentId === deployment.id,
@@ -69,6 +71,26 @@ export function checkVersion(decision: Decision, placed: Allocation): void {
   expectThat(!isRolling || !isNew, 'a new version gets a deployment', label(placed));
   if (isKept && isRolling) checkOrder(decision, previous);
   checkIndex(decision, placed, previous);
+}
+
+/** A canary that has failed runs again on its node, so that the version reaches no further node without a promotion. */
+function checkSystemCanary({ state, added, stops }: Decision, placed: Allocation, desired: number): void {
+  const canaries = [...allocationsOf(state, placed.jobId), ...added].filter(
+    (each) => isCanary(each) && each.taskGroup === placed.taskGroup && each.deploymentId === placed.deploymentId,
+  );
+  const live = canaries.filter((each) => isLive(each) && !stops.has(each.id));
+  const failed = canaries.filter(
+    ({ id, clientStatus, nextAllocation, nodeId }) =>
+      clientStatus === 'failed' &&
+      nextAllocation === '' &&
+      state.rows(NODES).some((node) => node.id === nodeId && isOpen(node)) &&
+      !live.some(({ previousAllocation }) => previousAllocation === id),
+  );
+  const isUpdate = stops.get(placed.previousAllocation) === 'alloc is being updated due to job update';
+  const isRight = isCanary(placed)
+    ? !isUpdate || live.length + failed.length <= desired
+    : live.length >= desired || !failed.some(({ id }) => id === placed.previousAllocation);
+  expectThat(isRight, 'a group has no more canaries than it asks for', label(placed));
 }
 
 /** A deployment that is paused, has failed or is failing spreads neither its version nor its count. */
@@ -137,7 +159,12 @@ function checkOrder(decision: Decision, replaced: Allocation): void {
 }
 
 /** A new allocation continues one that has lost its slot, and none that was given up on purpose. */
-function checkPredecessor(own: readonly Allocation[], placed: Allocation, previous: Allocation | undefined): void {
+function checkPredecessor(
+  { createIndex }: Job,
+  own: readonly Allocation[],
+  placed: Allocation,
+  previous: Allocation | undefined,
+): void {
   if (isOnEveryNode({ type: placed.jobType })) return;
   const wasGivenUp = (each: Allocation): boolean =>
     each.clientStatus !== 'lost' && /not needed|being updated/.test(each.desiredDescription);
@@ -145,7 +172,7 @@ function checkPredecessor(own: readonly Allocation[], placed: Allocation, previo
   const isAwaiting =
     last !== undefined &&
     last.nextAllocation === '' &&
-    last.jobModifyIndex === placed.jobModifyIndex &&
+    last.jobModifyIndex >= createIndex &&
     !isCanary(last) &&
     (last.desiredStatus === 'evict' ||
       last.clientStatus === 'lost' ||
@@ -160,9 +187,9 @@ function checkPredecessor(own: readonly Allocation[], placed: Allocation, previo
 function checkIndex({ state, added, stops }: Decision, placed: Allocation, previous: Allocation | undefined): void {
   const job = jobIn(state, placed.jobId);
   const group = groupIn(job, placed.taskGroup);
-  if (group === undefined || isCanary(placed)) return;
+  if (job === undefined || group === undefined || isCanary(placed)) return;
   const own = allocationsOf(state, placed.jobId, group.name);
-  checkPredecessor(own, placed, previous);
+  checkPredecessor(job, own, placed, previous);
   const isSkipped = (each: Allocation): boolean =>
     each.name === placed.name &&
     each.clientStatus === 'failed' &&
@@ -170,8 +197,8 @@ function checkIndex({ state, added, stops }: Decision, placed: Allocation, previ
     holdsSlot(each) &&
     !isCanary(each) &&
     !stops.has(each.id) &&
-    each.jobModifyIndex >= (job?.createIndex ?? 0);
-  const skipped = previous === undefined && job?.type === 'service' ? own.find(isSkipped) : undefined;
+    each.jobModifyIndex >= job.createIndex;
+  const skipped = previous === undefined && job.type === 'service' ? own.find(isSkipped) : undefined;
   expectThat(skipped === undefined, 'a replacement is linked', `${label(placed)} after ${skipped && label(skipped)}`);
   const hasTwin = own.some((each) => each !== previous && each.name === previous?.name && each.desiredStatus === 'run');
   const isRenamed = previous !== undefined && previous.name !== placed.name && !hasTwin;

@@ -67,7 +67,7 @@ export function checkClasses(
   const specs = versions.flatMap((version) => version.taskGroups.map((group) => ({ job: version, group })));
   const isUnique = (spec: Spec): boolean =>
     [spec.job, spec.group, ...spec.group.tasks].some(({ constraints }) =>
-      constraints.some(({ left }) => left.includes('unique')),
+      constraints.some(({ left, right }) => `${left} ${right}`.includes('unique')),
     );
   const failed = specs.filter(({ group }) => group.name in failedTgAllocs);
   const escapes = escapedComputedClass ? specs.some(isUnique) : !failed.every(isUnique) || failed.length === 0;
