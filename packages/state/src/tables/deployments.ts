@@ -14,6 +14,12 @@ export const DEPLOYMENTS = defineTable<Deployment>({
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
-    active: { values: (row) => (isActiveDeployment(row) ? 'true' : undefined) },
+    createdOfJob: {
+      values: ({ namespace, jobId, createIndex }) => `${jobKey({ namespace, id: jobId })} ${orderedNumber(createIndex)}`,
+    },
+    // All of them, and by job.
+    active: {
+      values: (row) => (isActiveDeployment(row) ? ['true', jobKey({ namespace: row.namespace, id: row.jobId })] : undefined),
+    },
   },
 });
