@@ -21,7 +21,7 @@ import {
   type CoreStore,
   type SchedulingStore,
 } from '@steppe/scheduler';
-import { holdsSlot, lateCanaries, preemptionWrites } from '@steppe/scheduler/internal';
+import { holdsSlot, latePlacements, preemptionWrites } from '@steppe/scheduler/internal';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -119,7 +119,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           const part = resultOf(steps);
           // The state may have changed since the plan was checked, by a write in this commit or between two batches.
           const isOutdated =
-            [volumeConflicts, lateCanaries].some((find) => find(view, { ...plan, ...part }).size > 0) ||
+            [volumeConflicts, latePlacements].some((find) => find(view, { ...plan, ...part }).size > 0) ||
             steps.some((step) => hasLostNode(tx, step));
           if (isOutdated) return false;
           const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);

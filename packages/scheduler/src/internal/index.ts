@@ -2,7 +2,7 @@
  * Shared with Steppe's other packages. Not a public API: it may change in any release.
  * @packageDocumentation
  */
-export { lateCanaries } from '../plan/late-canaries.js';
+export { latePlacements } from '../plan/late-placements.js';
 export { preemptionWrites } from '../plan/preemption-writes.js';
 export type { CoreLookup } from '../core/core-state.js';
 export { missingNodes, unavailableState } from '../causes/missing-nodes.js';

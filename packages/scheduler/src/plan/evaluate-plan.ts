@@ -12,7 +12,7 @@ import { claimConflicts, withClaims } from '../csi/plan-claims.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
-import { lateCanaries } from './late-canaries.js';
+import { latePlacements } from './late-placements.js';
 import { volumeConflicts } from './volume-conflicts.js';
 
 /** The part of a plan that can be committed, and why the rest was rejected. */
@@ -34,7 +34,7 @@ export function evaluatePlan(
   refused: ReadonlyMap<string, string> = refusedNodes(state, submitted),
 ): EvaluatedPlan {
   const plan = withClaims(state, submitted);
-  const refusals = new Map([...volumeConflicts(state, plan), ...lateCanaries(state, plan), ...refused]);
+  const refusals = new Map([...volumeConflicts(state, plan), ...latePlacements(state, plan), ...refused]);
   // A replacement and the stop of its predecessor may be on different nodes, and neither is committed without the other.
   for (let size = -1; size < refusals.size; ) {
     ({ size } = refusals);

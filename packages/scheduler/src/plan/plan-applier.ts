@@ -18,7 +18,7 @@ export interface PlanStore {
    * evaluation with a new modify index, as one change on top of the newest state. Writes nothing once leadership is lost.
    * @param turns - the time slices of the plan check, which the write continues
    * @returns index of the write
-   * @throws PLAN_OUTDATED if the plan's volumes or nodes have gone, or its canaries were promoted; it is then checked again
+   * @throws PLAN_OUTDATED if the plan's volumes or nodes have gone, or its placements are late; it is then checked again
    */
   write(plan: Plan, result: PlanResult, turns: TimeSlicer): Promise<number>;
 }

@@ -133,7 +133,9 @@ export class SystemAttempt {
     for (const each of wanted) {
       const left = lacking.get(each.group) ?? 0;
       const isCanary = left > 0 && this.#isCanary(each.previous);
-      if (!this.#place(each, each.version?.job ?? job, isCanary)) continue;
+      const isPlaced = this.#place(each, each.version?.job ?? job, isCanary);
+      // A failed canary that cannot be replaced yet must keep its deployment from succeeding.
+      if (!isPlaced && !this.#isCanary(each.previous)) continue;
       this.#change(each.group);
       if (isCanary) lacking.set(each.group, left - 1);
     }

@@ -30,7 +30,7 @@ export function checkStatus({ state, region, ledger }: View, before: StateSnapsh
     'is reported by an absent node',
   );
   const [was, is] = [old.deploymentStatus?.healthy, now.deploymentStatus?.healthy];
-  if (ledger.step?.do === 'mark-unhealthy' && is === false) return;
+  if (ledger.step?.do === (is === true ? 'mark-healthy' : 'mark-unhealthy') && was !== false) return;
   if (old.deploymentId === now.deploymentId) expectTrue(was === undefined || is === was, 'has a second verdict');
   else
     expectTrue(

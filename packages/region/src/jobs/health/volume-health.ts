@@ -1,6 +1,6 @@
 import type { Job } from '@steppe/domain';
 import { MAX_EXPLAINED_GROUPS } from '@steppe/scheduler/internal';
-import { ALLOCATIONS, EVALUATIONS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, type StateReader } from '@steppe/state';
 import { absentVolume } from '../../volumes/absent-volumes.js';
 import { describeLocation } from '../../volumes/volume-locations.js';
 import { oneLine, quoted, type JobHealth } from './health.js';
@@ -11,11 +11,14 @@ export function withVolumeReason(
   job: Job,
   { reader, didReadNodes }: { readonly reader: StateReader; readonly didReadNodes: () => void },
 ): JobHealth {
-  const { status, allocationId, evaluationId = '' } = health;
+  const { status, allocationId, evaluationId = '', deploymentId = '' } = health;
   const isBatch = job.type.endsWith('batch');
   if (!['failing', 'blocked', 'degraded'].includes(status) || (isBatch && job.status === 'dead')) return health;
   // The failure of a task is a reason of its own.
   if (allocationId !== undefined && reader.get(ALLOCATIONS, allocationId)?.clientStatus !== 'unknown') return health;
+  // A failed deployment tries no further placements, so the return of a volume would change nothing.
+  const isWaiting = allocationId !== undefined || evaluationId !== '';
+  if (!isWaiting && reader.get(DEPLOYMENTS, deploymentId)?.status === 'failed') return health;
   const groups = job.taskGroups.filter(
     ({ name, volumes }) => name === (health.group ?? name) && Object.keys(volumes).length > 0,
   );
