@@ -20,6 +20,11 @@ export const CSI_EVENTS = {
   stopDelayed: () => event('Volume', 'Delaying the stop until the volumes of other stopping allocations are unmounted'),
   waiting: (volumeId: string, reason: string) =>
     event('Volume', `Waiting for CSI volume ${JSON.stringify(volumeId)}: ${reason}`),
+  otherOptions: (volumeId: string) =>
+    event(
+      'Volume',
+      `CSI volume ${JSON.stringify(volumeId)} is already staged on this node with other mount_options, so the plugin may not apply those of this group`,
+    ),
   mounted: () => event('Volume', 'CSI volumes mounted'),
   mountLost: (volumeId: string) =>
     TASK_EVENTS.restartSignaled(`The mount of CSI volume ${JSON.stringify(volumeId)} was lost`),

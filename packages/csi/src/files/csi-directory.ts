@@ -76,6 +76,14 @@ export class CsiDirectory {
     });
   }
 
+  /** Plugins that mount with the node's own tools are configured with the directory that a monolith has on Nomad. */
+  linkMonolith(pluginId: string): void {
+    const name = safeName(pluginId);
+    using(openBelow(this.#root, ['monolith'], { create: true }), (parent) => {
+      if (parent.lstat(name) === undefined) symlinkSync(join('..', 'node', name), parent.pathOf(name));
+    });
+  }
+
   /** Makes {@link shortSocket} lead to the socket. */
   async linkSocket(instance: string): Promise<void> {
     if (this.shortSocket(instance) === this.socket(instance)) return;

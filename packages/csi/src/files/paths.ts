@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Use, VolumeKey } from '../volumes/volume-record.js';
 
-const digest = (text: string, length: number): string =>
+export const digest = (text: string, length: number): string =>
   createHash('sha256').update(text).digest('hex').slice(0, length);
 
 /** Maps any text to a file name of its own, without the separators of engines and mount tables. Plain names stay. */

@@ -49,6 +49,7 @@ export class PluginTask implements TaskHook {
     if (problem !== undefined) throw new Error(problem);
     await plugins.remove(this.#name);
     await directory.preparePlugin(this.#name, this.#base);
+    if (this.#context.csiPlugin.type === 'monolith') directory.linkMonolith(this.#context.csiPlugin.id);
     if (this.#isolation === 'none') await directory.linkSocket(this.#name);
     return this.resume();
   }

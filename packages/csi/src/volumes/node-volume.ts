@@ -8,7 +8,7 @@ import {
 } from '@steppe/domain/csi/internal';
 import { SerialQueue } from '@steppe/runtime/internal';
 import type { CsiDirectory } from '../files/csi-directory.js';
-import { stagingPath, targetPath, volumeName } from '../files/paths.js';
+import { digest, stagingPath, targetPath, volumeName } from '../files/paths.js';
 import type { RecordStore } from '../files/record-store.js';
 import { CsiCallError } from '../plugin-client/call-error.js';
 import type { PluginClient } from '../plugin-client/plugin-client.js';
@@ -34,6 +34,8 @@ export interface PublishOrder {
   /** Prevents further calls. One in progress is not canceled, because it could take effect after its undo. */
   readonly signal: AbortSignal;
   readonly onCall: (method: string) => void;
+  /** Called if the volume is already staged with other options than those of the grant. */
+  readonly onOtherOptions?: (() => void) | undefined;
 }
 
 type Expansion = Pick<CsiRequests['NodeExpandVolume'], 'capacityMin' | 'capacityMax' | 'secrets'>;
@@ -107,13 +109,17 @@ export class NodeVolume {
       const others = this.uses.filter((each) => !isSameUse(each, use));
       const usesStaging = plugin.capabilities.includes('STAGE_UNSTAGE_VOLUME');
       const uses = [...others, { ...use, isPublished: false }];
-      const record = { ...this.key, pluginId, externalId, fsType: capability.fsType, usesStaging, uses };
+      const options = optionsHash(grant);
+      const { stagedWith } = this.record ?? { stagedWith: options };
+      const record = { ...this.key, pluginId, externalId, fsType: capability.fsType, usesStaging, stagedWith, uses };
       // In the same turn as the check of the epoch, so that no release is confirmed in between.
       this.record = record;
       await this.#save(record);
       const isStaged = !isFirst && (await this.#clearLostMounts(plugin, record, use));
       await this.#mount(plugin, record, order, isStaged);
-      await this.#save({ ...record, uses: [...others, { ...use, isPublished: true }] });
+      const published = [...others, { ...use, isPublished: true }];
+      await this.#save({ ...record, stagedWith: isStaged ? stagedWith : options, uses: published });
+      if (usesStaging && isStaged && (stagedWith ?? options) !== options) order.onOtherOptions?.();
       return undefined;
     });
   }
@@ -187,7 +193,7 @@ export class NodeVolume {
     if (record.usesStaging && !isStaged) {
       begin('NodeStageVolume');
       directory.create(record.pluginId, stagingPath(record));
-      await plugin.client.stage(grant, paths.stagingPath, this.#lifetime);
+      await plugin.client.stage({ ...grant, capability: stagingCapability(grant) }, paths.stagingPath, this.#lifetime);
     }
     begin('NodePublishVolume');
     directory.create(record.pluginId, posix.dirname(targetPath(record, use)));
@@ -254,6 +260,17 @@ export class NodeVolume {
     await this.#deps.store.save(volumeName(record), record);
     this.record = record;
   }
+}
+
+const stagingCapability = ({ capability, stagingFlags }: CsiGrant): CsiGrant['capability'] => ({
+  ...capability,
+  mountFlags: stagingFlags ?? capability.mountFlags,
+});
+
+/** Short, because flags can contain passwords. */
+function optionsHash(grant: CsiGrant): string {
+  const { fsType, mountFlags } = stagingCapability(grant);
+  return digest([fsType, ...mountFlags.flatMap((entry) => entry.split(',')).toSorted()].join(), 6);
 }
 
 const pathsFor = (

@@ -28,6 +28,7 @@ export interface MountRequest extends VolumeKey {
 interface MountOptions {
   readonly signal: AbortSignal;
   readonly onWait: (reason: string) => void;
+  readonly onOtherOptions?: PublishOrder['onOtherOptions'];
 }
 
 /** The volumes that a stopping plugin waits for. */
@@ -140,7 +141,11 @@ export class NodeVolumes {
   }
 
   /** Each attempt claims again, because the volume may have been detached, or its secrets corrected. */
-  async #mount(entry: Entry, { label, use }: MountRequest, { signal, onWait }: MountOptions): Promise<string> {
+  async #mount(
+    entry: Entry,
+    { label, use }: MountRequest,
+    { signal, onWait, onOtherOptions }: MountOptions,
+  ): Promise<string> {
     const { clock } = this.#deps;
     const { volume } = entry;
     const backoff = new Backoff(MOUNT_BACKOFF);
@@ -157,7 +162,7 @@ export class NodeVolumes {
       try {
         reason =
           reply.status === 'granted'
-            ? await this.#publish(entry, { use, grant: reply.grant, epoch, signal }, onWait)
+            ? await this.#publish(entry, { use, grant: reply.grant, epoch, signal, onOtherOptions }, onWait)
             : reply.reason;
         giveUpAtMs = undefined;
       } catch (error) {

@@ -18,6 +18,8 @@ export const VOLUME_RECORD = fields({
   externalId: v.string(),
   fsType: v.string(),
   usesStaging: v.boolean(),
+  /** A short hash of the options that it was staged with. */
+  stagedWith: v.optional(v.string()),
   /** Never empty. Without `isPublished`, it is unknown how far the plugin has come. */
   uses: list(fields({ ...USE.entries, isPublished: v.boolean() })),
 });

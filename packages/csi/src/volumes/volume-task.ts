@@ -7,7 +7,7 @@ import {
 } from '@steppe/client';
 import { propagationOf, type CsiHost } from '@steppe/client/internal';
 import { volumeName, type Task } from '@steppe/domain';
-import { isWriteClaim } from '@steppe/domain/csi/internal';
+import { hasReadOnlyFlag, isWriteClaim } from '@steppe/domain/csi/internal';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -94,7 +94,9 @@ export class VolumeTask implements TaskHook {
       if (this.#reasons.get(label) !== reason) this.#task.note(CSI_EVENTS.waiting(volumeId, reason));
       this.#reasons.set(label, reason);
     };
-    const source = await volumes.mount(request, { signal, onWait }).catch((cause: unknown) => {
+    const onOtherOptions = (): void => this.#task.note(CSI_EVENTS.otherOptions(volumeId));
+    const { mountFlags = [] } = this.#allocation.current().group.volumes[label]?.mountOptions ?? {};
+    const source = await volumes.mount(request, { signal, onWait, onOtherOptions }).catch((cause: unknown) => {
       throw new Error(`mounting volume ${JSON.stringify(volumeId)}: ${errorMessage(cause)}`, { cause });
     });
     const isDevice = use.attachmentMode === 'block-device' && (await directory.isBlockDevice(source));
@@ -105,7 +107,7 @@ export class VolumeTask implements TaskHook {
             source,
             target: mount.destination,
             // A plugin's own read-only remount does not propagate out of its container.
-            readOnly: use.readOnly || mount.readOnly,
+            readOnly: use.readOnly || mount.readOnly || hasReadOnlyFlag(mountFlags),
             propagation: propagationOf(mount),
             isDevice,
             ...(mount.selinuxLabel !== '' && !use.readOnly && { selinuxLabel: mount.selinuxLabel }),

@@ -133,6 +133,8 @@ export const isPermanentCsiFailure = ({ code }: CsiFailure): boolean =>
 export interface CsiGrant extends OfVolume, OfExternalVolume {
   readonly pluginId: string;
   readonly capability: CsiCapability;
+  /** The mount flags for staging, if they differ from those of the capability. */
+  readonly stagingFlags?: readonly string[];
   readonly readOnly: boolean;
   readonly context: TextMap;
   readonly publishContext: TextMap;

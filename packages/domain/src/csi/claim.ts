@@ -22,3 +22,7 @@ export function claimsConflict(a: Access, b: Access, isSameNode: boolean): boole
   if (!isSameNode && both.some(({ accessMode }) => isSingleNodeMode(accessMode))) return true;
   return both.every(isWriteClaim) && both.some(({ accessMode }) => accessMode !== 'multi-node-multi-writer');
 }
+
+/** Whether `mount_flags` ask for a read-only mount. An entry may have several flags. */
+export const hasReadOnlyFlag = (mountFlags: readonly string[]): boolean =>
+  mountFlags.some((entry) => entry.split(',').includes('ro'));

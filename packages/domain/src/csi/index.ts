@@ -11,7 +11,7 @@ export type {
   CsiRequests,
   CsiResult,
 } from './calls.js';
-export { claimsConflict, isSingleNodeMode, isWriteClaim, type CsiClaim } from './claim.js';
+export { claimsConflict, hasReadOnlyFlag, isSingleNodeMode, isWriteClaim, type CsiClaim } from './claim.js';
 export { CSI_CONTROLLER_PLUGIN, CSI_NODE_PLUGIN } from './plugin-instance.js';
 export type { CsiControllerPlugin, CsiNodePlugin } from './plugin-instance.js';
 export { CSI_SNAPSHOTS_WIRE, CSI_VOLUMES_WIRE, REDACTED_MOUNT_FLAGS } from './requests.js';

@@ -1,6 +1,7 @@
 import { isClientTerminal, isServerTerminal, volumeName, type Allocation, type VolumeRequest } from '@steppe/domain';
 import {
   claimsConflict,
+  hasReadOnlyFlag,
   isSingleNodeMode,
   isWriteClaim,
   type CsiClaim,
@@ -23,6 +24,7 @@ import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { claimsAmong, isNodeLost, type HeldClaim } from './claims.js';
 import { controllerCapabilities } from './plugin-calls.js';
+import { hasController } from './plugins.js';
 import { openVolumeSecrets } from './volume-secrets.js';
 
 export type ClaimDecision =
@@ -131,7 +133,8 @@ export function newAttachment(
   const plugin = reader.get(NODES, nodeId)?.csiNodePlugins?.[pluginId];
   if (plugin === undefined) return waiting(`CSI plugin ${pluginId} is not running on this node`);
   if (!plugin.healthy) return waiting(`CSI plugin ${pluginId} is unhealthy on this node: ${plugin.healthDescription}`);
-  const capabilities = plugin.requiresController ? controllerCapabilities(reader, pluginId) : [];
+  const needsController = plugin.requiresController && hasController(reader, pluginId);
+  const capabilities = needsController ? controllerCapabilities(reader, pluginId) : [];
   if (capabilities === undefined) return waiting(`CSI plugin ${pluginId} has no healthy controller`);
   const usesController = capabilities.includes('PUBLISH_UNPUBLISH_VOLUME');
   // A reader that comes first must not keep writers off its node.
@@ -181,10 +184,28 @@ export function grantOf(reader: StateReader, { volume, attachment, request }: Vo
       fsType: fsType || volume.fsType,
       mountFlags: mountFlags.length > 0 ? mountFlags : opened.mountFlags,
     },
+    ...(accessMode.endsWith('writer') &&
+      hasReadOnlyFlag(mountFlags) && { stagingFlags: withoutReadOnly(mountFlags, opened.mountFlags) }),
     readOnly: request !== undefined && !isWriteClaim(request),
     secrets: opened.secrets,
     context: volume.context,
     publishContext,
     expandTo: volume.needsNodeExpansion ? volume.capacity : 0,
   };
+}
+
+/** The last two skip the replay of a journal, which only a read-only mount may do. */
+const READ_ONLY_FLAGS: ReadonlySet<string> = new Set(['ro', 'noload', 'norecovery']);
+
+/** All users on a node share the staged mount, so the first one must not make it read-only for later writers. */
+function withoutReadOnly(requested: readonly string[], ofVolume: readonly string[]): readonly string[] {
+  const others = requested
+    .map((entry) =>
+      entry
+        .split(',')
+        .filter((flag) => !READ_ONLY_FLAGS.has(flag))
+        .join(),
+    )
+    .filter((entry) => entry !== '');
+  return others.length > 0 ? others : ofVolume;
 }

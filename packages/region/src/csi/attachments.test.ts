@@ -5,6 +5,7 @@ import { ALLOCATIONS, imageOf, imagePieces, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { putCsiHold } from '../import/csi-holds.js';
+import { deleteJob } from '../scheduling/job-rows.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import { CsiAttachments } from './attachments.js';
@@ -309,4 +310,26 @@ test('controller calls wait only for those about the same volume or snapshot', a
   expect(sent.map(({ request }) => request)).toMatchObject([{ snapshotId: 'one' }, { snapshotId: 'two' }]);
   end.abort();
   await Promise.allSettled(pending);
+});
+
+test('a controller that only a job has is awaited, and one that no job or node has is not', async () => {
+  const nodes = region.state.snapshot().rows(NODES);
+  await region.state.transact((tx) => {
+    for (const node of nodes) tx.put(NODES, { ...node, csiControllerPlugins: {} });
+  });
+  expect(await place('a', 'n1')).toEqual({ status: 'waiting', reason: 'CSI plugin disks has no healthy controller' });
+  await region.state.transact((tx) => deleteJob(tx, { namespace: 'default', id: 'plugin' }));
+  expect(await claim('a')).toMatchObject(GRANTED);
+  expect(methods()).toEqual([]);
+});
+
+test.each([
+  ['single-node-writer', ['ro,noload', 'nodev'], ['nodev']],
+  ['single-node-writer', ['ro'], ['noatime', 'key=sesame']],
+  ['single-node-reader-only', ['ro'], undefined],
+  ['single-node-writer', ['nodev'], undefined],
+])('a %s volume with the flags %j is staged with %j', async (mode, MountFlags, stagingFlags) => {
+  const reply = await place('a', 'n1', mode, { ReadOnly: mode.endsWith('only'), MountOptions: { MountFlags } });
+  const { grant } = reply as Extract<typeof reply, { status: 'granted' }>;
+  expect([grant.capability.mountFlags, grant.stagingFlags]).toEqual([MountFlags, stagingFlags]);
 });

@@ -1,4 +1,4 @@
-import { isTerminalAllocation, type Job, type JobKey, type Node } from '@steppe/domain';
+import { isTerminalAllocation, type Job, type JobKey, type Node, type TaskGroup } from '@steppe/domain';
 import type { CsiControllerPlugin } from '@steppe/domain/csi/internal';
 import { JOB_VERSIONS, jobKey, NODES, type RowIndexes, type StateReader } from '@steppe/state';
 import { CSI_VOLUMES, csiPluginIdsOf } from '@steppe/state/internal';
@@ -55,7 +55,9 @@ export function csiPluginStatus(reader: StateReader, id: string): CsiPluginStatu
     provider: described?.provider ?? '',
     version: described?.providerVersion ?? '',
     requiresController:
-      described === undefined ? controllers.jobs.length > 0 : plugins.some((plugin) => plugin.requiresController),
+      described === undefined
+        ? controllers.jobs.length > 0
+        : plugins.some((plugin) => plugin.requiresController) && hasController(reader, id),
     controllers,
     nodes,
     createIndex: (rows[0] ?? volume)?.createIndex ?? 0,
@@ -64,6 +66,20 @@ export function csiPluginStatus(reader: StateReader, id: string): CsiPluginStatu
     modifyTimeMs: times.reduce((a, b) => Math.max(a, b), 0),
   };
 }
+
+/**
+ * Whether a node or a job has a controller of the plugin, even one that is down or stopped. Many plugins announce a
+ * controller service in every mode, and are still run without it.
+ */
+export function hasController(reader: StateReader, id: string): boolean {
+  const [node] = reader.find(NODES, SERVICES.controller.index, id);
+  const hasOne = (key: JobKey): boolean =>
+    readJob(reader, key)?.taskGroups.some((group) => runsService(group, id, 'controller')) === true;
+  return node !== undefined || csiPluginJobKeys(reader, id).some(hasOne);
+}
+
+const runsService = ({ tasks }: TaskGroup, id: string, type: keyof typeof SERVICES): boolean =>
+  tasks.some(({ csiPlugin }) => csiPlugin?.id === id && [type, 'monolith'].includes(csiPlugin.type));
 
 /** The jobs that run a plugin in any stored version. */
 export const csiPluginJobKeys = (reader: StateReader, id: string): readonly JobKey[] => [
@@ -100,9 +116,7 @@ function serviceOf(reader: StateReader, id: string, type: keyof typeof SERVICES,
     return [{ node, plugin: { ...plugin, healthy: false, healthDescription: `the node is ${node.status}` } }];
   });
   const jobs = all.flatMap((job) => {
-    const groups = job.taskGroups.filter(({ tasks }) =>
-      tasks.some(({ csiPlugin }) => csiPlugin?.id === id && [type, 'monolith'].includes(csiPlugin.type)),
-    );
+    const groups = job.taskGroups.filter((group) => runsService(group, id, type));
     return groups.length === 0 ? [] : [{ job, expected: expectedOf(reader, job, groups) }];
   });
   const wanted = jobs.reduce((sum, { expected }) => sum + expected, 0);

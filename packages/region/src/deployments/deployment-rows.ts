@@ -3,12 +3,7 @@ import type { DeploymentView } from '@steppe/scheduler';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { revertibleVersions } from '../jobs/stable-versions.js';
 import { newestDeployments } from '../scheduling/job-activity.js';
-import {
-  allocationsOfJob,
-  evaluationsOfJob,
-  readJob,
-  refreshJobStatus,
-} from '../scheduling/job-rows.js';
+import { allocationsOfJob, evaluationsOfJob, readJob, refreshJobStatus } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 
 /**

@@ -123,7 +123,10 @@ test('a thread gets the deployments since the last success, and reads no earlier
     const deployment = { ...DEPLOYMENT_WIRE.empty, id: `d${at}`, namespace: 'default', jobId: 'web', status };
     await region.state.transact((tx) => tx.put(DEPLOYMENTS, deployment));
   }
-  const canary = allocationRow('c', { deploymentId: 'd1', deploymentStatus: { ...HEALTHY.deploymentStatus, canary: true } });
+  const canary = allocationRow('c', {
+    deploymentId: 'd1',
+    deploymentStatus: { ...HEALTHY.deploymentStatus, canary: true },
+  });
   const snapshot = region.state.snapshot();
   const job = region.job();
   const count = countReads(snapshot);

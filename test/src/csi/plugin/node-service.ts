@@ -41,13 +41,13 @@ export const NODE_SERVICE: Readonly<Record<string, Handlers>> = {
       const source = join(isStaged ? stagingPath : storage.dataOf(externalId), isBlock ? 'device' : '');
       if (isBlock) for (const file of [source, path]) appendFileSync(file, '');
       else mkdirSync(path, { recursive: true });
-      bind(source, path);
+      bind(source, path, instance.appliesFlags.includes('publish') ? capability : undefined);
       return {};
     },
     NodeUnpublishVolume({ externalId, targetPath: path }, instance) {
       requireFields({ externalId, path });
       unbind(path, instance);
-      if (existsSync(path)) (statSync(path).isDirectory() ? rmdirSync : unlinkSync)(path);
+      if (existsSync(path) && !instance.leavesTarget) (statSync(path).isDirectory() ? rmdirSync : unlinkSync)(path);
       return {};
     },
   },
@@ -64,7 +64,7 @@ export const NODE_SERVICE: Readonly<Record<string, Handlers>> = {
         `${externalId} is staged at another path`,
       );
       storage.mounts.set(idOf(node + path), { externalId, node, path, role: 'staging' });
-      bind(storage.dataOf(externalId), path);
+      bind(storage.dataOf(externalId), path, instance.appliesFlags.includes('stage') ? capability : undefined);
       return {};
     },
     NodeUnstageVolume({ externalId, stagingPath: path }, instance) {
@@ -103,8 +103,9 @@ const isMounted = (path: string): boolean =>
     .split('\n')
     .some((line) => line.split(' ')[1]?.replaceAll('\\040', ' ') === path);
 
-function bind(source: string, path: string): void {
-  if (!isMounted(path)) execFileSync('mount', ['-o', 'bind', source, path]);
+function bind(source: string, path: string, capability: RequestOf<'NodeStageVolume'>['capability']): void {
+  const options = capability?.mount?.mountFlags.includes('ro') === true ? 'bind,ro' : 'bind';
+  if (!isMounted(path)) execFileSync('mount', ['-o', options, source, path]);
 }
 
 function unbind(path: string, { storage, node }: Instance): void {

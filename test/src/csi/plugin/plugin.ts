@@ -23,6 +23,10 @@ export interface PluginSettings {
   readonly maxVolumes?: number;
   /** Capabilities to leave out, such as `CONTROLLER_SERVICE` or `STAGE_UNSTAGE_VOLUME`. */
   readonly without?: readonly string[];
+  /** Whether `NodeUnpublishVolume` leaves the directory that it has unmounted. */
+  readonly leavesTarget?: boolean;
+  /** The calls that apply the mount flag `ro`. Default: none. */
+  readonly appliesFlags?: Instance['appliesFlags'];
 }
 
 const POLL_MS = 20;
@@ -36,10 +40,18 @@ export class Plugin {
 
   constructor(
     storage: Storage,
-    { type = 'monolith', node = 'node', zone = '', maxVolumes = 0, without = [] }: PluginSettings = {},
+    {
+      type = 'monolith',
+      node = 'node',
+      zone = '',
+      maxVolumes = 0,
+      without = [],
+      leavesTarget = false,
+      appliesFlags = [],
+    }: PluginSettings = {},
   ) {
     const has = (capability: string): boolean => !without.includes(capability);
-    this.#instance = { storage, node, zone, maxVolumes, has };
+    this.#instance = { storage, node, zone, maxVolumes, has, leavesTarget, appliesFlags };
     const announce = (names: readonly string[], numbered: readonly string[]) => () => ({
       capabilities: names
         .filter((name) => has(name) && numbered.includes(name))

@@ -9,6 +9,8 @@ export interface Instance {
   /** Empty for a plugin without topology. */
   readonly zone: string;
   readonly maxVolumes: number;
+  readonly leavesTarget: boolean;
+  readonly appliesFlags: readonly ('stage' | 'publish')[];
   /** Whether it has a capability, such as `STAGE_UNSTAGE_VOLUME`. */
   readonly has: (capability: string) => boolean;
 }
