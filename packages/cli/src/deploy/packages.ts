@@ -1,9 +1,9 @@
+import { parseJsonFile } from '@steppe/domain/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { decodeText } from '@steppe/values';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import * as v from 'valibot';
-import { parseJsonFile } from '../shared/json-file.js';
 import { fileProblem } from '../shared/named-file.js';
 
 const STRINGS = lenient.map(lenient.text);

@@ -1,5 +1,5 @@
 import { parseJobFile, readJobDocument, splitFlag, type JobDocument } from '@steppe/domain';
-import { unknownFieldWarnings } from '@steppe/domain/internal';
+import { unknownFieldWarnings, parseJsonFile } from '@steppe/domain/internal';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
 import {
   decodeText,
@@ -22,7 +22,6 @@ import {
   submittedVariables,
   type SubmittedVariables,
 } from './job-variables.js';
-import { parseJsonFile } from '../shared/json-file.js';
 
 /** A job and its source. */
 export interface JobSource {

@@ -1,9 +1,9 @@
+import { parseJsonFile } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
 import { isJsonDocument } from '@steppe/hcl';
 import type { CliIo } from './cli-io.js';
 import { jsonField } from './json-field.js';
 import { readText } from './read-input.js';
-import { parseJsonFile } from './json-file.js';
 
 /** A named object from a file, in the form that the API accepts. */
 export type NamedBody = Readonly<Record<string, unknown>> & { readonly Name: string };

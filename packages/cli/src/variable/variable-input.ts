@@ -1,10 +1,10 @@
+import { parseJsonFile } from '@steppe/domain/internal';
 import { parseVariableHcl, VARIABLE_WIRE, type VariableSpecification } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes, readText } from '../shared/read-input.js';
-import { parseJsonFile } from '../shared/json-file.js';
 
 const SPECIFICATION_FORMATS = ['hcl', 'json'] as const;
 type SpecificationFormat = (typeof SPECIFICATION_FORMATS)[number];

@@ -1,3 +1,4 @@
+import { parseJsonFile } from '@steppe/domain/internal';
 import { DYNAMIC_VOLUME_WIRE, parseVolumeHcl } from '@steppe/domain';
 import { parseCsiVolumeFile, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import { isJsonDocument } from '@steppe/hcl';
@@ -6,7 +7,6 @@ import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
-import { parseJsonFile } from '../shared/json-file.js';
 import { readText } from '../shared/read-input.js';
 import { requireName, type NamedBody } from '../shared/spec-file.js';
 

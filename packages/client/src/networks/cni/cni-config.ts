@@ -1,4 +1,5 @@
-import { decodeJson, decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
+import { decodeValue, JSON_OBJECT } from '@steppe/domain/decoding/internal';
+import { parseJsonFile } from '@steppe/domain/internal';
 import { requireMounts } from '@steppe/runtime/internal';
 import { decodeText, errorMessage, goQuote } from '@steppe/values';
 import { readFile, stat } from 'node:fs/promises';
@@ -29,6 +30,10 @@ export const CNI_CONFIG = v.object({
   plugins: v.pipe(v.array(PLUGIN), v.minLength(1, 'it has no plugins')),
 });
 export type CniConfig = v.InferOutput<typeof CNI_CONFIG>;
+
+const VERSIONS = v.object({ cniVersions: v.nullish(v.array(v.string())) });
+/** In order of preference. Steppe uses nothing that 1.1.0 added, and more plugins accept 1.0.0. */
+const KNOWN_VERSIONS = ['1.0.0', '1.1.0', '0.4.0', '0.3.1', '0.3.0', '0.2.0', '0.1.0'];
 
 interface CniConfigs {
   /** The usable networks, by name. */
@@ -67,9 +72,18 @@ export async function readCniConfigs({ configDir, path }: CniOptions): Promise<C
 async function readConfig(file: string): Promise<CniConfig> {
   const stats = await stat(file);
   if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error('it is not a file of at most 1 MiB');
-  const content = decodeJson(JSON_OBJECT, decodeText(await readFile(file)));
+  const content = decodeValue(JSON_OBJECT, parseJsonFile(decodeText(await readFile(file))));
   const isList = file.endsWith('.conflist') || ('plugins' in content && !('type' in content));
-  return decodeValue(CNI_CONFIG, isList ? content : { ...content, plugins: [decodeValue(PLUGIN, content)] });
+  const config = decodeValue(CNI_CONFIG, isList ? content : { ...content, plugins: [decodeValue(PLUGIN, content)] });
+  return { ...config, cniVersion: chooseVersion(config.cniVersion, decodeValue(VERSIONS, content).cniVersions ?? []) };
+}
+
+/** Plugins that worked with `cniVersion` keep getting it, because older ones refuse the newer versions of the list. */
+function chooseVersion(single: string, listed: readonly string[]): string {
+  if (single !== '' || listed.length === 0) return single;
+  const version = KNOWN_VERSIONS.find((each) => listed.includes(each));
+  if (version === undefined) throw new Error(`cniVersions has none of the versions ${KNOWN_VERSIONS.join(', ')}`);
+  return version;
 }
 
 /** The plugins of a network, and the IPAM plugins that they run. */
