@@ -30,7 +30,7 @@ export { claimsConflict, isSingleNodeMode } from '../csi/claim.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportFindings, supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
-export { jsonSyntaxProblem } from '../specification/json-syntax.js';
+export { jsonSyntaxProblem, parseJsonFile } from '../specification/json-syntax.js';
 export { decodeJob } from '../job/document/decode-job.js';
 export { blockIn, blocksIn, textIn, withEach } from '../job/document/job-document.js';
 export { readGivenFields } from '../job/document/read-job-document.js';
@@ -104,6 +104,8 @@ export {
 } from '../acl/binding-rule.js';
 export type { BindingRule, BindingRuleChange } from '../acl/binding-rule.js';
 export { DRIVER_CONFIGS, DRIVER_SETTINGS } from '../job/driver-settings.js';
+export { DEFAULT_REGISTRY, parseImageName, type ImageName } from '../job/image-name.js';
+export { isInsideMount, MAX_TASK_MOUNTS, sandboxMountProblem } from '../job/refusals/mounts.js';
 export { areDriverSettingsChecked } from '../job/driver-warnings.js';
 export type { DriverSchemas } from '../job/driver-warnings.js';
 export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';

@@ -1,10 +1,14 @@
 import { errorMessage, goQuote, shorten, similarWord } from '@steppe/values';
 import { describeIssue, isUnknownKey, locateIssue, type ConfigIssue, type ConfigSchema } from '@steppe/values/internal';
-import { DRIVER_SETTINGS } from './driver-settings.js';
+import type { BlockType } from './definition/value-type.js';
+import { DRIVER_CONFIGS } from './driver-settings.js';
 import type { Job } from './job.js';
+import { hasExpression } from './refusals/config-values.js';
+import { startRefusals } from './refusals/start-refusals.js';
 import type { Task } from './task.js';
+import type { TaskGroup } from './task-group.js';
 
-const BY_DRIVER: ReadonlyMap<string, readonly string[]> = new Map(Object.entries(DRIVER_SETTINGS));
+const BY_DRIVER: ReadonlyMap<string, BlockType> = new Map(Object.entries(DRIVER_CONFIGS));
 /** Suggestions take time, and a job can have thousands of keys. */
 const MAX_WARNINGS = 20;
 const MAX_KEY_LENGTH = 64;
@@ -27,7 +31,7 @@ export function driverSettingWarnings({ taskGroups }: Job, schemas?: DriverSchem
   const warnings: string[] = [];
   for (const group of taskGroups) {
     for (const task of group.tasks) {
-      for (const problem of check(task, schemas).problems) {
+      for (const problem of check(task, group, schemas).problems) {
         warnings.push(`task ${goQuote(task.name)} of group ${goQuote(group.name)} will not start: ${problem}`);
         if (warnings.length === MAX_WARNINGS) return warnings;
       }
@@ -38,14 +42,14 @@ export function driverSettingWarnings({ taskGroups }: Job, schemas?: DriverSchem
 
 /** Whether {@link driverSettingWarnings} has checked the settings of every task. */
 export const areDriverSettingsChecked = ({ taskGroups }: Job, schemas?: DriverSchemas): boolean =>
-  taskGroups.every(({ tasks }) => tasks.every((task) => check(task, schemas).isComplete));
+  taskGroups.every((group) => group.tasks.every((task) => check(task, group, schemas).isComplete));
 
-function check(task: DriverUse, schemas: DriverSchemas | undefined): Finding {
+function check(task: Task, group: TaskGroup, schemas: DriverSchemas | undefined): Finding {
   const known = BY_DRIVER.get(task.driver);
   // An extension's `java` replaces the built-in one.
   const schema = known === undefined || task.driver === 'java' ? schemas?.(task.driver) : undefined;
   if (schema === undefined)
-    return known === undefined ? UNCHECKED : { problems: builtInProblems(task, known), isComplete: true };
+    return known === undefined ? UNCHECKED : { problems: builtInProblems(task, group, known), isComplete: true };
   try {
     return checkWithSchema(task, schema);
   } catch (error) {
@@ -70,8 +74,6 @@ export function checkWithSchema(task: DriverUse, schema: ConfigSchema): Finding 
   return { problems, isComplete: certain.length === issues.length };
 }
 
-export const hasExpression = (value: unknown): boolean => typeof value === 'string' && value.includes('${');
-
 function schemaProblem(task: DriverUse, schema: ConfigSchema, issue: ConfigIssue): string {
   const { keys, value } = locateIssue(issue, task.config);
   const [key] = keys;
@@ -84,7 +86,8 @@ function schemaProblem(task: DriverUse, schema: ConfigSchema, issue: ConfigIssue
   return `${nameOf(task)} refuses its settings: ${shorten(describeIssue(issue, task.config))}`;
 }
 
-function* builtInProblems(task: DriverUse, known: readonly string[]): Generator<string> {
+function* builtInProblems(task: Task, group: TaskGroup, settings: BlockType): Generator<string> {
+  const known = Object.keys(settings.fields);
   const required = known.slice(0, task.driver === 'java' ? 2 : 1);
   let isMissing = required.every((key) => (task.config[key] ?? '') === '');
   for (const key of Object.keys(task.config)) {
@@ -93,6 +96,7 @@ function* builtInProblems(task: DriverUse, known: readonly string[]): Generator<
     yield unknownSetting(task, key, known);
   }
   if (isMissing) yield missingSetting(task, ...required);
+  yield* startRefusals(task, group, settings);
 }
 
 const nameOf = ({ driver }: DriverUse): string => `the driver ${goQuote(driver)}`;

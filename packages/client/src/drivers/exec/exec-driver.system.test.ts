@@ -250,6 +250,30 @@ if (detected) {
       expect((await run('cat /agent.hcl /data/key /public', {}, rooted)).stdout).toBe('public');
     });
 
+    test('gets volumes below its directories and inside each other, whatever their order', async () => {
+      const [outer, inner] = [join(allocation, 'volume'), join(allocation, 'inner')];
+      mkdirSync(inner, { mode: 0o777 });
+      writeFileSync(join(inner, 'file'), 'x');
+      const mounts = [
+        ...["/data/it's/deep", '/alloc/a', '/local/b c'].map((target) => ({ source: inner, target, readOnly: true })),
+        { source: outer, target: '/data', readOnly: false },
+      ].map((mount) => ({ ...mount, propagation: 'private' }) as const);
+      const script = `cat "/data/it's/deep/file" /alloc/a/file '/local/b c/file'; touch /alloc/a/new`;
+      const { stdout, stderr } = await run(script, { surroundings: { mounts } });
+      expect([stdout, stderr]).toEqual(['xxx', expect.stringContaining('Read-only file system')]);
+      expect(existsSync(join(allocation, 'alloc', 'a', 'file'))).toBe(false);
+    });
+
+    test.each(['/alloc/link', '/alloc/link/new'])('does not get a volume at %s, behind a symlink', async (target) => {
+      const outside = join(allocation, 'outside');
+      mkdirSync(outside);
+      symlinkSync(outside, join(allocation, 'alloc', 'link'));
+      const outcome = await run('echo started', volumeAt(target)).then(({ stdout, stderr }) => stdout + stderr, String);
+      expect(outcome).toContain(`a volume cannot be mounted at ${target}: the path has a symlink`);
+      expect(outcome).not.toContain('started');
+      expect(existsSync(join(outside, 'new'))).toBe(false);
+    });
+
     test('gets a volume behind a symlink of the system, and nothing is created on the node', async () => {
       const system = join(allocation, 'system');
       mkdirSync(system);

@@ -29,9 +29,10 @@ export function findInRoot(command: string, { system, binds }: TaskRoot): FoundC
   const candidates = isAbsolute(command)
     ? [posix.join('/local', posix.resolve(command)), posix.resolve(command)]
     : [...ofTask, ...(command.includes('/') ? [] : PROGRAM_DIRS)].map((directory) => posix.join(directory, command));
+  const outerFirst = binds.toSorted((a, b) => a.target.length - b.target.length);
   for (const candidate of candidates) {
     const path = system.resolve(candidate);
-    const bind = binds.findLast(({ target }) => isAtOrBelow(target, path));
+    const bind = outerFirst.findLast(({ target }) => isAtOrBelow(target, path));
     if (bind === undefined) {
       if (system.hasFile(path)) return { path: candidate, source: undefined };
       continue;

@@ -2,6 +2,7 @@ import { escapeMount, shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
+import { moveStageTo, nestedVolumes, STAGE } from './nested-volumes.js';
 import { Submounts } from './submounts.js';
 import { isLeaf, SystemView, type Bind } from './system-view.js';
 
@@ -49,23 +50,6 @@ export const volumeBinds = (mounts: readonly TaskMount[], system: SystemView): r
   }));
 
 /**
- * The target of a volume that cannot be mounted safely; `undefined` if there is none. The mount is done as root, and a
- * symlink could lead it to any path of the node: one that a task has made, or one of those in `/proc` and `/dev`.
- */
-export function unsafeTarget(volumes: readonly Pick<TaskBind, 'target' | 'isDevice'>[]): string | undefined {
-  const targets = volumes.map(({ target }) => posix.resolve('/', target));
-  const untrusted = ['/alloc', '/local', '/secrets', '/tmp', '/proc', '/dev', ...targets];
-  const isBelow = (target: string, directory: string): boolean =>
-    target.startsWith(`${directory}/`) && !(target === '/dev/shm' && !targets.includes(directory));
-  // `mknod` follows no symlink in the last component.
-  const isInDev = (target: string, i: number): boolean =>
-    volumes[i]?.isDevice === true && posix.dirname(target) === '/dev';
-  return targets.find(
-    (target, i) => target === '/' || (!isInDev(target, i) && untrusted.some((directory) => isBelow(target, directory))),
-  );
-}
-
-/**
  * A shell script that builds two roots, as root and in a mount namespace that disappears with the task.
  *
  * The job controls the task's root, so no privileged program may come from there. The script therefore ends in a
@@ -79,8 +63,13 @@ export function rootDirScript({ mountPoint, system, binds, hiddenPaths, resolver
   const root = shellQuote(mountPoint);
   const submounts = new Submounts(hiddenPaths);
   const devices = binds.filter(({ isDevice }) => isDevice === true);
-  const others = binds.filter(({ isDevice }) => isDevice !== true);
+  const nested = nestedVolumes(binds);
+  const others = binds.filter((each) => each.isDevice !== true && !nested.includes(each));
   const isFileSystem = ({ isVolume, source }: TaskBind): boolean => isVolume === true && submounts.flags.has(source);
+  const bindAll = (all: readonly TaskBind[]): string =>
+    [...all.filter((each) => !isFileSystem(each)).map(bind), bindFileSystems(all.filter(isFileSystem), submounts)].join(
+      '\n',
+    );
   return `
 set -e
 umask 022
@@ -98,11 +87,8 @@ ${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? 
 ${KERNEL_FILES}
 ${devices.map(device).join('\n')}
 mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev
-${others
-  .filter((each) => !isFileSystem(each))
-  .map(bind)
-  .join('\n')}
-${bindFileSystems(others.filter(isFileSystem), submounts)}
+${bindAll(others)}
+${nested.map((each) => `${bindAll([{ ...each, target: STAGE }])}\n${moveStageTo(each.target)}`).join('\n')}
 cd ..
 mount -o remount,bind,nodev,ro ${root}
 pivot_root . old

@@ -1,3 +1,4 @@
+import { MAX_TASK_MOUNTS, sandboxMountProblem } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { captureProgram, requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -28,7 +29,7 @@ import {
   ISOLATION_TOOLS,
   type Confinement,
 } from './isolated-command.js';
-import { ownBinds, rootDirScript, unsafeTarget, volumeBinds, type TaskBind } from './root-dir.js';
+import { ownBinds, rootDirScript, volumeBinds, type TaskBind } from './root-dir.js';
 import { SeccompLoader } from './seccomp-loader.js';
 import { SystemView } from './system-view.js';
 import { findMainProcess, waitForIsolatedShell } from './waiting-shell.js';
@@ -40,7 +41,6 @@ export interface ExecDriverDeps {
   readonly cgroups: TaskCgroups;
 }
 
-const MAX_MOUNTS = 128;
 const DEFAULT_USER = 'nobody';
 const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
 /**
@@ -220,15 +220,10 @@ const refused = (message: string): Error => clientError({ code: 'DRIVER_START_RE
 /** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
 function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
   const { folders, mounts } = surroundings;
-  if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
-    throw refused('the propagation mode "bidirectional" needs a container');
-  }
-  if (mounts.length > MAX_MOUNTS) throw refused(`a task may have ${MAX_MOUNTS} volume mounts, got ${mounts.length}`);
-  const volumes = volumeBinds(mounts, system);
-  const unsafe = unsafeTarget(volumes);
-  if (unsafe !== undefined) {
-    throw refused(`a volume cannot be mounted at ${unsafe}, below a directory of the task, /proc or /dev`);
-  }
+  // Resolving the targets takes time.
+  const volumes = volumeBinds(mounts.slice(0, MAX_TASK_MOUNTS), system);
+  const problem = sandboxMountProblem(mounts.map((mount, at) => ({ ...mount, target: volumes[at]?.target ?? '' })));
+  if (problem !== undefined) throw refused(problem);
   const own = ownBinds(taskDir, surroundings);
   // Only the agent can write to their parents, so they are still directories when `mount` follows their paths.
   for (const { source } of own) {

@@ -4,7 +4,8 @@ import { parseDuration } from '../document/durations.js';
 import type { DocumentBlock, DocumentValue } from '../document/job-document.js';
 import { MAX_DEPTH } from '../document/read-job-document.js';
 import { DRIVER_CONFIGS } from '../driver-settings.js';
-import { checkWithSchema, hasExpression } from '../driver-warnings.js';
+import { checkWithSchema } from '../driver-warnings.js';
+import { hasExpression } from '../refusals/config-values.js';
 import type { BlockType, ValueType } from './value-type.js';
 
 type Driver = BlockType | ConfigSchema | true;

@@ -1,0 +1,72 @@
+import { expect, test } from '@jest/globals';
+import { canonicalJob } from '../canonical-job.js';
+import { driverSettingWarnings } from '../driver-warnings.js';
+import { parseJobHcl } from '../file/parse-job-hcl.js';
+
+const REQUIRED: Record<string, string> = { docker: 'image', podman: 'image', node: 'module' };
+const GROUP = 'network { ; port "http" {} ; } ; volume "v" { ; type = "host" ; source = "v" ; }';
+const mountAt = (path: string, more = ''): string =>
+  `volume_mount { ; volume = "v" ; destination = "${path}" ; ${more} ; }`;
+
+function warnings(driver: string, config: string, task = ''): readonly string[] {
+  const required = config.startsWith('image') ? '' : `${REQUIRED[driver] ?? 'command'} = "x"`;
+  const file = `job "j" { ; group "g" { ; ${GROUP} ; task "t" { ; driver = "${driver}" ; ${task} ; config { ; ${required} ; ${config} ; } ; } ; } ; }`;
+  const job = canonicalJob(parseJobHcl(file.replaceAll(';', '\n')), { priority: 50, region: 'global' });
+  return driverSettingWarnings(job);
+}
+
+test.each([
+  ['exec', 'args = "-v"', 'args must be a list of strings'],
+  ['exec', 'pid_mode = "none"', 'pid_mode must be private or host'],
+  ['raw_exec', 'work_dir = "local"', 'work_dir must be an absolute path'],
+  ['node', 'heartbeat = "soon"', 'heartbeat must be a duration'],
+  ['node', 'heartbeat = "1ms"', 'at least 100ms'],
+  ['node', 'isolation = "thread" ; work_dir = "/srv"', 'a thread cannot have a work_dir'],
+  ['docker', 'image = "Shop:1"', 'not the name of an image'],
+  ['docker', 'privileged = "yes"', 'privileged must be true or false'],
+  ['docker', 'shm_size = "64m"', 'shm_size must be a number'],
+  ['docker', 'labels = ["a"]', 'labels must be a map'],
+  ['docker', 'ports = ["web"]', 'ports has "web", which no network block defines'],
+  ['docker', 'port_map { ; http = 80 ; }', 'use ports instead'],
+  ['docker', 'volumes = ["/data"]', 'not SOURCE:DESTINATION'],
+  ['docker', 'mount { ; type = "bind" ; read_only = true ; }', 'no setting "mount.read_only"'],
+  ['docker', 'mount { ; type = "nfs" ; }', 'mount.type must be'],
+  ['docker', 'mount { ; type = "tmpfs" ; source = "a" ; }', 'cannot have a source'],
+  ['docker', 'mount { ; target = "/a,b" ; }', 'cannot contain commas'],
+  ['docker', 'devices = [{ container_path = "/dev/a" }]', 'needs a host_path'],
+  ['docker', 'ulimit { ; nofile = "many" ; }', 'the ulimit "nofile"'],
+  ['docker', 'memory_hard_limit = 10', 'less than resources.memory'],
+  ['docker', 'cpu_hard_limit = true ; cpu_cfs_period = 10', 'cpu_cfs_period must be'],
+  ['podman', 'static_mac = "1"', 'not a MAC address'],
+  ['podman', 'auth { ; tls_verify = false ; }', 'tls_verify = false is not supported'],
+])('%s with %s gets a warning', (driver, config, problem) => {
+  expect(warnings(driver, config)).toEqual([expect.stringContaining(problem)]);
+});
+
+test.each([
+  ['raw_exec', mountAt('/data'), 'needs a driver that isolates the file system'],
+  ['exec', mountAt('/data', 'propagation_mode = "bidirectional"'), 'needs a container'],
+  ['exec', mountAt('${NOMAD_TASK_DIR}/../proc/sys'), 'cannot be mounted at /proc/sys'],
+  ['exec', 'csi_plugin { ; id = "a" ; type = "node" ; }', 'a node plugin cannot mount volumes from a sandbox'],
+  ['docker', 'csi_plugin { ; id = "a" ; type = "node" ; mount_dir = "/local/csi/" ; }', 'must differ'],
+])('%s with the block %s gets a warning', (driver, task, problem) => {
+  expect(warnings(driver, '', task)).toEqual([expect.stringContaining(problem)]);
+});
+
+test.each([
+  ['exec', 'args = [1, true, "a"] ; work_dir = "${NOMAD_TASK_DIR}"', mountAt('${NOMAD_ALLOC_DIR}/a')],
+  [
+    'docker',
+    'image = "${meta.Registry}/shop" ; privileged = "true" ; shm_size = "64" ; ports = ["http"]',
+    mountAt('/proc/a'),
+  ],
+  [
+    'docker',
+    'image = "r.example:5000/shop:V1" ; ulimit { ; nofile = "1024:2048" ; core = -1 ; } ; labels { ; a = 1 ; }',
+    '',
+  ],
+  ['podman', 'image = "docker://shop" ; entrypoint = "sh" ; shm_size = "64m" ; devices = ["/dev/fuse"]', ''],
+  ['podman', 'image = "oci-archive:local/Shop.tar"', ''],
+])('%s with %s gets none', (driver, config, task) => {
+  expect(warnings(driver, config, task)).toEqual([]);
+});
