@@ -327,6 +327,8 @@ test('removes running containers of unknown allocations of this node, but no oth
   const known = await driver.start(task());
   const foreign = await newDriver().start(task({}, { taskName: 'foreign' }));
   const lost = await newDriver().start(task({}, { taskName: 'lost' }));
+  // Nomad sets only this label by default.
+  Object.assign(engine.containers.get('container2')!, { body: { Labels: { 'com.hashicorp.nomad.alloc_id': 'a' } } });
   await driver.fingerprint({ id: 'n1' });
   await clock.advance(299_000);
   await driver.fingerprint({ id: 'n1' });
@@ -337,8 +339,26 @@ test('removes running containers of unknown allocations of this node, but no oth
   expect(engine.containers.size).toBe(3);
   await clock.advance(300_000);
   await driver.fingerprint({ id: 'n1' });
-  await eventually(() => expect([...engine.containers.keys()]).toEqual(['container1']));
+  await eventually(() => expect([...engine.containers.keys()]).toEqual(['container1', 'container2']));
   for (const started of [known, foreign, lost]) await started.detach();
+});
+
+test.each([
+  [{ BuildahVersion: '1' }, ['/:/a:ro,rslave', '/:/b:private', '/etc:/c'], { BindOptions: { Propagation: 'rslave' } }],
+  [{}, ['/:/a:ro', '/:/b:private', '/etc:/c'], {}],
+])("on an engine with %j, mounts that contain the agent's directories become %j", async (info, binds, options) => {
+  engine.plan('GET /info', { status: 200, answer: { OSType: 'linux', ...info } });
+  const driver = newDriver({ volumes: { enabled: true } });
+  await driver.fingerprint();
+  const mount = [{ type: 'bind', source: '/', target: '/host' }];
+  const running = await driver.start(task({ volumes: ['/:/a:ro', '/:/b:private', '/etc:/c'], mount }));
+  expect(engine.containers.get('container1')?.body).toMatchObject({
+    HostConfig: {
+      Binds: expect.arrayContaining(binds),
+      Mounts: expect.arrayContaining([{ Type: 'bind', Source: '/', Target: '/host', ReadOnly: false, ...options }]),
+    },
+  });
+  await running.detach();
 });
 
 test('keeps containers on the cores that are left, except those with cores of their own', async () => {

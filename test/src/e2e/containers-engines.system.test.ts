@@ -107,6 +107,21 @@ function containers(engine: ContainerEngine): void {
     expect(await engine.run('volume', 'ls', '-q')).toBe('kept');
   });
 
+  test('leave their image to the containers of others, even stopped ones, and otherwise remove it', async () => {
+    const images = ['running', 'stopped', 'unused'].map((name) => `local/${name}:1`);
+    for (const image of images)
+      await engine.run('import', '--change', `ENV NAME=${image}`, join(engine.directory, 'image.tar'), image);
+    const other = await engine.run('run', '--detach', '--network=none', 'local/running:1', 'sleep', '600');
+    await engine.run('create', '--network=none', 'local/stopped:1', 'true');
+    for (const image of images)
+      await (await new ScriptTask(engine, 'true', { image }).start({ gc: { image_delay: '200ms' } })).exit;
+    const list = (): Promise<string> => engine.run('images', '--format', '{{.Repository}}');
+    await eventually(async () => expect(await list()).not.toContain('local/unused'));
+    expect((await list()).match(/local\/(?:running|stopped)/g)).toHaveLength(2);
+    expect(await engine.run('inspect', '--format', '{{.State.Running}}', other)).toBe('true');
+    await engine.run('kill', other);
+  });
+
   test('get the lowest CPU quota if their hard limit is below it', async () => {
     const subject = new ScriptTask(engine, 'true', { cpu_hard_limit: true, cpu_cfs_period: 2_000 }, 500);
     const running = await subject.start({ gc: { image: false, container: false } });

@@ -54,7 +54,7 @@ export const CONTAINERS = list(
     Names: list(v.string()),
     Labels: map(text),
     Created: number,
-    Mounts: list(object({ Destination: text })),
+    ImageID: text,
   }),
 );
 

@@ -48,8 +48,7 @@ export interface ListedContainer {
   readonly labels: Readonly<Record<string, string>>;
   /** Unix milliseconds. */
   readonly createdMs: number;
-  /** Paths in the container at which something is mounted. */
-  readonly mounts: readonly string[];
+  readonly imageId: string;
 }
 
 /** A reading of a container's resource usage. */
@@ -192,12 +191,12 @@ export class Engine {
   /** Lists running containers, or all of them. */
   async containers({ all = false } = {}): Promise<readonly ListedContainer[]> {
     const answer = await this.#client.json({ path: '/containers/json', query: { all: all ? '1' : undefined } });
-    return decodeValue(CONTAINERS, answer).map(({ Id, Names, Labels, Created, Mounts }) => ({
+    return decodeValue(CONTAINERS, answer).map(({ Id, Names, Labels, Created, ImageID }) => ({
       id: Id,
       names: Names.map((name) => name.replace(/^\//, '')),
       labels: Labels,
       createdMs: Created * 1_000,
-      mounts: Mounts.map(({ Destination }) => Destination),
+      imageId: ImageID,
     }));
   }
 
@@ -352,11 +351,16 @@ export class Engine {
     return /^Loaded image(?: ID)?: (.+)$/m.exec(stream)?.[1]?.trim() ?? '';
   }
 
-  async removeImage(id: string): Promise<void> {
+  /** @returns `false` if a container has the image, which then stays */
+  async removeImage(id: string): Promise<boolean> {
+    // With force, Docker would take the image from stopped containers.
+    const hash = (imageId: string): string => imageId.replace(/^sha256:/, '');
+    if ((await this.containers({ all: true })).some(({ imageId }) => hash(imageId) === hash(id))) return false;
     // Docker needs force for an image with several names. Podman before 5.6 would first kill every container of the image.
     const { isPodman } = await this.#client.detectDialect();
     const query = { force: isPodman ? undefined : '1', noprune: '1' };
     await this.#client.json({ method: 'DELETE', path: `/images/${id}`, query });
+    return true;
   }
 
   /** @returns `undefined` if the reply is not JSON */

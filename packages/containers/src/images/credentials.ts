@@ -1,10 +1,10 @@
+import { DEFAULT_REGISTRY, type ImageName } from '@steppe/domain/internal';
 import { jsonObject, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { errorMessage } from '@steppe/values';
 import type * as v from 'valibot';
 import { containersError } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
-import { DEFAULT_REGISTRY, type ImageName } from './image-name.js';
 
 /** Credentials for a registry. */
 export interface Credentials {

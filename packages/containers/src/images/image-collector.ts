@@ -65,8 +65,7 @@ export class ImageCollector {
     const { engine, logger } = this.#deps;
     this.#timers.delete(imageId);
     try {
-      await engine.removeImage(imageId);
-      logger.info('unused image removed', { image_id: imageId });
+      if (await engine.removeImage(imageId)) logger.info('unused image removed', { image_id: imageId });
     } catch (error) {
       if (SETTLED.has(engineStatus(error))) return;
       logger.warn('failed to remove unused image', { image_id: imageId, error: errorMessage(error) });

@@ -1,3 +1,4 @@
+import type { ImageName } from '@steppe/domain/internal';
 import type { Readable } from 'node:stream';
 import { openBelow, openRegular, resolvePath, using } from '@steppe/client/files';
 import type { Clock, Logger } from '@steppe/runtime';
@@ -9,7 +10,7 @@ import { containersError, startRefused } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import { durationMs, type TaskSettings } from '../settings/task-settings.js';
 import { authHeader, findCredentials, type CredentialSources } from './credentials.js';
-import { imageName, type ImageName } from './image-name.js';
+import { imageName } from './image-name.js';
 import { PullProgress } from './pull-progress.js';
 
 export interface ImagesDeps {

@@ -1,7 +1,7 @@
 import { resolverText, type AllocContext, type TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
 import { compareBytes } from '@steppe/values';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { startRefused } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
@@ -51,7 +51,9 @@ export interface ContainerRequest {
 export function containerRequest(input: ContainerRequestInput): ContainerRequest {
   const { task, surroundings, settings, plugin, sources } = input;
   const { taskFolder } = task;
-  const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources };
+  // A private copy of the node's mounts keeps CSI volumes busy. Docker avoids that by itself for a mount of `/`.
+  const followed = input.machine.isPodman ? agentPaths(surroundings) : [];
+  const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources, followed };
   assertAllowed(settings, plugin);
   requireHostAccess(settings, plugin);
   requireIsolation(settings, plugin, task.allocId);
@@ -118,6 +120,12 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
     ],
   };
 }
+
+/** The directory of all allocations, which is usually beside that for CSI, and the directory in which a plugin mounts. */
+const agentPaths = ({ folders, mounts: volumes }: AllocContext): readonly string[] => [
+  dirname(folders.allocation),
+  ...volumes.flatMap(({ source, propagation }) => (propagation === 'bidirectional' ? source : [])),
+];
 
 function limitsOf({ task: { resources }, surroundings: { cores }, settings, plugin, machine }: ContainerRequestInput) {
   const cpu = cpuLimits({ resources, cores }, settings, machine);

@@ -1,6 +1,7 @@
 import type { TaskMount, AllocContext } from '@steppe/client';
 import { namesBelow, recordMountedFile } from '@steppe/client/files';
-import { dirname, join, resolve } from 'node:path';
+import { MAX_TASK_MOUNTS } from '@steppe/domain/internal';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
 import type { MountSettings, TaskSettings } from '../settings/task-settings.js';
 import type { MountSource, MountSources } from './mount-sources.js';
@@ -11,14 +12,14 @@ export interface FileContext {
   readonly folders: AllocContext['folders'];
   readonly volumes: { readonly enabled: boolean; readonly selinuxLabel: string };
   readonly sources: Pick<MountSources, 'resolve' | 'canMountShared'>;
+  /** A mount that contains one of these paths follows the node's mounts, unless it has a propagation of its own. */
+  readonly followed: readonly string[];
 }
-
-/** Each one is looked up, and may need a bind mount by the agent. */
-const MAX_MOUNTS = 128;
 
 /** @throws DRIVER_START_REFUSED */
 export function requireFewMounts(count: number): void {
-  if (count > MAX_MOUNTS) throw startRefused(`a task may have ${MAX_MOUNTS} volumes and mounts, got ${count}`);
+  if (count > MAX_TASK_MOUNTS)
+    throw startRefused(`a task may have ${MAX_TASK_MOUNTS} volumes and mounts, got ${count}`);
 }
 
 /**
@@ -71,7 +72,10 @@ export function binds(
     const isWritable = mode?.split(',').includes('ro') !== true;
     const path =
       volumeDriver === '' ? hostPath({ path: source, shown: volume, isWritable, create: true }, context) : source;
-    return [path, target, ...(mode === undefined ? [] : [mode])].join(':');
+    const options = mode?.split(',') ?? [];
+    const follows = mustFollow(path, context) && !options.some((option) => /^r?(?:private|shared|slave)$/.test(option));
+    const all = follows ? [...options, 'rslave'] : options;
+    return [path, target, ...(all.length === 0 ? [] : [all.join()])].join(':');
   });
   return [...own, ...asked].map((bind) => withLabel(bind, allowed.selinuxLabel));
 }
@@ -85,7 +89,8 @@ export const mounts = (blocks: readonly MountSettings[], context: FileContext): 
       case 'bind': {
         const shown = resolve(context.taskFolder, source);
         const path = hostPath({ path: source, shown, isWritable: !isReadOnly }, context);
-        const options = block.propagation === '' ? {} : { BindOptions: { Propagation: block.propagation } };
+        const propagation = block.propagation || (mustFollow(path, context) ? 'rslave' : '');
+        const options = propagation === '' ? {} : { BindOptions: { Propagation: propagation } };
         return { ...common, Source: path, ...options };
       }
       case 'tmpfs': {
@@ -158,6 +163,9 @@ export const devices = (blocks: TaskSettings['devices']): readonly object[] =>
       CgroupPermissions: permissions || 'rwm',
     };
   });
+
+const mustFollow = (source: string, { followed }: FileContext): boolean =>
+  isAbsolute(source) && followed.some((path) => namesBelow(source, path) !== undefined);
 
 /** Resolves a path relative to the task's directory. */
 function hostPath(source: MountSource, { taskFolder, sources, volumes }: FileContext): string {

@@ -1,4 +1,3 @@
-import { isUuid } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { Engine, ListedContainer } from '../engine/engine.js';
@@ -12,9 +11,6 @@ export interface DanglingContainersDeps {
   readonly clock: Clock;
   readonly logger: Logger;
 }
-
-const TASK_DIRS = ['/alloc', '/local', '/secrets'];
-const UUID_LENGTH = 36;
 
 /** Removes running containers that belong to allocations of this node, but to none that the agent knows. */
 export class DanglingContainers {
@@ -52,11 +48,6 @@ export class DanglingContainers {
   }
 }
 
-function isOfTask({ labels, mounts, names }: ListedContainer, nodeId: string): boolean {
-  // Another agent may use the same engine.
-  if ((labels[NODE_LABEL] ?? nodeId) !== nodeId) return false;
-  const hasDirectories = TASK_DIRS.every((directory) => mounts.includes(directory));
-  return (
-    labels[ALLOC_LABEL] !== undefined || (hasDirectories && names.some((name) => isUuid(name.slice(-UUID_LENGTH))))
-  );
-}
+/** Another agent, or Nomad, may use the same engine. */
+const isOfTask = ({ labels }: ListedContainer, nodeId: string): boolean =>
+  labels[NODE_LABEL] === nodeId && labels[ALLOC_LABEL] !== undefined;
