@@ -539,6 +539,9 @@ importers:
       express:
         specifier: 5.3.0
         version: 5.3.0(supports-color@8.1.1)
+      http-proxy-agent:
+        specifier: 7.0.2
+        version: 7.0.2(supports-color@8.1.1)
       https-proxy-agent:
         specifier: 7.0.6
         version: 7.0.6(supports-color@8.1.1)

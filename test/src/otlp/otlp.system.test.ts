@@ -49,6 +49,7 @@ test('sends the logs of tasks and of the agent to the endpoint, with the headers
   expect(stdout.map(({ body }) => body)).toEqual(['same', 'same', 'bad \ufffd Grüße']);
   expect(new Set(stdout.map(({ observedTimeUnixNano }) => observedTimeUnixNano)).size).toBe(3);
   expect(stdout[1]).toEqual({
+    timeUnixNano: stdout[1]?.observedTimeUnixNano,
     observedTimeUnixNano: expect.stringMatching(/^\d{19}$/),
     body: 'same',
     attributes: { 'log.iostream': 'stdout', 'log.record.uid': `${ID}/main.stdout.0:5` },

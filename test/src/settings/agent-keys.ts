@@ -149,6 +149,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   durability('audit_log', 'wait_for_disk', 'with wait_for_disk, an audit record before the reply'),
   output('telemetry', 'disable_hostname use_node_name', 'telemetry { %s } chooses the label of the host'),
   otlp('otlp', 'endpoint header.value', 'sends the logs of tasks and of the agent to the endpoint, with the headers'),
+  testedIn('packages/agent-core/src/otlp/otlp-exporter.integration.test.ts')(
+    'otlp',
+    'use_proxy',
+    'with use_proxy, requests follow the proxy variables, and without it they are direct',
+  ),
   otlp('otlp', 'task_logs agent_log_level', 'task_logs and agent_log_level choose what is sent'),
   otlp(
     'otlp',

@@ -1,11 +1,10 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
-import { httpRequest, proxyTls } from '@steppe/runtime/http/internal';
+import { httpRequest } from '@steppe/runtime/http/internal';
 import { redactValues, type Environment } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { HttpsProxyAgent } from 'https-proxy-agent';
-import { getProxyForUrl } from 'proxy-from-env';
 import type * as v from 'valibot';
+import { proxyAgent } from '../proxy/proxy-agent.js';
 
 export interface CloudContext {
   readonly environment: Environment;
@@ -56,8 +55,7 @@ export class CloudSession {
 
   async fetchText({ url: href, isLocal = false, ...request }: CloudRequest): Promise<string> {
     const [url, signal] = [new URL(href), this.#signal];
-    const proxy = isLocal || url.protocol !== 'https:' ? '' : getProxyForUrl(href);
-    const agent = proxy !== '' && new HttpsProxyAgent(proxy, { ...proxyTls(new URL(proxy)), signal });
+    const agent = !isLocal && url.protocol === 'https:' && (proxyAgent(url, signal) ?? false);
     const timeoutMs = isLocal ? LOCAL_TIMEOUT_MS : TIMEOUT_MS;
     const limits = { clock: this.clock, timeoutMs, signals: [signal], maxBytes: MAX_BYTES };
     const fail = (problem: string): never => {

@@ -62,6 +62,37 @@ describe('aws', () => {
     expect(calls.filter(({ url }) => url.pathname.startsWith('/latest'))).toEqual([]);
   });
 
+  test('on Fargate, takes the region from the environment and the token from its file', async () => {
+    const file = join(createTempDirectory(), 'token');
+    writeFileSync(file, 'of-file\n');
+    const { context, calls, authorization } = setUp({
+      AWS_EXECUTION_ENV: 'AWS_ECS_FARGATE',
+      AWS_REGION: 'south',
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: `${endpoint}/task-role`,
+      AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file,
+    });
+    await aws.discover(TAG, context);
+    expect([calls[0]?.headers['authorization'], authorization()]).toEqual([
+      'of-file',
+      expect.stringContaining('/south/ec2/'),
+    ]);
+  });
+
+  test('uses the IPv6 addresses of the API and the metadata service if the environment says so', async () => {
+    const hosts = new Set<string | undefined>();
+    const environment = { AWS_USE_DUALSTACK_ENDPOINT: 'true', AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE: 'IPv6' };
+    const { context } = setUp();
+    const send: CloudContext['send'] = (request, limits) => {
+      hosts.add(request.url?.host);
+      return context.send!({ ...request, url: new URL(request.url?.pathname ?? '', endpoint) }, limits);
+    };
+    await aws.discover(
+      { tag_key: 'role', tag_value: 'server' },
+      { ...context, environment: { HOME: createTempDirectory(), ...environment }, send },
+    );
+    expect([...hosts]).toEqual(['[fd00:ec2::254]', 'ec2.eu-test-1.api.aws']);
+  });
+
   test('explains a refusal without the token of the role', async () => {
     await expect(aws.discover({ ...TAG, tag_key: 'a' }, setUp().context)).rejects.toThrow(
       /403: AuthFailure: token \[redacted\]$/,

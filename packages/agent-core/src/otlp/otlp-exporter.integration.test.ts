@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { otlpSettings } from '@steppe/config/internal';
 import { noMetrics } from '@steppe/runtime';
 import { MockServer, RecordingLogger, SimClock } from '@steppe/testing';
@@ -39,4 +39,26 @@ test("the losses of the agent's records do not crowd those of tasks out of the l
   await send('agent', 10);
   await send('tasks', 1);
   expect(logger.lines.at(-1)).toMatchObject({ level: 'error', fields: { source: 'tasks', records: 1 } });
+});
+
+test('with use_proxy, requests follow the proxy variables, and without it they are direct', async () => {
+  const seen: string[] = [];
+  const start = (name: string) =>
+    MockServer.start((request, response) => {
+      seen.push(name);
+      request.resume().on('end', () => response.end());
+    });
+  const [receiver, proxy] = [await start('receiver'), await start('proxy')];
+  const variables = { http_proxy: proxy.url };
+  const replaced = jest.replaceProperty(process, 'env', variables);
+  try {
+    for (const otlp of [{}, { useProxy: true }]) {
+      const settings = otlpSettings({ otlp: { endpoint: receiver.url, ...otlp } });
+      const deps = { clock: new SimClock(), logger: new RecordingLogger(), metrics: noMetrics };
+      await new OtlpExporter(settings, deps).export('tasks', RECORDS, new AbortController().signal);
+    }
+  } finally {
+    replaced.restore();
+  }
+  expect(seen).toEqual(['receiver', 'proxy']);
 });

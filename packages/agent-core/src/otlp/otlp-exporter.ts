@@ -7,6 +7,7 @@ import { readClientTls } from '@steppe/runtime/tls/internal';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 import { BUILD } from '../identity/build.js';
+import { proxyAgent } from '../proxy/proxy-agent.js';
 import { decodePartialSuccess, decodeStatusMessage, encodeRequest, type ResourceLogs } from './otlp-messages.js';
 
 type Source = 'tasks' | 'agent';
@@ -114,7 +115,8 @@ export class OtlpExporter {
         ? await readClientTls('otlp', { ...settings, verify: !settings.tlsSkipVerify })
         : undefined;
     return withDeadline({ clock: this.#deps.clock, timeoutMs: REQUEST_TIMEOUT_MS, signals: [stop] }, async (signal) => {
-      const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, signal });
+      const agent = settings.useProxy === true ? proxyAgent(url, signal) : undefined;
+      const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, agent, signal });
       // The status decides, however long the body is.
       const reply = await readBody(response, MAX_REPLY_BYTES, { truncate: true });
       return { status: response.statusCode ?? 0, headers: response.headers, body: reply };

@@ -73,7 +73,8 @@ export class OtlpLogs {
     const readNs = BigInt(readAtMs) * MILLISECOND;
     this.#lastNs = this.#lastNs >= readNs && this.#lastNs < readNs + MILLISECOND ? this.#lastNs + 1n : readNs;
     const attributes = { 'log.iostream': stream, 'log.record.uid': id, ...(isPartial && { 'log.partial': true }) };
-    return { observedNs: this.#lastNs, body: text, attributes };
+    // Some receivers do not fall back to the observed time.
+    return { timeNs: this.#lastNs, observedNs: this.#lastNs, body: text, attributes };
   }
 }
 

@@ -8,6 +8,7 @@ export const OTLP_SETTINGS = {
   header: namedBlocks({ value: secret() }),
   task_logs: nullableBool(true),
   agent_log_level: string('INFO', { oneOf: LOG_LEVELS }),
+  use_proxy: nullableBool(false),
   ca_file: string(),
   ca_path: string(),
   cert_file: string(),

@@ -82,6 +82,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       'header.value': 'Value of the HTTP header that the label names, such as `Authorization`.',
       task_logs: 'Sends the output of tasks.',
       agent_log_level: "Lowest level of the agent's own records that is sent, regardless of `log_level`.",
+      use_proxy: 'Follows `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Otherwise the agent connects directly.',
       ca_file: ['CA certificates that verify the receiver.', "the system's"],
       ca_path: 'Directory of such certificates, if `ca_file` is not set.',
       cert_file: 'Client certificate to present.',

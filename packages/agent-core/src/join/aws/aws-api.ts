@@ -6,6 +6,11 @@ import { AwsIdentity } from './aws-identity.js';
 /** Sends a signed POST request. @returns the body of the reply */
 export type AwsApi = (headers: Readonly<Record<string, string>>, body: string) => Promise<string>;
 
+const DOMAINS = {
+  china: { classic: 'amazonaws.com.cn', dualStack: 'api.amazonwebservices.com.cn' },
+  others: { classic: 'amazonaws.com', dualStack: 'api.aws' },
+};
+
 export async function connectToAws(settings: JoinSettings, session: CloudSession): Promise<AwsApi> {
   const identity = new AwsIdentity(settings, session);
   const region = await identity.findRegion();
@@ -15,8 +20,9 @@ export async function connectToAws(settings: JoinSettings, session: CloudSession
     secretAccessKey,
     ...(sessionToken && { sessionToken: session.conceal(sessionToken) }),
   };
-  // The classic name, because VPC endpoints do not serve the dual-stack one.
-  const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
+  // The classic name is the default, because VPC endpoints do not serve the dual-stack one.
+  const isDualStack = session.environment['AWS_USE_DUALSTACK_ENDPOINT']?.toLowerCase() === 'true';
+  const domain = DOMAINS[region.startsWith('cn-') ? 'china' : 'others'][isDualStack ? 'dualStack' : 'classic'];
   const { service = 'ec2', endpoint: url = `https://${service}.${region}.${domain}/` } = settings;
   return async (headers, body) => {
     const request = { url, method: 'POST', headers, body };

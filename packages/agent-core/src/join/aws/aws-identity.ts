@@ -1,10 +1,12 @@
 import type { JoinSettings } from '@steppe/config/internal';
 import { readAwsCredentials, type AwsCredentials } from '@steppe/runtime/internal';
 import { decodeText } from '@steppe/values';
+import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import { explain, type CloudRequest, type CloudSession } from '../cloud-session.js';
 
 const INSTANCE_METADATA = 'http://169.254.169.254';
+const INSTANCE_METADATA_IPV6 = 'http://[fd00:ec2::254]';
 const TASK_METADATA = 'http://169.254.170.2';
 const ROLES = 'meta-data/iam/security-credentials/';
 
@@ -35,7 +37,8 @@ export class AwsIdentity {
   async findRegion(): Promise<string> {
     const { region, service } = this.#settings;
     // Fargate has no instance. Elsewhere, the variable may name the region of a bucket with artifacts.
-    const given = region ?? (service === 'ecs' ? this.#session.environment['AWS_REGION'] : undefined);
+    const { AWS_REGION: ofTask, AWS_EXECUTION_ENV: platform } = this.#session.environment;
+    const given = region ?? (service === 'ecs' || platform === 'AWS_ECS_FARGATE' ? ofTask : undefined);
     return given || this.#fetchRegion().catch(explain('the entry has no region, and that of the instance is unknown'));
   }
 
@@ -58,12 +61,14 @@ export class AwsIdentity {
     const {
       AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: path,
       AWS_CONTAINER_CREDENTIALS_FULL_URI: fullUrl,
-      AWS_CONTAINER_AUTHORIZATION_TOKEN: token,
+      AWS_CONTAINER_AUTHORIZATION_TOKEN: givenToken,
+      AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: tokenFile,
     } = session.environment;
     const url = path ? TASK_METADATA + path : fullUrl;
     if (url) {
       // The path is all that it takes to get the credentials.
       session.conceal(new URL(url).pathname.slice(1));
+      const token = tokenFile ? decodeText(await readFile(tokenFile)).trim() : givenToken;
       const headers = token ? { authorization: session.conceal(token) } : {};
       return session.fetchJson(ROLE, { url, headers, isLocal: true });
     }
@@ -75,7 +80,8 @@ export class AwsIdentity {
     const session = this.#session;
     const { AWS_EC2_METADATA_SERVICE_ENDPOINT: endpoint, AWS_EC2_METADATA_DISABLED: disabled } = session.environment;
     if (disabled?.toLowerCase() === 'true') throw new Error('AWS_EC2_METADATA_DISABLED is set');
-    const base = new URL('/latest/', endpoint || INSTANCE_METADATA).href;
+    const isIpv6 = session.environment['AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE']?.toLowerCase() === 'ipv6';
+    const base = new URL('/latest/', endpoint || (isIpv6 ? INSTANCE_METADATA_IPV6 : INSTANCE_METADATA)).href;
     const headers = { 'x-aws-ec2-metadata-token-ttl-seconds': '60' };
     this.#tokenHeader ??= await session
       .fetchText({ url: `${base}api/token`, method: 'PUT', headers, isLocal: true })
