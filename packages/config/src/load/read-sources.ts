@@ -6,6 +6,7 @@ import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import { decodeDocument } from '../schema/decode.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';
 import type { ConfigFiles } from './config-files.js';
+import { withoutMisplacedKeys } from './misplaced-keys.js';
 
 /** A file and its settings. */
 export interface ConfigSource {
@@ -56,7 +57,8 @@ const isLeftover = (name: string): boolean => name.endsWith('~') || name.startsW
 function readFile(path: string, file: string, files: ConfigFiles, warnings: string[]): Layer {
   const warn = (problem: string): void => void warnings.push(`WARNING: Ignoring a setting of ${file}: ${problem}`);
   try {
-    return withExtensionDirectories(decodeDocument(parseHcl1(files.readFile(file)), AGENT_SCHEMA, file, warn), file);
+    const document = withoutMisplacedKeys(parseHcl1(files.readFile(file)), warn);
+    return withExtensionDirectories(decodeDocument(document, AGENT_SCHEMA, file, warn), file);
   } catch (error) {
     const message = `Error loading configuration from ${path}: Error loading ${file}: ${errorMessage(error)}`;
     throw configError({ code: 'CONFIG_FILE_INVALID', path, file }, message, error);

@@ -54,3 +54,13 @@ test('an empty line is not logged', () => {
   logEtcdLine('', logger);
   expect(logger.lines).toEqual([]);
 });
+
+test.each([
+  ['accept unix etcd.sock: use of closed network connection', 'debug'],
+  ['http: Server closed', 'debug'],
+  ['accept unix etcd.sock: too many open files', 'error'],
+])('a listener that ends with "%s" is logged at the level %s', (error, level) => {
+  const logger = new RecordingLogger();
+  logEtcdLine(entry({ level: 'error', msg: 'setting up serving from embedded etcd failed.', error }), logger);
+  expect(logger.lines).toMatchObject([{ level }]);
+});

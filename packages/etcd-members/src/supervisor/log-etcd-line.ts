@@ -9,6 +9,8 @@ const LEVELS: readonly (readonly [RegExp, RecordLevel])[] = [
   [/^Running http and grpc server on single port/, 'debug'],
   [/^simple token is not cryptographically signed/, 'debug'],
   [/^established TCP streaming connection/, 'info'],
+  // etcd 3.7 logs this for each listener when it is stopped.
+  [/^setting up serving from embedded etcd failed.*(?:closed|stopped)/, 'debug'],
   // Servers revoke leases that may already have expired.
   [/^failed to (apply request|revoke lease): lease not found$/, 'debug'],
 ];

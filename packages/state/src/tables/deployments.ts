@@ -15,11 +15,13 @@ export const DEPLOYMENTS = defineTable<Deployment>({
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
     createdOfJob: {
-      values: ({ namespace, jobId, createIndex }) => `${jobKey({ namespace, id: jobId })} ${orderedNumber(createIndex)}`,
+      values: ({ namespace, jobId, createIndex }) =>
+        `${jobKey({ namespace, id: jobId })} ${orderedNumber(createIndex)}`,
     },
     // All of them, and by job.
     active: {
-      values: (row) => (isActiveDeployment(row) ? ['true', jobKey({ namespace: row.namespace, id: row.jobId })] : undefined),
+      values: (row) =>
+        isActiveDeployment(row) ? ['true', jobKey({ namespace: row.namespace, id: row.jobId })] : undefined,
     },
   },
 });
