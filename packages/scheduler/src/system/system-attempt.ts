@@ -135,7 +135,8 @@ export class SystemAttempt {
       const isCanary = left > 0 && this.#isCanary(each.previous);
       const isPlaced = this.#place(each, each.version?.job ?? job, isCanary);
       // A failed canary that cannot be replaced yet must keep its deployment from succeeding.
-      if (!isPlaced && !this.#isCanary(each.previous)) continue;
+      const isAwaited = each.previous?.clientStatus === 'failed' && this.#isCanary(each.previous);
+      if (!isPlaced && !isAwaited) continue;
       this.#change(each.group);
       if (isCanary) lacking.set(each.group, left - 1);
     }
