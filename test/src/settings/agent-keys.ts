@@ -152,7 +152,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   testedIn('packages/agent-core/src/otlp/otlp-exporter.integration.test.ts')(
     'otlp',
     'use_proxy',
-    'with use_proxy, requests follow the proxy variables, and without it they are direct',
+    'requests follow it only with use_proxy, and never to loopback',
   ),
   otlp('otlp', 'task_logs agent_log_level', 'task_logs and agent_log_level choose what is sent'),
   otlp(

@@ -1,4 +1,4 @@
-import { expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { otlpSettings } from '@steppe/config/internal';
 import { noMetrics } from '@steppe/runtime';
 import { MockServer, RecordingLogger, SimClock } from '@steppe/testing';
@@ -41,24 +41,38 @@ test("the losses of the agent's records do not crowd those of tasks out of the l
   expect(logger.lines.at(-1)).toMatchObject({ level: 'error', fields: { source: 'tasks', records: 1 } });
 });
 
-test('with use_proxy, requests follow the proxy variables, and without it they are direct', async () => {
-  const seen: string[] = [];
-  const start = (name: string) =>
-    MockServer.start((request, response) => {
-      seen.push(name);
+describe('with a proxy in the environment', () => {
+  afterEach(() => void jest.restoreAllMocks());
+
+  /** @returns the hosts that the proxy was asked for */
+  async function send(otlp: object, proxyUrl?: string): Promise<readonly string[]> {
+    const hosts: string[] = [];
+    const proxy = await MockServer.start((request, response) => {
+      hosts.push(request.headers.host ?? '');
       request.resume().on('end', () => response.end());
     });
-  const [receiver, proxy] = [await start('receiver'), await start('proxy')];
-  const variables = { http_proxy: proxy.url };
-  const replaced = jest.replaceProperty(process, 'env', variables);
-  try {
-    for (const otlp of [{}, { useProxy: true }]) {
-      const settings = otlpSettings({ otlp: { endpoint: receiver.url, ...otlp } });
-      const deps = { clock: new SimClock(), logger: new RecordingLogger(), metrics: noMetrics };
-      await new OtlpExporter(settings, deps).export('tasks', RECORDS, new AbortController().signal);
-    }
-  } finally {
-    replaced.restore();
+    const receiver = await MockServer.start(
+      (request, response) => void request.resume().on('end', () => response.end()),
+    );
+    jest.replaceProperty(process, 'env', { http_proxy: proxyUrl ?? proxy.url });
+    const settings = otlpSettings({ otlp: { endpoint: receiver.url, ...otlp } });
+    const deps = { clock: new SimClock(), logger: new RecordingLogger(), metrics: noMetrics };
+    await new OtlpExporter(settings, deps).export('tasks', RECORDS, new AbortController().signal);
+    return hosts;
   }
-  expect(seen).toEqual(['receiver', 'proxy']);
+
+  // Connections to this address stay on the machine, but it does not count as loopback.
+  const endpoint = 'http://0.0.0.0:1';
+
+  test('requests follow it only with use_proxy, and never to loopback', async () => {
+    expect(await send({ endpoint, useProxy: true })).toEqual(['0.0.0.0:1']);
+    await expect(send({ endpoint })).rejects.toThrow('ECONNREFUSED');
+    expect(await send({ useProxy: true })).toEqual([]);
+  });
+
+  test('another kind of proxy is refused by the name of its variable', async () => {
+    await expect(send({ endpoint, useProxy: true }, 'socks5://me:secret@proxy')).rejects.toThrow(
+      /^HTTP_PROXY or ALL_PROXY must be a URL with http or https$/,
+    );
+  });
 });

@@ -30,6 +30,8 @@ const LOGS_PATH = '/v1/logs';
 const PROTOBUF = 'application/x-protobuf';
 /** The receiver refuses these records themselves. */
 const REFUSED: ReadonlySet<number> = new Set([400, 413, 422]);
+/** A proxy would send the records to its own machine. */
+const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 const REQUEST_TIMEOUT_MS = 30_000;
 const MAX_RETRY_AFTER_MS = 600_000;
 const MAX_REPLY_BYTES = 64 * 1_024;
@@ -92,7 +94,7 @@ export class OtlpExporter {
       return { rejected: Math.min(rejected, count), message: withoutSecrets(message, secrets) };
     }
     const text = withoutSecrets(isProtobuf ? decodeStatusMessage(body) : body.toString(), secrets).trim();
-    const message = `the OTLP receiver answered ${status}${text === '' ? '' : `: ${text}`}`;
+    const message = `the ${status === 407 ? 'proxy' : 'OTLP receiver'} answered ${status}${text === '' ? '' : `: ${text}`}`;
     if (REFUSED.has(status)) return { rejected: count, message };
     // A redirect is not followed, because the headers are meant for this endpoint. Repeating it keeps the records.
     const { clock } = this.#deps;
@@ -115,7 +117,7 @@ export class OtlpExporter {
         ? await readClientTls('otlp', { ...settings, verify: !settings.tlsSkipVerify })
         : undefined;
     return withDeadline({ clock: this.#deps.clock, timeoutMs: REQUEST_TIMEOUT_MS, signals: [stop] }, async (signal) => {
-      const agent = settings.useProxy === true ? proxyAgent(url, signal) : undefined;
+      const agent = settings.useProxy === true && !LOOPBACK.test(url.hostname) ? proxyAgent(url, signal) : undefined;
       const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, agent, signal });
       // The status decides, however long the body is.
       const reply = await readBody(response, MAX_REPLY_BYTES, { truncate: true });

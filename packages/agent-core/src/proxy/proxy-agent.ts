@@ -8,6 +8,9 @@ import { getProxyForUrl } from 'proxy-from-env';
 export function proxyAgent(url: URL, signal: AbortSignal): Agent | undefined {
   const proxy = getProxyForUrl(url.href);
   if (proxy === '') return undefined;
+  // The value may contain a password.
+  if (!URL.canParse(proxy) || !/^https?:/i.test(proxy))
+    throw new Error(`${url.protocol.slice(0, -1).toUpperCase()}_PROXY or ALL_PROXY must be a URL with http or https`);
   const ProxyAgent = url.protocol === 'https:' ? HttpsProxyAgent : HttpProxyAgent;
   return new ProxyAgent(proxy, { ...proxyTls(new URL(proxy)), signal });
 }
