@@ -26,7 +26,8 @@ export class DriverConfig {
 
   /** @param fallback - without it, the setting is required */
   text(name: string, fallback?: string): string {
-    const value = this.#values[name] ?? fallback;
+    // Variables of job files are often empty by default.
+    const value = this.has(name) ? this.#values[name] : (fallback ?? this.#values[name]);
     const text = settingText(value);
     if (text !== undefined && (text !== '' || fallback === '')) return text;
     throw this.#invalid(name, 'must be a string', value);

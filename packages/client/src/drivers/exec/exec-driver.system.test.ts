@@ -264,6 +264,32 @@ if (detected) {
       expect(existsSync(join(allocation, 'alloc', 'a', 'file'))).toBe(false);
     });
 
+    test('gets volumes at new paths in system directories, which keep their permissions and secrets', async () => {
+      const [system, volume] = [join(allocation, 'system'), join(allocation, 'volume')];
+      mkdirSync(join(system, 'private'), { recursive: true });
+      for (const name of ['public', 'key', 'private/file']) writeFileSync(join(system, name), name);
+      chmodSync(join(system, 'private'), 0o700);
+      writeFileSync(join(volume, 'file'), 'x');
+      const chrootEnv = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+      const by = driverWith(
+        {},
+        { chrootEnv: { ...chrootEnv, [system]: '/system' }, hiddenPaths: [join(system, 'key')] },
+      );
+      const mounts = [
+        ...['/system/new/app', '/system/private/app', '/usr/steppe-test'].flatMap(
+          (target) => volumeAt(target).surroundings.mounts,
+        ),
+        ...volumeAt('/system/app.conf', join(volume, 'file')).surroundings.mounts,
+      ];
+      const script = 'cd /system; cat new/app/file app.conf /usr/steppe-test/file public key private/file';
+      expect((await run(script, { surroundings: { mounts } }, by)).stdout).toBe('xxxpublic');
+      expect(readdirSync(system).toSorted()).toEqual(['key', 'private', 'public']);
+    });
+
+    test('takes empty settings as unset', async () => {
+      expect((await run('pwd', { config: { work_dir: '', pid_mode: '', ipc_mode: '' } })).stdout).toBe('/\n');
+    });
+
     test.each(['/alloc/link', '/alloc/link/new'])('does not get a volume at %s, behind a symlink', async (target) => {
       const outside = join(allocation, 'outside');
       mkdirSync(outside);

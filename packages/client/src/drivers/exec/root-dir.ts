@@ -4,6 +4,7 @@ import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
 import { moveStageTo, nestedVolumes, STAGE } from './nested-volumes.js';
 import { Submounts } from './submounts.js';
+import { addMountPoints } from './system-mount-points.js';
 import { isLeaf, SystemView, type Bind } from './system-view.js';
 
 const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
@@ -82,7 +83,7 @@ ln -s ../task/proc/self proc/self
 cat /proc/sys/kernel/cap_last_cap >proc/sys/kernel/cap_last_cap
 mount -t tmpfs -o mode=0777,nodev tmpfs task
 cd task
-${systemFiles(system, submounts, 'proc sys dev alloc local secrets tmp')}
+${systemFiles(system, submounts, 'proc sys dev alloc local secrets tmp', others)}
 ${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? resolverFile : '')).join('\n')}
 ${KERNEL_FILES}
 ${devices.map(device).join('\n')}
@@ -128,11 +129,17 @@ for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}"
  * Puts the node's files below the working directory.
  * @param directories - more mount points, which share one `mkdir` because each program delays the task
  */
-const systemFiles = (system: SystemView, submounts: Submounts, directories: string): string =>
+const systemFiles = (
+  system: SystemView,
+  submounts: Submounts,
+  directories: string,
+  volumes: readonly Bind[] = [],
+): string =>
   [
     `mkdir -p ${directories} ${topDirectories(system).map(inRoot).join(' ')}`,
     ...system.binds.flatMap((each) => [
       each.isCopied === true ? copy(each) : bind({ ...each, readOnly: true }),
+      ...addMountPoints(each, volumes),
       ...submounts.below(each).map(bindSubmount),
     ]),
     ...symlinks([...system.links]),
