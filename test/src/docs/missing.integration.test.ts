@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { MISSING_TEMPLATE_FUNCTIONS } from '@steppe/domain/internal';
 import { isTaskFunction } from '@steppe/template';
 import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
-import { isPlaceholder, MISSING_FUNCTIONS } from './missing.js';
+import { isPlaceholder } from './missing.js';
 
 let started: TestAgent;
 beforeAll(async () => {
@@ -10,7 +11,7 @@ beforeAll(async () => {
 afterAll(() => started.stop());
 
 test('no template function that is listed as missing exists', () => {
-  expect(Object.values(MISSING_FUNCTIONS).flat().filter(isTaskFunction)).toEqual([]);
+  expect(Object.values(MISSING_TEMPLATE_FUNCTIONS).flat().filter(isTaskFunction)).toEqual([]);
 });
 
 test('no other route answers that it is not supported', async () => {

@@ -1,22 +1,7 @@
 import type { Agent } from '@steppe/agent';
+import { MISSING_TEMPLATE_FUNCTIONS } from '@steppe/domain/internal';
 import { JOB_KEY_LIMITS } from '../settings/job-key-limits.js';
 import { isJobKey, UNSUPPORTED_SETTINGS } from '../settings/table.js';
-
-/** Template functions that Nomad 1.11 parses and Steppe does not. */
-export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
-  "Consul's catalog": 'exportedServices importedServices partitions peerings'.split(' '),
-  Debugging: 'spew_dump spew_printf spew_sdump spew_sprintf'.split(' '),
-  'Sprig: dates': sprig('ago mustDateModify must_date_modify mustToDate toDate unixEpoch'),
-  'Sprig: random values': sprig('randInt shuffle'),
-  'Sprig: passwords and keys': sprig('bcrypt decryptAES derivePassword encryptAES genPrivateKey htpasswd'),
-  'Sprig: certificates': sprig(
-    'buildCustomCert genCA genCAWithKey genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey',
-  ),
-};
-
-function sprig(names: string): readonly string[] {
-  return names.split(' ').map((name) => `sprig_${name}`);
-}
 
 type Route = Agent['routes'][number];
 
@@ -78,7 +63,7 @@ const missingTables = (routes: readonly Route[]): readonly string[] => [
   settingsTable((key) => !isJobKey(key) && !isAgentKey(key)),
   table(
     ['Subject', 'Functions'],
-    Object.entries(MISSING_FUNCTIONS).map(([subject, names]) => [subject, code(names)]),
+    Object.entries(MISSING_TEMPLATE_FUNCTIONS).map(([subject, names]) => [subject, code(names)]),
   ),
   settingsTable(isAgentKey),
   routeTable(routes),

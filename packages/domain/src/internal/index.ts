@@ -106,6 +106,7 @@ export type { BindingRule, BindingRuleChange } from '../acl/binding-rule.js';
 export { DRIVER_CONFIGS, DRIVER_SETTINGS } from '../job/driver-settings.js';
 export { DEFAULT_REGISTRY, parseImageName, type ImageName } from '../job/image-name.js';
 export { isInsideMount, MAX_TASK_MOUNTS, sandboxMountProblem } from '../job/refusals/mounts.js';
+export { MISSING_TEMPLATE_FUNCTIONS } from '../job/refusals/task-files.js';
 export { areDriverSettingsChecked } from '../job/driver-warnings.js';
 export type { DriverSchemas } from '../job/driver-warnings.js';
 export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';

@@ -33,3 +33,11 @@ test('warns of an unknown reference', () => {
     expect.stringContaining('Unknown reference; ${vars.a} is not interpolated'),
   ]);
 });
+
+test('knows the variables that a template assigns, and that of a CSI plugin', () => {
+  const task = (blocks: string): string =>
+    `job "j" {\ngroup "g" {\ntask "t" {\nconfig { args = ["\${CSI_ENDPOINT}", "\${NODE_ID}"] }\n${blocks}\n}\n}\n}`;
+  const template = 'template {\ndata = "A=1\\nNODE_ID=2"\ndestination = "a"\nenv = true\n}';
+  expect(warnings(task(''))).toHaveLength(2);
+  expect(warnings(task(`${template}\ncsi_plugin { id = "a" }`))).toEqual([]);
+});

@@ -7,14 +7,24 @@ const KNOWN = new Set(['attr', 'node', 'meta', 'env', 'device']);
  * Warns about references that will never be resolved, such as `vars.region`. They stay in the text unchanged, which is
  * rarely intended.
  */
-export const warningsOfReferences = (kept: readonly KeptReference[], source: SourceText): readonly Diagnostic[] =>
-  kept
-    .filter(({ name }) => !KNOWN.has(name) && !name.startsWith('NOMAD_'))
+export function warningsOfReferences(kept: readonly KeptReference[], source: SourceText): readonly Diagnostic[] {
+  const unknown = kept.filter(({ name }) => !KNOWN.has(name) && !name.startsWith('NOMAD_'));
+  const defined = new Set(unknown.length === 0 ? [] : variablesOfTasks(source.text));
+  return unknown
+    .filter(({ name }) => !defined.has(name))
     .map(({ name, start, end }) => {
       const written = `\${${source.text.slice(start, end)}}`;
       const detail = `${written} is not interpolated: neither this file nor a client defines ${JSON.stringify(name)}.`;
       return warningAt({ source, start, end }, 'Unknown reference', detail);
     });
+}
+
+/** The variables that a node may add for a task: that of CSI plugins, and those that templates seem to assign. */
+function* variablesOfTasks(text: string): Generator<string> {
+  if (text.includes('csi_plugin')) yield 'CSI_ENDPOINT';
+  if (!/\benv *= *true/.test(text)) return;
+  for (const [word] of text.replaceAll('\\n', '\n').matchAll(/\w+=?/g)) if (word.endsWith('=')) yield word.slice(0, -1);
+}
 
 /** First line of a heredoc with a Windows line ending. */
 const WINDOWS_HEREDOC = /<<-?[\p{L}_][\p{L}\p{N}_-]*\r\n/u;

@@ -1,4 +1,4 @@
-import { goQuote, parseGoDuration, shorten } from '@steppe/values';
+import { goQuote, shorten } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import type { BlockType, ValueType } from '../definition/value-type.js';
 
@@ -11,9 +11,7 @@ const isScalar = (value: unknown): boolean => value === null || typeof value !==
 
 /** The texts of a value or a list, without those that are empty or have an expression. */
 export const literals = (value: unknown): readonly string[] =>
-  [value ?? '']
-    .flat()
-    .flatMap((each) => (each === null || each === '' || !isScalar(each) || hasExpression(each) ? [] : String(each)));
+  [value].flat().flatMap((each) => ((each ?? '') === '' || !isScalar(each) || hasExpression(each) ? [] : String(each)));
 
 /** Blocks and maps are objects, or lists of objects. */
 export const objects = (value: unknown): readonly Fields[] => [value].flat().filter(isObject);
@@ -42,14 +40,13 @@ function expectation(type: ValueType, value: unknown): string | undefined {
   switch (type.kind) {
     case 'text':
     case 'scalar':
+    case 'duration':
       return unless(text !== undefined, 'a string');
     case 'flag':
       return unless(/^(?:true|false|0|1)$/.test(text ?? ''), 'true or false');
     case 'integer':
     case 'decimal':
       return unless(Number.isFinite(Number(text)), 'a number');
-    case 'duration':
-      return unless(text === '' || durationNs(text ?? '') !== undefined, 'a duration, such as "30s"');
     case 'choice':
       return unless(text === '' || type.choices.includes(text ?? ''), type.choices.join(' or '));
     case 'list':
@@ -72,10 +69,17 @@ function expectation(type: ValueType, value: unknown): string | undefined {
   }
 }
 
-export function durationNs(text: string): number | undefined {
+/** @returns `undefined` if the parser throws */
+export function attempt<T>(parse: (text: string) => T, text: string): T | undefined {
   try {
-    return Number(parseGoDuration(text));
+    return parse(text);
   } catch {
     return undefined;
   }
 }
+
+/** Whether a value is a number outside of these bounds, or a fraction. */
+export const isOutside = (value: unknown, min: number, max: number): boolean =>
+  literals(value)
+    .map(Number)
+    .some((number) => number < min || number > max || number % 1 > 0);

@@ -1,8 +1,9 @@
 import { goQuote, shorten } from '@steppe/values';
+import { parseByteSize } from '../../values/byte-size.js';
 import { parseImageName } from '../image-name.js';
 import type { Task } from '../task.js';
 import type { TaskGroup } from '../task-group.js';
-import { literals, objects, type Fields } from './config-values.js';
+import { attempt, isOutside, literals, objects, type Fields } from './config-values.js';
 import { MAX_TASK_MOUNTS } from './mounts.js';
 
 type Rule = readonly [keys: readonly string[], isValid: (text: string) => boolean, wanted: string];
@@ -18,7 +19,14 @@ const isImage = (text: string): boolean =>
 const RULES: readonly Rule[] = [
   [['image'], isImage, 'the name of an image, in lowercase'],
   [['command'], (text) => text.trim() === text, 'a program without spaces around it'],
-  [['volumes'], matches(/:/), 'SOURCE:DESTINATION'],
+  [['volumes'], matches(/^[^:]*:\//), 'SOURCE:DESTINATION with an absolute destination'],
+  [['work_dir', 'working_dir', 'tmpfs'], matches(/^\//), 'an absolute path'],
+  [['isolation'], () => false, 'possible on Linux'],
+  [
+    ['memory_reservation', 'memory_swap', 'shm_size'],
+    (text) => !Number.isNaN(Number(text)) || attempt(parseByteSize, text) !== undefined,
+    'a size',
+  ],
   [['extra_hosts'], matches(/^[^:]+:./), 'NAME:ADDRESS'],
   [['security_opt'], matches(/^no-new-privileges$|[=:]/), 'NAME=VALUE'],
   [['ipv4_address'], matches(/^\d{1,3}(?:\.\d{1,3}){3}$/), 'an IPv4 address'],
@@ -40,10 +48,16 @@ export function* containerProblems(task: Task, group: TaskGroup): Generator<stri
   for (const [name, value] of objects(config['ulimit']).flatMap((each) => Object.entries(each))) {
     if (value === '' || literals(value).some((text) => !/^-?\d+(?::-?\d+(?::|$)|$)/.test(text)))
       yield `the ulimit ${quoted(name)} must be LIMIT or SOFT:HARD`;
+    const [soft = 0, hard = -1] = literals(value).join().split(':').map(Number);
+    if (hard >= 0 && soft > hard) yield `the soft ulimit ${quoted(name)} is above its hard limit`;
   }
   const [period, hardLimit] = [numberOf(config['cpu_cfs_period']), numberOf(config['memory_hard_limit'])];
   if (isSet(config['cpu_hard_limit']) && period !== 0 && (period < 1_000 || period > 1_000_000))
     yield 'cpu_cfs_period must be from 1000 to 1000000';
+  if (isOutside(config['oom_score_adj'], -1_000, 1_000)) yield 'oom_score_adj must be an integer from -1000 to 1000';
+  if (isOutside(config['memory_swappiness'], -1, 100)) yield 'memory_swappiness must be an integer up to 100';
+  if (task.driver === 'docker' && /^(?:docker:\/\/|(?:oci|docker)-archive:)/.test(literals(config['image']).join()))
+    yield 'only the driver podman takes an image with a transport';
   if (hardLimit > 0 && hardLimit < (resources?.memoryMb ?? 0)) yield 'memory_hard_limit is less than resources.memory';
   if (objects(config['auth']).some((auth) => literals(auth['tls_verify']).length > 0 && !isSet(auth['tls_verify'])))
     yield 'auth.tls_verify = false is not supported; list the registry as insecure in the configuration of podman';
@@ -77,15 +91,20 @@ function* fileProblems({ config, volumeMounts }: Task): Generator<string> {
     if (literals(device['cgroup_permissions']).some((text) => !/^[rwm]*$/.test(text)))
       yield 'devices.cgroup_permissions may have only the letters r, w and m';
   }
-  const paths = [
-    ...mounts.flatMap(({ source, target }) => [source, target]),
-    ...volumeMounts.map(({ destination }) => destination),
-  ];
-  for (const path of literals(paths))
+  const targets = [...mounts.map(({ target }) => target), ...volumeMounts.map(({ destination }) => destination)];
+  for (const path of literals(targets))
+    if (!path.startsWith('/')) yield `a container needs an absolute path to mount at, not ${quoted(path)}`;
+  for (const path of literals([...targets, ...mounts.map(({ source }) => source)]))
     if (/[,"\r\n]/.test(path)) yield `a mount cannot contain commas, quotes or newlines: ${quoted(path)}`;
 }
 
-function* blockProblems({ type, source }: Fields): Generator<string> {
+function* blockProblems({ type, source, bind_options: options }: Fields): Generator<string> {
+  if (
+    literals(objects(options).map(({ propagation }) => propagation)).some(
+      (text) => !/^r?(?:private|shared|slave)$/.test(text),
+    )
+  )
+    yield 'propagation must be private, shared or slave, with or without an r in front';
   if (literals(type).some((text) => !['bind', 'volume', 'tmpfs'].includes(text)))
     yield 'mount.type must be bind, volume or tmpfs';
   if (type === 'tmpfs' && literals(source).length > 0) yield 'a mount of the type tmpfs cannot have a source';

@@ -8,8 +8,11 @@ const GROUP = 'network { ; port "http" {} ; } ; volume "v" { ; type = "host" ; s
 const mountAt = (path: string, more = ''): string =>
   `volume_mount { ; volume = "v" ; destination = "${path}" ; ${more} ; }`;
 
+const template = (data: string, destination = 'local/a'): string =>
+  `template { ; data = "${data}" ; destination = "${destination}" ; }`;
+
 function warnings(driver: string, config: string, task = ''): readonly string[] {
-  const required = config.startsWith('image') ? '' : `${REQUIRED[driver] ?? 'command'} = "x"`;
+  const required = config.startsWith('image =') ? '' : `${REQUIRED[driver] ?? 'command'} = "x"`;
   const file = `job "j" { ; group "g" { ; ${GROUP} ; task "t" { ; driver = "${driver}" ; ${task} ; config { ; ${required} ; ${config} ; } ; } ; } ; }`;
   const job = canonicalJob(parseJobHcl(file.replaceAll(';', '\n')), { priority: 50, region: 'global' });
   return driverSettingWarnings(job);
@@ -25,6 +28,13 @@ test.each([
   ['docker', 'image = "Shop:1"', 'not the name of an image'],
   ['docker', 'privileged = "yes"', 'privileged must be true or false'],
   ['docker', 'shm_size = "64m"', 'shm_size must be a number'],
+  ['podman', 'shm_size = "lots"', 'which is not a size'],
+  ['docker', 'isolation = "hyperv"', 'not possible on Linux'],
+  ['docker', 'image = "docker://shop"', 'only the driver podman'],
+  ['docker', 'ulimit { ; nofile = "2:1" ; }', 'above its hard limit'],
+  ['docker', 'mount { ; bind_options { ; propagation = "both" ; } ; }', 'propagation must be'],
+  ['raw_exec', 'oom_score_adj = -5', 'from 0 to 1000'],
+  ['exec', 'work_dir = "local/${NOMAD_TASK_NAME}"', 'must be an absolute path'],
   ['docker', 'labels = ["a"]', 'labels must be a map'],
   ['docker', 'ports = ["web"]', 'ports has "web", which no network block defines'],
   ['docker', 'port_map { ; http = 80 ; }', 'use ports instead'],
@@ -44,6 +54,9 @@ test.each([
 });
 
 test.each([
+  ['docker', mountAt('data'), 'an absolute path to mount at'],
+  ['exec', template('{{ now | sprig_unixEpoch }}'), 'function "sprig_unixEpoch" is not supported'],
+  ['exec', template('', '.steppe/a'), 'reserved for the agent'],
   ['raw_exec', mountAt('/data'), 'needs a driver that isolates the file system'],
   ['exec', mountAt('/data', 'propagation_mode = "bidirectional"'), 'needs a container'],
   ['exec', mountAt('${NOMAD_TASK_DIR}/../proc/sys'), 'cannot be mounted at /proc/sys'],
@@ -66,6 +79,11 @@ test.each([
     '',
   ],
   ['podman', 'image = "docker://shop" ; entrypoint = "sh" ; shm_size = "64m" ; devices = ["/dev/fuse"]', ''],
+  [
+    'docker',
+    'image_pull_timeout = 300',
+    template('partitions {{ key \\"partitions\\" }} {{ $peerings.partitions }} {{/* peerings */}}'),
+  ],
   ['podman', 'image = "oci-archive:local/Shop.tar"', ''],
 ])('%s with %s gets none', (driver, config, task) => {
   expect(warnings(driver, config, task)).toEqual([]);
