@@ -117,7 +117,7 @@ export class OtlpExporter {
         ? await readClientTls('otlp', { ...settings, verify: !settings.tlsSkipVerify })
         : undefined;
     return withDeadline({ clock: this.#deps.clock, timeoutMs: REQUEST_TIMEOUT_MS, signals: [stop] }, async (signal) => {
-      const agent = settings.useProxy === true && !LOOPBACK.test(url.hostname) ? proxyAgent(url, signal) : undefined;
+      const agent = settings.useProxy && !LOOPBACK.test(url.hostname) ? proxyAgent(url, signal) : undefined;
       const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, agent, signal });
       // The status decides, however long the body is.
       const reply = await readBody(response, MAX_REPLY_BYTES, { truncate: true });

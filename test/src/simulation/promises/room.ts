@@ -190,7 +190,8 @@ export function isVolumeFor({ state, ledger: { volumes } }: View, name: string, 
     .rows(VOLUME_CLAIMS)
     .filter((each) => each.allocationName === undefined && state.get(ALLOCATIONS, each.allocationId) === undefined)
     .flatMap(({ jobId, volumeId }) => (name.startsWith(`${jobId}.`) ? state.get(HOST_VOLUMES, volumeId)?.nodeId : []));
-  if (nameless.includes(volumes.get(name) ?? '')) return nameless.includes(nodeId);
+  const shared = new Set(nameless);
+  if (shared.has(volumes.get(name) ?? '')) return shared.has(nodeId);
   if (volumes.has(name)) return volumes.get(name) === nodeId;
   return ![...volumes].some(([other, home]) => home === nodeId && other.split('[')[0] === name.split('[')[0]);
 }
