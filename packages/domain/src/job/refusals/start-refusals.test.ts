@@ -56,6 +56,7 @@ test.each([
 test.each([
   ['docker', mountAt('data'), 'an absolute path to mount at'],
   ['exec', template('{{ now | sprig_unixEpoch }}'), 'function "sprig_unixEpoch" is not supported'],
+  ['exec', template('{{ plugin 1 }}'), 'function "plugin" is not supported'],
   ['exec', template('', '.steppe/a'), 'reserved for the agent'],
   ['raw_exec', mountAt('/data'), 'needs a driver that isolates the file system'],
   ['exec', mountAt('/data', 'propagation_mode = "bidirectional"'), 'needs a container'],
@@ -84,6 +85,7 @@ test.each([
     'image_pull_timeout = 300',
     template('partitions {{ key \\"partitions\\" }} {{ $peerings.partitions }} {{/* peerings */}}'),
   ],
+  ['exec', '', template('{{ $épartitions := 1 }}{{/* }} {{ partitions }} */}}')],
   ['podman', 'image = "oci-archive:local/Shop.tar"', ''],
 ])('%s with %s gets none', (driver, config, task) => {
   expect(warnings(driver, config, task)).toEqual([]);

@@ -14,7 +14,11 @@ export const MISSING_TEMPLATE_FUNCTIONS: Readonly<Record<string, readonly string
     'buildCustomCert genCA genCAWithKey genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey',
   ),
 };
-const MISSING: ReadonlySet<string> = new Set(Object.values(MISSING_TEMPLATE_FUNCTIONS).flat());
+const MISSING: ReadonlySet<string> = new Set([
+  ...Object.values(MISSING_TEMPLATE_FUNCTIONS).flat(),
+  'plugin',
+  'writeToFile',
+]);
 /** The agent keeps its records of a task there. */
 const OWN_DIRECTORY = /^(?:\.?\/)*\.steppe(?:\/|$)/;
 
@@ -28,17 +32,19 @@ export function* taskFileProblems({ templates, artifacts }: Task): Generator<str
     yield 'the destination .steppe is reserved for the agent';
 }
 
-/** The bare words in the actions of a template. An action with a comment or a string that spans its end may be missed. */
+/** The bare words in the actions of a template. It ends early at a delimiter inside a comment or a string. */
 function* functionsOf({ data, leftDelimiter, rightDelimiter }: Task['templates'][number]): Generator<string> {
   let isInText = false;
   for (const part of data.split(leftDelimiter || '{{').slice(1)) {
     const [action = ''] = part.split(rightDelimiter || '}}', 1);
-    if (action.includes('/*')) continue;
-    for (const [token] of action.matchAll(/\\.|["`]|[$.]?\w+/g)) {
+    if (action.includes('/*')) {
+      if (action.includes('*/')) continue;
+      return;
+    }
+    for (const [token] of action.matchAll(/\\.|["`]|[$.]?[\p{L}\d_]+/gu)) {
       if (token === '"' || token === '`') isInText = !isInText;
       else if (!isInText) yield token;
     }
-    // The delimiter was inside a string, so later parts cannot be told apart.
     if (isInText) return;
   }
 }
