@@ -2,8 +2,13 @@ import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/do
 import type { DeploymentView } from '@steppe/scheduler';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { revertibleVersions } from '../jobs/stable-versions.js';
-import { newestDeployments } from '../scheduling/job-activity.js';
-import { allocationsOfJob, evaluationsOfJob, readJob, refreshJobStatus } from '../scheduling/job-rows.js';
+import {
+  allocationsOfJob,
+  deploymentsOfJob,
+  evaluationsOfJob,
+  readJob,
+  refreshJobStatus,
+} from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 
 /**
@@ -35,9 +40,12 @@ export function readDeployment(reader: StateReader, id: string): DeploymentView 
 
 /** The newest deployment of a job. An earlier job with the same id had another create index. */
 export function latestDeployment(reader: StateReader, job: Job): Deployment | undefined {
-  for (const deployment of newestDeployments(reader, job))
-    if (deployment.jobCreateIndex === job.createIndex) return deployment;
-  return undefined;
+  let latest: Deployment | undefined;
+  for (const deployment of deploymentsOfJob(reader, job)) {
+    if (deployment.jobCreateIndex !== job.createIndex) continue;
+    if (latest === undefined || deployment.createIndex > latest.createIndex) latest = deployment;
+  }
+  return latest;
 }
 
 /** Writes deployments, and updates the status of their jobs. The version of a successful one becomes stable. */

@@ -25,7 +25,6 @@ import {
 } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
 import { claimsOfJob } from '../volumes/volume-claims.js';
-import { newestDeployments } from './job-activity.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
 
 /** Tables that decide where allocations can be placed. */
@@ -96,7 +95,8 @@ export class SchedulingStateView implements SchedulingState, CoreState {
   }
 
   deploymentsOfJob(namespace: string, id: string): readonly Deployment[] {
-    return [...newestDeployments(this.#reader, { namespace, id })];
+    const all = [...this.#reader.find(DEPLOYMENTS, 'job', jobKey({ namespace, id }))];
+    return all.toSorted((a, b) => b.createIndex - a.createIndex);
   }
 
   allocationsOfNode(nodeId: string): readonly Allocation[] {

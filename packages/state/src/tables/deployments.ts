@@ -14,14 +14,6 @@ export const DEPLOYMENTS = defineTable<Deployment>({
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
-    createdOfJob: {
-      values: ({ namespace, jobId, createIndex }) =>
-        `${jobKey({ namespace, id: jobId })} ${orderedNumber(createIndex)}`,
-    },
-    // All of them, and by job.
-    active: {
-      values: (row) =>
-        isActiveDeployment(row) ? ['true', jobKey({ namespace: row.namespace, id: row.jobId })] : undefined,
-    },
+    active: { values: (row) => (isActiveDeployment(row) ? 'true' : undefined) },
   },
 });
