@@ -181,7 +181,12 @@ function checkSuccess(decision: Decision, deployment: Deployment): void {
     const failed = allocationsOf(state, job.id, name).filter(
       (each) => each.deploymentId === deployment.id && each.clientStatus === 'failed',
     );
-    const isCounted = !isOnEveryNode(job) || failed.length > 0 || desiredTotal === members.length;
+    // An allocation that was healthy before its node disconnected may still count.
+    const away = allocationsOf(state, job.id, name).filter(
+      (each) => each.deploymentId === deployment.id && isAway(each) && each.deploymentStatus?.healthy === true,
+    );
+    const surplus = (desiredTotal ?? -1) - members.length;
+    const isCounted = !isOnEveryNode(job) || failed.length > 0 || (surplus >= 0 && surplus <= away.length);
     expectThat(isCounted, 'a deployment counts truly', `${job.id}.${name} has ${members.length} of ${desiredTotal}`);
     const isDone = unproven === undefined && !hasFailedCanary && (desiredCanaries === 0 || promoted);
     expectThat(isDone, 'a deployment succeeds only once it is done', unproven ? label(unproven) : `${job.id}.${name}`);
