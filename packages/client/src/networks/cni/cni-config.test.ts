@@ -44,6 +44,7 @@ test.each([
   [{ cniVersions: ['0.4.0', '1.1.0', '1.0.0'] }, '1.0.0'],
   [{ cniVersions: ['0.4.0', '1.1.0', '2.0.0'] }, '1.1.0'],
   [{ cniVersion: '0.4.0', cniVersions: ['1.0.0'] }, '0.4.0'],
+  [{ cniVersion: '0.4.0', cniVersions: '1.0.0' }, '0.4.0'],
   [{}, ''],
 ])('with %j, plugins get the version %j', async (more, version) => {
   expect((await read({ '1.conf': single('a', more) })).versions).toEqual([version]);

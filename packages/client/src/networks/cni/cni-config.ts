@@ -75,12 +75,13 @@ async function readConfig(file: string): Promise<CniConfig> {
   const content = decodeValue(JSON_OBJECT, parseJsonFile(decodeText(await readFile(file))));
   const isList = file.endsWith('.conflist') || ('plugins' in content && !('type' in content));
   const config = decodeValue(CNI_CONFIG, isList ? content : { ...content, plugins: [decodeValue(PLUGIN, content)] });
-  return { ...config, cniVersion: chooseVersion(config.cniVersion, decodeValue(VERSIONS, content).cniVersions ?? []) };
+  // Plugins that worked with `cniVersion` keep getting it, because older ones refuse the newer versions of the list.
+  if (config.cniVersion !== '') return config;
+  return { ...config, cniVersion: chooseVersion(decodeValue(VERSIONS, content).cniVersions ?? []) };
 }
 
-/** Plugins that worked with `cniVersion` keep getting it, because older ones refuse the newer versions of the list. */
-function chooseVersion(single: string, listed: readonly string[]): string {
-  if (single !== '' || listed.length === 0) return single;
+function chooseVersion(listed: readonly string[]): string {
+  if (listed.length === 0) return '';
   const version = KNOWN_VERSIONS.find((each) => listed.includes(each));
   if (version === undefined) throw new Error(`cniVersions has none of the versions ${KNOWN_VERSIONS.join(', ')}`);
   return version;

@@ -68,17 +68,24 @@ export function* containerProblems(task: Task, group: TaskGroup): Generator<stri
 const numberOf = (value: unknown): number => Number(literals(value)[0] ?? 0);
 const isSet = (value: unknown): boolean => /^(?:true|1)$/.test(literals(value)[0] ?? '');
 
-function* portProblems({ config, resources }: Task, group: TaskGroup): Generator<string> {
-  const labelsOf = (networks: TaskGroup['networks']): readonly string[] =>
+const labelsOf = (networks: TaskGroup['networks']): ReadonlySet<string> =>
+  new Set(
     networks.flatMap(({ reservedPorts, dynamicPorts }) =>
       [...reservedPorts, ...dynamicPorts].map(({ label }) => label),
-    );
+    ),
+  );
+
+/** A group can have thousands of tasks and of ports. */
+const groupLabels = new WeakMap<TaskGroup, ReadonlySet<string>>();
+
+function* portProblems({ config, resources }: Task, group: TaskGroup): Generator<string> {
   const own = labelsOf(resources?.networks ?? []);
-  if (own.length === 0 && objects(config['port_map']).some((each) => Object.keys(each).length > 0))
+  if (own.size === 0 && objects(config['port_map']).some((each) => Object.keys(each).length > 0))
     yield 'port_map cannot map the ports of a group; use ports instead';
-  const wanted = literals(config['ports']);
-  const known = new Set(wanted.length === 0 ? [] : [...own, ...labelsOf(group.networks)]);
-  for (const label of wanted) if (!known.has(label)) yield `ports has ${quoted(label)}, which no network block defines`;
+  const shared = groupLabels.get(group) ?? labelsOf(group.networks);
+  groupLabels.set(group, shared);
+  for (const label of literals(config['ports']))
+    if (!own.has(label) && !shared.has(label)) yield `ports has ${quoted(label)}, which no network block defines`;
 }
 
 function* fileProblems({ config, volumeMounts }: Task): Generator<string> {

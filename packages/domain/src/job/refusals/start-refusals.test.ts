@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { canonicalJob } from '../canonical-job.js';
 import { driverSettingWarnings } from '../driver-warnings.js';
 import { parseJobHcl } from '../file/parse-job-hcl.js';
+import { JOB_WIRE } from '../job.js';
 
 const REQUIRED: Record<string, string> = { docker: 'image', podman: 'image', node: 'module' };
 const GROUP = 'network { ; port "http" {} ; } ; volume "v" { ; type = "host" ; source = "v" ; }';
@@ -89,4 +90,21 @@ test.each([
   ['podman', 'image = "oci-archive:local/Shop.tar"', ''],
 ])('%s with %s gets none', (driver, config, task) => {
   expect(warnings(driver, config, task)).toEqual([]);
+});
+
+test('the ports of a group are read once, however many tasks it has', () => {
+  const task = { Driver: 'docker', Config: { image: 'x', ports: ['http'] } };
+  const job = JOB_WIRE.decode({ TaskGroups: [{ Tasks: [task, task, task] }] }, 'Job');
+  let reads = 0;
+  const port = {
+    get label() {
+      reads += 1;
+      return 'http';
+    },
+  };
+  const taskGroups = job.taskGroups.map((group) => ({
+    ...group,
+    networks: [{ reservedPorts: [], dynamicPorts: [port] }] as never,
+  }));
+  expect([driverSettingWarnings({ ...job, taskGroups }), reads]).toEqual([[], 1]);
 });
