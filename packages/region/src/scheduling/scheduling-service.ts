@@ -109,9 +109,10 @@ export class SchedulingService implements Startable {
         const node = snapshot.get(NODES, key);
         if (node === undefined) leader.feed.nodeDeleted(key);
         else if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
-        // Blocked evaluations may name the allocations of a purged node as their cause.
-        const purged = node === undefined ? before?.get(NODES, key) : undefined;
-        if (purged !== undefined && purged.status !== 'down') leader.feed.roomOn(purged, snapshot.index);
+        // Blocked evaluations may name the allocations of a node that has left its class as their cause.
+        const old = before?.get(NODES, key);
+        if (old !== undefined && old.status !== 'down' && old.computedClass !== node?.computedClass)
+          leader.feed.roomOn(old, snapshot.index);
         return;
       }
       case HOST_VOLUMES.name: {

@@ -1,8 +1,9 @@
 import { isClientTerminal, isServerTerminal, type Allocation } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
-import { hasGivenUp, hasOpenWindow, nodeVerdict, selfStopMs, unknownFrom } from './disconnect.js';
+import { hasGivenUp, hasOpenWindow, isLostWhileStopping, nodeVerdict, selfStopMs, unknownFrom } from './disconnect.js';
 import { failureDecision } from './failed-allocations.js';
 import { endOf, type GroupInput, type Stop, type StoppedAllocation } from './reconciliation.js';
+import { isDisplaced } from './replacement-history.js';
 import { rescheduleDecision, type RescheduleDecision } from './reschedule.js';
 
 /** Why an allocation vacates its slot. */
@@ -80,12 +81,13 @@ function classifyTerminal(allocation: Allocation, input: GroupInput, sorted: Cla
   if (decision.kind === 'later') sorted.delayed.push({ allocation, dueMs: decision.dueMs });
 }
 
-function classifyStopped(
-  allocation: Allocation,
-  { job, nowMs, evalId, evaluation }: GroupInput,
-  sorted: Classification,
-): void {
+function classifyStopped(allocation: Allocation, input: GroupInput, sorted: Classification): void {
+  const { job, group, node, nowMs, evalId, evaluation } = input;
   const { clientStatus, nextAllocation, followupEvalId } = allocation;
+  // Its node may never have learned of the stop.
+  const mayStillRun = isLostWhileStopping(allocation, node(allocation.nodeId)) && selfStopMs(group) > 0;
+  if (mayStillRun && isDisplaced(allocation) && nextAllocation === '')
+    return classifyStopping(allocation, 'is lost', input, sorted);
   const isPending = clientStatus === 'lost' && nextAllocation === '' && followupEvalId !== evalId;
   const followUp = isPending ? evaluation(followupEvalId) : undefined;
   const isStopping = followUp?.triggeredBy === 'alloc-failure' && followUp.waitUntilMs > nowMs;

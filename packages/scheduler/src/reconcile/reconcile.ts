@@ -22,8 +22,11 @@ export function reconcile(input: ReconcileInput): Reconciliation {
     progress === undefined || progress === current?.taskGroups[name] ? [] : [[name, progress] as const],
   );
   const planned = current && { ...current, taskGroups: { ...current.taskGroups, ...Object.fromEntries(deployed) } };
+  const stops = changes.flatMap((each) => each.stops);
+  const stopped = new Set(stops.map(({ allocation }) => allocation));
+  const lost = lostAllocations(input).filter(({ allocation }) => !stopped.has(allocation));
   return {
-    stops: [...lostAllocations(input), ...ofRemovedGroups(input), ...changes.flatMap(({ stops }) => stops)],
+    stops: [...lost, ...ofRemovedGroups(input), ...stops],
     inPlace: changes.flatMap(({ inPlace }) => inPlace),
     notes: changes.flatMap(({ notes }) => notes),
     wanted: changes.flatMap(({ wanted }) => wanted),

@@ -67,7 +67,9 @@ export function checkPromptness(view: View): void {
 function checkNode(view: View, node: Node, pastMs: number): void {
   const { state, region } = view;
   const { isConnected = false, connectionChangedAtMs = 0 } = region.nodes.get(node.id) ?? {};
-  const isSilent = !isConnected && connectionChangedAtMs < pastMs - MINUTE && region.electedAtMs < pastMs - 7 * MINUTE;
+  // A node whose last call has failed in the storage gets the time to repeat it.
+  const graceMs = MINUTE + (region.failedWriteAtMs > connectionChangedAtMs - MINUTE ? 40 * SECOND : 0);
+  const isSilent = !isConnected && connectionChangedAtMs < pastMs - graceMs && region.electedAtMs < pastMs - 7 * MINUTE;
   expectThat(!isSilent || node.status !== 'ready', 'a silent node is noticed', node.id);
   const present = allocationsOn(state, node.id).filter((each) => !hasEnded(each));
   // The leader polls for this, which an idle simulation does only twice an hour.

@@ -27,8 +27,8 @@ export function recordRoom({ state, ledger }: View, { table, key }: Mutation, be
     for (const place of places) if (place !== undefined) ledger.roomIndexes.set(place, state.index);
   };
   const noteNode = (id: string): void => note(id, state.get(NODES, id)?.computedClass);
-  // A purged node makes no room, but the causes of a failed placement may name it.
-  if (table === NODES.name) return note(key, (state.get(NODES, key) ?? before.get(NODES, key))?.computedClass);
+  // A node that leaves its class makes no room there, but the causes of a failed placement may name it.
+  if (table === NODES.name) return note(key, ...[before, state].map((each) => each.get(NODES, key)?.computedClass));
   if (table === CSI_VOLUMES.name) return note(CSI);
   if ([HOST_VOLUMES, VOLUME_CLAIMS, SCHEDULER_CONFIGURATION].some(({ name }) => name === table)) return note(ANY);
   const old = table === ALLOCATIONS.name ? before.get(ALLOCATIONS, key) : undefined;
