@@ -8,6 +8,8 @@ const NAME = v.pipe(v.string(), v.regex(/^[\w-]+$/));
 /** A step is valid in every state, so any subset of a history is a history. Durations are in seconds. */
 const STEP = v.variant('do', [
   v.strictObject({ do: v.picklist(['wait', 'new-leader', 'storage-faults']), seconds: AMOUNT }),
+  // The leader keeps its process, and is elected again. A pause lets the next steps pile up for one evaluation.
+  v.strictObject({ do: v.picklist(['lose-leadership', 'pause-broker']), seconds: AMOUNT }),
   // `settle` waits until the region is at rest, and checks the promises about that.
   v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
   v.strictObject({ do: v.picklist(['disable-preemption', 'spread-load', 'oversubscribe', 'compare-few']) }),
@@ -39,6 +41,7 @@ const STEP = v.variant('do', [
       'promote',
       'promote-second-group',
       'fail',
+      'fail-outdated',
       'pause',
       'resume',
       'tag',

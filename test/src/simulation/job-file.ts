@@ -73,13 +73,23 @@ export const JOB_FILE = v.strictObject({
     v.picklist(['sticky', 'single-writer', 'writer', 'reader', 'static-writer', 'static-reader']),
   ),
   csi: v.exactOptional(v.picklist(CSI_REQUEST_NAMES)),
-  /** Makes the task a CSI plugin: one for block storage, or one that only mounts, as for NFS. */
-  plugin: v.exactOptional(v.picklist(['attaches', 'mounts'])),
+  /** Replace the mount flags of `csi`. */
+  mountFlags: v.exactOptional(v.array(v.string())),
+  /** Makes the task a CSI plugin: one for block storage, one that only mounts, as for NFS, or one without its controller. */
+  plugin: v.exactOptional(v.picklist(['attaches', 'mounts', 'node-only'])),
   stickyDisk: flag,
   disconnect: v.exactOptional(
-    v.picklist(['replace', 'keep-original', 'keep-replacement', 'longest-running', 'wait', 'stop-on-client']),
+    v.picklist([
+      'replace',
+      'keep-original',
+      'keep-replacement',
+      'longest-running',
+      'wait',
+      'no-window',
+      'stop-on-client',
+    ]),
   ),
-  reschedule: v.exactOptional(v.picklist(['never', 'once', 'thrice', 'slowly'])),
+  reschedule: v.exactOptional(v.picklist(['never', 'once', 'thrice', 'evenly', 'slowly'])),
   launch: v.exactOptional(v.picklist(['periodic', 'no-overlap', 'dispatch'])),
 });
 
@@ -98,6 +108,7 @@ const DISCONNECT = {
   'keep-replacement': { LostAfter: nanos(HOUR), Reconcile: 'keep_replacement' },
   'longest-running': { LostAfter: nanos(HOUR), Reconcile: 'longest_running' },
   wait: { LostAfter: nanos(20 * MINUTE), Replace: false },
+  'no-window': { Replace: false },
   'stop-on-client': { StopOnClientAfter: nanos(MINUTE) },
 };
 
@@ -118,6 +129,13 @@ const RESCHEDULE = {
     Delay: nanos(20 * SECOND),
     DelayFunction: 'exponential',
     MaxDelay: nanos(MINUTE),
+    Unlimited: false,
+  },
+  evenly: {
+    Attempts: 4,
+    Interval: nanos(HOUR),
+    Delay: nanos(10 * SECOND),
+    DelayFunction: 'constant',
     Unlimited: false,
   },
   slowly: {
@@ -234,10 +252,18 @@ const HOST_REQUESTS = {
   'static-reader': { Source: STATIC_VOLUME, ReadOnly: true },
 };
 
-function volumesOf({ volume, csi }: JobFile): object {
+function volumesOf({ volume, csi, mountFlags }: JobFile): object {
   return {
     ...(volume && { [VOLUME]: { Name: VOLUME, Type: 'host', ...HOST_REQUESTS[volume] } }),
-    ...(csi && { [CSI_LABEL]: { Name: CSI_LABEL, Type: 'csi', AttachmentMode: 'file-system', ...CSI_REQUESTS[csi] } }),
+    ...(csi && {
+      [CSI_LABEL]: {
+        Name: CSI_LABEL,
+        Type: 'csi',
+        AttachmentMode: 'file-system',
+        ...CSI_REQUESTS[csi],
+        ...(mountFlags && { MountOptions: { MountFlags: mountFlags } }),
+      },
+    }),
   };
 }
 
@@ -270,7 +296,7 @@ const taskOf = ({
   Driver: driver,
   Config: { command: 'app' },
   Env: { RELEASE: String(release), BEHAVIOR: behavior, WORK: String(work), ...(plugin && { PLUGIN: plugin }) },
-  CSIPluginConfig: plugin && { ID: PLUGIN, Type: 'monolith' },
+  CSIPluginConfig: plugin && { ID: PLUGIN, Type: plugin === 'node-only' ? 'node' : 'monolith' },
   Resources: {
     Cores: cores,
     CPU: cores > 0 ? 0 : cpu,

@@ -113,7 +113,7 @@ export class ModelNode {
     return reply;
   }
 
-  /** Asks for what belongs to other nodes, and takes back what it has reported. None of it may have an effect. */
+  /** Asks for what belongs to other nodes or has ended, and takes back what it has reported. None of it may have an effect. */
   lie(): void {
     const { state } = this.#network;
     const send = (report: AllocReport): void =>
@@ -125,6 +125,7 @@ export class ModelNode {
         void this.#call((server) => server.get(RestartSlots).acquire(this.#credentials, id));
         void this.claim(id);
       } else if (report?.clientStatus === clientStatus) {
+        if (clientStatus !== 'pending') void this.claim(id);
         const health =
           deploymentStatus?.healthy === undefined
             ? {}

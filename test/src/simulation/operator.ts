@@ -13,6 +13,7 @@ import {
   SchedulerSettings,
 } from '@steppe/region';
 import { NodeOperations } from '@steppe/region/internal';
+import { DEPLOYMENTS } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';
 import { breakDisk, createVolume, loseDisk, startDeletion } from './csi/volume-steps.js';
 import { asEarlyRelease } from './early-release.js';
@@ -20,7 +21,7 @@ import type { Step } from './history.js';
 import { jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
 import type { Region } from './region.js';
-import { allocationsOf, configurationOf, deploymentOf, isRunning, jobIn, keyOf } from './rows.js';
+import { allocationsOf, configurationOf, deploymentOf, isActive, isRunning, jobIn, keyOf } from './rows.js';
 import type { Server } from './server.js';
 import { SECOND } from './time.js';
 
@@ -65,6 +66,10 @@ export class Operator {
         return region.wait(step.seconds * SECOND);
       case 'new-leader':
         return region.replaceLeader(step.seconds * SECOND);
+      case 'lose-leadership':
+        return region.suspendLeader(step.seconds * SECOND);
+      case 'pause-broker':
+        return this.#pauseBroker(step.seconds * SECOND);
       case 'track-rejections':
         region.tracksRejections = true;
         return region.replaceLeader(0);
@@ -110,6 +115,20 @@ export class Operator {
       default:
         throw unknownStep(step);
     }
+  }
+
+  #pauseBroker(ms: number): Promise<unknown> {
+    const region = this.#region;
+    region.resumedAtMs = region.nowMs + ms;
+    const ticker = region.time.clock.setTicker(SECOND, () => {
+      const configuration = configurationOf(region.state);
+      if (region.nowMs < region.resumedAtMs) return;
+      if (!configuration.pauseEvalBroker) return ticker.cancel();
+      region.resumedAtMs = region.nowMs;
+      const settings = region.leader?.get(SchedulerSettings);
+      settings?.set({ ...configuration, pauseEvalBroker: false }, undefined).catch(() => undefined);
+    });
+    return this.#configure({ pauseEvalBroker: true });
   }
 
   #configure(changes: Partial<SchedulerConfiguration>): Promise<unknown> {
@@ -171,6 +190,12 @@ export class Operator {
         return server.get(Deployments).promote(deploymentId, { groups: ['aux'] });
       case 'fail':
         return server.get(Deployments).fail(deploymentId);
+      case 'fail-outdated': {
+        const outdated = state
+          .rows(DEPLOYMENTS)
+          .find((each) => each.jobId === step.job && isActive(each) && each.id !== deploymentId);
+        return server.get(Deployments).fail(outdated?.id ?? '');
+      }
       case 'pause':
       case 'resume':
         return server.get(Deployments).pause(deploymentId, step.do === 'pause');

@@ -67,6 +67,10 @@ const RARE_INPUTS = {
         isOnEveryNode(file) ? {} : { distinct: pick(['job-racks', 'off']) },
       ]),
   },
+  're-elections': {
+    after: (step, pick) =>
+      'job' in step && pick([true, false]) ? [{ do: 'lose-leadership', seconds: pick([0, 20]) }] : [],
+  },
 } as const satisfies Readonly<Record<string, RareInput>>;
 
 export type RareFeature = keyof typeof RARE_INPUTS;

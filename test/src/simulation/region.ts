@@ -15,6 +15,7 @@ import {
   type StateImage,
   type StateSnapshot,
 } from '@steppe/state';
+import { DefaultLeadership } from '@steppe/state/di';
 import { StorageSystem } from './csi/storage-system.js';
 import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
@@ -33,6 +34,7 @@ export interface RegionObserver {
   didClaim(claim: Claim): void;
   didQueue(allocId: string, reply: QueuedReply): void;
   didCall(call: CsiCall): void;
+  didActDeposed(action: string): void;
   didUseStorage(event: string): void;
   didLog(level: LogLevel, message: string, fields?: LogFields): void;
 }
@@ -51,6 +53,11 @@ export class Region implements Network {
   leader: Server | undefined;
   /** The first leader has nothing to take over, and so gets no time for that. */
   electedAtMs = 0;
+  /** The end of the last pause of the broker. */
+  resumedAtMs = 0;
+  /** Set while the server runs without leading. */
+  deposedAtMs = Infinity;
+  regainedAtMs = 0;
   maxCommitMs = 4;
   failedWriteAtMs = 0;
   tracksRejections = false;
@@ -149,6 +156,23 @@ export class Region implements Network {
     await this.start();
   }
 
+  /** Lets the leader lose its lease and win the next election, so that its duties stop and start in one process. */
+  async suspendLeader(outageMs: number): Promise<void> {
+    const leadership = this.#server.get(DefaultLeadership);
+    const { signal } = new AbortController();
+    this.deposedAtMs = this.nowMs;
+    this.#setLeader(undefined);
+    await leadership.stop({ signal });
+    // Its last write has ended by then, as that of a real leader has when it has caught up.
+    await this.wait(DELAY_MS + outageMs);
+    this.deposedAtMs = Infinity;
+    this.regainedAtMs = this.nowMs;
+    this.time.polling.runFor(7 * MINUTE);
+    this.electedAtMs = this.nowMs;
+    await leadership.start({ signal });
+    this.#setLeader(this.#server);
+  }
+
   #setLeader(leader: Server | undefined): void {
     this.leader = leader;
     for (const node of this.nodes.values()) node.connectionChanged();
@@ -176,6 +200,10 @@ export class Region implements Network {
   }
 
   #fateOfCommit(mutations: readonly Mutation[]): ReturnType<CommitModel> {
+    if (this.deposedAtMs <= this.nowMs) {
+      this.#observe(() => this.#observer.didActDeposed(`a write to ${mutations[0]?.table}`));
+      return { latencyMs: 0, fault: 'not-leader' };
+    }
     const isPlan = mutations.some(
       (each) => each.table === ALLOCATIONS.name && each.op === 'put' && !this.state.get(ALLOCATIONS, each.key),
     );
@@ -206,6 +234,8 @@ export class Region implements Network {
 
   async #callNode(nodeId: string, call: CsiCall): Promise<CsiResult> {
     this.#observe(() => this.#observer.didCall(call));
+    if (this.deposedAtMs <= this.nowMs && call.method !== 'DeleteVolume')
+      this.#observe(() => this.#observer.didActDeposed(call.method));
     const node = this.nodes.get(nodeId);
     const result = node?.isConnected ? await node.mounts.answer(call) : undefined;
     if (result === undefined || !node?.isConnected) throw new Error('no connection');

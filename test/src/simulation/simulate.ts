@@ -3,6 +3,7 @@ import type { CsiCall } from '@steppe/domain/csi/internal';
 import { jobVersions } from '@steppe/region';
 import type { LogFields, Timer } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
+import { CSI_VOLUMES } from '@steppe/state/internal';
 import { branchesOf, CLAIM_JUDGED, OUTCOME_JUDGED, PLAN_JUDGED, PLAN_REJECTED } from './branches.js';
 import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
@@ -14,7 +15,7 @@ import { checkCollected, checkForcedCollection } from './promises/collection.js'
 import { checkCommit } from './promises/commits.js';
 import { checkVolumeSafety } from './promises/csi-volumes.js';
 import { checkPromoted, checkRefusedPromotion } from './promises/deployments.js';
-import { Ledger, LULL_MS, PLAN_AGE_MS, Violation, type View } from './promises/ledger.js';
+import { expectThat, Ledger, LULL_MS, PLAN_AGE_MS, Violation, type View } from './promises/ledger.js';
 import { checkLog, type LogLevel } from './promises/logs.js';
 import { recordRejection } from './promises/nodes.js';
 import { checkProcessing } from './promises/outcomes.js';
@@ -139,8 +140,15 @@ class Run implements RegionObserver {
     checkCall(this.#view, call);
   }
 
+  didActDeposed(action: string): void {
+    // What was under way may still reach the storage, which refuses it.
+    const isUnderWay = this.region.nowMs - this.region.deposedAtMs < LULL_MS || action.endsWith(CSI_VOLUMES.name);
+    expectThat(isUnderWay, 'a server that does not lead changes nothing', action);
+  }
+
   didClaim(claim: Claim): void {
     this.reached.add(`branch: ${CLAIM_JUDGED}`);
+    expectThat(this.region.nowMs <= this.region.deposedAtMs, 'only the leader answers a claim', claim.allocId);
     checkClaim(this.#view, claim);
   }
 

@@ -5,7 +5,7 @@ import { MemoryEngine, type EngineSink, type Mutation, type StateImage } from '@
 /** Decides how long a commit takes, and whether it fails: before it is stored, or only its reply. */
 export type CommitModel = (mutations: readonly Mutation[]) => {
   readonly latencyMs: number;
-  readonly fault: 'fail-commit' | 'lose-commit-reply' | undefined;
+  readonly fault: 'fail-commit' | 'lose-commit-reply' | 'not-leader' | undefined;
 };
 
 export const STORAGE_FAULT = 'simulated fault of the storage';
@@ -34,6 +34,7 @@ export class SimulatedEngine extends MemoryEngine {
 
   override async append(mutations: readonly Mutation[]): Promise<number> {
     const { latencyMs, fault } = this.#model(mutations);
+    if (fault === 'not-leader') throw new SteppeError({ code: 'STATE_NOT_LEADER' }, STORAGE_FAULT);
     await sleep(this.#clock, latencyMs);
     if (fault === 'fail-commit') throw new SteppeError({ code: 'STATE_STORAGE_FAILED' }, STORAGE_FAULT);
     // As on etcd, a transaction cannot predict its index.

@@ -61,7 +61,11 @@ export class ModelMounts {
       requiresTopologies: true,
     };
     const node = { ...controller, externalNodeId: this.#host.id, maxVolumes, topology: { rack } };
-    return { csiControllerPlugins: { [PLUGIN]: controller }, csiNodePlugins: { [PLUGIN]: node } };
+    const hasController = this.plugin.group.tasks[0]?.csiPlugin?.type !== 'node';
+    return {
+      ...(hasController && { csiControllerPlugins: { [PLUGIN]: controller } }),
+      csiNodePlugins: { [PLUGIN]: node },
+    };
   }
 
   /** Starts a task once it has its volume. Instead of polling, the node calls this after each commit. */

@@ -1,5 +1,6 @@
 // Runs histories with one fault switched on, or none. It is bundled with the faulty sources.
 import { createHash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
 import type { History } from '../history.js';
 import { simulate } from '../simulate.js';
@@ -33,6 +34,8 @@ async function run({ history, fault }: Trial): Promise<Verdict> {
     hash.update(JSON.stringify(commit));
   };
   const { violation, reached } = await simulate(history, { onCommit });
+  // An unhandled rejection ends the thread only then, and must not count against the next fault.
+  await setImmediate();
   return { promise: violation?.promise, writes: hash.digest('hex'), commits, reached, effective };
 }
 

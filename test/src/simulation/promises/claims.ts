@@ -1,4 +1,5 @@
 // The answer to a claim on a CSI volume is true.
+import { isDeepStrictEqual } from 'node:util';
 import type { CsiCall } from '@steppe/domain/csi/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, csiAttachmentKey } from '@steppe/state/internal';
@@ -29,7 +30,7 @@ export function checkClaim(view: View, { nodeId: asker, allocId, reply, waitedMs
   if (allocation?.nodeId !== asker)
     return expectThat(reply.status === 'refused', 'a node gets only its own volumes', `${asker} for ${allocId}`);
   const use = useOf(specOf(view, allocation).group, allocation);
-  if (use === undefined) return;
+  if (use === undefined) return expectThat(reply.status === 'refused', 'a node gets only its own volumes', allocId);
   const { volumeId, nodeId } = use;
   const [volume, node] = [csiVolumeIn(state, volumeId), state.get(NODES, nodeId)];
   const attachments = state.rows(CSI_ATTACHMENTS).filter((each) => each.volumeId === volumeId);
@@ -66,6 +67,11 @@ export function checkClaim(view: View, { nodeId: asker, allocId, reply, waitedMs
     expectTrue(use.readOnly || !isSingleWriter(use) || !isLeaving);
     const { fsType = '', mountFlags = [] } = specOf(view, allocation).group.volumes[CSI_LABEL]?.mountOptions ?? {};
     expectTrue(capability.fsType === fsType && capability.mountFlags.join() === mountFlags.join());
+    // Writers may share the staged mount, so the `ro` of one group must stay out of it.
+    const isShared = mountFlags.includes('ro') && capability.accessMode.endsWith('writer');
+    expectTrue(
+      isDeepStrictEqual(reply.grant.stagingFlags, isShared ? mountFlags.filter((flag) => flag !== 'ro') : undefined),
+    );
     return expectTrue(
       !isOver && !isAway && here?.status === 'attached' && readOnly === use.readOnly && serves(capability),
     );

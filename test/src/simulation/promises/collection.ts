@@ -124,7 +124,8 @@ function decides({ state }: View, allocation: Allocation, atMs: number): 'yes' |
     const isAwaited = isLast
       ? atMs - modifyTimeMs < HOUR
       : next !== undefined && (!next.taskStates['main']?.startedAtMs || next.desiredDescription.includes('reconnect'));
-    if (isAwaited) return 'maybe';
+    const isEvicted = isLast && desiredStatus === 'evict' && job.type === 'system';
+    if (isAwaited) return isEvicted ? 'yes' : 'maybe';
   }
   if (isBatch(job))
     return jobModifyIndex === job.jobModifyIndex && (isLast || desiredStatus === 'run')

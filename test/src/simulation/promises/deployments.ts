@@ -246,6 +246,22 @@ export function checkDeploymentWrite(
     );
   }
   checkDescription(deployment, old);
+  const goalsOf = ({ taskGroups }: Deployment): string =>
+    Object.values(taskGroups)
+      .map(({ desiredTotal }) => desiredTotal)
+      .join();
+  expectThat(
+    old === undefined || isActive(old) || goalsOf(old) === goalsOf(deployment),
+    'a deployment that has ended stays as it is',
+    deployment.jobId,
+  );
+  const isItsJob = (job: Job | undefined): boolean =>
+    job?.stop === false && job.createIndex === deployment.jobCreateIndex;
+  expectThat(
+    old !== undefined || [before, view.state].some((each) => isItsJob(jobIn(each, deployment.jobId))),
+    'a stopped job does not run',
+    `a deployment of ${deployment.jobId}`,
+  );
   if (old === undefined || old.status === deployment.status) return;
   expectThat(isActive(old), 'a deployment ends once', deployment.jobId);
   expectThat(
@@ -294,7 +310,8 @@ function checkFailure(view: View, deployment: Deployment, before: StateSnapshot)
         each.deploymentId === deployment.id && each.deploymentStatus?.healthy === false && each.desiredStatus === 'run',
     );
   const failed =
-    (ledger.step?.do === 'fail' && statusDescription.includes('marked')) || ledger.step?.do === 'mark-unhealthy'
+    (ledger.step?.do.startsWith('fail') === true && statusDescription.includes('marked')) ||
+    ledger.step?.do === 'mark-unhealthy'
       ? Object.keys(taskGroups)
       : statusDescription.includes('deadline')
         ? lateGroups(view, deployment, region.nowMs + 3 * SECOND)
@@ -302,7 +319,13 @@ function checkFailure(view: View, deployment: Deployment, before: StateSnapshot)
   expectThat(failed.length > 0, 'a deployment fails for a true reason', `${jobId}: ${statusDescription}`);
   if (statusDescription.includes('- rolling back')) ledger.stable.add(versionKey(jobIn(state, jobId) as Job));
   const job = jobIn(before, jobId);
-  if (job?.jobModifyIndex !== deployment.jobModifyIndex || region.nowMs - job.submitTimeMs < PLAN_AGE_MS) return;
+  const isOutdated = job?.stop !== false || job.jobModifyIndex !== deployment.jobModifyIndex;
+  expectThat(
+    !isOutdated || (statusDescription.includes('marked') && !statusDescription.includes('rolling back')),
+    'an outdated deployment is cancelled',
+    `${jobId}: ${statusDescription}`,
+  );
+  if (isOutdated || region.nowMs - job.submitTimeMs < PLAN_AGE_MS) return;
   const stable = jobVersions(before, keyOf(jobId)).find((each) => ledger.stable.has(versionKey(each)));
   const reverts =
     failed.some((name) => taskGroups[name]?.autoRevert) &&

@@ -129,7 +129,13 @@ export function checkEvaluated({ state, ledger }: View, old: Allocation, now: Al
   const isBack = old.clientStatus === 'unknown' && !['unknown', 'lost'].includes(now.clientStatus);
   const isDrained =
     !old.desiredTransition?.migrate && now.desiredTransition?.migrate === true && ledger.step?.do !== 'stop-allocation';
-  if (!isBack && !isDrained) return;
+  // The replacement need not wait for the rest of `stop_on_client_after`.
+  const hasStopped =
+    old.clientStatus === 'lost' &&
+    now.clientStatus === 'complete' &&
+    old.followupEvalId !== '' &&
+    now.nextAllocation === '';
+  if (!isBack && !isDrained && !hasStopped) return;
   const isOwn = ({ jobId, createIndex, nodeId }: Evaluation): boolean =>
     jobId === now.jobId &&
     createIndex === state.index &&

@@ -4,7 +4,7 @@ import { NODES } from '@steppe/state';
 import { jobIn } from '../rows.js';
 import { STORAGE_FAULT } from '../storage.js';
 import { MINUTE } from '../time.js';
-import { expectThat, type View } from './ledger.js';
+import { expectThat, LULL_MS, type View } from './ledger.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
@@ -18,9 +18,10 @@ export function checkLog(view: View, level: LogLevel, message: string, fields: L
   const { state, ledger, region } = view;
   const line = `${message} ${JSON.stringify(fields)}`;
   const isStorageFault = line.includes(STORAGE_FAULT);
-  expectThat(level !== 'error' || isStorageFault, 'the servers log no errors', line);
+  expectThat(level !== 'error' || isStorageFault || isInterrupted(view), 'the servers log no errors', line);
   const isTrue = (): boolean => {
-    if (level === 'warn') return isStorageFault || OUTSIDE_TROUBLE.test(message) || hasFailedLately(view);
+    if (level === 'warn')
+      return isStorageFault || OUTSIDE_TROUBLE.test(message) || hasFailedLately(view) || isInterrupted(view);
     if (message === DRAINED) return ledger.unlogged.delete(`${DRAINED} ${String(fields['node_id'])}`);
     if (message === LAUNCHED) return ledger.unlogged.delete(`${LAUNCHED} ${String(fields['child'])}`);
     if (message.startsWith('skipped launch'))
@@ -30,6 +31,10 @@ export function checkLog(view: View, level: LogLevel, message: string, fields: L
   };
   expectThat(isTrue() || region.leader === undefined, 'the log is true', line);
 }
+
+/** Work that is under way fails when its server stops leading, or when the next leader refuses it. */
+const isInterrupted = ({ region }: View): boolean =>
+  [region.deposedAtMs, region.regainedAtMs].some((atMs) => Math.abs(region.nowMs - atMs) < LULL_MS);
 
 const hasFailedLately = ({ region }: View): boolean => region.nowMs - region.failedWriteAtMs < 10 * MINUTE;
 

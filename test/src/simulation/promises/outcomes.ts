@@ -7,6 +7,7 @@ import { allocationsOf, deploymentOf, groupIn, holdsSlot, isCanary, isLive, jobI
 import { SECOND } from '../time.js';
 import type { Processing } from '../watched-backend.js';
 import { expectThat, type View } from './ledger.js';
+import { checkResults } from './plan-results.js';
 import { decisionOf, type Decision } from './plans.js';
 import { checkCauses } from './reports.js';
 import { dueAtMs } from './rescheduling.js';
@@ -26,6 +27,7 @@ export function checkProcessing(view: View, processing: Processing): void {
   const { evaluation, plans, isPartial, created } = processing;
   checkWakeUp(view, evaluation);
   checkAttempts(processing);
+  checkResults(processing);
   const job = jobIn(view.state, evaluation.jobId);
   if (job === undefined || isPartial || isOnEveryNode(job) !== isOnEveryNode(evaluation)) return;
   const [plan = { job, nodeAllocation: {}, nodeUpdate: {} } as unknown as Plan] = plans;

@@ -44,6 +44,11 @@ export function checkPlacement(view: View, placed: Allocation, before: View['sta
   // The stop may follow the plan in one group commit.
   if ([before, state].every((each) => jobIn(each, placed.jobId)?.stop !== false))
     throw new Violation('a stopped job does not run', label(placed));
+  expectThat(
+    placed.jobModifyIndex >= (jobIn(before, placed.jobId)?.createIndex ?? 0),
+    'a purged job does not run',
+    label(placed),
+  );
   if (![before, state].map((each) => each.get(NODES, placed.nodeId)).some((node) => node && isOpen(node)))
     throw new Violation('only a ready and eligible node without disk pressure gets work', label(placed));
   if ((ledger.finished.get(workKey(placed)) ?? Infinity) <= (ledger.planned.get(placed.evalId)?.state.index ?? 0))
@@ -214,7 +219,7 @@ function checkRejection(view: View, placed: Allocation): void {
 function checkData(view: View, placed: Allocation): void {
   const { volumes, disks } = view.ledger;
   const { name, nodeId } = placed;
-  if (hasStickyVolume(specOf(view, placed).group)) {
+  if (hasStickyVolume(specOf(view, placed).group) && !isOnEveryNode({ type: placed.jobType })) {
     if (!isVolumeFor(view, name, nodeId)) throw new Violation('an allocation keeps its sticky volume', label(placed));
     const [owner] = [...volumes].find(([other, home]) => home === nodeId && other.startsWith(`${placed.jobId}.`)) ?? [];
     if (owner !== undefined) volumes.set(owner, volumes.get(name) ?? nodeId);

@@ -61,7 +61,10 @@ function isComplete({ state, stops, added }: Decision, job: Job, name: string): 
   );
 }
 
-function checkEnd({ state }: Decision, { allocationId, clientStatus, desiredDescription }: AllocationStop): void {
+function checkEnd(
+  { state }: Decision,
+  { allocationId, clientStatus, desiredDescription, followupEvalId }: AllocationStop,
+): void {
   const stopped = state.get(ALLOCATIONS, allocationId) as Allocation;
   const job = jobIn(state, stopped.jobId);
   const { status = 'down' } = state.get(NODES, stopped.nodeId) ?? {};
@@ -77,6 +80,10 @@ function checkEnd({ state }: Decision, { allocationId, clientStatus, desiredDesc
     'an allocation stops for a true reason',
     `${label(stopped)}: ${desiredDescription}`,
   );
+  const needsNoReplacement =
+    stopped.desiredStatus === 'stop' &&
+    (stopped.nextAllocation !== '' || !/migrated|is lost/.test(stopped.desiredDescription));
+  expectThat(!needsNoReplacement || !followupEvalId, 'a follow-up is needed', label(stopped));
   const isUnwanted = job?.stop !== false || !groupIn(job, stopped.taskGroup)?.count;
   expectThat(!isUnwanted || isLive(stopped) || clientStatus === 'lost', 'an allocation stops once', label(stopped));
 }

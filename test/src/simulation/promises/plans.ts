@@ -9,6 +9,7 @@ import { checkPlannedDeployment } from './deployments.js';
 import { expectThat, type View } from './ledger.js';
 import { checkDecision } from './placements.js';
 import { checkContents } from './plan-contents.js';
+import { checkRandomPorts } from './ports.js';
 import { checkEvictionSpread, checkPreemption } from './preemption.js';
 import { checkReschedule } from './rescheduling.js';
 import { checkScores } from './scores.js';
@@ -61,6 +62,7 @@ export function checkPlan(view: View, plan: Plan): void {
       check(decision, each);
   checkPlannedDeployment(decision);
   checkContents(decision);
+  checkRandomPorts(decision);
   checkEvictionSpread(decision);
   const { deployment, deploymentUpdates = [] } = plan;
   const stored = state.get(DEPLOYMENTS, deployment?.id ?? '');

@@ -1,7 +1,10 @@
 // Which port an allocation gets, and on which address.
 import type { Allocation, JobNetwork, Node, TaskGroup } from '@steppe/domain';
+import { NODES } from '@steppe/state';
 import { STATIC_PORT } from '../job-file.js';
 import { IPV4, IPV6 } from '../machine.js';
+import { expectThat } from './ledger.js';
+import type { Decision } from './plans.js';
 
 const askedBy = ({ networks, tasks }: TaskGroup): JobNetwork | undefined =>
   networks[0] ?? tasks[0]?.resources?.networks[0];
@@ -46,4 +49,14 @@ export function hasItsPort(node: Node, group: TaskGroup, placed: Allocation): bo
     network?.ip === addressOf(node, group) &&
     portsOf(placed).join() === (sharesPort(group) ? '' : `${network.ip}:${port.value}`)
   );
+}
+
+/** Concurrent plans would always collide if each took the lowest free ports. */
+export function checkRandomPorts({ state, added }: Decision): void {
+  const offsets = added.flatMap(({ nodeId, allocatedResources }) => {
+    const { minDynamicPort = 0, maxDynamicPort = 0 } = state.get(NODES, nodeId)?.resources ?? {};
+    const port = allocatedResources?.shared?.networks[0]?.dynamicPorts[0]?.value;
+    return port === undefined || maxDynamicPort - minDynamicPort < 10_000 ? [] : port - minDynamicPort;
+  });
+  expectThat(offsets.length < 3 || Math.max(...offsets) > 10, 'dynamic ports are random', offsets.join());
 }

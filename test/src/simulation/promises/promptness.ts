@@ -40,7 +40,7 @@ export function checkPromptness(view: View): void {
   // A new leader gives nodes time to report.
   if (region.leader === undefined || region.nowMs - region.electedAtMs < 2 * MINUTE) return;
   // What has failed is repeated after a delay.
-  if (region.nowMs - region.failedWriteAtMs < 30 * SECOND) return;
+  if (region.nowMs - region.failedWriteAtMs < 30 * SECOND || region.nowMs - region.resumedAtMs < LULL_MS) return;
   const pastMs = region.nowMs - LULL_MS;
   for (const { status, waitUntilMs, waitMs, createTimeMs, triggeredBy, jobId } of state.rows(EVALUATIONS)) {
     const isDue = status === 'pending' && Math.max(waitUntilMs, createTimeMs + waitMs) < pastMs;
@@ -104,7 +104,29 @@ function checkNode(view: View, node: Node, pastMs: number): void {
       node.status === 'ready' && each.clientStatus === 'running' && !isOnEveryNode({ type: each.jobType });
     expectThat(!isSettled || each.followupEvalId === '', 'a running allocation has no follow-up', label(each));
   }
+  for (const each of present) if (node.status === 'ready' && isRunning(each)) checkFailedTwin(view, each);
   if (node.drain !== undefined) checkDrainGoesOn(view, node, pastMs);
+}
+
+/** Once a service's allocation has reconnected, it and its replacement do not both keep the slot, even if one has failed. */
+function checkFailedTwin({ state }: View, running: Allocation): void {
+  if (running.jobType !== 'service' || isCanary(running) || jobIn(state, running.jobId)?.version !== 0) return;
+  const twin = allocationsOf(state, running.jobId).find(
+    (each) =>
+      each.clientStatus === 'failed' &&
+      each.desiredStatus === 'run' &&
+      each.name === running.name &&
+      [running.nextAllocation, running.previousAllocation].includes(each.id) &&
+      state
+        .rows(EVALUATIONS)
+        .some(
+          ({ jobId, status, snapshotIndex }) =>
+            jobId === each.jobId &&
+            status === 'complete' &&
+            snapshotIndex >= Math.max(each.modifyIndex, running.modifyIndex),
+        ),
+  );
+  expectThat(twin === undefined, 'no name is held twice', `${label(running)} and ${twin && label(twin)}`);
 }
 
 function checkDeployment(view: View, deployment: Deployment, pastMs: number): void {

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Allocation } from '@steppe/domain';
 import { ALLOCATIONS, NODES, type StateSnapshot } from '@steppe/state';
-import { label } from '../rows.js';
+import { isCanary, label } from '../rows.js';
 import { SECOND } from '../time.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
 
@@ -22,6 +22,8 @@ export function checkStatus({ state, region, ledger }: View, before: StateSnapsh
     'is on a connected node',
   );
   expectTrue(!becomes('unknown') || now.allocStates.length > old.allocStates.length, 'has no time of its disconnect');
+  expectTrue(old.desiredStatus === 'run' || isCanary(old) === isCanary(now), 'is promoted after its stop');
+  expectTrue(!old.desiredTransition?.migrate || now.desiredTransition?.migrate === true, 'has lost its mark');
   const isReported = !isDeepStrictEqual(old.taskStates, now.taskStates);
   expectTrue(
     !isReported ||

@@ -10,6 +10,7 @@ import {
   holdsSlot,
   indexOf,
   isCanary,
+  isHealthy,
   isLive,
   isRunning,
   jobIn,
@@ -96,6 +97,9 @@ function isSurplus(stop: Stop): boolean {
   if (isCanary(stopped)) {
     const { status, taskGroups } = state.get(DEPLOYMENTS, stopped.deploymentId) ?? {};
     const isWanted = stopped.jobModifyIndex === job.jobModifyIndex && (status === 'running' || status === 'paused');
+    const isPassedOver =
+      isHealthy(stopped) && left.some((each) => isRunning(each) && !isHealthy(each) && !stops.has(each.id));
+    expectThat(!isWanted || !isPassedOver, 'scaling in follows its order', `${label(stopped)} is a healthy canary`);
     return !isWanted || left.length >= (taskGroups?.[group.name]?.desiredCanaries ?? 0);
   }
   const { count = 1 } = group;
@@ -119,9 +123,28 @@ function isSurplus(stop: Stop): boolean {
       !stops.has(each.id),
   );
   if (isReturned && !isLeaving) return false;
+  const brokenTwin = left.find(
+    (each) =>
+      each.name === stopped.name &&
+      !stops.has(each.id) &&
+      each.nextAllocation === '' &&
+      ['failed', 'unknown'].includes(each.clientStatus) &&
+      !stop.added.some(({ previousAllocation }) => previousAllocation === each.id) &&
+      (each.clientStatus === 'unknown'
+        ? group.disconnect?.replace === false
+        : dueAtMs(job, each, stop.region.nowMs) > stop.region.nowMs + PLAN_AGE_MS),
+  );
+  expectThat(
+    isLeaving || job.type !== 'service' || brokenTwin === undefined,
+    'a name stays with an allocation that works',
+    label(stopped),
+  );
   const kept = left.filter((each) => !stops.has(each.id) && isLive(each) && each.clientStatus !== 'unknown');
   const passed = kept.find((each) => (works(each) ? indexOf(each) > indexOf(stopped) : isRunning(each)));
-  const mayStillRun = stopped.clientStatus === 'unknown' && group.disconnect?.replace === false;
+  const mayStillRun =
+    stopped.clientStatus === 'unknown' &&
+    (group.disconnect?.replace === false ||
+      (stopped.nextAllocation === '' && dueAtMs(job, stopped, stop.region.nowMs) === Infinity));
   const higher = kept.find((each) => indexOf(each) > indexOf(stopped));
   expectThat(
     !mayStillRun || hasTwin || stopped.desiredTransition?.migrate === true || higher === undefined,
@@ -201,7 +224,8 @@ function isDuplicate({ state, stopped, job, group, stops }: Stop): boolean {
       keep_original: twin.createIndex <= stopped.createIndex,
       keep_replacement: twin.createIndex >= stopped.createIndex,
       longest_running: startOf(twin) <= startOf(stopped),
-    }[group.disconnect?.reconcile ?? ''] ?? scoreOf(twin) >= scoreOf(stopped);
+    }[group.disconnect?.reconcile ?? ''] ??
+    (scoreOf(twin) - scoreOf(stopped) || stopped.createIndex - twin.createIndex) >= 0;
   const isRight =
     twin.clientStatus !== 'unknown' &&
     (twin.jobModifyIndex === stopped.jobModifyIndex ? isPreferred : twin.jobModifyIndex > stopped.jobModifyIndex);
@@ -217,6 +241,12 @@ export function checkInPlace(decision: Decision, old: Allocation, updated: Alloc
     const isAway = replace === false ? node?.status !== 'ready' : node?.status === 'disconnected' && lostAfterMs > 0;
     expectThat(isAway, 'only an allocation of a disconnected node is unknown', label(old));
   }
+  const losesFollowUp = isRunning(updated) && old.followupEvalId !== '' && updated.followupEvalId === '';
+  expectThat(
+    !losesFollowUp || node?.status === 'ready' || updated.jobModifyIndex !== old.jobModifyIndex,
+    'a disconnect ends when the node is ready',
+    label(old),
+  );
   if (updated.jobModifyIndex === old.jobModifyIndex || state.get(ALLOCATIONS, old.id) === undefined) return;
   const spec = specOf(decision, updated);
   const fits = node !== undefined && isLive(old) && old.clientStatus !== 'unknown' && meetsConstraints(node, spec);

@@ -60,6 +60,14 @@ export function checkQueued(view: View, { queuedAllocations, failedTgAllocs }: E
       detail,
     );
   }
+  if (
+    job.type === 'service' &&
+    job.version === 0 &&
+    group.volumes[CSI_LABEL]?.perAlloc === true &&
+    !hasStickyVolume(group) &&
+    queuedAllocations[group.name]
+  )
+    checkOwnVolumes(view, spec);
   const hasOwnVolumes = hasStickyVolume(group) || group.volumes[CSI_LABEL]?.perAlloc === true;
   if (!queuedAllocations[group.name] || hasOwnVolumes || group.update?.canary || own.some(isCanary)) return;
   const isFull = own.length >= (group.count ?? 1) && own.every((each) => outdated.includes(each) || isHealthy(each));
@@ -82,5 +90,14 @@ function checkRepeats(view: View, spec: Spec): void {
         ? here.every((each) => each.desiredStatus !== 'run' && !view.ledger.finished.has(workKey(each)))
         : job.version === 0 && here.every(({ desiredTransition }) => desiredTransition?.forceReschedule);
     expectThat(!isDue, 'what fits is placed', `${job.id}.${group.name} on ${node.id}`);
+  }
+}
+
+/** An allocation whose own volume is missing does not hold up the others. */
+function checkOwnVolumes(view: View, { job, group }: Spec): void {
+  const known = new Set(allocationsOf(view.state, job.id).map(({ name }) => name));
+  for (let index = 0; index < (group.count ?? 1); index += 1) {
+    const name = `${job.id}.${group.name}[${index}]`;
+    expectThat(known.has(name) || nodesWithRoom(view, { job, group, name }).length === 0, 'what fits is placed', name);
   }
 }
