@@ -57,6 +57,8 @@ export class UploadReplica implements Startable, MetricSource {
   readonly #pinned = new Set<{ readonly digest: string }>();
   #unlisten: (() => void) | undefined;
   #missing = 0;
+  /** Whether the last round has found all files, and another one will follow by itself. */
+  #isSteady = false;
   /** When the state was last replaced, or an upload has last arrived after that; monotonic milliseconds. */
   #deliveredAtMs = Number.NEGATIVE_INFINITY;
 
@@ -102,7 +104,7 @@ export class UploadReplica implements Startable, MetricSource {
       this.#pinned.delete(pin);
       if (isAwaited) this.#deliveredAtMs = this.#deps.clock.monotonic();
       if (!this.#hasRow(digest)) this.#expiries.set(digest, 0);
-      this.#duty.wake();
+      this.#wakeFor(digest);
     }
   }
 
@@ -113,7 +115,7 @@ export class UploadReplica implements Startable, MetricSource {
     await state.catchUp();
     this.#expiries.set(content.digest, clock.monotonic() + COPY_TIMEOUT_MS);
     await this.verify(content);
-    this.#duty.wake();
+    this.#wakeFor(content.digest);
   }
 
   /** Copies a file from a peer, unless this server has it. @throws UPLOAD_UNAVAILABLE, and as `UploadFiles.write` */
@@ -219,8 +221,13 @@ export class UploadReplica implements Startable, MetricSource {
       const digest = key.slice(key.indexOf('/') + 1);
       if (op === 'delete' && !this.#hasRow(digest)) this.#expiries.set(digest, 0);
       else this.#expiries.delete(digest);
-      this.#duty.wake();
+      this.#wakeFor(digest);
     }
+  }
+
+  /** A round reads all files and rows, so a file that is here and stays here does not start one. */
+  #wakeFor(digest: string): void {
+    if (!this.#isSteady || this.#expiries.get(digest) === 0 || !this.#deps.files.has(digest)) this.#duty.wake();
   }
 
   /** @returns the time until the next round */
@@ -233,6 +240,8 @@ export class UploadReplica implements Startable, MetricSource {
     const missing = rows.filter(({ digest }) => !present.has(digest));
     let [isNeeded, isExpected] = [false, false];
     this.#missing = missing.length;
+    const hasWork = rows.length + present.size + this.#expiries.size > 0;
+    this.#isSteady = hasWork && missing.length === 0;
     for (const row of missing) {
       try {
         await this.fetch(row);
@@ -259,7 +268,7 @@ export class UploadReplica implements Startable, MetricSource {
       isNeeded ? 'uploads are missing on this server; if no other has them, submit their jobs again' : undefined,
     );
     if (isNeeded || isExpected) return RETRY_MS;
-    return rows.length + present.size > 0 ? RECONCILE_INTERVAL_MS : Infinity;
+    return hasWork ? RECONCILE_INTERVAL_MS : Infinity;
   }
 
   async #removeExpired(present: ReadonlySet<string>): Promise<void> {

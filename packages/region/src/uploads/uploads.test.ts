@@ -274,3 +274,21 @@ test('uploads end with their namespace, also one that is still arriving', async 
   await expect(stored).rejects.toThrow('nonexistent namespace');
   expect(rowCount()).toBe(0);
 });
+
+test('no server lists its files for an upload that it has received', async () => {
+  await addServer();
+  const lists = servers.map(({ files }) => jest.spyOn(files, 'listDigests'));
+  await release('a');
+  // The first upload starts the periodic rounds.
+  for (let seen = -1; seen < countLists(); await region.settle()) {
+    seen = countLists();
+    await Promise.all(lists.flatMap(({ mock }) => mock.results.map(({ value }) => value)));
+  }
+  const before = countLists();
+  await release('b', 'c', 'd');
+  expect(countLists() - before).toBe(0);
+
+  function countLists(): number {
+    return lists.reduce((sum, { mock }) => sum + mock.calls.length, 0);
+  }
+});
