@@ -4,6 +4,7 @@ import {
   SERVICE_INSTANCES,
   serviceKey,
   SERVICES,
+  type ServiceRow,
   type StateSnapshot,
   type StateStore,
   type WatchTarget,
@@ -26,6 +27,12 @@ const MAX_TAG_BYTES = 2 * 1_024 * 1_024;
 /** No DNS name is longer. */
 const MAX_TAG_LENGTH = 253;
 
+/** Each call of a node has its own source, so the sorted rows are kept for the store. */
+const sorted = new WeakMap<
+  StateStore,
+  { readonly revision: number; readonly byNamespace: Map<string, readonly ServiceRow[]> }
+>();
+
 /** Reads services from a server's own copy of the state. */
 export class StateSource implements ServiceSource {
   readonly #state: StateStore;
@@ -47,9 +54,8 @@ export class StateSource implements ServiceSource {
 
   async changes(namespace: string, read: BlockingRead): Promise<Versioned<readonly Service[]>> {
     const { index, value: snapshot } = await this.#read({ table: SERVICES, namespace }, read, (all) => all);
-    const changed = [...snapshot.range(SERVICES, { prefix: `${namespace}/` })]
-      .filter(({ modifyIndex }) => modifyIndex > read.index)
-      .toSorted((a, b) => a.modifyIndex - b.modifyIndex);
+    const all = this.#sortByChange(snapshot, namespace);
+    const changed = all.slice(all.findLastIndex(({ modifyIndex }) => modifyIndex <= read.index) + 1);
     const value: Service[] = [];
     const used = { bytes: 0 };
     let [count, lastIndex] = [0, 0];
@@ -61,6 +67,21 @@ export class StateSource implements ServiceSource {
       lastIndex = row.modifyIndex;
     }
     return { index, value };
+  }
+
+  /** One change wakes every node, so they share one scan of the namespace. */
+  #sortByChange(snapshot: StateSnapshot, namespace: string): readonly ServiceRow[] {
+    const revision = snapshot.revision(SERVICES);
+    let known = sorted.get(this.#state);
+    if (known?.revision !== revision) {
+      known = { revision, byNamespace: new Map() };
+      sorted.set(this.#state, known);
+    }
+    const rows =
+      known.byNamespace.get(namespace) ??
+      [...snapshot.range(SERVICES, { prefix: `${namespace}/` })].toSorted((a, b) => a.modifyIndex - b.modifyIndex);
+    known.byNamespace.set(namespace, rows);
+    return rows;
   }
 
   async #read<T>(

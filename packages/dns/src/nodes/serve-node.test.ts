@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { secretDigest, type Node, type StoredService } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
@@ -72,6 +72,18 @@ test('many changes come in pages', async () => {
   await add('a', 'db');
   expect(await ask()).toMatchObject({ index, value: [{ name: 'web' }] });
   expect(await ask({ minIndex: index })).toMatchObject({ value: [{ name: 'db' }] });
+});
+
+test('all nodes share one scan of the services after a change', async () => {
+  const { add, ask, state } = await create();
+  const { index } = await add('a', 'web');
+  await ask();
+  await add('a', 'db');
+  const scans = jest.spyOn(state.snapshot(), 'range');
+  for (let node = 0; node < 5; node += 1) {
+    expect(await ask({ minIndex: index })).toMatchObject({ value: [{ name: 'db' }] });
+  }
+  expect(scans.mock.calls.filter(([table]) => table.name === SERVICES.name).length).toBe(1);
 });
 
 test('the tags of one service cannot make a page too large for a message, nor hide later services', async () => {
