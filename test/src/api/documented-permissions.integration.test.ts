@@ -79,7 +79,8 @@ beforeAll(async () => {
     '/evaluation/': EvalID,
     '/allocation/': ID,
     '/fs/': ID,
-    '/node/:id/allocations': NodeID,
+    '/log-changes/': ID,
+    '/node/:id/allocation': NodeID,
     '/node/pool/': 'default',
     '/scaling/': policy?.ID ?? '',
   };

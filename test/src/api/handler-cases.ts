@@ -65,6 +65,7 @@ export function handlerCases({ alloc, deployment }: Owned): Readonly<Record<stri
     'GET /v1/client/fs/readat/:id': { url: `/v1/client/fs/readat/${alloc}?${file}` },
     'GET /v1/client/fs/stream/:id': { url: `/v1/client/fs/stream/${alloc}?${file}&follow=false` },
     'GET /v1/client/fs/logs/:id': { url: `/v1/client/fs/logs/${alloc}?task=main&type=stdout` },
+    'GET /v1/steppe/client/log-changes/:id': { url: `/v1/steppe/client/log-changes/${alloc}` },
     'GET /v1/client/allocation/:id/stats/history': { url: `/v1/client/allocation/${alloc}/stats/history` },
     'GET /v1/client/allocation/:id/stats': { url: `/v1/client/allocation/${alloc}/stats` },
     'GET /v1/allocation/:id/checks': { url: `/v1/allocation/${alloc}/checks` },

@@ -18,6 +18,7 @@ export async function startRequests(region: ProbedRegion): Promise<Activities> {
     'abandoned event streams': abandoned('/v1/event/stream?topic=Job&index=1'),
     'abandoned monitors': abandoned(`/v1/agent/monitor?log_level=trace&node_id=${region.nodeId}`),
     'abandoned log streams': abandoned(`/v1/client/fs/logs/${allocId}?task=main&type=stdout&follow=true`),
+    'abandoned streams of log changes': abandoned(`/v1/steppe/client/log-changes/${allocId}?follow=true`),
     'abandoned exec sessions': atBoth((agent) => abandonExec(agent, allocId)),
     'blocking queries that are woken, time out and are abandoned': atBoth(block),
     'denied requests': atBoth((agent) => rejects(agent.withToken(randomUUID()).text('/v1/jobs'), /: 403 /)),

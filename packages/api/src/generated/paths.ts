@@ -5800,6 +5800,10 @@ export interface Paths {
         namespace?: string;
         /** Whether to include those of earlier jobs with the same id. */
         all?: boolean;
+        /** Whether to list the newest first, and to apply `per_page` and `next_token`. */
+        paged?: boolean;
+        per_page?: number;
+        next_token?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -5864,6 +5868,10 @@ export interface Paths {
         id: string;
         /** Namespace; `*` for all in lists. Default: `default`. */
         namespace?: string;
+        /** Whether to list the newest first, and to apply `per_page` and `next_token`. */
+        paged?: boolean;
+        per_page?: number;
+        next_token?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -6522,6 +6530,10 @@ export interface Paths {
     get: {
       parameters: {
         id: string;
+        /** Whether to list the newest first, and to apply `per_page` and `next_token`. */
+        paged?: boolean;
+        per_page?: number;
+        next_token?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -7121,6 +7133,43 @@ export interface Paths {
         stale?: boolean;
       };
       reply: readonly string[];
+    };
+  };
+  '/v1/steppe/client/log-changes/{id}': {
+    /** Follow which logs change among the allocations with the same job and node as this one. */
+    get: {
+      parameters: {
+        id: string;
+        follow?: boolean;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      stream: StreamFrame;
+    };
+  };
+  '/v1/steppe/node/{id}/allocation-counts': {
+    /** Count the allocations of a node that the caller may read, by job type and status. */
+    get: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly {
+        ClientStatus: string;
+        Count: number;
+        /** How many of them have changed since the current drain began. */
+        DuringDrain: number;
+        JobType: string;
+      }[];
     };
   };
   '/v1/system/gc': {

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { createTempDirectory, SimClock } from '@steppe/testing';
+import { createTempDirectory, eventually, SimClock } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -277,4 +277,17 @@ describe('logs', () => {
     symlinkSync('../../../other', join(root, 'alloc/logs/web.stdout.0'));
     await expect(read({})).rejects.toMatchObject({ code: 'CLIENT_FILE_REFUSED' });
   });
+});
+
+test('a watch reports one change of the logs, and the versions tell which log it was', async () => {
+  const { files } = create();
+  const before = await files.logVersions();
+  let calls = 0;
+  for (const number of [0, 1]) {
+    await files.watchLogs(() => (calls += 1));
+    writeFileSync(join(root, `alloc/logs/web.stdout.${number}`), 'line');
+    await eventually(() => expect(calls).toBe(number + 1));
+  }
+  const changed = [...(await files.logVersions())].filter(([name, version]) => before.get(name) !== version);
+  expect(changed.map(([name]) => name)).toEqual(['web.stdout']);
 });

@@ -10,6 +10,7 @@ import { OWN_FOLDER, PRIVATE_DIR, SHARED_DIR } from '../alloc-fs/records.js';
 import { openRegular } from '../alloc-fs/regular-file.js';
 import { namesBelow, resolvePath, type ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
+import { watchOnce } from '../alloc-fs/watch-once.js';
 import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import { BINARY, detectContentType, SNIFFED_BYTES } from './content-type.js';
 import { eventFrame, readFileFrames, type FileFrame } from './file-frames.js';
@@ -46,6 +47,7 @@ export interface StreamQuery {
   readonly follow?: boolean;
 }
 
+const LOGS_PATH = join(SHARED_DIR, 'logs');
 const CHUNK_BYTES = 64 * 1024;
 /** Entries of one directory that are listed. */
 const MAX_ENTRIES = 100_000;
@@ -168,23 +170,43 @@ export class AllocFiles {
     const { task, offset = 0 } = query;
     assertCount('offset', offset);
     if (!this.hasTask(task)) throw taskUnknown(task);
-    const logsPath = join(SHARED_DIR, 'logs');
     const reader = new LogReader(
       {
         numbers: async (prefix) => {
           try {
-            return await this.#withDirectory(logsPath, async (directory) => findLogNumbers(directory, prefix));
+            return await this.#withDirectory(LOGS_PATH, async (directory) => findLogNumbers(directory, prefix));
           } catch (error) {
             // The allocation has not been set up yet.
             if ((error as ClientError).code === 'CLIENT_FILE_NOT_FOUND') return [];
             throw error;
           }
         },
-        open: (name) => this.#open(join(logsPath, name)),
+        open: (name) => this.#open(join(LOGS_PATH, name)),
       },
-      { clock: this.#clock, directory: logsPath },
+      { clock: this.#clock, directory: LOGS_PATH },
     );
     return reader.frames(query, { signal });
+  }
+
+  /**
+   * Returns a text for each log `<task>.<type>` that changes whenever the log does.
+   * @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND
+   */
+  logVersions(): Promise<ReadonlyMap<string, string>> {
+    const names = this.#tasks.flatMap((task) => [`${task}.stdout`, `${task}.stderr`]);
+    return this.#withDirectory(
+      LOGS_PATH,
+      async (logs) => new Map(names.map((name) => [name, readVersion(logs, name)])),
+    );
+  }
+
+  /**
+   * Reports only the next change of the logs, so that a busy task cannot flood the caller. Some file systems report none.
+   * @returns a function that cancels the watch
+   * @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND, or the error of a system that has no watch left
+   */
+  watchLogs(onChange: () => void): Promise<() => void> {
+    return this.#withDirectory(LOGS_PATH, async (logs) => watchOnce(logs, onChange));
   }
 
   /** Looks up a path, and the targets of symlinks on the way, inside the allocation. */
@@ -239,6 +261,12 @@ export class AllocFiles {
       throw error;
     }
   }
+}
+
+function readVersion(logs: Directory, name: string): string {
+  const newest = findLogNumbers(logs, `${name}.`).at(-1) ?? 0;
+  const stats = logs.lstat(`${name}.${newest}`);
+  return [newest, stats?.size, stats?.mtimeMs].join();
 }
 
 const escapes = (path: string): ClientError =>

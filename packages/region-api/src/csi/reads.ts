@@ -103,7 +103,11 @@ export async function listVolumes(reads: StateReads, request: ApiRequest): Promi
         volume.id.startsWith(common.prefix) &&
         (pluginId === '' || volume.pluginId === pluginId) &&
         (nodeId === '' || isOnNode(read.value, volume, nodeId)),
-      view: (volume) => ({ ...encodeVolume(statusOf(volume)), ...stub(volume) }),
+      // A search by name does not need the claims and the plugin of every volume.
+      view: (volume, fields) =>
+        [...fields].every((field) => field === 'ID' || field === 'Name')
+          ? { ID: volume.id, Name: volume.name }
+          : { ...encodeVolume(statusOf(volume)), ...stub(volume) },
     },
   );
   return jsonList(request, read, shownAs(page, stub));

@@ -1,6 +1,7 @@
 import { defineContract, inNamespace } from '@steppe/http';
 import { ALL, listOf, NAMESPACE, orNull } from '@steppe/http/schema';
 import { DEPLOYMENT } from '../deployments/schemas.js';
+import { OPTIONAL_PAGES } from '../shared/optional-pages.js';
 import { COMMON } from './common-contract.js';
 
 const READ_JOB = inNamespace('read-job');
@@ -20,7 +21,7 @@ export const DEPLOYMENT_ROUTES = {
     path: '/v1/job/:id+/deployments',
     methods: ['GET'],
     summary: 'List the deployments of a job.',
-    describes: { query: { ...NAMESPACE, ...ALL }, blocks: true, reply: listOf(DEPLOYMENT) },
+    describes: { query: { ...NAMESPACE, ...ALL, ...OPTIONAL_PAGES }, blocks: true, reply: listOf(DEPLOYMENT) },
     acl: READ_JOB,
   }),
 };

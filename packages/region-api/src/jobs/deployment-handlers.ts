@@ -5,6 +5,7 @@ import { deploymentsOfJob, latestDeployment, readJob, type StateRead, type State
 import { DEPLOYMENTS, type StateSnapshot } from '@steppe/state';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
+import { optionalPage } from '../shared/optional-pages.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import type { DEPLOYMENT_ROUTES } from './deployment-contract.js';
@@ -37,7 +38,7 @@ export function deploymentHandlers({ reads }: DeploymentHandlersDeps): RouteHand
       return jsonList(
         request,
         found,
-        shownAs(own, (each) => DEPLOYMENT_WIRE.encode(each)),
+        shownAs(optionalPage(request, own), (each) => DEPLOYMENT_WIRE.encode(each)),
       );
     },
   };

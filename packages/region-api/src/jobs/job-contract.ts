@@ -5,6 +5,7 @@ import { parseGoBool } from '@steppe/values';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
 import { EVALUATION } from '../evaluations/schemas.js';
 import { SERVICE } from '../services/schemas.js';
+import { OPTIONAL_PAGES } from '../shared/optional-pages.js';
 import { withCauseFilters } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
 import { EVALUATE_BODY, REVERT_BODY, SCALE_BODY } from './job-requests.js';
@@ -66,7 +67,7 @@ export const JOB_ROUTES = {
     path: '/v1/job/:id+/evaluations',
     methods: ['GET'],
     summary: 'List the evaluations of a job.',
-    describes: { query: NAMESPACE, blocks: true, reply: listOf(EVALUATION) },
+    describes: { query: { ...NAMESPACE, ...OPTIONAL_PAGES }, blocks: true, reply: listOf(EVALUATION) },
     acl: withCauseFilters(READ_JOB),
   }),
   summary: defineContract({

@@ -32,6 +32,7 @@ import { causeReader, encodeEvaluationFor } from '../evaluations/shown-causes.js
 import { servicesOfJob } from '../services/instances.js';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
+import { isPaged, optionalPage } from '../shared/optional-pages.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { RowLists } from '../shared/row-lists.js';
 import { readRows } from '../shared/scheduling-reads.js';
@@ -97,9 +98,18 @@ export const jobHandlers = (
     const read = await readRows(reads, request, [ofJob({ table: EVALUATIONS }, key)]);
     const acl = await request.permissions();
     const reader = causeReader(request, acl);
-    const parameters = ['evaluations', key.namespace, key.id, acl, currentCausesIndex(read.value, key)];
+    const parameters = [
+      'evaluations',
+      key.namespace,
+      key.id,
+      acl,
+      currentCausesIndex(read.value, key),
+      isPaged(request),
+    ];
     return lists.reply(request, { read, parameters }, () =>
-      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => encodeEvaluationFor(reader, each, read.value)),
+      shownAs(optionalPage(request, oldestFirst(evaluationsOfJob(read.value, key))), (each) =>
+        encodeEvaluationFor(reader, each, read.value),
+      ),
     );
   },
 

@@ -12,11 +12,20 @@ import { FLAG, listOf } from '@steppe/http/schema';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import { ALLOCATION } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
+import { OPTIONAL_PAGES } from '../shared/optional-pages.js';
 import { EACH_VARIABLE } from '../variables/contract.js';
 import { NODE_ERRORS } from './errors.js';
 import { nodeStubOptions } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
-import { INTRODUCTION_TOKEN, NODE, NODE_CHANGED, NODE_COUNT, NODE_EVICTION, NODE_STUB } from './schemas.js';
+import {
+  ALLOCATION_COUNT,
+  INTRODUCTION_TOKEN,
+  NODE,
+  NODE_CHANGED,
+  NODE_COUNT,
+  NODE_EVICTION,
+  NODE_STUB,
+} from './schemas.js';
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const INTRODUCTION_PATH = '/v1/acl/identity/client-introduction-token';
@@ -74,7 +83,15 @@ export const NODES_API = defineResource({
       path: '/v1/node/:id/allocations',
       methods: ['GET'],
       summary: 'List the allocations of a node in the namespaces that the caller may read.',
-      describes: { blocks: true, reply: listOf(ALLOCATION) },
+      describes: { query: OPTIONAL_PAGES, blocks: true, reply: listOf(ALLOCATION) },
+      acl: withFilters(NODE_READ, READ_ALLOCATION),
+    }),
+    countAllocations: defineContract({
+      ...COMMON,
+      path: '/v1/steppe/node/:id/allocation-counts',
+      methods: ['GET'],
+      summary: 'Count the allocations of a node that the caller may read, by job type and status.',
+      describes: { blocks: true, reply: listOf(ALLOCATION_COUNT) },
       acl: withFilters(NODE_READ, READ_ALLOCATION),
     }),
     evaluate: defineContract({

@@ -1,11 +1,11 @@
 import type { AgentConfig } from '@steppe/config';
-import { encodeNode, type Node } from '@steppe/domain';
+import { encodeNode, isClientTerminal, type Node } from '@steppe/domain';
 import { hasDiskPressure, isUnheard } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import { regionError, type NodeAvailability, type NodeChange, type StateReads } from '@steppe/region';
 import type { IntroductionTokens, NodeEvictions, NodeIdentities, NodeOperations } from '@steppe/region/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
 import { includedJobs } from '../allocations/allocation-targets.js';
 import { READ_ALLOCATION } from '../allocations/contract.js';
@@ -14,6 +14,7 @@ import type { ClusterView } from '../shared/cluster-view.js';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
 import { oldestFirst, shownAs, type Listing } from '../shared/listing.js';
+import { isPaged, optionalPage } from '../shared/optional-pages.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import { RowLists } from '../shared/row-lists.js';
@@ -87,9 +88,31 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     const mayRead = READ_ALLOCATION.predicate(request, await request.permissions());
     const allocations = [...read.value.find(ALLOCATIONS, 'node', id)].filter(({ namespace }) => mayRead(namespace));
     const namespaces = new Set(allocations.map(({ namespace }) => namespace));
-    return this.#allocations.reply(request, { read, parameters: [id, ...namespaces] }, () =>
-      shownAs(oldestFirst(allocations), (each) => fullAllocation(read.value, each, this.#jobs.encode)),
+    return this.#allocations.reply(request, { read, parameters: [id, isPaged(request), ...namespaces] }, () =>
+      shownAs(optionalPage(request, oldestFirst(allocations), isClientTerminal), (each) =>
+        fullAllocation(read.value, each, this.#jobs.encode),
+      ),
     );
+  }
+
+  async countAllocations(request: ApiRequest): Promise<Reply> {
+    const id = idOf(request).toLowerCase();
+    const read = await readRows(this.#deps.reads, request, [
+      { table: ALLOCATIONS, where: { index: 'node', value: id } },
+      { table: NODES, key: id },
+    ]);
+    const mayRead = READ_ALLOCATION.predicate(request, await request.permissions());
+    const drainStartMs = read.value.get(NODES, id)?.drain?.startedAtMs ?? Infinity;
+    const counts = new Map<string, { ClientStatus: string; Count: number; DuringDrain: number; JobType: string }>();
+    for (const { namespace, jobType, clientStatus, modifyTimeMs } of read.value.find(ALLOCATIONS, 'node', id)) {
+      if (!mayRead(namespace)) continue;
+      const key = `${jobType} ${clientStatus}`;
+      const count = counts.get(key) ?? { ClientStatus: clientStatus, Count: 0, DuringDrain: 0, JobType: jobType };
+      counts.set(key, count);
+      count.Count += 1;
+      if (modifyTimeMs >= drainStartMs) count.DuringDrain += 1;
+    }
+    return json([...counts.values()], readHeaders(read));
   }
 
   async evaluate(request: ApiRequest): Promise<Reply> {

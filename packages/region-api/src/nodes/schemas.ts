@@ -27,6 +27,13 @@ import type { Exposure } from '@steppe/state/internal';
 export const NODE_STUB: JsonSchema = NODE_STUB_JSON;
 export const NODE: JsonSchema = NODE_JSON;
 
+export const ALLOCATION_COUNT = objectOf({
+  ClientStatus: TEXT,
+  Count: INTEGER,
+  DuringDrain: { ...INTEGER, description: 'How many of them have changed since the current drain began.' },
+  JobType: TEXT,
+});
+
 export const NODE_COUNT = named(
   'NodeCount',
   objectOf({

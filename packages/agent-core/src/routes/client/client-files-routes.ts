@@ -1,4 +1,5 @@
 import type { AllocFiles, ClientRuntime } from '@steppe/client';
+import type { Allocation } from '@steppe/domain';
 import {
   defineRoute,
   json,
@@ -14,8 +15,9 @@ import { isSteppeError } from '@steppe/values';
 import { agentError } from '../errors.js';
 import { encodeFileInfo, FILE_INFO } from '../schemas/allocation-usage.js';
 import { FRAMES_OR_TEXT } from '../schemas/streams.js';
-import { allocationPermission } from './allocation-target.js';
+import { allocationPermission, READ_JOB } from './allocation-target.js';
 import { byteStream, followed, markReset } from './file-stream.js';
+import { followLogChanges } from './log-changes.js';
 import { requireAllocation } from './require-allocation.js';
 
 export interface ClientFilesRoutesDeps {
@@ -84,6 +86,26 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           // Must be checked before the reply begins.
           if (!files.hasTask(wanted.task)) throw agentError('ALLOC_LOG_TASK_UNKNOWN', wanted.task);
           return followed((signal) => markReset(files.logs(wanted, { signal }), wanted.from?.number), { plain, clock });
+        },
+      }),
+      defineRoute({
+        ...common,
+        path: '/v1/steppe/client/log-changes/:id',
+        cors: false,
+        summary: 'Follow which logs change among the allocations with the same job and node as this one.',
+        describes: {
+          query: { follow: FLAG },
+          reply: FRAMES_OR_TEXT.filter(({ media }) => media === 'application/json'),
+        },
+        acl: checkedLater(READ_LOGS, READ_JOB),
+        parameters: (query, path) => ({ ...allocationTarget(path), follow: flagParameter(query, 'follow') }),
+        handle: async (request) => {
+          const allocation = await requireAllocation(deps.client(), request, READ_LOGS);
+          // The reply reveals the IDs of other allocations.
+          await READ_JOB.authorize(request, allocation.namespace);
+          const { follow } = request.parameters;
+          const list = () => filesOfJob(deps.client(), allocation);
+          return followed((signal) => followLogChanges(list, { follow, clock, signal }), { plain: false, clock });
         },
       }),
       defineRoute({
@@ -189,6 +211,14 @@ export class ClientFilesRoutes implements HttpRouteContribution {
     return this.#deps.client().files(id);
   }
 }
+
+const filesOfJob = (client: ClientRuntime, { namespace, jobId }: Allocation): ReadonlyMap<string, AllocFiles> =>
+  new Map(
+    client
+      .allocations()
+      .filter(({ allocation }) => allocation.namespace === namespace && allocation.jobId === jobId)
+      .map(({ allocation: { id } }) => [id, client.files(id)]),
+  );
 
 /** Must be checked before the first byte is sent, because errors can only interrupt the reply afterwards. */
 async function requireFile(files: AllocFiles, path: string): Promise<void> {
