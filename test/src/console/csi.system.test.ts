@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { skipUnless } from '@steppe/testing';
+import { eventually, skipUnless } from '@steppe/testing';
 import type { Page } from 'playwright-core';
 import { CsiFixture } from '../csi/fixture.js';
 import { CHROMIUM } from '../interop/describe-with-program.js';
 import { setUpConsole } from './console-agent.js';
 import { PHONE } from './console-page.js';
-import { confirm, heading, press } from './page-actions.js';
+import { confirm, heading, press, shrinkPages } from './page-actions.js';
 
 const canRun = CHROMIUM !== undefined && process.getuid?.() === 0;
 
@@ -148,6 +148,22 @@ skipUnless(
       expect(await confirm(page, 'Delete')).toContain('with all its data');
       await page.getByRole('row', { name: /taken ready/ }).waitFor();
       expect(csi.storage.volumes.keys()).toEqual(['vol-taken']);
+    });
+  });
+
+  test('page the volumes, and search all pages', async () => {
+    await csi.createVolume(agent, 'u', { Name: 'Uploads' });
+    await csi.createVolume(agent, 'v', { Name: 'Videos' });
+    await visitAs(root, 'storage', async (page) => {
+      const shows = (id: string) =>
+        eventually(async () => expect(await page.locator('td[data-name=Volume]').allInnerTexts()).toEqual([id]));
+      await shrinkPages(page, /\/v1\/volumes\?/);
+      await follow(page, 'CSI volumes');
+      await shows('taken');
+      await press(page, 'Next page');
+      await shows('u');
+      await page.getByRole('searchbox', { name: 'Name' }).fill('video');
+      await shows('v');
     });
   });
 });

@@ -2,9 +2,9 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Locator, Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { setUpConsole, waitForAllocation } from './console-agent.js';
+import { setUpConsole, submitJob, waitForAllocation } from './console-agent.js';
 import { PHONE } from './console-page.js';
-import { heading, press } from './page-actions.js';
+import { heading, press, shrinkPages } from './page-actions.js';
 
 /** Keeps a drain going, because batch allocations stay until its deadline. */
 const LONG_BATCH = `
@@ -122,4 +122,20 @@ describeWith(CHROMIUM, 'chromium is not installed')('nodes in the console', () =
       },
       { expected: /404.*stats\/history/ },
     ));
+
+  test('page the allocations of a node, and count all of them', async () => {
+    await submitJob(agent, LONG_BATCH.replace('reindex', 'second'));
+    await waitForAllocation(agent, 'second');
+    await visit('clients', async (page) => {
+      await shrinkPages(page, /\/v1\/node\/.*\/allocations/);
+      await page.getByRole('link', { name: 'alder' }).click();
+      const names = page.locator('.allocation-name');
+      await eventually(async () => expect(await names.allInnerTexts()).toEqual(['second.work[0]']));
+      await press(page, 'Next page');
+      await eventually(async () => expect(await names.allInnerTexts()).toEqual(['reindex.work[0]']));
+      expect(await page.getByRole('link', { name: 'Allocations' }).locator('.count').innerText()).toBe('2');
+      await page.getByRole('link', { name: 'Drivers' }).click();
+      expect(page.url()).not.toContain('from=');
+    });
+  });
 });

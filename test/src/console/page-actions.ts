@@ -16,3 +16,10 @@ export async function confirm(part: Page | Locator, name: string): Promise<strin
   await dialog.getByRole('button', { name }).click();
   return text;
 }
+
+/** Makes the pages of a list one row long, so that a test needs few objects. */
+export async function shrinkPages(page: Page, list: RegExp): Promise<void> {
+  await page.route(list, (route) =>
+    route.continue({ url: route.request().url().replace('per_page=50', 'per_page=1') }),
+  );
+}

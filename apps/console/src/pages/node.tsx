@@ -2,13 +2,17 @@ import type { Allocation, Node as NodeObject } from '@steppe/api';
 import { Link, useParams } from 'wouter-preact';
 import { shortened } from '../data/message-text.js';
 import type { Live } from '../data/live-query.js';
+import { newestPage } from '../data/newest-page.js';
 import { useLive } from '../data/use-live.js';
+import { useQuery } from '../data/use-query.js';
 import type { Fact } from '../parts/facts.js';
 import { Page } from '../parts/page.js';
+import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
 import { Tabs, useTab } from '../parts/tabs.js';
 import { UsageCharts } from '../parts/usage/usage-charts.js';
 import { Version } from '../parts/version.js';
+import { countsOf, totalOf } from './node/allocation-counts.js';
 import { AllocationsTab } from './node/allocations-tab.js';
 import { Clipped } from './node/clipped.js';
 import { CsiTab } from './node/csi-tab.js';
@@ -24,8 +28,14 @@ const MAX_TITLE = 100;
 export function Node() {
   const { id } = useParams<{ id: string }>();
   const live = useLive('/v1/node/{id}', { id });
-  const allocations = useLive('/v1/node/{id}/allocations', { id });
   const node = live.value;
+  const [query] = useQuery();
+  // The volumes have pages of their own.
+  const { from = '' } = query['tab'] === 'csi' ? {} : query;
+  const allocations = useLive('/v1/node/{id}/allocations', { id, ...newestPage(from) });
+  const isPartial = from !== '' || allocations.nextToken !== undefined;
+  const counted = useLive(isPartial ? '/v1/steppe/node/{id}/allocation-counts' : undefined, { id });
+  const counts = isPartial ? counted.value : allocations.value && countsOf(allocations.value, node?.DrainStrategy);
   return (
     <Page
       title={shortened(node?.Name ?? 'Node', MAX_TITLE)}
@@ -37,9 +47,9 @@ export function Node() {
       <Shown live={live}>
         {(shown) => (
           <>
-            <NodeState node={shown} allocations={allocations.value} />
+            <NodeState node={shown} allocations={counts} />
             <UsageCharts of={{ kind: 'node', id: shown.ID }} />
-            <Details node={shown} allocations={allocations} />
+            <Details node={shown} allocations={allocations} count={counts && totalOf(counts)} />
           </>
         )}
       </Shown>
@@ -71,12 +81,14 @@ function factsOf({ ID, HTTPAddr, Datacenter, NodePool, NodeClass, Attributes }: 
 interface DetailsProps {
   readonly node: NodeObject;
   readonly allocations: Live<readonly Allocation[]>;
+  /** The number of allocations on all pages. */
+  readonly count: number | undefined;
 }
 
-function Details({ node, allocations }: DetailsProps) {
+function Details({ node, allocations, count }: DetailsProps) {
   const hasCsi = Object.keys({ ...node.CSIControllerPlugins, ...node.CSINodePlugins }).length > 0;
   const tabs = [
-    { name: 'allocations', title: 'Allocations', count: allocations.value?.length },
+    { name: 'allocations', title: 'Allocations', count },
     { name: 'events', title: 'Events', count: node.Events.length },
     { name: 'drivers', title: 'Drivers' },
     ...(hasCsi ? [{ name: 'csi', title: 'CSI' }] : []),
@@ -88,6 +100,7 @@ function Details({ node, allocations }: DetailsProps) {
     <>
       <Tabs tabs={tabs} />
       {tab === 'allocations' && <Shown live={allocations}>{(rows) => <AllocationsTab allocations={rows} />}</Shown>}
+      {tab === 'allocations' && <Paging next={allocations.nextToken} />}
       {tab === 'events' && <EventsTab node={node} />}
       {tab === 'drivers' && <DriversTab node={node} />}
       {tab === 'csi' && <CsiTab node={node} />}

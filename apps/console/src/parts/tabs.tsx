@@ -16,7 +16,8 @@ export function useTab(tabs: readonly Tab[]): string {
 
 /** Links to the views of a page. */
 export function Tabs({ tabs }: { readonly tabs: readonly Tab[] }) {
-  const [query, change] = useQuery();
+  // The page of one tab's list means nothing in another tab.
+  const [{ from: _, ...query }, change] = useQuery();
   const selected = useTab(tabs);
   const bar = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -28,7 +29,7 @@ export function Tabs({ tabs }: { readonly tabs: readonly Tab[] }) {
     // The browser opens these in another tab or window.
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    change({ tab });
+    change({ tab, from: '' });
   };
   return (
     <div ref={bar} class="tabs" role="group" aria-label="Tabs">

@@ -1,13 +1,18 @@
 import type { CSIVolumeListStub } from '@steppe/api';
 import { HardDrive } from 'lucide-preact';
+import { contains } from '../../data/filter.js';
 import { counted } from '../../data/units.js';
 import { useLive } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
 import { Label } from '../../parts/label.js';
 import { NothingVisible } from '../../parts/nothing-visible.js';
+import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
 import { linkToNode, linkToPlugin, linkToVolume } from './csi-links.js';
 import { volumeStatus } from './csi-status.js';
+
+const PAGE_SIZE = 50;
 
 const claimsOf = ({ CurrentWriters, CurrentReaders }: CSIVolumeListStub): string =>
   Object.entries({ writer: CurrentWriters, reader: CurrentReaders })
@@ -37,18 +42,29 @@ interface CsiVolumeListProps {
 
 /** The CSI volumes of a namespace, a node or a plugin. */
 export function CsiVolumeList({ of, text = '' }: CsiVolumeListProps) {
-  const live = useLive('/v1/volumes?type=csi', { namespace: '*', ...of });
+  const [{ from = '' }] = useQuery();
+  const filter = text === '' ? '' : `${contains('ID', text)} or ${contains('Name', text)}`;
+  const live = useLive('/v1/volumes?type=csi', {
+    namespace: '*',
+    ...of,
+    filter,
+    per_page: PAGE_SIZE,
+    next_token: from,
+  });
   return (
     <Shown live={live}>
       {(volumes) => (
-        <DataTable<CSIVolumeListStub>
-          caption="CSI volumes"
-          icon={HardDrive}
-          nothing={text === '' ? <NothingVisible what="CSI volumes" /> : 'No volume matches these filters.'}
-          rows={volumes.filter(({ ID, Name }) => `${ID}\n${Name}`.toLowerCase().includes(text.toLowerCase()))}
-          keyOf={({ ID, Namespace }) => `${Namespace}/${ID}`}
-          columns={COLUMNS}
-        />
+        <>
+          <DataTable<CSIVolumeListStub>
+            caption="CSI volumes"
+            icon={HardDrive}
+            nothing={text === '' ? <NothingVisible what="CSI volumes" /> : 'No volume matches these filters.'}
+            rows={volumes}
+            keyOf={({ ID, Namespace }) => `${Namespace}/${ID}`}
+            columns={COLUMNS}
+          />
+          <Paging next={live.nextToken} />
+        </>
       )}
     </Shown>
   );

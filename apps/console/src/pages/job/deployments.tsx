@@ -1,9 +1,13 @@
 import type { Deployment } from '@steppe/api';
 import { Rocket } from 'lucide-preact';
+import { newestPage } from '../../data/newest-page.js';
+import { useLive } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
 import { Card } from '../../parts/card.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
 import { Label, toneOf } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
+import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
 import { isActive } from './deployment-progress.js';
 import { formatDuration } from './duration.js';
@@ -34,7 +38,9 @@ const COLUMNS: readonly Column<Deployment>[] = [
 ];
 
 /** The deployments of a job, the newest first. */
-export function Deployments({ view: { deployments } }: { readonly view: JobView }) {
+export function Deployments({ view: { of } }: { readonly view: JobView }) {
+  const [{ from }] = useQuery();
+  const deployments = useLive('/v1/job/{id}/deployments', { ...of, ...newestPage(from) });
   return (
     <Card title="Deployments">
       <Shown live={deployments}>
@@ -50,6 +56,7 @@ export function Deployments({ view: { deployments } }: { readonly view: JobView 
           />
         )}
       </Shown>
+      <Paging next={deployments.nextToken} />
     </Card>
   );
 }

@@ -1,15 +1,19 @@
 import type { Evaluation } from '@steppe/api';
 import { ListChecks } from 'lucide-preact';
+import { newestPage } from '../../data/newest-page.js';
 import { useLive } from '../../data/use-live.js';
+import { useQuery } from '../../data/use-query.js';
 import { Card } from '../../parts/card.js';
 import { DataTable } from '../../parts/data-table.js';
 import { EVALUATION_COLUMNS } from '../../parts/evaluation-columns.js';
+import { Paging } from '../../parts/paging.js';
 import { Shown } from '../../parts/shown.js';
 import { newestFirst, type JobView } from './use-job.js';
 
 /** The evaluations of a job, the newest first. */
 export function Evaluations({ view: { of } }: { readonly view: JobView }) {
-  const evaluations = useLive('/v1/job/{id}/evaluations', of);
+  const [{ from }] = useQuery();
+  const evaluations = useLive('/v1/job/{id}/evaluations', { ...of, ...newestPage(from) });
   return (
     <Card title="Evaluations">
       <Shown live={evaluations}>
@@ -25,6 +29,7 @@ export function Evaluations({ view: { of } }: { readonly view: JobView }) {
           />
         )}
       </Shown>
+      <Paging next={evaluations.nextToken} />
     </Card>
   );
 }

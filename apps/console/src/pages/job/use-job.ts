@@ -1,6 +1,7 @@
 import type { AllocationListStub, Deployment, Job, JobHealth } from '@steppe/api';
 import { all, equals } from '../../data/filter.js';
 import type { Live } from '../../data/live-query.js';
+import { newestPage } from '../../data/newest-page.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { failedDeployment, isActive } from './deployment-progress.js';
@@ -16,6 +17,7 @@ export interface JobView {
   /** Whether the job has too many allocations to read them all; `allocations` is then a page of the newest. */
   readonly isLarge: boolean;
   readonly allocations: Live<readonly AllocationListStub[]>;
+  /** The newest page of them. */
   readonly deployments: Live<readonly Deployment[]>;
   readonly rollout: Deployment | undefined;
   readonly failed: Deployment | undefined;
@@ -34,8 +36,8 @@ export function useJob(of: JobKey, job: Job, health: JobHealth | undefined, tab:
   const [query] = useQuery();
   const { from = '', group, status } = tab === 'allocations' ? query : {};
   const isCalm = health !== undefined && health.Status !== 'deploying' && !isTroubled(health);
-  const needsDeployments = hasDeployments(job) && (!isCalm || tab === 'deployments' || tab === 'versions');
-  const deployments = useLive(needsDeployments ? '/v1/job/{id}/deployments' : undefined, of);
+  const needsDeployments = hasDeployments(job) && (!isCalm || tab === 'versions');
+  const deployments = useLive(needsDeployments ? '/v1/job/{id}/deployments' : undefined, { ...of, ...newestPage() });
   const recent = job.Stop || isCalm ? [] : newestFirst(deployments.value ?? []);
   const failed = failedDeployment(job, recent);
 

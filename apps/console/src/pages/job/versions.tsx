@@ -23,7 +23,12 @@ interface Props {
 
 function VersionHead({ view: { of, job, deployments }, version }: { readonly view: JobView; readonly version: Job }) {
   const { Version, SubmitTime, Stable, VersionTag: tag } = version;
-  const hasFailed = deployments.value?.some(({ JobVersion, Status }) => JobVersion === Version && Status === 'failed');
+  // A tagged version can be older than the newest page of deployments.
+  const isOlder = deployments.nextToken !== undefined && Version <= (deployments.value?.at(-1)?.JobVersion ?? 0);
+  const all = useLive(isOlder && !Stable ? '/v1/job/{id}/deployments' : undefined, of);
+  const hasFailed = (all.value ?? deployments.value)?.some(
+    ({ JobVersion, Status }) => JobVersion === Version && Status === 'failed',
+  );
   const revert = async (): Promise<string> => {
     await client.put('/v1/job/{id}/revert', of, { JobID: of.id, JobVersion: Version });
     return `Reverted to version ${Version}.`;

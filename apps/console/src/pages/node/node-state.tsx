@@ -1,9 +1,10 @@
-import type { Allocation, DrainStrategy, Node } from '@steppe/api';
+import type { DrainStrategy, Node } from '@steppe/api';
 import { shortened } from '../../data/message-text.js';
 import { counted } from '../../data/units.js';
 import { Callout } from '../../parts/callout.js';
 import { Facts } from '../../parts/facts.js';
 import { Moment } from '../../parts/moment.js';
+import { totalOf, type AllocationCounts } from './allocation-counts.js';
 import { drainProgress, type DrainProgress } from './drain-progress.js';
 import { drainMessage, nodeStatus, unhealthyDrivers } from './node-status.js';
 import { CancelDrain } from './scheduling-controls.js';
@@ -15,7 +16,7 @@ const MAX_MESSAGE = 300;
 interface NodeStateProps {
   readonly node: Node;
   /** `undefined` while they are unknown. */
-  readonly allocations: readonly Allocation[] | undefined;
+  readonly allocations: AllocationCounts | undefined;
 }
 
 interface DrainCalloutProps {
@@ -23,7 +24,7 @@ interface DrainCalloutProps {
   readonly drain: DrainStrategy;
   readonly message: string;
   /** `undefined` while they are unknown. */
-  readonly allocations: readonly Allocation[] | undefined;
+  readonly allocations: AllocationCounts | undefined;
 }
 
 /** What needs attention on a node, with its cause. Shows nothing for a healthy one. */
@@ -61,7 +62,7 @@ export function NodeState({ node, allocations }: NodeStateProps) {
 
 function Gone({ node, allocations = [] }: NodeStateProps) {
   const isDown = node.Status === 'down';
-  const affected = allocations.filter(({ ClientStatus }) => ClientStatus === (isDown ? 'lost' : 'unknown')).length;
+  const affected = totalOf(allocations.filter(({ ClientStatus }) => ClientStatus === (isDown ? 'lost' : 'unknown')));
   const effect = isDown ? 'lost' : 'unknown until the node reconnects';
   return (
     <Callout tone={isDown ? 'danger' : 'warning'} title={`The node is ${node.Status}`}>

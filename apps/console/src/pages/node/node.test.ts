@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { CurrentUsage } from '../../parts/usage/use-usage.js';
+import { countsOf } from './allocation-counts.js';
 import { capacityGroups } from './capacity.js';
 import { drainProgress } from './drain-progress.js';
 import { nodeStatus, urgencyOf } from './node-status.js';
@@ -47,11 +48,12 @@ test('a drain counts what has stopped since its start, and what must still stop'
     { JobType: 'sysbatch', ClientStatus: 'pending', ModifyTime: 1e9 },
     { JobType: 'system', ClientStatus: 'running', ModifyTime: 1e9 },
   ] as const;
-  expect(drainProgress({ StartedAt, IgnoreSystemJobs: false }, allocations)).toEqual({
+  const counts = countsOf(allocations, { StartedAt });
+  expect(drainProgress({ IgnoreSystemJobs: false }, counts)).toEqual({
     stopped: 1,
     remaining: { service: 1, batch: 1, system: 1 },
   });
-  expect(drainProgress({ StartedAt, IgnoreSystemJobs: true }, allocations).remaining.system).toBe(0);
+  expect(drainProgress({ IgnoreSystemJobs: true }, counts).remaining.system).toBe(0);
 });
 
 test('only ready, eligible nodes have free capacity, and unknown capacity is not 0', () => {
