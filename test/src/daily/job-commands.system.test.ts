@@ -134,6 +134,10 @@ test('job logs follows more logs than the agent allows connections, until the to
     logs,
     ids.flatMap((id) => [tagged(id, 'before'), tagged(id, 'after')]),
   );
+  const changes = `/v1/steppe/client/log-changes/${ids[0]}`;
+  expect((await server.request(changes)).text.match(/"File"/g)).toHaveLength(50);
+  const withoutJobs = await region.grant('logs', 'capabilities = ["read-logs"]');
+  expect(await server.request(changes, { token: withoutJobs.replace('-token=', '') })).toMatchObject({ status: 403 });
   await region.grant('reader', 'capabilities = ["read-job"]');
   expect([await logs.exit, logs.stderr]).toEqual([1, expect.stringContaining('Permission denied')]);
 });

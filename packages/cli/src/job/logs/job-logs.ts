@@ -1,4 +1,5 @@
 import type { AllocationListStub, Job } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { namedTask } from '../../alloc/alloc-lookup.js';
@@ -10,6 +11,7 @@ import { keepWatching } from '../../shared/keep-watching.js';
 import { untilInterrupted } from '../../shared/until-interrupted.js';
 import { selectGroups } from '../job-groups.js';
 import { findJob, requireJobId } from '../job-lookup.js';
+import { LogChanges } from './log-changes.js';
 import { createLogOutput } from './log-output.js';
 import { LogRequests } from './log-requests.js';
 import { formerAllocs, logSources, type LogSource } from './log-sources.js';
@@ -49,10 +51,18 @@ export const jobLogs = defineCommand({
       io.writeError(`==> ${problem}; waiting\n`);
     }
     const requests = new LogRequests(client);
+    const clock = new SystemClock();
+    const changes = new LogChanges(requests, clock);
     const show = async (scope: AbortScope): Promise<number> => {
       const { signal } = scope;
       const open = (source: LogSource, from: StartPosition | undefined): TaskLog =>
-        new TaskLog(source, from, { requests, signal, output: createLogOutput(source, io, wantsColour(flags, io)) });
+        new TaskLog(source, from, {
+          requests,
+          changes,
+          clock,
+          signal,
+          output: createLogOutput(source, io, wantsColour(flags, io)),
+        });
       if (flags.f !== true) {
         const results = await Promise.all([...initial.values()].map((source) => open(source, start).print()));
         return results.every(Boolean) ? 0 : 1;

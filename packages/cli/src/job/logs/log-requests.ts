@@ -12,7 +12,11 @@ const MAX_READS_PER_NODE = 2;
 /** Nodes send a heartbeat every 10 seconds. */
 const SILENCE_MS = 15_000;
 
-/** Shares a bounded number of connections among any number of logs: some are streamed, and the others polled. */
+const LOGS = '/v1/client/fs/logs/{id}';
+const CHANGES = '/v1/steppe/client/log-changes/{id}';
+type Path = typeof LOGS | typeof CHANGES;
+
+/** Shares a bounded number of connections among any number of logs. */
 export class LogRequests {
   readonly #client: ApiClient;
   readonly #clock = new SystemClock();
@@ -29,10 +33,19 @@ export class LogRequests {
   }
 
   /** Follows a log until its stream ends or the scope aborts, which it also does when other logs need the connection. */
-  async *stream(query: RequestParameters, scope: AbortScope): AsyncGenerator<StreamFrame> {
+  stream(query: RequestParameters, scope: AbortScope): AsyncGenerator<StreamFrame> {
+    return this.#stream(LOGS, query, scope);
+  }
+
+  /** Like {@link stream}, but its frames only name the job's logs that change on the node of an allocation. */
+  streamChanges(query: RequestParameters, scope: AbortScope): AsyncGenerator<StreamFrame> {
+    return this.#stream(CHANGES, query, scope);
+  }
+
+  async *#stream(path: Path, query: RequestParameters, scope: AbortScope): AsyncGenerator<StreamFrame> {
     this.#streams.add(scope);
     try {
-      yield* this.#request({ ...query, follow: true }, scope.signal);
+      yield* this.#request(path, { ...query, follow: true }, scope.signal);
     } catch (error) {
       if (!scope.signal.aborted) throw error;
     } finally {
@@ -46,17 +59,17 @@ export class LogRequests {
     { nodeId, signal }: { readonly nodeId: string; readonly signal: AbortSignal },
     consume: (frames: AsyncIterable<StreamFrame>) => Promise<T>,
   ): Promise<T> {
-    return this.#reads.run([nodeId], () => consume(this.#request(query, signal)));
+    return this.#reads.run([nodeId], () => consume(this.#request(LOGS, query, signal)));
   }
 
-  async *#request(query: RequestParameters, signal: AbortSignal): AsyncGenerator<StreamFrame> {
+  async *#request(path: Path, query: RequestParameters, signal: AbortSignal): AsyncGenerator<StreamFrame> {
     signal.throwIfAborted();
     const deadline = { clock: this.#clock, timeoutMs: SILENCE_MS };
     const scope = new AbortScope({ ...deadline, signals: [signal] });
     try {
       // Frames are small, and a compressor would cost the agent memory for each stream.
       const options = { signal: scope.signal, headers: { 'Accept-Encoding': 'identity' } };
-      const { body } = await this.#client.download('/v1/client/fs/logs/{id}', query, options);
+      const { body } = await this.#client.download(path, query, options);
       const reader = new FrameReader();
       for await (const chunk of body) {
         // A pager may block the output for any time.

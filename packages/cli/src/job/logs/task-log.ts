@@ -1,17 +1,20 @@
 import { UnexpectedResponse } from '@steppe/api';
 import type { StreamFrame } from '@steppe/log-stream';
-import { SystemClock } from '@steppe/runtime';
+import type { Clock } from '@steppe/runtime';
 import { AbortScope, backoffMs, onAbort, retry, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LineTail, MAX_TAIL_BYTES, type StartPosition } from '../../alloc/frame-copy.js';
 import { statusOf } from '../../shared/keep-watching.js';
+import type { LogChanges } from './log-changes.js';
 import type { LogOutput } from './log-output.js';
 import { LogPosition } from './log-position.js';
 import type { LogRequests } from './log-requests.js';
 import type { LogSource } from './log-sources.js';
 
 interface TaskLogDeps {
-  readonly requests: LogRequests;
+  readonly requests: Pick<LogRequests, 'canStream' | 'stream' | 'read'>;
+  readonly changes: LogChanges;
+  readonly clock: Clock;
   readonly output: LogOutput;
   readonly signal: AbortSignal;
 }
@@ -20,16 +23,17 @@ const POLL = { baseMs: 500, maxMs: 4_000 };
 const RETRY = { baseMs: 250, maxMs: 5_000 };
 /** Output may reach its file just after the end of the task. */
 const SETTLE_MS = 1_000;
+/** A log whose changes are reported is only streamed while they are less than this time apart. */
+const QUIET_MS = 3_000;
 /** A task that writes without a pause gives up its connection after this many bytes. */
 const TURN_BYTES = 4 * 1_024 * 1_024;
 
-const clock = new SystemClock();
 const isCollected = (error: unknown): boolean => error instanceof UnexpectedResponse && error.code === 'ALLOC_UNKNOWN';
 
 /** Prints the standard output or standard error of one task, each byte once. */
 export class TaskLog {
   readonly #deps: TaskLogDeps;
-  readonly #pause = new WakeableSleep({ clock });
+  readonly #pause: WakeableSleep;
   #source: LogSource;
   #position: LogPosition;
   /** Set until the first read, if that starts near the end. */
@@ -38,6 +42,8 @@ export class TaskLog {
   #isRemoved = false;
   #failures = 0;
   #idleReads = 0;
+  #changedAtMs = -Infinity;
+  #busyUntilMs = -Infinity;
 
   /** @param start - `undefined` for a task that has started after the command */
   constructor(source: LogSource, start: StartPosition | undefined, deps: TaskLogDeps) {
@@ -45,6 +51,7 @@ export class TaskLog {
     this.#position = new LogPosition({ isNew: start === undefined });
     this.#tail = start?.origin === 'end' ? start : undefined;
     this.#deps = deps;
+    this.#pause = new WakeableSleep(deps);
   }
 
   /** @param source - `undefined` if the servers have deleted the allocation */
@@ -52,13 +59,13 @@ export class TaskLog {
     if (source?.end === this.#source.end) return;
     this.#isRemoved = source === undefined;
     this.#source = source ?? { ...this.#source, end: this.#source.end || 'removed' };
-    this.#stream?.setDeadline({ clock, timeoutMs: SETTLE_MS });
+    this.#stream?.setDeadline({ clock: this.#deps.clock, timeoutMs: SETTLE_MS });
     this.#pause.wake();
   }
 
   /** Prints the existing output. @returns whether it could be read @throws if the token may not read it */
   async print(): Promise<boolean> {
-    const { output, signal } = this.#deps;
+    const { clock, output, signal } = this.#deps;
     try {
       const isRetryable = (error: unknown): boolean => statusOf(error) === 429;
       await retry({ clock, backoff: RETRY, maxAttempts: 6, isRetryable }, () => this.#readToEnd());
@@ -74,7 +81,7 @@ export class TaskLog {
 
   /** Resolves when the allocation is gone or the signal aborts. @throws if the token may not read the log */
   async follow(): Promise<void> {
-    const { output, signal } = this.#deps;
+    const { changes, output, signal } = this.#deps;
     const release = onAbort(signal, () => this.#pause.wake());
     try {
       while (!signal.aborted && !this.#isRemoved) {
@@ -82,14 +89,16 @@ export class TaskLog {
       }
     } finally {
       release();
+      changes.forget(this.#source);
       output.flush();
     }
   }
 
   /** @returns the time until the next call, unless the task changes */
   async #advance(): Promise<number> {
-    const { requests, output, signal } = this.#deps;
+    const { requests, changes, clock, output, signal } = this.#deps;
     const { end } = this.#source;
+    if (end !== '') changes.forget(this.#source);
     // Reading first proves that the node is there, before the log takes one of the few streams.
     await this.#readToEnd();
     if (this.#failures > 1) output.notify('the log is available again');
@@ -102,15 +111,29 @@ export class TaskLog {
       return this.#source.end === end && !this.#isRemoved && !signal.aborted ? Infinity : 0;
     }
     this.#idleReads += 1;
+    changes.listen(this.#source, () => this.#noteChange());
+    const isReported = changes.isReported(this.#source);
+    if (isReported && !(requests.canStream && clock.monotonic() < this.#busyUntilMs)) return Infinity;
     if (!requests.canStream || this.#source.end !== '') return backoffMs(POLL, this.#idleReads);
     const scope = new AbortScope({ signals: [signal] });
     this.#stream = scope;
+    if (isReported) scope.setDeadline({ clock, timeoutMs: QUIET_MS });
     try {
       await this.#copy(requests.stream({ ...this.#source.query, ...this.#position.resume() }, scope), Infinity);
     } finally {
       scope.abort();
     }
     return RETRY.baseMs;
+  }
+
+  #noteChange(): void {
+    // The last reads of an ended task keep their own times.
+    if (this.#source.end !== '') return;
+    const { clock } = this.#deps;
+    this.#busyUntilMs = this.#changedAtMs + QUIET_MS;
+    this.#changedAtMs = clock.monotonic();
+    this.#stream?.setDeadline({ clock, timeoutMs: QUIET_MS });
+    this.#pause.wake();
   }
 
   /** @returns the time until the next attempt */
