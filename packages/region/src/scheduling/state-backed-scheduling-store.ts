@@ -120,7 +120,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           // The state may have changed since the plan was checked, by a write in this commit or between two batches.
           const isOutdated =
             [volumeConflicts, latePlacements].some((find) => find(view, { ...plan, ...part }).size > 0) ||
-            steps.some((step) => hasLostNode(tx, step));
+            steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step));
           if (isOutdated) return false;
           const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
           claimVolumes(tx, writes, view);
@@ -241,6 +241,16 @@ const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>
   step.placed.clientStatus === 'pending' &&
   !takesWork(reader.get(NODES, step.nodeId)) &&
   reader.get(ALLOCATIONS, step.placed.id) === undefined;
+
+/** A node that has reconnected may have reported its allocations already, so one that became unknown would stay so. */
+function hasRegainedNode(reader: StateReader, step: PlanStep): boolean {
+  if (!('placed' in step) || step.placed.clientStatus !== 'unknown') return false;
+  const { clientStatus } = reader.get(ALLOCATIONS, step.placed.id) ?? {};
+  const { status } = reader.get(NODES, step.nodeId) ?? {};
+  return (
+    (clientStatus === 'pending' || clientStatus === 'running') && (status === 'ready' || status === 'initializing')
+  );
+}
 
 const takesWork = (node: Node | undefined): boolean =>
   node?.status === 'ready' && node.schedulingEligibility === 'eligible' && !hasDiskPressure(node);
