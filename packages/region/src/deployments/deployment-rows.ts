@@ -2,13 +2,8 @@ import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/do
 import type { DeploymentView } from '@steppe/scheduler';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { revertibleVersions } from '../jobs/stable-versions.js';
-import {
-  allocationsOfJob,
-  deploymentsOfJob,
-  evaluationsOfJob,
-  readJob,
-  refreshJobStatus,
-} from '../scheduling/job-rows.js';
+import { newestDeployments } from '../scheduling/job-activity.js';
+import { allocationsOfJob, evaluationsOfJob, readJob, refreshJobStatus } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 
 /**
@@ -40,12 +35,9 @@ export function readDeployment(reader: StateReader, id: string): DeploymentView 
 
 /** The newest deployment of a job. An earlier job with the same id had another create index. */
 export function latestDeployment(reader: StateReader, job: Job): Deployment | undefined {
-  let latest: Deployment | undefined;
-  for (const deployment of deploymentsOfJob(reader, job)) {
-    if (deployment.jobCreateIndex !== job.createIndex) continue;
-    if (latest === undefined || deployment.createIndex > latest.createIndex) latest = deployment;
-  }
-  return latest;
+  for (const deployment of newestDeployments(reader, job))
+    if (deployment.jobCreateIndex === job.createIndex) return deployment;
+  return undefined;
 }
 
 /** Writes deployments, and updates the status of their jobs. The version of a successful one becomes stable. */

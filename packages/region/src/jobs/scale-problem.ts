@@ -1,5 +1,6 @@
-import { DEPLOYMENTS, jobKey, type StateReader } from '@steppe/state';
-import { isActiveDeployment, type Job, type TaskGroup } from '@steppe/domain';
+import type { Job, TaskGroup } from '@steppe/domain';
+import type { StateReader } from '@steppe/state';
+import { activeDeployments } from '../scheduling/job-activity.js';
 
 /** Why a group cannot be scaled to `count` now; `undefined` if it can. */
 export function scaleProblem(reader: StateReader, job: Job, { scaling }: TaskGroup, count: number): string | undefined {
@@ -8,8 +9,6 @@ export function scaleProblem(reader: StateReader, job: Job, { scaling }: TaskGro
   const { min = 0, max = Infinity } = scaling ?? {};
   if (count < min) return `group count was less than scaling policy minimum: ${count} < ${min}`;
   if (count > max) return `group count was greater than scaling policy maximum: ${count} > ${max}`;
-  for (const deployment of reader.find(DEPLOYMENTS, 'job', jobKey(job))) {
-    if (isActiveDeployment(deployment)) return 'job scaling blocked due to active deployment';
-  }
-  return undefined;
+  const [active] = activeDeployments(reader, job);
+  return active && 'job scaling blocked due to active deployment';
 }

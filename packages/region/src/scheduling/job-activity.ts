@@ -1,5 +1,5 @@
-import { isTerminalAllocation, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
-import { ALLOCATIONS, EVALUATIONS, jobKey, type JobRow, type StateReader } from '@steppe/state';
+import { isTerminalAllocation, type Allocation, type Deployment, type Evaluation, type JobKey } from '@steppe/domain';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, type JobRow, type StateReader } from '@steppe/state';
 
 /** Number of a job's evaluations that {@link jobEvalIndex} reads. */
 const MAX_COMPARED = 32;
@@ -32,6 +32,17 @@ function* allocationsFrom(reader: StateReader, job: JobKey, id: string | undefin
     yield allocation;
   }
 }
+
+export const activeDeployments = (reader: StateReader, job: JobKey): Iterable<Deployment> =>
+  reader.find(DEPLOYMENTS, 'active', jobKey(job));
+
+/** The deployments of a job, the newest first. */
+export const newestDeployments = (
+  reader: StateReader,
+  job: JobKey,
+  which: 'all' | 'successful' = 'all',
+): Iterable<Deployment> =>
+  reader.ordered(DEPLOYMENTS, 'createdOfJob', { prefix: `${jobKey(job)} ${which} `, reverse: true });
 
 /** The pending or blocked evaluations of a job. Reads nothing until it is iterated. */
 export function* waitingEvaluations(

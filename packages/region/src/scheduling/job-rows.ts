@@ -28,7 +28,7 @@ import { deleteDerivedRows, putDerivedRows } from '../launches/derived-rows.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { deleteClaimsOfJob } from '../volumes/volume-claims.js';
 import { deleteAllocations } from './allocation-deletes.js';
-import { anyLiveAllocation, mostOpenEvaluation } from './job-activity.js';
+import { activeDeployments, anyLiveAllocation, mostOpenEvaluation } from './job-activity.js';
 import { versionsToDrop } from './kept-versions.js';
 import { deleteScalingEvents } from './scaling-events.js';
 import { keptMarks, markVersion, withMarks } from './version-marks.js';
@@ -135,7 +135,7 @@ export function putJobVersion(
 }
 
 const statusOf = (reader: StateReader, job: Job, row: JobRow): string =>
-  jobStatus(job, anyLiveAllocation(reader, row), mostOpenEvaluation(reader, job), deploymentsOfJob(reader, job));
+  jobStatus(job, anyLiveAllocation(reader, row), mostOpenEvaluation(reader, job), activeDeployments(reader, job));
 
 /** Updates a job's status after its deployments, evaluations or allocations have changed. */
 export function refreshJobStatus(tx: StateTransaction, key: JobKey): void {

@@ -5,6 +5,7 @@ import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, type StateReader } from '@steppe
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { putDesiredAllocations, putEvaluations, putReportedAllocations } from './region-writes.js';
+import { decisiveDeployments } from './threads/decisive-deployments.js';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -111,4 +112,26 @@ test.each<[string, Workload]>([
   ['garbage collection while all allocations run', { run: collectGarbage }],
 ])('%s reads as many rows for a job of ten times the size', async (_, workload) => {
   expect(await rowsRead(500, workload)).toBe(await rowsRead(50, workload));
+});
+
+test('a thread gets only the deployments that decide something, and reads no others', async () => {
+  const region = new RegionFixture({ isScheduling: false });
+  await region.start();
+  await region.run();
+  const statuses = ['paused', 'cancelled', ...Array.from({ length: 50 }, () => 'successful'), 'cancelled', 'failed'];
+  for (const [at, status] of statuses.entries()) {
+    const deployment = { ...DEPLOYMENT_WIRE.empty, id: `d${at}`, namespace: 'default', jobId: 'web', status };
+    await region.state.transact((tx) => tx.put(DEPLOYMENTS, deployment));
+  }
+  const canary = allocationRow('c', {
+    deploymentId: 'd1',
+    deploymentStatus: { ...HEALTHY.deploymentStatus, canary: true },
+  });
+  const snapshot = region.state.snapshot();
+  const job = region.job();
+  const count = countReads(snapshot);
+  const found = decisiveDeployments(snapshot, { namespace: 'default', id: 'web' }, { job, allocations: [canary] });
+  expect(found.map(({ id }) => id)).toEqual(['d53', 'd51', 'd1', 'd0']);
+  expect(count.rows).toBe(3);
+  await region.stop();
 });

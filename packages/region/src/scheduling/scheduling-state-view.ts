@@ -99,6 +99,11 @@ export class SchedulingStateView implements SchedulingState, CoreState {
     return all.toSorted((a, b) => b.createIndex - a.createIndex);
   }
 
+  /** @internal */
+  deploymentById(id: string): Deployment | undefined {
+    return this.#reader.get(DEPLOYMENTS, id);
+  }
+
   allocationsOfNode(nodeId: string): readonly Allocation[] {
     return [...this.#reader.find(ALLOCATIONS, 'node', nodeId)];
   }

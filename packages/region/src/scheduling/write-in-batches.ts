@@ -1,7 +1,7 @@
 import type { StateStore } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';
 
-/** A transaction blocks the event loop, for some ten milliseconds with this many rows. */
+/** A transaction blocks the event loop. */
 const MAX_ITEMS = 500;
 /** Leaves room for the rows that a batch changes besides its items, such as their job. */
 const HEADROOM = 0.9;

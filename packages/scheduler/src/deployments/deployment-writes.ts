@@ -29,7 +29,14 @@ export function deploymentWrites(
   written: readonly Allocation[],
   nowMs: number,
 ): readonly Deployment[] {
-  const known = state.deploymentsOfJob?.(namespace, id) ?? [];
+  const ids = new Set([
+    deployment?.id ?? '',
+    ...[...deploymentUpdates, ...written].map(({ deploymentId }) => deploymentId),
+  ]);
+  const known =
+    state.deploymentById === undefined
+      ? (state.deploymentsOfJob?.(namespace, id) ?? [])
+      : [...ids].flatMap((each) => state.deploymentById?.(each) ?? []);
   const rows = new Map(known.map((row) => [row.id, row]));
   if (deployment !== undefined) {
     const existing = rows.get(deployment.id);

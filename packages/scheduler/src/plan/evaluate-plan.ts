@@ -92,10 +92,9 @@ function refusedNodes(state: SchedulingState, plan: Plan): ReadonlyMap<string, s
 
 /** Why a node rejects its part of a plan; `undefined` if it accepts it. */
 export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string): string | undefined {
-  const ofNode = state.allocationsOfNode(nodeId);
   const planned = plan.nodeAllocation[nodeId] ?? [];
   const plannedIds = new Set(planned.map(({ id }) => id));
-  const known = new Map(ofNode.filter(({ id }) => plannedIds.has(id)).map((allocation) => [allocation.id, allocation]));
+  const { known, live } = splitAllocations(state.allocationsOfNode(nodeId), plannedIds);
   // Differs from Nomad: updates to terminal allocations are accepted whatever the state of their node.
   const placed = planned.filter(({ id }) => {
     const before = known.get(id);
@@ -121,7 +120,23 @@ export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string):
   if (placed.some(({ id, clientStatus }) => clientStatus === 'unknown' && known.get(id)?.clientStatus !== 'unknown')) {
     return 'node is connected again';
   }
-  return readyNodeProblem(plan, node, ofNode, placed);
+  // The others already have their resources.
+  const added = placed.filter(({ id }) => !known.has(id));
+  return readyNodeProblem(plan, node, live, added);
+}
+
+/** Finds the allocations that a plan changes and those that are live in one pass, because most may have ended long ago. */
+function splitAllocations(
+  all: readonly Allocation[],
+  plannedIds: ReadonlySet<string>,
+): { readonly known: ReadonlyMap<string, Allocation>; readonly live: readonly Allocation[] } {
+  const known = new Map<string, Allocation>();
+  const live: Allocation[] = [];
+  for (const each of all) {
+    if (plannedIds.has(each.id)) known.set(each.id, each);
+    if (!isTerminalAllocation(each)) live.push(each);
+  }
+  return { known, live };
 }
 
 /** Whether the allocation is lost, or waits for its node without being replaced. */
@@ -136,13 +151,9 @@ function isForDownNode(state: SchedulingState, allocation: Allocation): boolean 
 function readyNodeProblem(
   plan: Plan,
   node: Node,
-  known: readonly Allocation[],
-  placed: readonly Allocation[],
+  live: readonly Allocation[],
+  added: readonly Allocation[],
 ): string | undefined {
-  const live = known.filter((allocation) => !isTerminalAllocation(allocation));
-  const knownIds = new Set(known.map(({ id }) => id));
-  // The others already have their resources.
-  const added = placed.filter(({ id }) => !knownIds.has(id));
   if (added.length === 0) return undefined;
   if (node.schedulingEligibility !== 'eligible' || node.drain !== undefined) return 'node is not eligible';
   if (hasDiskPressure(node)) return 'node is under disk pressure';
@@ -174,14 +185,13 @@ function duplicateAllocations(
   const placed = Object.entries(nodeAllocation)
     .filter(isAccepted)
     .flatMap(([, allocations]) => allocations);
-  const known = state.allocationsOfJob(job.namespace, job.id);
   const changed = new Set([...stopped.map(({ allocationId }) => allocationId), ...placed.map(({ id }) => id)]);
-  const names = new Set(known.filter((each) => !changed.has(each.id) && isPresent(each)).map(slotOf));
-  const knownIds = new Set(known.map(({ id }) => id));
-  for (const each of placed) if (knownIds.has(each.id) && isPresent(each)) names.add(slotOf(each));
+  const { known, live } = splitAllocations(state.allocationsOfJob(job.namespace, job.id), changed);
+  const names = new Set(live.filter((each) => !changed.has(each.id) && isPresent(each)).map(slotOf));
+  for (const each of placed) if (known.has(each.id) && isPresent(each)) names.add(slotOf(each));
   const duplicates = new Map<string, string>();
   for (const each of placed) {
-    if (knownIds.has(each.id)) continue;
+    if (known.has(each.id)) continue;
     if (names.has(slotOf(each))) duplicates.set(each.nodeId, `allocation "${each.name}" already exists`);
     names.add(slotOf(each));
   }

@@ -14,6 +14,8 @@ export interface SchedulingState {
   allocationsOfJob(namespace: string, id: string): readonly Allocation[];
   /** The job's deployments, newest first, also those of an earlier job with this name. Default: none. */
   deploymentsOfJob?(namespace: string, id: string): readonly Deployment[];
+  /** Spares a plan's write the search among all deployments of its job. @internal */
+  deploymentById?(id: string): Deployment | undefined;
   /** Schedulers cache what they derive from a frozen array, also across states. */
   allocationsOfNode(nodeId: string): readonly Allocation[];
   /** Schedulers cache what they derive from a frozen array, also across states. */

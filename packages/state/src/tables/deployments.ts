@@ -14,6 +14,16 @@ export const DEPLOYMENTS = defineTable<Deployment>({
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
-    active: { values: (row) => (isActiveDeployment(row) ? 'true' : undefined) },
+    createdOfJob: {
+      values: ({ namespace, jobId, createIndex, status }) =>
+        (status === 'successful' ? ['all', status] : ['all']).map(
+          (which) => `${jobKey({ namespace, id: jobId })} ${which} ${orderedNumber(createIndex)}`,
+        ),
+    },
+    // All of them, and by job.
+    active: {
+      values: (row) =>
+        isActiveDeployment(row) ? ['true', jobKey({ namespace: row.namespace, id: row.jobId })] : undefined,
+    },
   },
 });

@@ -4,6 +4,7 @@ import { EVALUATIONS, JOB_VERSIONS, jobKey, type StateReader } from '@steppe/sta
 import { LRUCache } from '@steppe/values/internal';
 import { allocationsOfJob, jobVersion } from '../job-rows.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';
+import { decisiveDeployments } from './decisive-deployments.js';
 import { withoutHistory } from './omitted-fields.js';
 import type { JobState, ToThread } from './thread-messages.js';
 
@@ -91,16 +92,16 @@ export class JobFeed {
 }
 
 function jobState({ id: copy, job: key }: JobCopy, allocations: readonly Allocation[], reader: StateReader): JobState {
-  const view = new SchedulingStateView(reader);
+  const job = new SchedulingStateView(reader).job(key.namespace, key.id);
   const stored = [...reader.find(JOB_VERSIONS, 'job', jobKey(key))];
   const followUpIds = new Set(allocations.map(({ followupEvalId }) => followupEvalId));
   return {
     index: reader.index,
     key,
     copy,
-    job: view.job(key.namespace, key.id),
+    job,
     versions: stored.flatMap(({ modifyIndex }) => jobVersion(reader, key, modifyIndex) ?? []),
-    deployments: view.deploymentsOfJob(key.namespace, key.id),
+    deployments: decisiveDeployments(reader, key, { job, allocations }),
     followUps: [...followUpIds].flatMap((id) => reader.get(EVALUATIONS, id) ?? []),
   };
 }
