@@ -71,7 +71,8 @@ export class CommitLines {
     // The copy reads the payload only once.
     const text = encodeJson({ ...this.events[position] });
     this.#texts.set(position, text);
-    this.#onGrown(text.length);
+    // Measuring also joins the hundreds of pieces of the text, each of which garbage collection would have to mark.
+    this.#onGrown(Buffer.byteLength(text));
     return text;
   }
 }

@@ -9,6 +9,12 @@ export interface EncodedPart {
   readonly read: () => unknown;
 }
 
+/** The JSON of an object. */
+export interface EncodedObject extends EncodedPart {
+  /** @param known - returns a field that has been decoded before, if there is one */
+  readonly read: (known?: (key: string) => unknown) => unknown;
+}
+
 /** Returns the same object as the last time if the JSON is the same. */
 type Encoder = (value: unknown) => EncodedPart;
 
@@ -45,7 +51,7 @@ export function rowEncoder(
   schema: WireSchema<unknown>,
   path: string,
   { sparse = false, required = [] }: ObjectOptions,
-): Encoder {
+): (value: unknown) => EncodedObject {
   const template: Fields = { ...(schema.empty as object) };
   const slots = Object.entries(schema.fields)
     .map(([key, field]): Slot => {
@@ -53,7 +59,7 @@ export function rowEncoder(
       return { key, field, omitsZero, encode: undefined, value: MUTABLE, part: undefined };
     })
     .sort((a, b) => (a.field.name < b.field.name ? -1 : 1));
-  let last: EncodedPart | undefined;
+  let last: EncodedObject | undefined;
   return (object) => {
     // An iterator would take most of the time until V8 has optimized this loop.
     for (let at = 0; at < slots.length; at += 1) {
@@ -75,7 +81,7 @@ function updateSlot(slot: Slot, given: unknown, path: string): boolean {
   return slot.part !== before;
 }
 
-function joinFields(template: Fields, slots: readonly Slot[]): EncodedPart {
+function joinFields(template: Fields, slots: readonly Slot[]): EncodedObject {
   const keys: string[] = [];
   const parts: EncodedPart[] = [];
   let text = '';
@@ -86,9 +92,12 @@ function joinFields(template: Fields, slots: readonly Slot[]): EncodedPart {
     keys.push(key);
     parts.push(part);
   }
-  const read = (): Fields => {
+  const read = (known?: (key: string) => unknown): Fields => {
     const object = { ...template };
-    for (let at = 0; at < keys.length; at += 1) object[keys[at] as string] = (parts[at] as EncodedPart).read();
+    for (let at = 0; at < keys.length; at += 1) {
+      const key = keys[at] as string;
+      object[key] = known?.(key) ?? (parts[at] as EncodedPart).read();
+    }
     return object;
   };
   return { text: `{${text}}`, read };

@@ -16,6 +16,9 @@ type UnreadableRows = ReadonlyMap<string, UnreadableRow>;
 
 const NONE: UnreadableRows = new Map();
 
+/** The rows of smaller changes are found as quickly in the tree, and those of larger ones would take too much memory. */
+const REMEMBERED = { min: 8, max: 1_024 };
+
 let revisions = 0;
 
 /** The rows of one table at one index, with their secondary indexes. Immutable. */
@@ -30,6 +33,8 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
   readonly #rows: OrderedMap<Row>;
   readonly #indexes: ReadonlyMap<string, SecondaryIndex<Row>>;
   #all: readonly Row[] | undefined;
+  /** The rows of the change that has led to or from this state, which each listener looks up; `null` if absent. */
+  #changed: ReadonlyMap<string, Row | null> | undefined;
 
   private constructor(
     table: Table<Row>,
@@ -62,7 +67,8 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
   }
 
   get(key: string): Row | undefined {
-    return this.#rows.get(key);
+    const changed = this.#changed?.get(key);
+    return changed === undefined ? this.#rows.get(key) : (changed ?? undefined);
   }
 
   /** All rows in key order; the same frozen array each time. */
@@ -101,7 +107,12 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
       if (definition.unique === true) this.#assertUnique(name, changed, before);
       indexes.set(name, entries.apply(changed));
     }
-    return new TableData(this.table, index, rows, indexes, this.#unreadableAfter(changes));
+    const next = new TableData(this.table, index, rows, indexes, this.#unreadableAfter(changes));
+    if (before.length >= REMEMBERED.min && before.length <= REMEMBERED.max) {
+      this.#changed = new Map(changes.map(({ key }, at) => [key, before[at] ?? null]));
+      next.#changed = new Map(changes.map(({ key, row }) => [key, row ?? null]));
+    }
+    return next;
   }
 
   /** The same rows with another table index. */

@@ -1,7 +1,9 @@
 import type { WireSchema } from '@steppe/domain';
 import { encodeJson } from '@steppe/values';
-import { rowEncoder, type EncodedPart } from './row-encoder.js';
+import { rowEncoder, type EncodedObject } from './row-encoder.js';
 import type { RowCodec, RowIndexes, Unindexed } from './table.js';
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /** Stores rows in the API's format. @param required - keys that every release has written, if only as `null` */
 export const wireCodec = <Row>(
@@ -25,34 +27,22 @@ export function schemaCodec<Row extends RowIndexes>(
   { sparse = false, required = [] }: { readonly sparse?: boolean; readonly required?: readonly string[] } = {},
 ): RowCodec<Unindexed<Row>> {
   const encode = rowEncoder(schema, name, { sparse, required });
-  let last: EncodedPart | undefined;
+  let last: EncodedObject | undefined;
+  let lastRow: object | undefined;
+  // The fields that a row keeps have been decoded before.
+  const decodeChanges = (row: Fields, previous: Fields): Unindexed<Row> =>
+    ((row === lastRow && last) || encode(row)).read((key) =>
+      row[key] === previous[key] ? previous[key] : undefined,
+    ) as Row;
   return {
-    encode: (row) => (last = encode(row)).text,
+    encode: (row) => {
+      last = encode(row);
+      lastRow = row;
+      return last.text;
+    },
     // Every write decodes the row that it has just encoded.
     decode: (text) => (text === last?.text ? (last.read() as Row) : schema.decode(parseWith(required, text), name)),
-    ...(sparse && required.length === 0 && { decodeChanges: changeDecoder(schema, name) }),
-  };
-}
-
-/** Decodes only the fields that differ from the stored row. Those of that row have been decoded before. */
-function changeDecoder<Row extends RowIndexes>(
-  schema: WireSchema<Row>,
-  name: string,
-): (row: Unindexed<Row>, previous: Unindexed<Row>) => Unindexed<Row> {
-  const fields = Object.entries(schema.fields);
-  const template: Readonly<Record<string, unknown>> = { ...(schema.empty as object) };
-  return (row: Readonly<Record<string, unknown>>, previous: Readonly<Record<string, unknown>>) => {
-    const result = { ...template };
-    for (const [key, field] of fields) {
-      const value = row[key];
-      if (value === undefined || field.isZero(value)) continue;
-      if (value === previous[key]) result[key] = previous[key];
-      else {
-        const written: unknown = JSON.parse(field.write(value));
-        if (written !== null) result[key] = field.decode(written, `${name}.${field.name}`);
-      }
-    }
-    return result as Unindexed<Row>;
+    ...(sparse && required.length === 0 && { decodeChanges }),
   };
 }
 
