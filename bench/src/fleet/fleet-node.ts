@@ -1,4 +1,4 @@
-import { RpcAllocLink, RpcServerLink, RpcVolumeLink, UsageReporter } from '@steppe/agent-core/internal';
+import { RpcAllocLink, RpcServerLink, RpcVolumeLink, UsageReporter, VolumeChanges } from '@steppe/agent-core/internal';
 import { systemResolver } from '@steppe/client';
 import {
   AllocReporter,
@@ -77,7 +77,8 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   const registration = nodeDescription(identity.id, number);
   const lifetime = { signal: new AbortController().signal };
   const rpc = new Http2RpcClient({}, { ...deps, self: () => self });
-  const allocLink = new RpcAllocLink(rpc, logger);
+  const volumeChanges = new VolumeChanges(deps.clock);
+  const allocLink = new RpcAllocLink(rpc, logger, volumeChanges);
   const region = new RegionGuard({ store: noRegionStore, logger });
   const settings = { seeds: () => seeds, introToken: new Secret(introToken) };
   const base = { ...deps, identity, link: new RpcServerLink(rpc) };
@@ -108,7 +109,13 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
       watchFingerprints: unchanging,
       watchDrivers: unchanging,
     },
-    volumes: new HostVolumeManager({ ...base, caller, link: new RpcVolumeLink(rpc), plugins: [], file: undefined }),
+    volumes: new HostVolumeManager({
+      ...base,
+      caller,
+      link: new RpcVolumeLink(rpc, volumeChanges),
+      plugins: [],
+      file: undefined,
+    }),
   });
   const reverse = new ReverseLink(REVERSE_PINGS, {
     ...deps,

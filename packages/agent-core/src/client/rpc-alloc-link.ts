@@ -22,6 +22,7 @@ import {
 import { AllocationStream, type AllocationsRequest } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
 import { rpcSlotLink } from './rpc-slot-link.js';
+import type { VolumeChanges } from './volume-changes.js';
 
 interface CallOptions {
   readonly signal: AbortSignal;
@@ -36,18 +37,41 @@ export class RpcAllocLink {
   readonly restartSlots: ReturnType<typeof rpcSlotLink>;
   readonly #rpc: RpcClient;
   readonly #logger: Logger;
+  readonly #volumes: VolumeChanges | undefined;
   /** Servers of earlier releases, which only answer single polls. */
   readonly #withoutStreams = new Set<string>();
   #stream: AllocationStream | undefined;
 
-  constructor(rpc: RpcClient, logger: Logger) {
+  constructor(rpc: RpcClient, logger: Logger, volumes?: VolumeChanges) {
     this.disks = rpcDiskLink(rpc);
     this.restartSlots = rpcSlotLink(rpc);
     this.#rpc = rpc;
     this.#logger = logger;
+    this.#volumes = volumes;
   }
 
   async clientAllocs(
+    server: string,
+    node: NodeCredentials,
+    query: AllocationsQuery,
+    options: CallOptions,
+  ): Promise<AllocationIndexes> {
+    const volumes = this.#volumes;
+    if (volumes === undefined) return this.#poll(server, node, query, options);
+    for (;;) {
+      const volumeStamp = volumes.beginPoll();
+      const reply = await this.#poll(server, node, { ...query, volumeStamp }, options).catch((error: unknown) => {
+        volumes.endPoll(undefined);
+        throw error;
+      });
+      volumes.endPoll(reply.volumeStamp);
+      // The caller would take an answer that is only about volumes for a stale one, and pause.
+      const isForCaller = query.minIndex === 0 || reply.index > query.minIndex;
+      if (isForCaller || (reply.volumeStamp ?? volumeStamp) === volumeStamp) return reply;
+    }
+  }
+
+  async #poll(
     server: string,
     node: NodeCredentials,
     query: AllocationsQuery,

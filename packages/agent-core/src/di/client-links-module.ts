@@ -1,4 +1,4 @@
-import { namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AllocLink, ClientRuntime, ServerLink, VolumeLink } from '@steppe/client/di';
 import { CsiLink, CsiService, UploadLink } from '@steppe/client/internal';
@@ -16,6 +16,7 @@ import { csiEndpoints, rpcCsiLink } from '../client/rpc-csi-link.js';
 import { rpcUploadLink } from '../client/rpc-upload-link.js';
 import { RpcVolumeLink } from '../client/rpc-volume-link.js';
 import { RpcServerLink } from '../client/rpc-server-link.js';
+import { VolumeChanges } from '../client/volume-changes.js';
 import { AgentClock } from '../clock/agent-clock.js';
 import { TimedServerLink } from '../clock/timed-server-link.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
@@ -27,14 +28,19 @@ const REVERSE_PING_MS = 5_000;
 
 /** The RPC between a client node and its servers, in both directions. */
 export const clientLinksModule = new ContainerModule(({ bind, onActivation }) => {
-  provide(bind(VolumeLink), { rpc: RpcClient }, ({ rpc }) => new RpcVolumeLink(rpc));
+  provide(bind(VolumeChanges), { clock: Clock }, ({ clock }) => new VolumeChanges(clock));
+  provide(
+    bind(VolumeLink),
+    { rpc: RpcClient, changes: VolumeChanges },
+    ({ rpc, changes }) => new RpcVolumeLink(rpc, changes),
+  );
   provide(bind(CsiLink), { rpc: RpcClient }, ({ rpc }) => rpcCsiLink(rpc));
   provide(bind(ReverseRpcContribution), { csi: optional(CsiService) }, ({ csi }) => csiEndpoints(csi));
   bind(UploadLink).toDynamicValue((context) => rpcUploadLink(context.get(RpcClient), () => context.get(ClientRuntime)));
   provide(
     bind(AllocLink),
-    { rpc: RpcClient, logger: namedLogger('client') },
-    ({ rpc, logger }) => new RpcAllocLink(rpc, logger),
+    { rpc: RpcClient, logger: namedLogger('client'), volumes: VolumeChanges },
+    ({ rpc, logger, volumes }) => new RpcAllocLink(rpc, logger, volumes),
   );
   provide(
     bind(ServerLink),

@@ -50,6 +50,7 @@ export { nextAllocationsQuery } from '../rpc/next-allocations-query.js';
 export { RpcAllocLink } from '../client/rpc-alloc-link.js';
 export { RpcServerLink } from '../client/rpc-server-link.js';
 export { RpcVolumeLink } from '../client/rpc-volume-link.js';
+export { VolumeChanges } from '../client/volume-changes.js';
 export { UsageReporter } from '../client/usage-reporter.js';
 export { encodeUsageHistory, USAGE_HISTORY } from '../routes/schemas/usage-history.js';
 export { NodeReportUsage } from '../rpc/usage-methods.js';

@@ -29,7 +29,8 @@ import {
   type Infer,
 } from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
+import { fleetMethod, newerMethod } from '@steppe/rpc/internal';
+import { encodeAllocations } from './encode-allocations.js';
 import * as v from 'valibot';
 import { nodeRequest, type NodeProof } from './node-request.js';
 
@@ -100,10 +101,13 @@ export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery,
   { callers, schema: allocationsQuery },
 );
 /** The replies to a query and to each `nextAllocationsQuery`, until `maxWaitMs` has passed. Earlier releases lack it. */
-export const NodeWatchAllocs = defineRpcStream<NodeProof & AllocationsQuery, AllocationIndexes>('Node.WatchAllocs', {
-  callers,
-  schema: allocationsQuery,
-});
+export const NodeWatchAllocs = fleetMethod(
+  defineRpcStream<NodeProof & AllocationsQuery, AllocationIndexes>('Node.WatchAllocs', {
+    callers,
+    schema: allocationsQuery,
+  }),
+  { encode: encodeAllocations },
+);
 export const AllocGetAllocs = defineRpcMethod<
   Infer<typeof ALLOCATIONS_REQUEST>,
   { readonly allocations: readonly AssignedAllocation[] }
@@ -127,10 +131,9 @@ export const AllocSignIdentities = defineRpcMethod<
   callers,
   schema: nodeRequest(IDENTITY_QUERY.entries),
 });
-export const NodeUpdateAlloc = defineRpcMethod<Infer<typeof ALLOC_REPORTS>, null>('Node.UpdateAlloc', {
-  callers,
-  schema: ALLOC_REPORTS,
-});
+export const NodeUpdateAlloc = fleetMethod(
+  defineRpcMethod<Infer<typeof ALLOC_REPORTS>, null>('Node.UpdateAlloc', { callers, schema: ALLOC_REPORTS }),
+);
 export const NodeGetVolumes = defineRpcMethod<NodeProof & VolumesQuery, NodeVolumes>('Node.GetVolumes', {
   callers,
   schema: nodeRequest(VOLUMES_QUERY.entries),

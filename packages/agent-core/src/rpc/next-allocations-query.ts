@@ -6,9 +6,14 @@ import type { AllocationIndexes, AllocationsQuery } from '@steppe/domain';
  */
 export function nextAllocationsQuery<Query extends AllocationsQuery>(
   query: Query,
-  { index, allocs, region }: AllocationIndexes,
+  { index, allocs, region, volumeStamp }: AllocationIndexes,
 ): Query | undefined {
   const { minIndex, epoch = '' } = query;
   if (index <= minIndex || (epoch !== '' && epoch !== region?.epoch)) return undefined;
-  return { ...query, minIndex: index, count: Object.keys(allocs).length };
+  return {
+    ...query,
+    minIndex: index,
+    count: Object.keys(allocs).length,
+    ...(volumeStamp !== undefined && { volumeStamp }),
+  };
 }

@@ -133,6 +133,7 @@ export { IDENTITY_WIRE } from '../job/identity.js';
 export { MAX_IMPORT_BYTES } from '../job/import-limit.js';
 export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth } from '../service/service-health.js';
+export { volumeStampOf } from '../volume/volume-stamp.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
 export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js';

@@ -84,6 +84,8 @@ export const ALLOCATIONS_QUERY = fields({
   count: v.exactOptional(count),
   /** The epoch that `minIndex` belongs to. A server with another one answers at once. */
   epoch: v.exactOptional(name),
+  /** That of the last answer, or empty. The query then also ends when the node's host volumes change. */
+  volumeStamp: v.exactOptional(name),
   /** Asks for the changed allocations in the same answer, which saves a call. */
   withChanged: v.exactOptional(v.boolean()),
   /** Whether tasks that have no use for a token in their job get none, which saves an RSA signature for each. */
@@ -100,6 +102,8 @@ export interface AllocationIndexes {
   readonly region?: RegionStamp;
   /** Allocations that are newer than the query's `minIndex`; any of them may be missing. */
   readonly changed?: readonly AssignedAllocation[];
+  /** Changes with the node's host volumes. Only if the query has one; missing in replies of earlier versions. */
+  readonly volumeStamp?: string;
 }
 
 /** An allocation as sent to its node, with the job version it belongs to. */

@@ -49,6 +49,8 @@ interface Reported {
 
 /** Reports that arrive within this window are written as one batch, milliseconds. */
 const WINDOW_MS = 50;
+/** A transaction cannot pause, and this many reports take about 20 ms. */
+const MAX_BATCH = 128;
 const STATUSES: readonly string[] = ['pending', 'running', 'complete', 'failed', 'unknown'] satisfies ClientStatus[];
 const DEFAULT_PRIORITY = 50;
 const INTERRUPTED = { clientStatus: 'lost', clientDescription: 'Stopped for stop_on_client_after' };
@@ -120,7 +122,7 @@ export class AllocReports {
           return store([{ ...only, report }]);
         }
       },
-      batchSizeOf(state),
+      Math.min(MAX_BATCH, batchSizeOf(state)),
     );
   }
 

@@ -10,9 +10,10 @@ import {
   type SignedIdentity,
   type Task,
 } from '@steppe/domain';
+import { volumeStampOf } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
-import { ALLOCATIONS, type StateReader, type StateStore, type WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, type StateReader, type StateStore, type WatchTarget } from '@steppe/state';
 import { REGION_IDENTITY } from '@steppe/state/internal';
 import { regionIdentity, stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
@@ -44,6 +45,8 @@ export interface NodeAllocationsDeps {
   readonly clock: Clock;
   /** Signs the identities of an allocation's tasks. */
   readonly tokens: Pick<WorkloadTokens, 'sign'>;
+  /** Awaited after each wake-up, because one commit can wake thousands of polls. @internal */
+  readonly awaitTurn?: () => Promise<void>;
 }
 
 /** Tells client nodes which allocations they have. */
@@ -51,11 +54,13 @@ export class NodeAllocations {
   readonly #state: StateStore;
   readonly #clock: Clock;
   readonly #tokens: NodeAllocationsDeps['tokens'];
+  readonly #awaitTurn: NodeAllocationsDeps['awaitTurn'];
 
-  constructor({ state, clock, tokens }: NodeAllocationsDeps) {
+  constructor({ state, clock, tokens, awaitTurn }: NodeAllocationsDeps) {
     this.#state = state;
     this.#clock = clock;
     this.#tokens = tokens;
+    this.#awaitTurn = awaitTurn;
   }
 
   /**
@@ -66,12 +71,14 @@ export class NodeAllocations {
    */
   async indexes(
     node: NodeCredentials,
-    { minIndex, maxWaitMs, count, epoch, signal }: AllocationsQuery & { readonly signal: AbortSignal },
+    { minIndex, maxWaitMs, count, epoch, volumeStamp, signal }: AllocationsQuery & { readonly signal: AbortSignal },
   ): Promise<AllocationIndexes> {
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const deadline = this.#clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
     const isRolledBack = epoch !== undefined && minIndex > this.#index && (await this.#isBehind(minIndex));
-    const own: WatchTarget = { where: { index: 'node', value: node.id }, ...SERVER_CHANGES };
+    const where = { index: 'node', value: node.id };
+    const own: WatchTarget = { where, ...SERVER_CHANGES };
+    const others = volumeStamp === undefined ? [EPOCH] : [EPOCH, { table: HOST_VOLUMES, where }];
     // Without a count, only the store can tell that an allocation was removed before the request.
     const hasMissed = count === undefined && (this.#state.changeIndex?.(own) ?? 0) > minIndex;
     let known = count;
@@ -83,12 +90,22 @@ export class NodeAllocations {
       // A stale server may still have fewer or more allocations than the node knows.
       const isNews = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
       const isOtherEpoch = epoch !== undefined && epoch !== '' && epoch !== (now.epoch ?? epoch);
-      if (isNews || hasMissed || isRolledBack || isOtherEpoch || leftMs <= 0 || signal.aborted) {
-        return { index: now.index, allocs: now.allocs(), ...stampFor(this.#state.snapshot(), node.id) };
+      const volumes = volumeStamp === undefined ? undefined : this.#stampVolumes(node.id);
+      if (
+        isNews ||
+        volumes?.volumeStamp !== volumeStamp ||
+        hasMissed ||
+        isRolledBack ||
+        isOtherEpoch ||
+        leftMs <= 0 ||
+        signal.aborted
+      ) {
+        return { index: now.index, allocs: now.allocs(), ...volumes, ...stampFor(this.#state.snapshot(), node.id) };
       }
       // A different count becomes news as soon as any write takes the table beyond `minIndex`.
       const target = now.count === known ? own : { table: ALLOCATIONS };
-      await this.#state.waitBeyond([target, EPOCH], this.#state.index, { timeoutMs: leftMs, signal });
+      await this.#state.waitBeyond([target, ...others], this.#state.index, { timeoutMs: leftMs, signal });
+      await this.#awaitTurn?.();
     }
   }
 
@@ -172,6 +189,10 @@ export class NodeAllocations {
       return { allocation, job, identities };
     });
     return Promise.all(assigned);
+  }
+
+  #stampVolumes(nodeId: string): { readonly volumeStamp: string } {
+    return { volumeStamp: volumeStampOf([...this.#state.snapshot().find(HOST_VOLUMES, 'node', nodeId)]) };
   }
 
   get #index(): number {

@@ -81,3 +81,32 @@ test('a poll for volumes sleeps through the changes of other nodes', async () =>
   const { index } = await state.transact((tx) => tx.delete(HOST_VOLUMES, 'a'));
   expect(await answer).toEqual({ index, volumes: [] });
 });
+
+test('a poll for allocations that has a stamp also ends when a volume of its node changes', async () => {
+  const create = (id: string, nodeId: string) =>
+    state.transact((tx) =>
+      tx.put(HOST_VOLUMES, { ...DYNAMIC_VOLUME_WIRE.empty, id, name: id, nodeId, step: 'create', problem: '' }),
+    );
+  const query = { minIndex: await place('a'), count: 1 };
+  const { volumeStamp: none = '' } = await poll({ ...query, volumeStamp: '' });
+  const waits = jest.spyOn(state, 'waitBeyond');
+  const created = poll({ ...query, volumeStamp: none });
+  await create('b', 'other');
+  await nextIteration();
+  await create('a', NODE.id);
+  const { volumeStamp: one = '' } = await created;
+  expect([one === none, waits.mock.calls.length]).toEqual([false, 1]);
+  await state.transact((tx) => tx.delete(HOST_VOLUMES, 'a'));
+  expect(await poll({ ...query, volumeStamp: one })).toMatchObject({ volumeStamp: none });
+});
+
+test('a poll that has woken up waits for its turn, and then answers for all commits so far', async () => {
+  const turns: (() => void)[] = [];
+  const awaitTurn = () => new Promise<void>((resolve) => turns.push(resolve));
+  const allocations = new NodeAllocations({ state, clock, tokens: { sign: async () => [] }, awaitTurn });
+  const answer = allocations.indexes(NODE, { ...WAIT, minIndex: await place('a'), count: 1 });
+  await place('b');
+  await place('c');
+  turns[0]?.();
+  expect(Object.keys((await answer).allocs)).toEqual(['a', 'b', 'c']);
+});

@@ -1,8 +1,11 @@
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { noMetrics, SystemClock } from '@steppe/runtime';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { once } from 'node:events';
 import { connect, createServer, type ClientHttp2Session, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
+import { fleetMethod } from '../method/fleet-method.js';
 import { rpcEndpoint, rpcStreamEndpoint, type RpcEndpoint } from '../method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from '../method/rpc-method.js';
 import { encodeTextFrame, FrameKind } from '../wire/frame.js';
@@ -16,6 +19,7 @@ const peer: RpcPeerIdentity = { role: 'server', region: 'global', id: 'a' } as R
 let server: Http2Server;
 let client: ClientHttp2Session;
 afterEach(() => {
+  jest.restoreAllMocks();
   client.destroy();
   server.close();
 });
@@ -73,4 +77,21 @@ test.each<[string, (stream: ServerHttp2Stream) => RpcEndpoint]>([
 ])('%s for a closed stream has no effect', async (_, endpointFor) => {
   const failures = await collectFailures(endpointFor);
   expect(failures.map(String)).not.toContainEqual(expect.stringContaining('ERR_HTTP2'));
+});
+
+test.each([
+  ['runs in its turn', false, ['waited', 'handled']],
+  ['is dropped if its caller leaves before its turn', true, ['waited']],
+])('a call of a fleet that finds the event loop busy %s', async (_, leaves, expected) => {
+  const events: string[] = [];
+  jest.spyOn(REQUEST_SLICER, 'isOver', 'get').mockReturnValue(true);
+  await collectFailures((stream) => {
+    jest.spyOn(REQUEST_SLICER, 'next').mockImplementation(async () => {
+      if (leaves) await once(stream.destroy(), 'close');
+      events.push('waited');
+    });
+    const method = fleetMethod(defineRpcMethod<null, number>('Test.Report', { callers }));
+    return rpcEndpoint(method, async () => events.push('handled'));
+  });
+  expect(events).toEqual(expected);
 });

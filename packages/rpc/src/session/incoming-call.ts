@@ -1,9 +1,10 @@
 import { Gate, type Clock, type Timer } from '@steppe/runtime';
-import type { QuotaShare } from '@steppe/runtime/internal';
+import { REQUEST_SLICER, type QuotaShare } from '@steppe/runtime/internal';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import { rpcError, type RpcError } from '../errors.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
 import { isStreamEndpoint } from '../method/endpoint-table.js';
+import { fleetOptionsOf } from '../method/fleet-method.js';
 import { decodeRequest } from '../method/request-schema.js';
 import type { RpcCallContext, RpcEndpoint, RpcStreamEndpoint } from '../method/rpc-endpoint.js';
 import { encodeFailure, parseJson } from '../wire/failure.js';
@@ -193,7 +194,7 @@ export class IncomingCall implements RpcCallContext {
       this.#requestDeadline?.cancel();
       this.#requestDeadline = undefined;
       if (this.#body === undefined) this.#decoder.close();
-      this.#answer(payload);
+      this.#answerInTurn(payload);
     } else if (kind === FrameKind.bytes && this.#isRequested) this.#body?.push(payload);
     else if (kind === FrameKind.end && this.#isRequested) {
       this.#decoder.close();
@@ -201,12 +202,24 @@ export class IncomingCall implements RpcCallContext {
     } else if (!this.#isStopped()) this.#refuse('malformed');
   }
 
-  #answer(payload: Buffer): void {
-    if (this.#isStopped()) return;
+  #answerInTurn(payload: Buffer): void {
+    if (fleetOptionsOf(this.#endpoint.method) === undefined || !REQUEST_SLICER.isOver)
+      return void this.#answer(payload);
+    // A call that waits counts against its caller's quota, even if the caller leaves.
+    this.#isRunning = true;
+    this.#requestBytes = payload.length;
+    void REQUEST_SLICER.next('rpc').then(() => {
+      if (!this.#answer(payload)) this.#handleFinished();
+    });
+  }
+
+  /** @returns whether the handler runs */
+  #answer(payload: Buffer): boolean {
+    if (this.#isStopped()) return false;
     const request = parseJson(payload);
     if (request === undefined) {
       this.#refuse('malformed');
-      return;
+      return false;
     }
     this.#isRunning = true;
     this.#requestBytes = payload.length;
@@ -221,6 +234,7 @@ export class IncomingCall implements RpcCallContext {
         if (!this.#isStopped()) this.fail(error);
       })
       .finally(() => this.#handleFinished());
+    return true;
   }
 
   async #run(request: unknown): Promise<void> {
@@ -281,7 +295,8 @@ export class IncomingCall implements RpcCallContext {
 
   /** @throws RPC_MESSAGE_TOO_LARGE */
   #encode(value: unknown): Buffer {
-    const frame = encodeTextFrame(FrameKind.message, JSON.stringify(value ?? null));
+    const text = fleetOptionsOf(this.#endpoint.method)?.encode?.(value) ?? JSON.stringify(value ?? null);
+    const frame = encodeTextFrame(FrameKind.message, text);
     if (frame !== undefined) return frame;
     const { name } = this.#endpoint.method;
     this.#deps.meter.frameRefused('too-large');

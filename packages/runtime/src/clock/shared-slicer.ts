@@ -4,11 +4,11 @@ import type { Steps } from './steps.js';
 import { SystemClock } from './system-clock.js';
 
 /**
- * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`) nor event streams
- * (`live`) wait for a thousand large lists (`long`). Work that is `late` fails if it falls further behind, so it
- * gets longer turns, which also slows down whatever outruns it.
+ * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`), event streams
+ * (`live`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`). Work that is `late` fails if it falls
+ * further behind, so it gets longer turns, which also slows down whatever outruns it.
  */
-export type SliceLane = 'short' | 'long' | 'live' | 'late';
+export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc';
 
 export interface SliceOptions {
   /** Read only once the work has turned out to be long, so it may be a getter that creates the signal. */
@@ -41,6 +41,7 @@ export class SharedSlicer {
     short: { waiting: [], spentMs: 0 },
     long: { waiting: [], spentMs: 0 },
     live: { waiting: [], spentMs: 0 },
+    rpc: { waiting: [], spentMs: 0 },
     late: { waiting: [], spentMs: 0 },
   };
   /** Those that had the least time in the last turn come first. */

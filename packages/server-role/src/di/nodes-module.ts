@@ -19,6 +19,7 @@ import {
 } from '@steppe/region/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, Metrics, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
@@ -106,7 +107,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
   provide(
     bind(NodeAllocations),
     { state: StateStore, clock: Clock, tokens: WorkloadTokens },
-    (deps) => new NodeAllocations(deps),
+    (deps) => new NodeAllocations({ ...deps, awaitTurn: () => REQUEST_SLICER.next('rpc') }),
   );
   provide(
     bind(AllocReports),
