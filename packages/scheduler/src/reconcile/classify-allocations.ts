@@ -101,6 +101,8 @@ function classifyLive(allocation: Allocation, input: GroupInput, sorted: Classif
     case 'stays':
       return classifyPresent(allocation, input, sorted);
     case 'gives up':
+      // Its work has moved on during a disconnect, so the slot belongs to the replacement.
+      if (input.history.isReplaced(allocation)) return classifyStopping(allocation, 'migrates', input, sorted);
       sorted.stops.push({ allocation, stop: endOf(allocation, node, DESCRIPTIONS.tainted) });
       if (allocation.jobModifyIndex === input.job.jobModifyIndex) sorted.reserved.push(allocation);
       return;

@@ -36,7 +36,11 @@ const REASONS: Readonly<Record<string, (stop: Stop) => boolean>> = {
   'alloc is being updated due to job update': cannotStay,
   'alloc is being migrated': (stop) =>
     stop.stopped.desiredTransition?.migrate === true &&
-    !(stop.job.type === 'batch' && isPastDeadline(stop.state, stop.stopped, stop.region.nowMs)) &&
+    !(
+      stop.job.type === 'batch' &&
+      stop.stopped.nextAllocation === '' &&
+      isPastDeadline(stop.state, stop.stopped, stop.region.nowMs)
+    ) &&
     !isCutOff(stop),
   'alloc not needed as node is tainted': ({ stopped, job, state, region }) =>
     stopped.desiredTransition?.migrate === true &&
