@@ -1,7 +1,9 @@
 // Translates the chunks that commands use to function bodies in one file, from which `launcher.mjs` runs them. An import is
 // loaded when one of its names is first used, so a command pays neither for the ES module loader nor for code that it does not run.
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { transform } from 'esbuild';
 
 /**
@@ -25,6 +27,10 @@ export async function writeCommandPack({ outputs, entry, banner }) {
   const launcher = readFileSync(new URL('launcher.mjs', import.meta.url), 'utf8');
   const filled = launcher.replace('POSITIONS = []', `POSITIONS = [${positions.join(',')}]`);
   writeFileSync(join(dirname(entry), 'main.mjs'), filled, { mode: 0o755 });
+  // The cache is optional, so a build without loopback goes on. It must not use the builder's connection or flags.
+  const trainer = fileURLToPath(new URL('code-cache.mjs', import.meta.url));
+  const home = resolve(dirname(entry));
+  spawnSync(process.execPath, [trainer, join(home, 'main.mjs')], { env: { HOME: home }, stdio: 'ignore' });
 }
 
 /** The patterns match esbuild's output, in which each import has a line of its own. */

@@ -4,6 +4,8 @@
 
 /** The first byte and the first line of each chunk in the pack, and those of its end. Filled in by the build. */
 const POSITIONS = [];
+/** By build of Node.js and by chunk: where the pack has its compiled code. Filled in by `code-cache.mjs`. */
+const COMPILED = {};
 
 // Node.js 21 to 22.2 lacks this function.
 const commands = process.argv[2] === 'agent' || process.getBuiltinModule === undefined ? undefined : openPack();
@@ -12,12 +14,15 @@ else process.exit(await commands.runCommand());
 
 /** @returns the exports of the first chunk */
 function openPack() {
-  const { openSync, readSync } = process.getBuiltinModule('node:fs');
-  const { compileFunction } = process.getBuiltinModule('node:vm');
+  const { openSync, readSync, statSync } = process.getBuiltinModule('node:fs');
+  const { Script } = process.getBuiltinModule('node:vm');
   const filename = `${import.meta.dirname}/commands.pack`;
   // The file stays open, so that a running command still finds its code after an upgrade has replaced it.
   const file = openSync(filename);
   const chunks = new Map();
+  // V8 compares its version and flags, but would crash on the code of another build with the same version.
+  const build = `${process.version} ${process.arch} ${statSync(process.execPath, { throwIfNoEntry: false })?.size}`;
+  const compiled = COMPILED[build] ?? {};
   const require = (name) =>
     process.getBuiltinModule(name) ?? process.getBuiltinModule('node:module').createRequire(import.meta.url)(name);
 
@@ -26,14 +31,19 @@ function openPack() {
     if (typeof id === 'string') return require(id);
     if (!chunks.has(id)) {
       const [start, lineOffset, end] = POSITIONS.slice(2 * id, 2 * id + 3);
-      const source = Buffer.allocUnsafe(end - start);
-      if (readSync(file, source, 0, source.length, start) < source.length) {
-        throw new Error(`${filename} is incomplete: install Steppe again`);
-      }
-      const run = compileFunction(source.toString(), ['require', '$pack'], { filename, lineOffset });
+      const source = `(function(require,$pack){${read(start, end).toString()}})`;
+      const script = new Script(source, { filename, lineOffset, cachedData: compiled[id] && read(...compiled[id]) });
+      globalThis[Symbol.for('steppe.onChunk')]?.({ id, script, build });
+      const run = script.runInThisContext();
       chunks.set(id, run(require, { load, defer, url: import.meta.url }));
     }
     return chunks.get(id);
+  }
+
+  function read(start, end) {
+    const bytes = Buffer.allocUnsafe(end - start);
+    if (readSync(file, bytes, 0, bytes.length, start) === bytes.length) return bytes;
+    throw new Error(`${filename} is incomplete: install Steppe again`);
   }
 
   /** Loads a module when one of its exports is first read. Later reads do not pass through the proxy. */

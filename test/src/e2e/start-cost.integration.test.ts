@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { createTempDirectory } from '@steppe/testing';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Cluster } from '../kit/cluster.js';
@@ -57,6 +57,29 @@ test.each<[string, number, string[]]>([
   expect(loadedIn(text).chunks).toBeGreaterThan(0);
   expect(loadedIn(text).chunks).toBeLessThanOrEqual(most);
 });
+
+const [, builder = process.version] = /COMPILED = \{"(\S+)/.exec(readFileSync(steppePath, 'utf8')) ?? [];
+const testWithBuilder = skipUnless(test, builder === process.version, 'another Node.js has built the bundle');
+
+testWithBuilder(
+  'a command takes its compiled code from the pack, and runs without it if V8 has other flags',
+  async () => {
+    const probe = join(directory, 'cache.cjs');
+    writeFileSync(
+      probe,
+      "globalThis[Symbol.for('steppe.onChunk')] = ({ id, script }) => id || console.log(script.cachedDataRejected);",
+    );
+    const run = (...flags: string[]) =>
+      finished(
+        runProgram(steppePath, ['version'], {
+          runner: [process.execPath, ...flags, '--require', probe],
+          environment: { NODE_OPTIONS: '' },
+        }),
+      );
+    expect(await run()).toEqual({ code: 0, text: expect.stringMatching(/^false\n./) });
+    expect(await run('--no-opt')).toEqual({ code: 0, text: expect.stringMatching(/^true\n./) });
+  },
+);
 
 test('a truncated pack of commands is named', async () => {
   copyFileSync(steppePath, join(directory, 'main.mjs'));
