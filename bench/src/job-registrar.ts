@@ -10,20 +10,24 @@ const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }'
 
 const PARENT = 'parent';
 
-function jobOf(id: string): object {
+function jobOf(id: string, count = 0): object {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
+  const small = { ...task, Resources: { CPU: 1, MemoryMB: 10 }, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } };
+  const group = count === 0 ? { Tasks: [task] } : { Tasks: [small], EphemeralDisk: { SizeMB: 10 } };
   return {
     ID: id,
     Name: id,
     Type: 'batch',
     Datacenters: ['*'],
-    TaskGroups: [{ Name: 'main', Count: 0, Tasks: [task] }],
+    TaskGroups: [{ Name: 'main', Count: count, ...group }],
   };
 }
 
-/** Registers jobs in a region without nodes, using a token with a policy. */
+/** Registers jobs, using a token with a policy. */
 export class JobRegistrar {
   readonly servers: readonly BuiltAgent[];
+  /** The count of the jobs. */
+  count = 0;
   /** Costs less than `fetch`, which matters because the benchmark shares the cores with the servers. */
   readonly #agent: Agent;
   #token: string;
@@ -54,7 +58,7 @@ export class JobRegistrar {
   async register(writer = 0): Promise<void> {
     this.#registered += 1;
     if (this.#dispatches) await this.#ask(writer, `/v1/job/${PARENT}/dispatch`, {});
-    else await this.#ask(writer, '/v1/jobs', { Job: jobOf(`job-${this.#registered}`) });
+    else await this.#ask(writer, '/v1/jobs', { Job: jobOf(`job-${this.#registered}`, this.count) });
   }
 
   /** Makes all further jobs dispatches of one parent. */
@@ -79,6 +83,14 @@ export class JobRegistrar {
       const pending = (await this.#ask(0, '/v1/evaluations?status=pending&per_page=1')) as readonly unknown[];
       if (pending.length > 0) throw new Error('evaluations are pending');
     });
+  }
+
+  /** Writes a policy, whose index counts the commits so far. */
+  async readIndex(): Promise<number> {
+    const [first] = this.servers as [BuiltAgent];
+    const path = `/v1/acl/policy/mark-${this.#registered}`;
+    await first.put(path, { ...POLICY, Name: `mark-${this.#registered}` });
+    return (await first.json<{ readonly ModifyIndex: number }>(path)).ModifyIndex;
   }
 
   close(): void {

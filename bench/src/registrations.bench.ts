@@ -1,7 +1,9 @@
 // Measures job registrations with ACLs, without and with TLS: the response time of one server with a data directory, and the
-// rate of three servers. The jobs have a count of 0, so each is evaluated once and needs no node.
+// rate of three servers. Most jobs have a count of 0, so each is evaluated once and needs no node.
 import { HAS_ETCD } from '@steppe/state/testing';
-import { removeDirectory } from '@steppe/testing';
+import type { BuiltAgent, Cluster } from '@steppe/test/kit';
+import { eventually, removeDirectory } from '@steppe/testing';
+import { comparedConfiguration } from './compared-agents.js';
 import { comparisonTable, type ComparedValue } from './comparison-table.js';
 import { JobRegistrar } from './job-registrar.js';
 import { cpuMsOf } from './process-tree.js';
@@ -33,20 +35,21 @@ interface Timings {
   readonly rates: readonly Rate[];
   /** Only for the first number of jobs. */
   readonly dispatches: readonly Rate[];
+  readonly placements: readonly Rate[];
 }
 
 /** Runs `step` for each number of jobs, in one new region. */
 async function inRegion<T>(
   product: Product,
   { size, jobs, isSecure }: Workload & { readonly size: number },
-  step: (registrar: JobRegistrar, jobs: number) => Promise<T>,
+  step: (registrar: JobRegistrar, jobs: number, cluster: Cluster) => Promise<T>,
 ): Promise<readonly T[]> {
   const cluster = createComparedCluster(product, { hasAcl: true, isSecure });
-  const registrar = new JobRegistrar(await startServers(cluster, size));
+  const registrar = new JobRegistrar(await startServers(cluster, size, 'heartbeat_grace = "1h"'));
   try {
     await registrar.createToken();
     const results: T[] = [];
-    for (const count of jobs) results.push(await step(registrar, count));
+    for (const count of jobs) results.push(await step(registrar, count, cluster));
     return results;
   } finally {
     registrar.close();
@@ -79,7 +82,27 @@ async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
   return { perSecond, cpuMsPerJob: (cpuMs() - cpuMsBefore) / added };
 }
 
+/** The node is killed once it is ready, so that its tasks take no CPU time from the servers. */
+async function placingRate(registrar: JobRegistrar, jobs: number, cluster: Cluster): Promise<Rate> {
+  const [first] = registrar.servers as [BuiltAgent];
+  const node = { name: 'node', allocations: `${cluster.directory}/allocations`, server: first.host };
+  const client = 'cpu_total_compute = 100000\nmemory_total_mb = 100000';
+  const config = comparedConfiguration({ driver: 'raw_exec', driverConfig: 'enabled = true', node, client });
+  const agent = await cluster.add({ app: 'worker', config }).start();
+  await eventually(async () => {
+    const [stub] = await first.json<readonly { readonly Status: string }[]>('/v1/nodes');
+    if (stub?.Status !== 'ready') throw new Error(agent.program.output);
+  });
+  process.kill(agent.pid, 'SIGKILL');
+  registrar.count = 1;
+  const measured = await rate(registrar, jobs);
+  const { length } = await first.json<readonly unknown[]>('/v1/allocations');
+  if (length !== jobs) throw new Error(`${jobs} jobs have placed ${length} allocations`);
+  return measured;
+}
+
 const measure = async (product: Product, { jobs, isSecure }: Workload): Promise<Timings> => ({
+  placements: await inRegion(product, { size: 3, jobs: jobs.slice(0, 1), isSecure }, placingRate),
   responsesMs: await inRegion(product, { size: 1, jobs: [0, ...jobs], isSecure }, responseMs),
   rates: await inRegion(product, { size: 3, jobs, isSecure }, rate),
   dispatches: await inRegion(product, { size: 3, jobs: jobs.slice(0, 1), isSecure }, async (registrar, count) => {
@@ -114,6 +137,12 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
   {
     name: `three servers: the first ${jobs[0]?.toLocaleString('en')} dispatches of one job by ${WRITERS} writers`,
     valueOf: ({ dispatches }) => dispatches[0]?.perSecond ?? Number.NaN,
+    text: (perSecond) => `${perSecond.toFixed(0)} per second`,
+    ratio: ['≥', 1],
+  },
+  {
+    name: `three servers: the first ${jobs[0]?.toLocaleString('en')} jobs that each place an allocation, by ${WRITERS} writers`,
+    valueOf: ({ placements }) => placements[0]?.perSecond ?? Number.NaN,
     text: (perSecond) => `${perSecond.toFixed(0)} per second`,
     ratio: ['≥', 1],
   },

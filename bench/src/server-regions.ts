@@ -20,8 +20,8 @@ export function addServers(cluster: Cluster, count: number, settings = ''): read
 }
 
 /** Resolves when the new servers agree on a leader. */
-export async function startServers(cluster: Cluster, count: number): Promise<readonly BuiltAgent[]> {
-  const servers = addServers(cluster, count);
+export async function startServers(cluster: Cluster, count: number, settings = ''): Promise<readonly BuiltAgent[]> {
+  const servers = addServers(cluster, count, settings);
   await cluster.start();
   await agreedLeader(servers);
   return servers;

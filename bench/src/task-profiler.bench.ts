@@ -6,7 +6,7 @@ import { eventually } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { budgetCell, table } from './statistics.js';
+import { budgetCell, estimate, table } from './statistics.js';
 
 /** Just over two periods of the profiler's timer. */
 const TURN_MS = 210;
@@ -14,8 +14,6 @@ const TURN_MS = 210;
 const READ_USAGE_MS = 5_000;
 const WARM_UP_MS = 3_000;
 const ROUNDS = 110;
-/** Student's t for 95 % and that many rounds. */
-const T = 1.98;
 const BUDGET_PERCENT = 2;
 
 /** Runs before the driver's preload, and lets the program stop and restart the preload's timers. */
@@ -103,8 +101,7 @@ async function measure([a, b]: readonly [Instance, Instance], mode: Mode, connec
   } finally {
     for (const socket of sockets) socket.destroy();
   }
-  const mean = costs.reduce((sum, cost) => sum + cost, 0) / ROUNDS;
-  const margin = T * Math.sqrt(costs.reduce((sum, cost) => sum + (cost - mean) ** 2, 0) / (ROUNDS - 1) / ROUNDS);
+  const { mean, margin } = estimate(costs);
   return [
     `${mode === 'on' ? 'idle profiler' : `control that wastes ${BUDGET_PERCENT} %`}, ${connections} connections`,
     `${mean.toFixed(2)} %`,
