@@ -80,7 +80,8 @@ export class StateSource implements ServiceSource {
     const rows =
       known.byNamespace.get(namespace) ??
       [...snapshot.range(SERVICES, { prefix: `${namespace}/` })].toSorted((a, b) => a.modifyIndex - b.modifyIndex);
-    known.byNamespace.set(namespace, rows);
+    // A caller can name any number of namespaces that do not exist.
+    if (rows.length > 0) known.byNamespace.set(namespace, rows);
     return rows;
   }
 

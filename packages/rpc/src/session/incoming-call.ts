@@ -208,9 +208,7 @@ export class IncomingCall implements RpcCallContext {
     // A call that waits counts against its caller's quota, even if the caller leaves.
     this.#isRunning = true;
     this.#requestBytes = payload.length;
-    void REQUEST_SLICER.next('rpc').then(() => {
-      if (!this.#answer(payload)) this.#handleFinished();
-    });
+    void REQUEST_SLICER.next('rpc').then(() => this.#answer(payload) || this.#handleFinished());
   }
 
   /** @returns whether the handler runs */
