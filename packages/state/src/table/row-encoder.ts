@@ -3,7 +3,7 @@ import type { WireField, WireSchema } from '@steppe/domain';
 type Fields = Record<string, unknown>;
 
 /** A part of a row as JSON. */
-export interface EncodedPart {
+interface EncodedPart {
   readonly text: string;
   /** Returns what the schema decodes from `text`. @throws FIELD_INVALID */
   readonly read: () => unknown;
