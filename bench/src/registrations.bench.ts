@@ -1,7 +1,7 @@
 // Measures job registrations with ACLs, without and with TLS: the response time of one server with a data directory, and the
 // rate of three servers. Most jobs have a count of 0, so each is evaluated once and needs no node.
 import { HAS_ETCD } from '@steppe/state/testing';
-import type { BuiltAgent, Cluster } from '@steppe/test/kit';
+import { CLIENT_KEY, type BuiltAgent, type Cluster } from '@steppe/test/kit';
 import { eventually, removeDirectory } from '@steppe/testing';
 import { comparedConfiguration } from './compared-agents.js';
 import { comparisonTable, type ComparedValue } from './comparison-table.js';
@@ -42,14 +42,14 @@ interface Timings {
 async function inRegion<T>(
   product: Product,
   { size, jobs, isSecure }: Workload & { readonly size: number },
-  step: (registrar: JobRegistrar, jobs: number, cluster: Cluster) => Promise<T>,
+  step: (registrar: JobRegistrar, jobs: number, cluster: Cluster, product: Product) => Promise<T>,
 ): Promise<readonly T[]> {
   const cluster = createComparedCluster(product, { hasAcl: true, isSecure });
   const registrar = new JobRegistrar(await startServers(cluster, size, 'heartbeat_grace = "1h"'));
   try {
     await registrar.createToken();
     const results: T[] = [];
-    for (const count of jobs) results.push(await step(registrar, count, cluster));
+    for (const count of jobs) results.push(await step(registrar, count, cluster, product));
     return results;
   } finally {
     registrar.close();
@@ -83,12 +83,13 @@ async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
 }
 
 /** The node is killed once it is ready, so that its tasks take no CPU time from the servers. */
-async function placingRate(registrar: JobRegistrar, jobs: number, cluster: Cluster): Promise<Rate> {
+async function placingRate(registrar: JobRegistrar, jobs: number, cluster: Cluster, product: Product): Promise<Rate> {
   const [first] = registrar.servers as [BuiltAgent];
   const node = { name: 'node', allocations: `${cluster.directory}/allocations`, server: first.host };
-  const client = 'cpu_total_compute = 100000\nmemory_total_mb = 100000';
+  const key = product === 'Steppe' ? `key = "${CLIENT_KEY}"` : '';
+  const client = `cpu_total_compute = 100000\nmemory_total_mb = 100000\n${key}`;
   const config = comparedConfiguration({ driver: 'raw_exec', driverConfig: 'enabled = true', node, client });
-  const agent = await cluster.add({ app: 'worker', config }).start();
+  const agent = await cluster.add({ config }).start();
   await eventually(async () => {
     const [stub] = await first.json<readonly { readonly Status: string }[]>('/v1/nodes');
     if (stub?.Status !== 'ready') throw new Error(agent.program.output);

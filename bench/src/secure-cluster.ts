@@ -19,7 +19,7 @@ export class SecureCluster extends Cluster {
 
   override add(options: AgentOptions = {}): BuiltAgent {
     const { host = ownLoopbackHost(), config = '' } = options;
-    const role = options.app === 'worker' ? 'client' : 'server';
+    const role = options.app === 'worker' || /\bserver \{\s*enabled = false/.test(config) ? 'client' : 'server';
     const { certFile, keyFile } = this.issueCertificate(role, host, /\bregion = "(\w+)"/.exec(config)?.[1]);
     const tls = `
       tls {
