@@ -20,8 +20,10 @@ function openPack() {
   // The file stays open, so that a running command still finds its code after an upgrade has replaced it.
   const file = openSync(filename);
   const chunks = new Map();
+  // The permission model of Node.js may forbid a look at its executable.
+  const executable = process.permission ? undefined : statSync(process.execPath, { throwIfNoEntry: false });
   // V8 compares its version and flags, but would crash on the code of another build with the same version.
-  const build = `${process.version} ${process.arch} ${statSync(process.execPath, { throwIfNoEntry: false })?.size}`;
+  const build = `${process.version} ${process.arch} ${executable?.size}`;
   const compiled = COMPILED[build] ?? {};
   const require = (name) =>
     process.getBuiltinModule(name) ?? process.getBuiltinModule('node:module').createRequire(import.meta.url)(name);
