@@ -18,13 +18,13 @@ test('every text is either rendered or refused with a place', () => {
         if (!isTemplateError(error)) throw error;
       }
     }),
-    { numRuns: 5_000, seed: 7 },
+    { numRuns: 5_000 },
   );
 });
 
 test('text without delimiters stays as it is', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => text.includes('{{') || new Template(text).render() === text),
-    { numRuns: 500, seed: 7 },
+    { numRuns: 500 },
   );
 });

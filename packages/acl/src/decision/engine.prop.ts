@@ -11,7 +11,7 @@ import { GlobIndex } from './glob-index.js';
 const seed = fc.integer({ min: 0, max: 2 ** 31 });
 
 test('the engine agrees with the direct evaluator on twenty thousand random checks', () => {
-  const { granted, differences } = compareEvaluators({ checks: 20_000, seed: 7 });
+  const { granted, differences } = compareEvaluators({ checks: 20_000, seed: Number(process.env['FUZZ_SEED'] ?? 7) });
   expect(differences).toEqual([]);
   expect(granted).toBeGreaterThan(1_000);
 });

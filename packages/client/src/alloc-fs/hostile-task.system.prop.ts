@@ -125,7 +125,9 @@ function operations(directories: DiskAllocDirs): Readonly<Record<string, () => P
 
 const testOnLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
 
-testOnLinux.each([1, 2, 3])(
+const SEEDS = [1, 2, 3].map((at) => Number(process.env['FUZZ_SEED'] ?? 0) * 100 + at);
+
+testOnLinux.each(SEEDS)(
   'nothing outside is read or changed while a task replaces its directories with links (seed %i)',
   async (seed) => {
     const random = new SeededRandom(seed);

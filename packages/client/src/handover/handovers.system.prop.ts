@@ -60,7 +60,9 @@ test.each(layouts)('a kill at each step on node %s loses nothing, for it or a su
   }
 });
 
-test.each([1, 2, 3, 4])('a counter survives random chains of updates and kills (seed %i)', async (seed) => {
+const SEEDS = [1, 2, 3, 4].map((at) => Number(process.env['FUZZ_SEED'] ?? 0) * 100 + at);
+
+test.each(SEEDS)('a counter survives random chains of updates and kills (seed %i)', async (seed) => {
   const random = new SeededRandom(seed);
   const below = (limit: number): number => Math.floor(random.next() * limit);
   const cluster = createCluster();

@@ -90,7 +90,7 @@ test('evaluates expressions to the same value as a simple calculation', () => {
     fc.property(fc.oneof(number, bool, text), ({ text: source, value }) => {
       expect(evaluateText(source)).toBe(typeof value === 'number' ? value + 0 : value);
     }),
-    { seed: 1, numRuns: 2_000 },
+    { numRuns: 2_000 },
   );
 });
 
@@ -120,6 +120,6 @@ test('applies the precedence of operators, and groups to the left', () => {
     fc.property(calculation, ({ text: source, value }) => {
       expect(evaluateText(source)).toBe(value + 0);
     }),
-    { seed: 2, numRuns: 1_000 },
+    { numRuns: 1_000 },
   );
 });

@@ -103,7 +103,7 @@ test('parses printed text to the original value', () => {
       expect(parsed.diagnostics.map(formatDiagnostic)).toEqual([]);
       expect(shapeOf(parsed.body)).toEqual(shape);
     }),
-    { seed: 1, numRuns: 1_000 },
+    { numRuns: 1_000 },
   );
 });
 
@@ -159,6 +159,6 @@ test('parses any text, or returns an error with a position within it', () => {
         expect(range?.end).toBeLessThanOrEqual(source.text.length);
       }
     }),
-    { seed: 1, numRuns: 1_000 },
+    { numRuns: 1_000 },
   );
 });

@@ -7,7 +7,7 @@ import { bindClaims, tokenName } from './bind-claims.js';
 import { mapClaims, type Claims } from './mapped-claims.js';
 import { selectorMistakes } from './selector.js';
 
-const RUNS = { seed: 43, numRuns: 300 };
+const RUNS = { numRuns: 300 };
 const METHOD = decodeAuthMethod({
   TokenNameFormat: '${value.a}${value.b}',
   Config: { ClaimMappings: { a: 'a', b: 'b' }, ListClaimMappings: { g: 'g' } },

@@ -68,7 +68,7 @@ const isServing = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
 
 const ids = (allocations: readonly Allocation[]): readonly string[] => allocations.map(({ id }) => id).toSorted();
 
-const OPTIONS = { seed: 34, numRuns: 200 };
+const OPTIONS = { numRuns: 200 };
 
 test('a choice uses all of max_parallel and no more, on all nodes together', async () => {
   await fc.assert(

@@ -65,6 +65,6 @@ test('job status and garbage collection give the same results as reading all row
       }
       await region.stop();
     }),
-    { seed: 1, numRuns: 50 },
+    { numRuns: 50 },
   );
 });

@@ -43,7 +43,6 @@ test('takes the same evaluations as a search of all', () => {
         expect([idsOf(taken), idsOf(set.values())]).toEqual([expected, idsOf(plain.values())]);
       }
     }),
-    { seed: 1 },
   );
 });
 

@@ -82,7 +82,7 @@ test('a watch wakes if and only if its rows change, and its index is that of the
         expect(TARGETS.map(([target]) => store.changeIndex(target))).toEqual(indexes);
       }
     }),
-    { seed: 39, numRuns: 150 },
+    { numRuns: 150 },
   ));
 
 test.each([
@@ -162,7 +162,7 @@ test('a wait with a named predicate ends at once if and only if an earlier chang
         expect(await endsAtOnce(seen)).toEqual(sizes().map((view, at) => view !== before[at]));
       }
     }),
-    { seed: 39, numRuns: 150 },
+    { numRuns: 150 },
   ));
 
 test('few named predicates are kept, and a forgotten one misses no change', async () => {

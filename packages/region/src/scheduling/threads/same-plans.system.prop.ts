@@ -92,7 +92,9 @@ async function addNodes(region: RegionFixture): Promise<void> {
   }
 }
 
-test.each([1, 2, 3, 4, 5, 6])('a thread makes the same plans as the main thread (seed %d)', async (seed) => {
+const SEEDS = [1, 2, 3, 4, 5, 6].map((at) => Number(process.env['FUZZ_SEED'] ?? 0) * 100 + at);
+
+test.each(SEEDS)('a thread makes the same plans as the main thread (seed %d)', async (seed) => {
   const region = new RegionFixture();
   const { state, clock, logger, pool } = region;
   const threads = new SchedulerThreads({ state, clock, logger, spawn: () => new InProcessThread() });
