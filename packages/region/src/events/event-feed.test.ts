@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { EventFilter } from '@steppe/region-client';
 import { SharedSlicer } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
@@ -114,6 +114,22 @@ const hasLines = (reader: Reader, count: number): Promise<unknown> =>
   eventually(() => expect(reader.text().split('\n').length - 1).toBe(count));
 
 describe('streams on one feed', () => {
+  test('search for the beginning of the log only when it has moved', async () => {
+    const fixture = new Fixture();
+    for (let n = 0; n < 1_000; n += 1) fixture.log.write([`a/${n}`]);
+    const first = fixture.read();
+    const reads = jest.spyOn(fixture.log, 'commitsAfter');
+    const second = fixture.read();
+    expect(reads).toHaveBeenCalledTimes(2);
+    fixture.log.write(['a/last']);
+    const third = fixture.read();
+    await hasLines(second, 3);
+    await eventually(() => expect(third.text()).toContain('last'));
+    await hasLines(third, 2);
+    fixture.leaving.abort();
+    await Promise.all([first, second, third].map(({ running }) => running));
+  });
+
   test('encode only the events that are read, once, and share the bytes of equal lines', async () => {
     const fixture = new Fixture();
     const readers = Array.from({ length: 20 }, (_, n) => fixture.read([], n % 2 === 0 ? ['a', 'b'] : ['a']));

@@ -5,7 +5,7 @@ import { CommitLines } from './commit-lines.js';
 import { eventsOf, type EventsOfCommits } from './state-events.js';
 
 export interface EventFeedDeps {
-  readonly state: Pick<StateStore, 'commitsAfter' | 'onDidCommit'>;
+  readonly state: Pick<StateStore, 'index' | 'commitsAfter' | 'onDidCommit'>;
   readonly events: EventsOfCommits;
 }
 
@@ -49,6 +49,7 @@ export class EventFeed {
   /** In the order of their first use. */
   readonly #encoded = new Map<Commit, Encoded>();
   #encodedBytes = 0;
+  #oldestInLog = 0;
   #unlisten: (() => void) | undefined;
 
   constructor(deps: EventFeedDeps, limits: EventFeedLimits = LIMITS) {
@@ -68,6 +69,14 @@ export class EventFeed {
       this.#unlisten = undefined;
       this.#clear();
     };
+  }
+
+  /** The {@link oldestPosition} of the state. Each step of that search copies the log, so its result is reused while it holds. */
+  oldestInLog(): number {
+    const { state } = this.#deps;
+    const isComplete = (position: number): boolean => position >= 0 && state.commitsAfter(position) !== undefined;
+    if (isComplete(this.#oldestInLog - 1) || !isComplete(this.#oldestInLog)) this.#oldestInLog = oldestPosition(state);
+    return this.#oldestInLog;
   }
 
   /** Whether all commits after a position are still there. */
@@ -171,6 +180,17 @@ export class EventFeed {
     }
     return low;
   }
+}
+
+/** The earliest position after which the log is complete. */
+export function oldestPosition(state: Pick<StateStore, 'index' | 'commitsAfter'>): number {
+  let [missing, complete] = [-1, state.index];
+  while (complete - missing > 1) {
+    const middle = Math.floor((missing + complete) / 2);
+    if (state.commitsAfter(middle) === undefined) missing = middle;
+    else complete = middle;
+  }
+  return complete;
 }
 
 /** Memory of a commit besides its mutations. */

@@ -102,7 +102,7 @@ export class FeedStream {
     const log = { isReset: false };
     const isAhead = fromIndex > state.index;
     const reader: FeedReader = {
-      position: Math.max(oldestPosition(state), isAhead ? 0 : fromIndex - 1),
+      position: Math.max(feed.oldestInLog(), isAhead ? 0 : fromIndex - 1),
       onChange: ({ isReset }) => {
         log.isReset ||= isReset;
         pause.wake();
@@ -218,15 +218,4 @@ export class FeedStream {
       if (!signal.aborted) throw regionError('READER_STALLED', MAX_STALL_MS / 1_000);
     });
   }
-}
-
-/** The earliest position after which the log is complete. */
-export function oldestPosition(state: Pick<StateStore, 'index' | 'commitsAfter'>): number {
-  let [missing, complete] = [-1, state.index];
-  while (complete - missing > 1) {
-    const middle = Math.floor((missing + complete) / 2);
-    if (state.commitsAfter(middle) === undefined) missing = middle;
-    else complete = middle;
-  }
-  return complete;
 }

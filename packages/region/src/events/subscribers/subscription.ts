@@ -4,7 +4,7 @@ import type { Metrics } from '@steppe/runtime';
 import { raceDeadline, retry, WakeableSleep, type SharedSlicer } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { encodeJson } from '@steppe/values';
-import { oldestPosition } from '../event-stream.js';
+import { oldestPosition } from '../event-feed.js';
 import { eventsOf, type StateEvents } from '../state-events.js';
 import { Cursor, epochOf, type CursorDeps } from './cursor.js';
 import { EVENT_CURSORS } from './event-cursors.js';
