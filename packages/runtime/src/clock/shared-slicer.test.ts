@@ -61,6 +61,17 @@ describe('a shared slicer', () => {
     await Promise.all(long);
   });
 
+  test('gives extra time to the calls of nodes and to late work, without stopping other work', async () => {
+    const order: string[] = [];
+    const slicer = new SharedSlicer({ monotonic: () => order.length });
+    const lanes = ['long', 'live', 'late', 'rpc'] as const;
+    await Promise.all(
+      lanes.flatMap((lane) => Array.from({ length: 100 }, () => slicer.next(lane).then(() => order.push(lane)))),
+    );
+    const twoTurns = order.slice(0, 128);
+    expect(lanes.map((lane) => twoTurns.filter((each) => each === lane).length)).toEqual([4, 4, 68, 52]);
+  });
+
   test('ends work whose signal has aborted, and goes on with the rest', async () => {
     const fixture = new Fixture();
     const gone = fixture.slicer.run(fixture.work(1_000), { signal: AbortSignal.abort(new Error('gone')) });

@@ -5,8 +5,8 @@ import { SystemClock } from './system-clock.js';
 
 /**
  * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`), event streams
- * (`live`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`). Work that is `late` fails if it falls
- * further behind, so it gets longer turns, which also slows down whatever outruns it.
+ * (`live`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`). Those calls time out, and work that is
+ * `late` fails if it falls further behind, so both get extra time, which also slows down whatever outruns them.
  */
 export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc';
 
@@ -21,7 +21,11 @@ export interface SliceOptions {
 const AT_ONCE_MS = 3;
 /** Time for all waiting work in each turn of the event loop. */
 const TURN_MS = 8;
-const LATE_TURN_MS = 40;
+/** Time that a lane gets in each turn before it competes with the others. */
+const EXTRA_MS = [
+  ['rpc', 24],
+  ['late', 32],
+] as const;
 const SLICE_MS = 1;
 
 interface Queue {
@@ -115,18 +119,29 @@ export class SharedSlicer {
   }
 
   async #serveTurn(): Promise<void> {
-    let nowMs = this.#clock.monotonic();
-    const endMs = nowMs + (this.#lanes.late.waiting.length > 0 ? LATE_TURN_MS : TURN_MS);
-    for (let queue = this.#nextQueue(); queue !== undefined && nowMs < endMs; queue = this.#nextQueue()) {
-      const startMs = nowMs;
-      this.#endMs = startMs + SLICE_MS;
-      queue.waiting.shift()?.();
-      await waitForMicrotasks();
-      nowMs = this.#clock.monotonic();
-      queue.spentMs += nowMs - startMs;
+    for (const [lane, ms] of EXTRA_MS) {
+      const queue = this.#lanes[lane];
+      while (queue.waiting.length > 0 && queue.spentMs < ms) await this.#serveSlice(queue);
+      queue.spentMs = 0;
+    }
+    const endMs = this.#clock.monotonic() + TURN_MS;
+    for (
+      let queue = this.#nextQueue();
+      queue !== undefined && this.#clock.monotonic() < endMs;
+      queue = this.#nextQueue()
+    ) {
+      await this.#serveSlice(queue);
     }
     this.#queues.sort((a, b) => a.spentMs - b.spentMs);
     for (const queue of this.#queues) queue.spentMs = 0;
+  }
+
+  async #serveSlice(queue: Queue): Promise<void> {
+    const startMs = this.#clock.monotonic();
+    this.#endMs = startMs + SLICE_MS;
+    queue.waiting.shift()?.();
+    await waitForMicrotasks();
+    queue.spentMs += this.#clock.monotonic() - startMs;
   }
 
   /** Of the queues with waiting work, the one that has had the least time. */
