@@ -5,6 +5,7 @@ import { healthReportIn } from './health-report.js';
 import { currentOutage } from './outage/watch-outage.js';
 import { pause } from './pause.js';
 import { failureOf } from './problem-of.js';
+import { restMsAfter } from './rest-time.js';
 import { onSession } from './session.js';
 import { Store } from './store.js';
 import { runWhileVisible } from './while-visible.js';
@@ -33,8 +34,6 @@ export type Read<T> = (
 
 /** Wait time of a blocking query, seconds. A longer one would hide a frozen connection for longer. */
 const WAIT_S = 10;
-/** Pause after each change, milliseconds: nobody can read faster, and a busy region changes all the time. */
-const REST_MS = 500;
 /** Polling interval when no connection is free for a blocking query, milliseconds. */
 const PAUSE_MS = 3_000;
 /** Status with which a client agent refuses a server-only route. Retrying is pointless. */
@@ -132,7 +131,7 @@ export class LiveQuery<T> {
         this.#readAt = Date.now();
         this.#show({ value, ...(nextToken === undefined ? {} : { nextToken }) });
         index = page.index ?? 0;
-        await pause(index === 0 ? PAUSE_MS : REST_MS, signal, changes);
+        await pause(index === 0 ? PAUSE_MS : restMsAfter(value), signal, changes);
       } catch (error) {
         // Another tab or a stream needs the connection.
         if (signal.aborted || turn?.aborted === true) continue;
