@@ -3,6 +3,7 @@ import { heapLimitBytes } from '@steppe/runtime/internal';
 import { totalmem } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { largerHeapMib } from './heap-plan.js';
+import { smoothMarking } from './smooth-marking.js';
 
 /** Marks a process that has raised its own limit. */
 const RAISED = 'STEPPE_HEAP_RAISED';
@@ -22,7 +23,7 @@ export function configureHeap(): void {
     // The main thread keeps its limit, but the flag would override the `resourceLimits` of every worker thread.
     setFlagsFromString('--max-old-space-size=0');
   }
-  limitGrowth();
+  tuneWhenLarge();
 }
 
 const hasFlag = (pattern: RegExp): boolean =>
@@ -45,12 +46,12 @@ function raiseLimit(): void {
   execve(process.execPath, args, { ...process.env, [RAISED]: '1' });
 }
 
-/** By default, a busy heap grows to four times its live size before V8 collects it. */
-function limitGrowth(): void {
-  if (hasFlag(/--heap-growing-percent/)) return;
+function tuneWhenLarge(): void {
   const timer = setInterval(() => {
     if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
-    setFlagsFromString('--heap-growing-percent=30');
+    // By default, a busy heap grows to four times its live size before V8 collects it.
+    if (!hasFlag(/--heap-growing-percent/)) setFlagsFromString('--heap-growing-percent=30');
+    smoothMarking(hasFlag);
     clearInterval(timer);
   }, CHECK_MS).unref();
 }

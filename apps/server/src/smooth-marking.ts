@@ -1,0 +1,35 @@
+import { readdirSync } from 'node:fs';
+import { availableParallelism, getPriority, setPriority } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
+
+/** The default of `--v8-pool-size`. */
+const HELPERS = 4;
+/** Node.js 20 starts V8's helpers after the main thread and one for timers. */
+const FIRST_HELPER = 2;
+/** With this niceness, Linux gives four threads together the share of one. */
+const NICENESS = 6;
+
+/**
+ * Keeps the marking of a large heap from stalling the event loop. Only Node.js 20 is changed, because this relies on the
+ * details of its V8 and of its threads.
+ */
+export function smoothMarking(hasFlag: (pattern: RegExp) => boolean): void {
+  if (!process.version.startsWith('v20.')) return;
+  // That task sets a deadline for the marking, and the main thread then does whatever V8's helpers have not done in time.
+  if (!hasFlag(/incremental-marking/)) setFlagsFromString('--no-incremental-marking-task');
+  if (process.platform === 'linux' && availableParallelism() < HELPERS && !hasFlag(/--v8-pool-size/)) lowerHelpers();
+}
+
+/** All helpers mark at once, which leaves the main thread a third of a core if there are two. */
+function lowerHelpers(): void {
+  try {
+    const threads = readdirSync('/proc/self/task')
+      .map(Number)
+      .toSorted((a, b) => a - b);
+    // The IDs have wrapped around, so their order says nothing.
+    if (threads[0] !== process.pid) return;
+    for (const id of threads.slice(FIRST_HELPER, FIRST_HELPER + HELPERS)) setPriority(id, getPriority() + NICENESS);
+  } catch {
+    // A sandbox may forbid either call, and the agent works without them.
+  }
+}
