@@ -233,7 +233,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       address: ['`host:port`, a URL, or `unix://` and the path of a socket.', '`"127.0.0.1:8500"`'],
       token: "The agent's ACL token for Consul.",
       auth: '`user:password` for HTTP basic authentication.',
-      ssl: 'Connects with HTTPS if `address` has no scheme.',
+      ssl: 'Connects with HTTPS, even if `address` has `http://`.',
       verify_ssl: "Verifies Consul's certificate.",
       ca_file: "PEM file of the CA that signed Consul's certificate.",
       cert_file: 'PEM file of the client certificate for Consul.',
