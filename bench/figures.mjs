@@ -16,11 +16,6 @@ const TASK_START = cost(
   'tasks',
   'from registering a job until its task runs',
 );
-const TASKS_OF_ONE_JOB = rate(
-  'Short tasks finished on one node: one job of 200',
-  'tasks',
-  'a job with 200 short tasks: tasks finished',
-);
 const TASKS_OF_MANY_JOBS = rate(
   'Short tasks finished on one node: 100 jobs of one',
   'tasks',
@@ -36,21 +31,13 @@ const FIRST_REGISTRATIONS = rate(
   'registrations',
   'three servers: jobs registered by 32 writers, up to job 1,000',
 );
-const NAMESPACE_WRITES = rate(
-  'Writes of namespaces on three servers, 32 writers',
-  'leader',
-  'namespaces written per second by 32 writers',
-  PER_SECOND,
-);
 const REGISTRATION_RESPONSE = cost(
   'Response to a job registration, one server with 1,000 jobs',
   'registrations',
   'one server: response time, median of 100 after 1,000 jobs',
 );
-const HEALTH_REQUEST = cost('CPU time of `/v1/agent/health`, 32 connections', 'http', '/v1/agent/health', MICROSECONDS);
-const COMMAND = cost('The whole command `node status`, one node', 'start', 'time of `node status`');
 const SECURE_COMMAND = cost(
-  'The same command with ACLs and TLS',
+  'The whole command `node status`, with ACLs and TLS',
   'start',
   'time of `node status`, with ACLs, TLS and a saved connection',
 );
@@ -59,23 +46,12 @@ const SECURE_COMMAND = cost(
 export const TABLES = {
   summary: {
     peer: 'Nomad',
-    figures: [
-      TASK_START,
-      TASKS_OF_ONE_JOB,
-      TASKS_OF_MANY_JOBS,
-      TASK_MEMORY,
-      FIRST_REGISTRATIONS,
-      NAMESPACE_WRITES,
-      REGISTRATION_RESPONSE,
-      COMMAND,
-      SECURE_COMMAND,
-      HEALTH_REQUEST,
-    ],
+    figures: [TASK_START, TASKS_OF_MANY_JOBS, TASK_MEMORY, FIRST_REGISTRATIONS, REGISTRATION_RESPONSE, SECURE_COMMAND],
   },
   api: {
     peer: 'Nomad',
     figures: [
-      HEALTH_REQUEST,
+      cost('CPU time of `/v1/agent/health`, 32 connections', 'http', '/v1/agent/health', MICROSECONDS),
       cost('CPU time of `/v1/agent/members`, 32 connections', 'http', '/v1/agent/members', MICROSECONDS),
       cost(
         'CPU time of a page of 100 from 10,000 jobs, at a changing position',
@@ -100,7 +76,7 @@ export const TABLES = {
         'start',
         'time until the node of `agent -dev` is ready',
       ),
-      COMMAND,
+      cost('The whole command `node status`, without ACLs and TLS', 'start', 'time of `node status`'),
       SECURE_COMMAND,
     ],
   },
@@ -117,7 +93,7 @@ export const TABLES = {
         cost(`Until one \`exec\` task with ${count} CSI volumes runs`, 'csi', `one task with ${count} volumes`),
         cost(`Until ${count} \`exec\` tasks with a CSI volume each run`, 'csi', `${count} tasks with a volume each`),
       ]),
-      TASKS_OF_ONE_JOB,
+      rate('Short tasks finished on one node: one job of 200', 'tasks', 'a job with 200 short tasks: tasks finished'),
       TASKS_OF_MANY_JOBS,
       cost('CPU time to plan 1,000 allocations on one node', 'scheduler', 'binpack'),
     ],
@@ -137,7 +113,12 @@ export const TABLES = {
         'registrations',
         'three servers: jobs registered by 32 writers, up to job 10,000',
       ),
-      NAMESPACE_WRITES,
+      rate(
+        'Writes of namespaces on three servers, 32 writers',
+        'leader',
+        'namespaces written per second by 32 writers',
+        PER_SECOND,
+      ),
     ],
   },
   memory: {
@@ -213,13 +194,16 @@ export const TABLES = {
         'RSS with the allocations, 20 s later',
         LARGEST_REGION,
       ),
+      cost('Of that, for each node', 'scale', 'RSS for each node', LARGEST_REGION),
+      cost('Of that, for each allocation', 'scale', 'RSS for each allocation', LARGEST_REGION),
       cost('Highest resident memory of the server', 'scale', 'highest RSS', LARGEST_REGION),
       cost(
         'Slowest health request while placing, with 100 event streams and 1,000 blocking queries',
-        'scale',
-        'slowest health answer while placing, with 100 event streams and 1,000 blocking queries',
+        'stalls',
+        'slowest health answer',
         { columns: ['result'] },
       ),
+      cost('The 99th percentile of those requests', 'stalls', '99th percentile', { columns: ['result'] }),
     ],
   },
   dns: {

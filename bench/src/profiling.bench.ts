@@ -56,9 +56,9 @@ async function measureOverhead(
     name,
     median(samples.map(({ without }) => without.rate)).toFixed(0),
     median(samples.map(({ during }) => during.rate)).toFixed(0),
-    rate.toFixed(2),
+    rate.toFixed(3),
     hasBudget ? budgetCell(`≥ ${RATE_BUDGET.toFixed(2)}`, rate >= RATE_BUDGET) : '–',
-    cpu.toFixed(2),
+    cpu.toFixed(3),
     hasBudget ? budgetCell(`≤ ${CPU_BUDGET.toFixed(2)}`, cpu <= CPU_BUDGET) : '–',
   ];
 }

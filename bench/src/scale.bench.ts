@@ -1,10 +1,9 @@
+import { prepareBaseline } from './baseline-build.js';
+import type { FleetRegionOptions } from './fleet/fleet-region.js';
 import {
   JOB_SIZE,
   measureCosts,
   measureReplicatedFill,
-  measureWatchedFill,
-  QUERIES,
-  STREAMS,
   type RegionCosts,
   type RegionSize,
 } from './fleet/fleet-runs.js';
@@ -21,17 +20,23 @@ const whole = (value: number): string => Math.round(value).toLocaleString('en-US
 const nameOf = ({ nodes, allocations }: RegionSize): string =>
   `${whole(nodes)} nodes, ${whole(allocations)} allocations`;
 const fillRate = ({ allocations, fillMs }: Measured): number => allocations / (fillMs / 1_000);
-const measured = async (size: RegionSize): Promise<Measured> => ({ ...size, ...(await measureCosts(size)) });
+const nodeKb = ({ connectedMb, emptyMb, nodes }: Measured): number => (1_000 * (connectedMb - emptyMb)) / nodes;
+const allocationKb = ({ filledMb, connectedMb, allocations }: Measured): number =>
+  (1_000 * (filledMb - connectedMb)) / allocations;
+const measured = async (size: RegionSize, options?: FleetRegionOptions): Promise<Measured> => ({
+  ...size,
+  ...(await measureCosts(size, options)),
+});
 
-function costTable(small: Measured, large: Measured): string {
+function costTable(small: Measured, large: Measured, baseline: Measured): string {
   const row = (name: string, text: (each: Measured) => string, budget = ''): readonly string[] => [
     name,
-    ...[small, large].map(text),
+    ...[small, large, baseline].map(text),
     budget,
   ];
   const growth = ({ smallJobMs }: Measured): number => smallJobMs / small.smallJobMs;
   return table(
-    ['one server', ...[small, large].map(nameOf), 'budget'],
+    ['one server', ...[small, large].map(nameOf), 'the same on the baseline', 'budget'],
     [
       row(
         'CPU for a job of one allocation',
@@ -41,17 +46,19 @@ function costTable(small: Measured, large: Measured): string {
       row(
         'allocations placed per second of CPU',
         (each) => whole(fillRate(each)),
-        budgetCell('≥ 1,000', fillRate(large) >= 1_000),
+        budgetCell('≥ 1.3 × the baseline', fillRate(large) >= 1.3 * fillRate(baseline)),
       ),
       row('allocations placed per second', (each) => whole(each.allocations / each.fillSeconds)),
       row('CPU for connecting a node', (each) => `${(each.connectMs / each.nodes).toFixed(1)} ms`),
       row('CPU per idle second', (each) => `${whole(each.idleMsPerSecond)} ms`),
       row('RSS without nodes', (each) => `${whole(each.emptyMb)} MB`),
       row('RSS with the nodes', (each) => `${whole(each.connectedMb)} MB`),
+      row('RSS with the allocations, 20 s later', (each) => `${whole(each.filledMb)} MB`),
+      row('RSS for each node', (each) => `${whole(nodeKb(each))} kB`, budgetCell('≤ 75 kB', nodeKb(large) <= 75)),
       row(
-        'RSS with the allocations, 20 s later',
-        (each) => `${whole(each.filledMb)} MB`,
-        budgetCell('≤ 1,000 MB', large.filledMb <= 1_000),
+        'RSS for each allocation',
+        (each) => `${allocationKb(each).toFixed(2)} kB`,
+        budgetCell('≤ 4 kB', allocationKb(large) <= 4),
       ),
       row('highest RSS', (each) => `${whole(each.peakMb)} MB`),
     ],
@@ -59,29 +66,16 @@ function costTable(small: Measured, large: Measured): string {
 }
 
 export async function run(): Promise<string> {
-  const costs = costTable(await measured(SMALL), await measured(LARGE));
-  const watched = await measureWatchedFill(LARGE);
+  const { commit, main } = prepareBaseline();
+  const costs = costTable(await measured(SMALL), await measured(LARGE), await measured(LARGE, { main }));
   const replicated = await measureReplicatedFill(REPLICATED);
   return [
     'Simulated nodes use the session, connections and RPC of a client agent, with a client key and without TLS. ACLs are on. ' +
       `Each allocation is scheduled, in a service job of ${JOB_SIZE} without a deployment, and counts once its node's report that it ` +
       'runs is stored. Its task uses no identity token. CPU is that of all threads of the server; for a job of one allocation, ' +
-      'without the idle rate. The simulator shares the cores, at the lowest priority where CPU time is measured. ' +
-      'Nomad has no column, because it does not speak this RPC.',
+      'without the idle rate. The simulator shares the cores, and has the lowest priority beside one server. ' +
+      `Nomad does not speak this RPC, so the baseline is the build of commit \`${commit}\`.`,
     costs,
-    table(
-      [nameOf(LARGE), 'result', 'budget'],
-      [
-        [
-          `slowest health answer while placing, with ${STREAMS} event streams and ${whole(QUERIES)} blocking queries`,
-          `${whole(watched.slowestHealthMs)} ms`,
-          budgetCell('< 250 ms', watched.slowestHealthMs < 250),
-        ],
-        ['nodes that expired meanwhile', whole(watched.expiredNodes), budgetCell('0', watched.expiredNodes === 0)],
-        ['streams and queries that failed', whole(watched.failedWatchers), ''],
-        ['events sent', `${whole(watched.streamedBytes / 1e9)} GB`, ''],
-      ],
-    ),
     table(
       [`three servers, ${nameOf(REPLICATED)}`, 'result'],
       [

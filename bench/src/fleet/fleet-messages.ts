@@ -24,3 +24,9 @@ export interface FleetStatus extends Readonly<AllocationCounts> {
   /** Number of warnings that the nodes have logged, by text. */
   readonly warnings: Readonly<Record<string, number>>;
 }
+
+/** The nodes are dealt out to the processes in turn. */
+export interface FleetShare {
+  readonly position: number;
+  readonly processes: number;
+}

@@ -11,6 +11,8 @@ export interface FleetRegionOptions {
   readonly main?: string;
   /** Added to the `server` block. */
   readonly settings?: string;
+  /** The number of processes that simulate the nodes; default: one. */
+  readonly simulators?: number;
 }
 
 const POLICY = 'namespace "*" { policy = "write" }\nnode { policy = "write" }\nagent { policy = "read" }';
@@ -28,10 +30,13 @@ export class FleetRegion {
   token = '';
   readonly cluster: Cluster;
 
-  private constructor({ servers = 1, main = steppePath, settings = '' }: FleetRegionOptions) {
+  private constructor({ servers = 1, main = steppePath, settings = '', simulators }: FleetRegionOptions) {
     this.cluster = createSteppeCluster({ hasAcl: true, defaults: { executable: main, config: LIMITS } });
     this.servers = addServers(this.cluster, servers, settings);
-    this.fleet = new Fleet({ seeds: this.servers.map(({ host }) => `${host}:4647`), clientKey: CLIENT_KEY });
+    this.fleet = new Fleet(
+      { seeds: this.servers.map(({ host }) => `${host}:4647`), clientKey: CLIENT_KEY },
+      simulators,
+    );
   }
 
   static async start(options: FleetRegionOptions = {}): Promise<FleetRegion> {

@@ -28,7 +28,11 @@ export interface RegionCosts {
 }
 
 export interface WatchedFill {
-  readonly slowestHealthMs: number;
+  /** All response times, in ascending order. */
+  readonly healthMs: readonly number[];
+  readonly fillSeconds: number;
+  /** Mostly calls that timed out. */
+  readonly nodeWarnings: number;
   readonly expiredNodes: number;
   readonly failedWatchers: number;
   readonly streamedBytes: number;
@@ -59,11 +63,16 @@ const MIN_IDLE_SECONDS = 10;
 const SETTLE_SECONDS = 10;
 /** In this time, each of 5,000 nodes reports once. */
 const USAGE_SECONDS = 60;
+/** A process with 5,000 nodes pauses for seconds to collect garbage, and all of them then call at once, as real nodes do not. */
+const NODES_PER_SIMULATOR = 1_000;
 const HEALTH_INTERVAL_MS = 50;
 
 /** Connects the nodes, places the allocations, and then jobs of one allocation. */
-export const measureCosts = ({ nodes, allocations }: RegionSize): Promise<RegionCosts> =>
-  withRegion({}, async (region) => {
+export const measureCosts = (
+  { nodes, allocations }: RegionSize,
+  options: FleetRegionOptions = {},
+): Promise<RegionCosts> =>
+  withRegion(options, async (region) => {
     region.fleet.lowerPriority();
     const { pid } = region.first;
     const emptyMb = memoryMb(pid, 'VmRSS');
@@ -93,7 +102,7 @@ export const measureCosts = ({ nodes, allocations }: RegionSize): Promise<Region
 
 /** Places the allocations while streams follow all events, and queries the allocations of jobs and of nodes. */
 export const measureWatchedFill = ({ nodes, allocations }: RegionSize): Promise<WatchedFill> =>
-  withRegion({}, async (region) => {
+  withRegion({ simulators: Math.ceil(nodes / NODES_PER_SIMULATOR) }, async (region) => {
     await region.fleet.growTo(nodes);
     const ids = (await region.request<readonly { ID: string }[]>('/v1/nodes')).map(({ ID }) => ID);
     const watchers = new ApiWatchers(region);
@@ -103,10 +112,13 @@ export const measureWatchedFill = ({ nodes, allocations }: RegionSize): Promise<
       watchers.block(`/v1/node/${ids[query % ids.length]}/allocations`);
     }
     try {
-      const slowestHealthMs = await slowestHealthDuring(region, fill(region, allocations));
+      const begunMs = performance.now();
+      const healthMs = await probeHealthDuring(region, fill(region, allocations));
+      const fillSeconds = (performance.now() - begunMs) / 1_000;
+      const nodeWarnings = Object.values((await region.fleet.status()).warnings).reduce((sum, count) => sum + count, 0);
       const expiredNodes = region.first.program.output.match(/node TTL expired/g)?.length ?? 0;
       const { failures: failedWatchers, streamedBytes } = watchers;
-      return { slowestHealthMs, expiredNodes, failedWatchers, streamedBytes };
+      return { healthMs, fillSeconds, nodeWarnings, expiredNodes, failedWatchers, streamedBytes };
     } finally {
       watchers.stop();
     }
@@ -115,7 +127,7 @@ export const measureWatchedFill = ({ nodes, allocations }: RegionSize): Promise<
 /** Places the allocations in a region with three servers. */
 export const measureReplicatedFill = ({ nodes, allocations }: RegionSize): Promise<ReplicatedFill> =>
   withRegion({ servers: 3 }, async (region) => {
-    region.fleet.lowerPriority();
+    // The simulator keeps its priority, because three servers would leave it no time for heartbeats.
     await region.fleet.growTo(nodes);
     const before = region.servers.map(({ pid }) => cpuMsOf(pid));
     await fill(region, allocations);
@@ -164,14 +176,14 @@ async function spent(pid: number, work: () => Promise<unknown>): Promise<{ cpuMs
 }
 
 /** The probe has a thread of its own, because the watchers keep this one busy. */
-async function slowestHealthDuring({ first }: FleetRegion, work: Promise<void>): Promise<number> {
+async function probeHealthDuring({ first }: FleetRegion, work: Promise<void>): Promise<readonly number[]> {
   const workerData = { url: `${first.url}/v1/agent/health`, intervalMs: HEALTH_INTERVAL_MS };
   const probe = new Worker(new URL('health-probe.main.js', import.meta.url), { workerData });
-  let slowestMs = 0;
-  probe.on('message', (ms: number) => (slowestMs = Math.max(slowestMs, ms)));
+  const times: number[] = [];
+  probe.on('message', (ms: number) => times.push(ms));
   try {
     await Promise.race([work, once(probe, 'exit')]);
-    return slowestMs;
+    return times.toSorted((a, b) => a - b);
   } finally {
     await probe.terminate();
   }

@@ -1,14 +1,14 @@
-// The process of a `Fleet`. Its argument is the settings as JSON.
+// The program of a `FleetProcess`. Its argument is the settings as JSON.
 import { noMetrics, silentLogger, SystemClock, SystemRandom, type LogFields, type Logger } from '@steppe/runtime';
 import { Secret } from '@steppe/values';
-import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
+import type { FleetRequest, FleetSettings, FleetShare, FleetStatus } from './fleet-messages.js';
 import { startFleetNode, type FleetNode } from './fleet-node.js';
 
 /** Nodes that connect at the same time. */
 const MAX_CONNECTING = 50;
 const GROW_INTERVAL_MS = 10;
 
-const { seeds, clientKey } = JSON.parse(process.argv[2] ?? '') as FleetSettings;
+const { seeds, clientKey, position, processes } = JSON.parse(process.argv[2] ?? '') as FleetSettings & FleetShare;
 const keys = [new Secret(clientKey)];
 const counts = { running: 0, ended: 0, watching: 0 };
 const warnings: Record<string, number> = {};
@@ -33,8 +33,8 @@ const deps = {
 };
 
 setInterval(() => {
-  while (nodes.length < Math.min(wanted.nodes, counts.watching + MAX_CONNECTING)) {
-    nodes.push(startFleetNode(nodes.length + 1, deps, wanted.introToken));
+  while (nodes.length < Math.min((wanted.nodes - position) / processes, counts.watching + MAX_CONNECTING / processes)) {
+    nodes.push(startFleetNode(nodes.length * processes + position + 1, deps, wanted.introToken));
   }
 }, GROW_INTERVAL_MS);
 

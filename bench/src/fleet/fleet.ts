@@ -1,41 +1,34 @@
-import { fork, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { constants, setPriority } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
+import { FleetProcess } from './fleet-process.js';
 
 const POLL_MS = 200;
 const TOGGLE_POLL_MS = 50;
 /** A wait fails when the status has not changed for this long. */
 const STALLED_MS = 120_000;
 
-/** Simulated client nodes, in a process of their own. Each holds two connections. */
+/** Simulated client nodes, in processes of their own. Each holds two connections. */
 export class Fleet {
-  readonly #child: ChildProcess;
-  readonly #waiting: ((status: FleetStatus) => void)[] = [];
+  readonly #processes: readonly FleetProcess[];
   #wanted: FleetRequest = { nodes: 0 };
 
-  constructor(settings: FleetSettings) {
-    this.#child = fork(new URL('fleet.main.js', import.meta.url), [JSON.stringify(settings)], {
-      execArgv: ['--max-semi-space-size=64'],
-    });
-    this.#child.on('message', (status: FleetStatus) => this.#waiting.shift()?.(status));
-  }
-
-  get pid(): number {
-    return this.#child.pid ?? 0;
+  constructor(settings: FleetSettings, processes = 1) {
+    this.#processes = Array.from(
+      { length: processes },
+      (_, position) => new FleetProcess({ ...settings, position, processes }),
+    );
   }
 
   /** Real nodes do not compete with their servers for cores. If all cores are busy, heartbeats then come too late. */
   lowerPriority(): void {
-    setPriority(this.pid, constants.priority.PRIORITY_LOW);
+    for (const each of this.#processes) each.lowerPriority();
   }
 
   status(): Promise<FleetStatus> {
     return this.#send(this.#wanted);
   }
 
-  /** Changes an allocation of a job from running to pending, or back, and waits until a server has stored that. */
+  /** In each process, changes an allocation of a job from running to pending, or back, and waits until a server has stored that. */
   async toggle(jobId: string): Promise<void> {
     const before = await this.#send({ ...this.#wanted, toggledJob: jobId });
     await this.until(({ running }) => running !== before.running, TOGGLE_POLL_MS);
@@ -65,13 +58,24 @@ export class Fleet {
   }
 
   async stop(): Promise<void> {
-    if (this.#child.kill('SIGKILL')) await once(this.#child, 'exit');
+    await Promise.all(this.#processes.map((each) => each.stop()));
   }
 
-  #send(request: FleetRequest): Promise<FleetStatus> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push(resolve);
-      this.#child.send(request, (error) => error !== null && reject(error));
-    });
+  async #send(request: FleetRequest): Promise<FleetStatus> {
+    return (await Promise.all(this.#processes.map((each) => each.send(request)))).reduce((a, b) => addUp(a, b));
   }
 }
+
+const addUp = (a: FleetStatus, b: FleetStatus): FleetStatus => ({
+  ready: a.ready + b.ready,
+  watching: a.watching + b.watching,
+  running: a.running + b.running,
+  ended: a.ended + b.ended,
+  byServer: a.byServer.map((count, at) => count + (b.byServer[at] ?? 0)),
+  warnings: Object.fromEntries(
+    Object.keys({ ...a.warnings, ...b.warnings }).map((text) => [
+      text,
+      (a.warnings[text] ?? 0) + (b.warnings[text] ?? 0),
+    ]),
+  ),
+});

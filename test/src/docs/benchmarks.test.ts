@@ -45,6 +45,14 @@ test.each(PAGES)('%s has every figure, as the raw results record it', (page) => 
   expect(read(page)).not.toContain('not measured');
 });
 
+test('the README has at most six figures, with wins and losses, and the page repeats no figure', () => {
+  const rowsOf = (page: string): readonly string[] => read(page).match(/^\|.*bench\/results.*$/gm) ?? [];
+  const headlines = rowsOf('README.md');
+  expect(headlines.length).toBeLessThanOrEqual(6);
+  for (const verdict of ['better', 'worse']) expect(headlines.join()).toContain(verdict);
+  expect(rowsOf(PAGE)).toEqual([...new Set(rowsOf(PAGE))]);
+});
+
 test('a benchmark replaces its own result, and no other', () => {
   saveResult(copy, 'http', 'http is faster\n', MACHINE);
   updatePages(copy, NAMES);
@@ -74,10 +82,9 @@ test.each([
   ['1,040', 'about the same'],
   ['500', '2 × better'],
   ['0', 'better'],
-])('both pages call a rate of 1,000 beside one of %s "%s"', (nomad, verdict) => {
+])('the page calls a rate of 1,000 beside one of %s "%s"', (nomad, verdict) => {
   recordLeader(nomad);
   const rest = `bench/results/leader.md) | ${nomad} per second | ${verdict} |`;
-  expect(read('README.md')).toContain(`32 writers | [1,000 per second](${rest}`);
   expect(read(PAGE)).toContain(`32 writers | [1,000 per second](../${rest}`);
 });
 
