@@ -1,7 +1,7 @@
 import { UnexpectedResponse, type ApiClient, type Job } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { unlessDenied } from '../shared/unless-denied.js';
-import { INGRESS_JOB, servedBy } from './ingress-job.js';
+import { INGRESS, INGRESS_JOB, servedBy } from './ingress-job.js';
 import { listRoutes, type Route } from './routes.js';
 
 /** Refuses a domain that another app has, and warns if nothing will serve one, as far as the token can see. */
@@ -27,4 +27,14 @@ export async function requireFreeDomains(
     warn(
       `no ingress serves the domains of this namespace; \`steppe ingress enable -namespace=${shellWord(namespace)}\` changes that`,
     );
+  else if (await isIngressDown(client))
+    warn(
+      `the ingress is not running, so no domain answers; \`steppe job status -namespace=${INGRESS} ${INGRESS}\` shows why`,
+    );
 }
+
+const isIngressDown = (client: ApiClient): Promise<boolean> =>
+  client.get('/v1/job/{id}/summary', INGRESS_JOB).then(
+    ({ Summary }) => Object.values(Summary ?? {}).every(({ Running }) => Running === 0),
+    () => false,
+  );
