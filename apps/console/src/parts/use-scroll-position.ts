@@ -36,7 +36,12 @@ export function useScrollPosition(path: string): void {
   useEffect(() => {
     const keep = (): void => void positions.set(location.pathname, scrollY);
     addEventListener('scroll', keep);
-    return () => removeEventListener('scroll', keep);
+    // The event of a scroll comes with the next frame, by which time a click may have left the page.
+    addEventListener('click', keep, true);
+    return () => {
+      removeEventListener('scroll', keep);
+      removeEventListener('click', keep, true);
+    };
   }, []);
   useLayoutEffect(() => {
     const position = isReturn ? (positions.get(location.pathname) ?? 0) : 0;
