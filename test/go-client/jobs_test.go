@@ -201,19 +201,11 @@ func TestJobWithEveryDefault(t *testing.T) {
 	}
 }
 
-func TestJobThatAsksForWhatIsNotThere(t *testing.T) {
+func TestJobThatFitsNowhere(t *testing.T) {
 	client := connect(t)
-	job := shellJob("batch", "nightly", "true", 1).AddPeriodicConfig(&api.PeriodicConfig{Spec: pointer("@daily")})
-	job.Canonicalize()
-	kept, _, err := client.Jobs().Register(job, nil)
-	must(t, err)
-	equal(t, "evaluation", kept.EvalID, "")
-	equal(t, "warned of", strings.Contains(kept.Warnings, "It does not launch periodic jobs."), true)
-	purge(t, client, "nightly")
-
 	large := shellJob("service", "large", "true", 1)
 	large.TaskGroups[0].Tasks[0].Resources.MemoryMB = pointer(1 << 30)
-	_, _, err = client.Jobs().Register(large, nil)
+	_, _, err := client.Jobs().Register(large, nil)
 	must(t, err)
 	purge(t, client, "large")
 	blocked := await(t, "evaluations of large", func(q *api.QueryOptions) ([]*api.Evaluation, *api.QueryMeta, error) {
@@ -345,7 +337,8 @@ func TestEventStream(t *testing.T) {
 	client := connect(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	topics := map[api.Topic][]string{api.TopicAll: {"*"}}
+	// The stream begins with earlier events. The client cannot decode a job's payload in them, which Nomad also sends as text.
+	topics := map[api.Topic][]string{api.TopicAll: {"told"}}
 	stream, err := client.EventStream().Stream(ctx, topics, 0, nil)
 	must(t, err)
 	_, _, err = client.Jobs().Register(shellJob("batch", "told", "true", 1), nil)

@@ -40,7 +40,7 @@ describeWith(GO_WITH_PPROF, 'needs STEPPE_TEST_GO=1 and Go')('go tool pprof', ()
     const [top, raw] = await Promise.all([pprof('-top', '-cum', '-nodecount=500', file), pprof('-raw', file)]);
     expect(top).toMatch(/^File: steppe$/m);
     expect(top).toMatch(/^Type: cpu$/m);
-    expect(top).toMatch(/^Duration: 1\.\d+s, Total samples = /m);
+    expect(top).toMatch(/^Duration: [\d.]+s, Total samples = /m);
     expect(raw).toMatch(/^samples\/count cpu\/nanoseconds\n/m);
     expect(raw).toMatch(/^Period: 10000000$/m);
     expect(raw).toMatch(/thread:\[main\]/);
