@@ -4,10 +4,12 @@ import { runtimeOf } from '../deploy/app-runtime.js';
 import { listVolumes, volumePrefix } from '../deploy/app-volumes.js';
 import { CRON_PREFIX, cronTasksOf, listParts, type Part } from '../deploy/app-parts.js';
 import { isIdle, partId } from '../deploy/deployed-job.js';
+import { warnTo } from '../deploy/release-notices.js';
 import { listAddresses } from '../deploy/rollout.js';
 import { groupNamed } from '../deploy/settings.js';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
+import { warnUnlessServed } from '../ingress/domain-check.js';
 import { domainsIn } from '../ingress/routes.js';
 import { defineCommand } from '../shared/command.js';
 import { unlessDenied } from '../shared/unless-denied.js';
@@ -45,6 +47,7 @@ export const appStatus = defineCommand({
       formatTable(['Volume', 'Mounted At', 'Node', 'State'], await volumeRows(client, job)),
     ];
     io.writeOut(`${sections.filter((section) => section !== '').join('\n\n')}\n`);
+    if (domains.length > 0) await warnUnlessServed(client, job.Namespace, warnTo(io));
     return 0;
   },
 });

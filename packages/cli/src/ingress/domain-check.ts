@@ -18,6 +18,15 @@ export async function requireFreeDomains(
         `The domain ${taken} belongs to the app "${other.name}" in the namespace "${other.namespace}". Remove it there first.`,
       );
   }
+  await warnUnlessServed(client, namespace, warn);
+}
+
+/** Warns if no running ingress serves the domains of a namespace, as far as the token can see. */
+export async function warnUnlessServed(
+  client: ApiClient,
+  namespace: string,
+  warn: (text: string) => void,
+): Promise<void> {
   const isServed = await client.get('/v1/job/{id}', INGRESS_JOB).then(
     (job: Job) => servedBy(job).includes(namespace),
     // Most tokens may not read it.
