@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { NodeTransport } from '@steppe/api/node';
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames, type AgentRole } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
@@ -14,10 +15,14 @@ const lifetime = { nowMs: new SystemClock().now(), lifetimeMs: 3_600_000 };
 const ca = await createCa({ name: 'test', ...lifetime });
 const CREDENTIALS = { ca: ca.certificate, tlsServerName: 'server.global.nomad', token: 'secret' };
 
-/** Records all requests but probes. One that `crashes` does so after it has received the first. */
-async function startAgent(role: AgentRole, { crashes = false, peers = '' } = {}) {
+async function identityOf(role: AgentRole) {
   const key = createKey();
   const order = { request: await createCertificateRequest(key), ...agentNames(role, 'global', []), ...lifetime };
+  return { key, cert: await issueCertificate(order, ca) };
+}
+
+/** Records all requests but probes. One that `crashes` does so after it has received the first. */
+async function startAgent(role: AgentRole, { crashes = false, peers = '' } = {}) {
   const requests: unknown[] = [];
   const server: MockServer = await MockServer.start(
     (request, response) => {
@@ -26,7 +31,7 @@ async function startAgent(role: AgentRole, { crashes = false, peers = '' } = {})
       if (crashes && !isProbe) void server.close();
       else response.setHeader('X-Steppe-Servers', `${server.url} ${peers}`).end('"leader"');
     },
-    { tls: { key, cert: await issueCertificate(order, ca) } },
+    { tls: await identityOf(role) },
   );
   return { url: server.url, requests };
 }
@@ -36,6 +41,32 @@ function connect(address: string) {
   importConnection({ ...CREDENTIALS, address }, environment);
   return { environment, client: createCommandClient({ flags: {}, io: { environment } }) };
 }
+
+afterEach(() => {
+  jest.restoreAllMocks();
+  jest.useRealTimers();
+});
+
+const stopTimers = () =>
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'clearImmediate', 'queueMicrotask'] });
+
+test('the time in which a slow machine prepares a request does not count against the server', async () => {
+  const { url, requests } = await startAgent('server');
+  stopTimers();
+  jest.spyOn(NodeTransport.prototype, 'send').mockImplementationOnce(async function (this: NodeTransport, request) {
+    await Promise.resolve();
+    jest.advanceTimersByTime(60_000);
+    return this.send(request);
+  });
+  await connect(url).client.get('/v1/jobs');
+  expect(requests).toEqual(['GET']);
+});
+
+test('a command gives up on a server that stays silent', async () => {
+  const { url } = await MockServer.start(() => jest.advanceTimersByTime(5_000), { tls: await identityOf('server') });
+  stopTimers();
+  await expect(connect(url).client.get('/v1/jobs')).rejects.toThrow('does not answer within 5s');
+});
 
 test('a read continues at another server, which replaces one that has left', async () => {
   const second = await startAgent('server');

@@ -1,10 +1,11 @@
 import { ConnectionFailed, type ApiRequest, type ApiResponse, type MessageSocket, type Transport } from '@steppe/api';
 import { NodeTransport, type ConnectionOptions } from '@steppe/api/node';
 import { sleep, SystemClock } from '@steppe/runtime';
-import { abortable, withDeadline } from '@steppe/runtime/internal';
+import { abortable, withSignals } from '@steppe/runtime/internal';
 import type { SavedConnection } from '@steppe/setup';
 import { connectionFile, parseServers, rememberServers } from '@steppe/setup/internal';
 import { channel } from 'node:diagnostics_channel';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { readBody } from './read-body.js';
 
 /** The saved address is preferred, because some commands are about the agent that answers. */
@@ -89,14 +90,13 @@ export class FailoverTransport implements Transport {
     return [...new Set([this.#options.address, ...this.#servers])];
   }
 
+  /** A server's time counts from the next turn, because a slow machine can spend seconds of this one on preparing TLS. */
   async #choose(): Promise<string> {
     const { address: preferred, environment } = this.#options;
     const end = new AbortController();
     const first = this.#probe(preferred, end.signal);
-    const early = await Promise.race([
-      first,
-      sleep(clock, HEAD_START_MS, { signal: end.signal }).then(() => undefined),
-    ]);
+    const headStart = nextTurn().then(() => sleep(clock, HEAD_START_MS, { signal: end.signal }));
+    const early = await Promise.race([first, headStart.then(() => undefined)]);
     const others = early?.hasLeader === true ? [] : this.#addresses().slice(1);
     const probes = [first, ...others.map((address) => this.#probe(address, end.signal))];
     const chosen = await bestOf(probes).finally(() => end.abort());
@@ -114,7 +114,8 @@ export class FailoverTransport implements Transport {
 
   async #probe(address: string, cancel: AbortSignal): Promise<Probe> {
     const transport = new NodeTransport({ ...this.#options, address });
-    return withDeadline({ clock, timeoutMs: PROBE_TIMEOUT_MS, signals: [cancel] }, async (signal) => {
+    return withSignals([cancel], async (signal, scope) => {
+      const start = setImmediate(() => scope.setDeadline({ clock, timeoutMs: PROBE_TIMEOUT_MS }));
       try {
         const response = await transport.send({ method: 'GET', path: '/v1/status/leader?stale', headers: {}, signal });
         const leader = await readBody(response.body, MAX_PROBE_BYTES).then(String, () => '');
@@ -127,6 +128,8 @@ export class FailoverTransport implements Transport {
           : error.message;
         const failure = new ConnectionFailed(message, { cause: error.cause, advice: error.advice, isUnsent: true });
         return { address, failure, hasLeader: false, servers: [] };
+      } finally {
+        clearImmediate(start);
       }
     });
   }
