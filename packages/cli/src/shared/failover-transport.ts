@@ -139,7 +139,7 @@ export class FailoverTransport implements Transport {
     const source = `The saved connection ${this.file} names ${addresses.join(', ')}.`;
     const remedy =
       advice === '' || advice.includes('-address')
-        ? 'Start an agent there with `steppe start`, check the firewall, or correct "address" in that file.'
+        ? 'Start an agent there with `steppe start`, check the firewall, or correct "address" in that connection.'
         : advice;
     const doubt = 'The request was not repeated, because the server may have applied it.';
     return new ConnectionFailed(message, { cause, isUnsent, advice: `${source} ${isInDoubt ? doubt : remedy}` });
