@@ -36,7 +36,7 @@ export const servedBy = (job: Job | undefined): readonly string[] =>
 export const policyText = (namespaces: readonly string[]): string =>
   `${namespaces.map((name) => named('namespace', name, attributes({ capabilities: ['read-job'] }))).join('\n\n')}\n`;
 
-export function ingressText(settings: IngressSettings): string {
+export function ingressText(settings: IngressSettings, { autoRevert }: { readonly autoRevert: boolean }): string {
   const { namespaces, driver, source, email, server, ca } = settings;
   const acme = '--certificatesResolvers.acme.acme';
   const args = [
@@ -63,7 +63,7 @@ export function ingressText(settings: IngressSettings): string {
     'proxy',
     block(
       'update',
-      attributes({ min_healthy_time: '3s', healthy_deadline: '3m', progress_deadline: '0s', auto_revert: true }),
+      attributes({ min_healthy_time: '3s', healthy_deadline: '3m', progress_deadline: '0s', auto_revert: autoRevert }),
     ),
     block('restart', attributes({ attempts: 2, interval: '1m', delay: '1s' })),
     block(

@@ -156,7 +156,7 @@ async function runIngress(
   job: Job | undefined,
   context: Context,
 ): Promise<number> {
-  const text = ingressText(settings);
+  const text = ingressText(settings, { autoRevert: await isSafeToRevert(client, settings) });
   await requireRoom(client, text);
   const policy = {
     Name: INGRESS,
@@ -170,6 +170,14 @@ async function runIngress(
     ...context,
     isDeploying: true,
   });
+}
+
+/** A rollback must not bring back a namespace that was disabled. */
+async function isSafeToRevert(client: ApiClient, { namespaces }: IngressSettings): Promise<boolean> {
+  const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', INGRESS_JOB)))?.Versions ?? [];
+  // The newest version may still become stable.
+  const targets = [versions[0], versions.find(({ Stable, Stop }) => Stable && !Stop)];
+  return targets.flatMap(servedBy).every((name) => namespaces.includes(name));
 }
 
 const unlessWithoutAcl = (request: Promise<unknown>): Promise<unknown> =>
