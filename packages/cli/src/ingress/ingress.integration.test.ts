@@ -6,6 +6,25 @@ function version(namespaces: readonly string[], state: object = { Stable: true }
   return { Stop: false, Meta: { steppe_ingress: JSON.stringify(settings) }, ...state };
 }
 
+async function run(command: string, flags: readonly string[], Versions = [version(['default'])]) {
+  const agent = await startScriptedAgent({
+    'GET /v1/job/steppe-ingress': () => ({ body: Versions[0] }),
+    'GET /v1/job/steppe-ingress/versions': { Versions },
+    'GET /v1/namespace/default': {},
+    'GET /v1/namespace/steppe-ingress': {},
+    'GET /v1/volumes': [{ Name: 'certificates', NodeID: 'n' }],
+    'GET /v1/node/n': { Name: 'n' },
+    'PUT /v1/job/steppe-ingress/plan': {},
+    'PUT /v1/acl/policy/steppe-ingress': {},
+    'PUT /v1/jobs': { EvalID: 'e' },
+    'GET /v1/evaluation/e': { ID: 'e', JobID: 'steppe-ingress', Status: 'complete', FailedTGAllocs: { proxy: {} } },
+    'GET /v1/evaluation/e/allocations': [],
+  });
+  const result = await agent.run(`ingress ${command}`, flags);
+  await agent.stop();
+  return { ...result, registered: agent.requests.find(({ path }) => path === '/v1/jobs')?.body };
+}
+
 const BOTH = ['default', 'other'];
 const UNSTABLE = { Stable: false };
 
@@ -18,20 +37,13 @@ test.each([
   ['disable', 'beside another namespace', false, [version(BOTH)]],
   ['disable', 'during the addition', false, [version(BOTH, UNSTABLE), version(['other'])]],
 ])('ingress %s %s may be rolled back: %s', async (command, _, AutoRevert, Versions) => {
-  const agent = await startScriptedAgent({
-    'GET /v1/job/steppe-ingress': () => ({ body: Versions[0] }),
-    'GET /v1/job/steppe-ingress/versions': { Versions },
-    'GET /v1/namespace/default': {},
-    'GET /v1/namespace/steppe-ingress': {},
-    'GET /v1/volumes': [{ Name: 'certificates', NodeID: 'n' }],
-    'GET /v1/node/n': { Name: 'n' },
-    'PUT /v1/job/steppe-ingress/plan': {},
-    'PUT /v1/acl/policy/steppe-ingress': {},
-    'PUT /v1/jobs': { EvalID: 'e' },
+  expect(await run(command, ['-detach'], Versions)).toMatchObject({
+    code: 0,
+    registered: { Job: { TaskGroups: [{ Update: { AutoRevert } }] } },
   });
-  expect(await agent.run(`ingress ${command}`, ['-detach'])).toMatchObject({ code: 0, error: '' });
-  await agent.stop();
-  expect(agent.requests.find(({ path }) => path === '/v1/jobs')?.body).toMatchObject({
-    Job: { TaskGroups: [{ Update: { AutoRevert } }] },
-  });
+});
+
+test('ingress enable claims no success that it has not seen', async () => {
+  expect((await run('enable', ['-detach'])).out).toContain('will serve');
+  expect((await run('enable', [])).error).toMatch(/has not succeeded\.\n$/);
 });

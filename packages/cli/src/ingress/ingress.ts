@@ -95,9 +95,10 @@ export const ingressEnable = defineCommand({
     if (volume === undefined) await createVolume(client, { name: CERTIFICATES, requirements: [], nodeId: node.ID });
     const code = await runIngress(client, settings, job, { flags, io });
     const address = node.Attributes?.['unique.network.ip-address'] ?? '';
+    const serves = flags.detach === true ? 'will serve' : 'serves';
     if (code === 0)
       io.writeOut(
-        `\n${oneLine(`The ingress serves the namespaces ${settings.namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
+        `\n${oneLine(`The ingress ${serves} the namespaces ${settings.namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
       );
     return code;
   },
@@ -166,10 +167,13 @@ async function runIngress(
   await withErrorPrefix('Error applying the policy: ', () =>
     unlessWithoutAcl(client.put('/v1/acl/policy/{name}', { name: INGRESS }, policy)),
   );
-  return reportEvaluation(client, await registerJob(client, text, job?.JobModifyIndex ?? 0), {
+  const code = await reportEvaluation(client, await registerJob(client, text, job?.JobModifyIndex ?? 0), {
     ...context,
     isDeploying: true,
   });
+  // Otherwise the output could end with the success of a rollback.
+  if (code !== 0) context.io.writeError('\nThe change of the ingress has not succeeded.\n');
+  return code;
 }
 
 /** A rollback must not bring back a namespace that was disabled. */
