@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
 import { SystemClock } from '@steppe/runtime';
@@ -454,6 +454,25 @@ test.each([
   expect(count('DELETE /images')).toBe(0);
   await clock.advance(1);
   await eventually(() => expect(engine.names.at(-1)).toBe(`DELETE /images/sha256:1a2b3c?${force}noprune=1`));
+});
+
+test('the delay of an image starts once its container has been removed', async () => {
+  const clock = new SimClock();
+  const setTimer = jest.spyOn(clock, 'setTimer');
+  const started = await newDriver({ gc: { image_delay: '7ms' } }, clock).start(task());
+  const removal = 'DELETE /containers/container1?force=1&v=1';
+  engine.plan(removal, { status: undefined });
+  engine.end('container1', 0);
+  await eventually(() => expect(engine.names).toContain(removal));
+  expect(setTimer).not.toHaveBeenCalledWith(7, expect.anything());
+  engine.calls
+    .find(({ call }) => call === removal)
+    ?.answer.writeHead(204)
+    .end();
+  await started.exit;
+  engine.containers.clear();
+  await clock.advance(7);
+  await eventually(() => expect(count('DELETE /images')).toBe(1));
 });
 
 test('refuses invalid settings of the plugin', () => {

@@ -281,7 +281,6 @@ export class ContainerDriver implements TaskDriver {
 
   /** Records the exit before the container is removed, so that a crash of the agent now does not run the task again. */
   async #handleEnded({ task, containerId, name, imageId }: StartedTask, exit: TaskExit): Promise<void> {
-    this.#collector.release(imageId, name);
     this.#known.delete(containerId);
     this.#cores.remove(containerId);
     const { gc } = this.#options.plugin;
@@ -296,6 +295,8 @@ export class ContainerDriver implements TaskDriver {
         error: errorMessage(error),
       });
     }
+    // The collector leaves an image alone while a container has it.
+    this.#collector.release(imageId, name);
   }
 
   async #remove(containerId: string): Promise<void> {
