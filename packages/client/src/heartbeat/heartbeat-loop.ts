@@ -34,6 +34,8 @@ export interface HeartbeatLoopDeps {
   readonly warning?: () => string | undefined;
   /** Is told which servers work, and finds others when none does. */
   readonly discovery?: Pick<ServerDiscovery, 'observe' | 'search'>;
+  /** Called before a registration is sent. */
+  readonly onRegister?: () => void;
   /** Called with every valid reply. */
   readonly onReply: (reply: HeartbeatReply, contact: ContactKind) => void;
   readonly clock: Clock;
@@ -172,6 +174,7 @@ export class HeartbeatLoop {
     const introduction = { ...(token !== undefined && { token }), ...(jwt !== undefined && { identity: jwt }) };
     const register = (server: string) =>
       link.register(server, registration, identity.secret, { signal, introduction, heldIdentity });
+    this.#deps.onRegister?.();
     const { firstHeartbeatWithinMs: withinMs } = await this.#call(register, { isHeartbeat: false, signal });
     this.#accepted = registration;
     this.#denial = undefined;

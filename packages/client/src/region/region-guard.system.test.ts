@@ -1,6 +1,6 @@
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { isTerminalAllocation } from '@steppe/domain';
-import { noMetrics } from '@steppe/runtime';
+import { Deferred, noMetrics } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import fc from 'fast-check';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -123,6 +123,23 @@ class Node {
     await this.clock.advance(400_000);
   }
 
+  /** Makes the node register again, and holds the reply back until allocation `n` runs and `meanwhile` has returned. */
+  async overtakeRegistration(n: number, meanwhile: () => void = () => undefined) {
+    const reply = await this.servers.register();
+    const [sent, delivery] = [new Deferred<void>(), new Deferred<typeof reply>()];
+    jest.spyOn(this.servers, 'register').mockImplementationOnce(() => {
+      sent.resolve();
+      return delivery.promise;
+    });
+    await this.client.applyMetadata({ rack: 'r2' });
+    await sent.promise;
+    this.servers.put(exampleAlloc({ id: allocId(n) }));
+    await this.until(() => expect(this.running).toContain(n));
+    meanwhile();
+    delivery.resolve(reply);
+    await this.clock.advance(1_000);
+  }
+
   async place(n: number, type = 'service') {
     this.servers.put(exampleAlloc({ id: allocId(n), type, allocation: { name: `shop.web[${n}]` } }));
     await this.converged();
@@ -153,6 +170,23 @@ test('refuses servers that were rolled back, also once their index has caught up
   node.servers.state = copy;
   await node.suspended(/lost changes .* has index \d+, not \d+/);
   await node.restart(() => (node.servers.state = { ...copy, index: 1_000 }));
+  await node.suspended(/lost changes/);
+  expect(node.running).toEqual([1, 2]);
+});
+
+test('keeps following when a new allocation overtakes the reply to a registration', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  await node.overtakeRegistration(2);
+  expect(node.client.region.mismatch).toBeUndefined();
+  await node.place(3);
+});
+
+test('refuses servers that were rolled back while the reply to a registration was on its way', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  const copy = node.servers.state;
+  await node.overtakeRegistration(2, () => (node.servers.state = copy));
   await node.suspended(/lost changes/);
   expect(node.running).toEqual([1, 2]);
 });

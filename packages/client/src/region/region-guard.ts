@@ -49,6 +49,8 @@ export class RegionGuard implements NodeRegion {
   #record = NO_REGION;
   /** Stamp of the latest registration. */
   #seen: RegionStamp | undefined;
+  /** The index of the record when the latest registration was sent. */
+  #indexAtRequest = Number.POSITIVE_INFINITY;
   #mismatch: string | undefined;
   #isMismatchSuspected = false;
   /** Whether the next list says nothing about the stored allocations: the record is unreadable, or the node has a new id. */
@@ -89,11 +91,17 @@ export class RegionGuard implements NodeRegion {
     this.#isHistoryBroken = stored === 'unreadable' || hasNewId;
   }
 
+  /** Call it when a registration is sent. Allocations that arrive afterwards may be newer than its reply. */
+  registering(): void {
+    this.#indexAtRequest = this.#record.index;
+  }
+
   /** Decides whether the node follows the servers that have accepted its registration. */
   registered({ region, index }: HeartbeatReply): void {
     const stamp = region ?? { id: '', epoch: '', index };
     this.#seen = stamp;
-    const verdict = compareRegion(this.#record, stamp);
+    const expected = { ...this.#record, index: Math.min(this.#record.index, this.#indexAtRequest) };
+    const verdict = compareRegion(expected, stamp);
     if ('reason' in verdict && this.#node.allocationIds().length > 0) {
       if (verdict.kind === 'rolled-back') this.#update({ outdated: appended(this.#record.outdated, stamp.epoch) });
       this.#suspend(`${verdict.reason}; ${ADVICE}`);

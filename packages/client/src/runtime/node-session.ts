@@ -80,6 +80,7 @@ export class NodeSession {
       prepare: (lifetime) => discovery.seed(lifetime),
       whyNotReady: () => region.mismatch ?? this.stall?.message ?? localNode.whyNotReady,
       warning: () => deps.diskPressure?.description,
+      onRegister: () => region.registering(),
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
     this.#allocWatch =
