@@ -62,6 +62,8 @@ skipUnless(
     await eventually(async () => {
       const [{ ID: allocId }] = await agent.json<[{ ID: string }]>(`/v1/job/${ID}/allocations`);
       await agent.json(`/v1/client/fs/stat/${allocId}?path=alloc/tried`);
+      // The servers get the events later than the task writes its file.
+      expect(await eventsOf(ID)).toContain('Task started by client');
     });
     return ID;
   }

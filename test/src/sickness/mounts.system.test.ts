@@ -73,12 +73,14 @@ skipUnless(
 
   test('the files of an allocation are refused while a mount inside of it hangs', async () => {
     const { id } = await runBatchTask(agent, 'raw_exec', shell('echo ran'));
-    heals.push(hangMount(join(agent.dataDir, 'alloc', id, 'alloc/data/share')));
-    const lists = await eventually(async () => {
-      const asked = Array.from({ length: 8 }, () => agent.request(`/v1/client/fs/ls/${id}?path=alloc/data`));
-      const [replies] = await Promise.all([Promise.all(asked), expectJobsToRun()]);
-      return replies;
-    });
+    const share = join(agent.dataDir, 'alloc', id, 'alloc/data/share');
+    heals.push(hangMount(share));
+    // The agent learns of a new mount when it next reads the mount table.
+    await eventually(async () =>
+      expect(await agent.json('/v1/agent/host')).toHaveProperty('StuckMounts', expect.arrayContaining([share])),
+    );
+    const asked = Array.from({ length: 8 }, () => agent.request(`/v1/client/fs/ls/${id}?path=alloc/data`));
+    const [lists] = await Promise.all([Promise.all(asked), expectJobsToRun()]);
     for (const { text } of lists) expect(text).toContain('alloc/data/share does not answer');
   });
 
