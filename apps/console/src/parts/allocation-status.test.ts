@@ -20,7 +20,7 @@ test.each<[string, string, string, object]>([
   ['complete', 'unhealthy', 'danger', { ...UNHEALTHY, ...problem('unhealthy') }],
   ['complete', 'stopped', 'warning', problem('waiting')],
   ['lost', 'lost', 'danger', problem('failed')],
-  // Servers of the last release do not report problems.
+  // Older servers do not report problems.
   ['complete', 'unhealthy', 'warning', UNHEALTHY],
   ['running', 'unhealthy', 'danger', UNHEALTHY],
   ['pending', 'restarting', 'danger', { TaskStates: { main: { Events } } }],
