@@ -3,13 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { APP_NETWORK, populateApp } from './app-workload.js';
 import { MANAGEMENT_TOKEN, RegionOperator } from './region-operator.js';
 import { startEtcd, startRelease } from './release-agents.js';
-import { buildRelease, RELEASES, SECURE_RELEASES, type Release } from './releases.js';
+import { APP_RELEASES, buildRelease, RELEASES, SECURE_RELEASES, type Release } from './releases.js';
 import { RECORDED_MS, SecureRegion } from './secure-region.js';
 import { populateSecure } from './secure-workload.js';
 import { registerLongJob, templateFor } from './storage-format.js';
 import {
+  appArchiveOf,
   archiveOf,
   NEUTRAL,
   secureArchiveOf,
@@ -54,13 +56,20 @@ async function record(stored: StoredRegion): Promise<void> {
 async function recordSecure(release: Release): Promise<void> {
   const directory = join(NEUTRAL, `${release}-secure`);
   await populateSecure(new SecureRegion(release, { directory, checkout: join(NEUTRAL, release), nowMs: RECORDED_MS }));
-  // As after a reboot, no volume is mounted.
-  const mounts = readFileSync('/proc/self/mounts', 'utf8').split(/\s/);
-  for (const path of mounts.filter((word) => word.startsWith(`${directory}/`)).toReversed()) run('umount', path);
   pack(directory, secureArchiveOf(release));
 }
 
+async function recordApp(release: Release): Promise<void> {
+  const directory = join(NEUTRAL, `${release}-app`);
+  const checkout = join(NEUTRAL, release);
+  await populateApp(new SecureRegion(release, { directory, checkout, nowMs: RECORDED_MS, network: APP_NETWORK }));
+  pack(directory, appArchiveOf(release));
+}
+
 function pack(directory: string, archive: string): void {
+  // As after a reboot, no volume is mounted.
+  const mounts = readFileSync('/proc/self/mounts', 'utf8').split(/\s/);
+  for (const path of mounts.filter((word) => word.startsWith(`${directory}/`)).toReversed()) run('umount', path);
   const names = readdirSync(directory).filter((name) => !name.endsWith('.hcl'));
   const options = ['--sparse', '--numeric-owner', '--sort=name', '--exclude=*.tmp', '--use-compress-program=gzip -9n'];
   run('tar', '-cf', archive, ...options, '-C', directory, ...names);
@@ -77,6 +86,7 @@ if (process.argv[3] === INSIDE) {
   run('mount', '-t', 'tmpfs', 'tmpfs', '/run');
   run('mount', '--bind', '--mkdir', built, join(NEUTRAL, chosen));
   process.chdir(NEUTRAL);
+  if (APP_RELEASES.includes(chosen)) await recordApp(chosen);
   if (SECURE_RELEASES.includes(chosen)) await recordSecure(chosen);
   for (const stored of STORED_REGIONS.filter(({ release }) => release === chosen)) await record(stored);
   process.exit(0);

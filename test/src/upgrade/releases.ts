@@ -7,15 +7,18 @@ import { bundlePath, runProgram, type App } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Commits whose data must still open. */
-export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a'] as const;
+export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba'] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = '4397b76a';
+export const LAST_RELEASE: Release = 'c4a3c6ba';
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
 
 /** Releases that have `init` and `join`. */
 export const SECURE_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '8ca84cc7'));
+
+/** Releases that have `steppe app` and `steppe ingress`. */
+export const APP_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, 'c4a3c6ba'));
 
 /** Removes the variables with which this checkout would affect another. */
 export const RELEASE_ENVIRONMENT = Object.fromEntries(

@@ -1,6 +1,8 @@
+import { createCa } from '@steppe/certificates';
 import { isAlive } from '@steppe/runtime';
 import { deferCleanup, eventually, killProcessesIn } from '@steppe/testing';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiClient } from '../kit/api-client.js';
 import type { AllocationStub } from './region-operator.js';
@@ -34,7 +36,7 @@ interface SecureRegionOptions {
   readonly directory: string;
   readonly checkout: string;
   readonly nowMs: number;
-  /** Chooses other addresses than those of the recording. The stored regions have 0 to 3. */
+  /** Chooses the addresses. The stored regions have 0 to 3, and 5. */
   readonly network?: number;
 }
 
@@ -71,7 +73,11 @@ export class SecureRegion {
 
   /** Runs a command with the saved connection of a machine. @returns its standard output */
   async run(machine: string, args: readonly string[], app: Machine = 'server'): Promise<string> {
-    const environment = { XDG_CONFIG_HOME: this.path(`${machine}/home`), NODE_OPTIONS: this.#nodeOptions };
+    const environment = {
+      XDG_CONFIG_HOME: this.path(`${machine}/home`),
+      XDG_CACHE_HOME: this.path(`${machine}/cache`),
+      NODE_OPTIONS: this.#nodeOptions,
+    };
     const program = startProgram(this.#checkout, app, args, environment);
     if ((await program.exit) !== 0) throw new Error(`${args.join(' ')}:\n${program.output}`);
     return program.stdout;
@@ -79,6 +85,17 @@ export class SecureRegion {
 
   init(...flags: readonly string[]): Promise<string> {
     return this.run('server', ['init', `-dir=${this.path('server')}`, ...flags]);
+  }
+
+  /** Writes the files of a server whose certificates last a century, and does not start it. */
+  async prepareServer(): Promise<void> {
+    const ca = await createCa({ name: 'Test CA', nowMs: RECORDED_MS, lifetimeMs: CENTURY_HOURS * 3_600_000 });
+    const keys = { 'ca.pem': ca.certificate, 'ca-key.pem': ca.key, 'state-secret': randomBytes(32).toString('base64') };
+    mkdirSync(this.path('keys'), { recursive: true });
+    for (const [name, text] of Object.entries(keys)) writeFileSync(this.path(`keys/${name}`), text);
+    const lifetime = [`-keys-from=${this.path('keys')}`, `-certificate-ttl=${CENTURY_HOURS}h`];
+    await this.init('-single', '-name=server', `-address=${this.hosts.server}`, ...lifetime, '-no-start');
+    rmSync(this.path('keys'), { recursive: true });
   }
 
   join(machine: string, token: string, ...flags: readonly string[]): Promise<string> {

@@ -1,7 +1,6 @@
-import { createCa } from '@steppe/certificates';
 import { eventually, MockServer, trustWorkloads, VaultServer } from '@steppe/testing';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { prepareNode, populateNode } from './node-workload.js';
 import { backUp, beginCaRotation, evictMachine, rotateKeys } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
@@ -149,13 +148,7 @@ export async function populateSecure(region: SecureRegion): Promise<void> {
 }
 
 async function initServer(region: SecureRegion): Promise<void> {
-  const ca = await createCa({ name: 'Test CA', nowMs: RECORDED_MS, lifetimeMs: CENTURY_HOURS * 3_600_000 });
-  const keys = { 'ca.pem': ca.certificate, 'ca-key.pem': ca.key, 'state-secret': randomBytes(32).toString('base64') };
-  mkdirSync(region.path('keys'), { recursive: true });
-  for (const [name, text] of Object.entries(keys)) writeFileSync(region.path(`keys/${name}`), text);
-  const lifetime = [`-keys-from=${region.path('keys')}`, `-certificate-ttl=${CENTURY_HOURS}h`];
-  await region.init('-single', '-name=server', `-address=${region.hosts.server}`, ...lifetime, '-no-start');
-  rmSync(region.path('keys'), { recursive: true });
+  await region.prepareServer();
   writeFileSync(region.path('server/racks.mjs'), EXTENSION);
   appendFileSync(region.path('server/server.hcl'), serverSettings(region));
   await region.init();

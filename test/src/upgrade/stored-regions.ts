@@ -54,6 +54,7 @@ export const STORED_REGIONS: readonly StoredRegion[] = [
 export const archiveOf = ({ release, engine }: StoredRegion): string =>
   join(STORED_DATA, `${release}-${engine}.tar.gz`);
 export const secureArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-secure.tar.gz`);
+export const appArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-app.tar.gz`);
 export const snapshotOf = (release: Release): string => join(STORED_DATA, `${release}.snap`);
 
 /** A new temporary directory, which tasks of other users can traverse. */
@@ -66,9 +67,9 @@ function createDirectory(): string {
 export const emptyRegion = (host: string): RegionOperator => new RegionOperator(createDirectory(), host);
 
 /** @returns a new temporary directory with the files of the archive */
-export function extract(archive: string): string {
+export function extract(archive: string, { keepsOwners = false } = {}): string {
   const directory = createDirectory();
-  execFileSync('tar', ['-xmzf', archive, '--no-same-owner', '-C', directory]);
+  execFileSync('tar', ['-xmzf', archive, keepsOwners ? '--same-owner' : '--no-same-owner', '-C', directory]);
   return directory;
 }
 

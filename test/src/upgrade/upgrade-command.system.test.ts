@@ -17,6 +17,7 @@ const EARLIER =
     ? ([
         ['0.2.0', () => buildRelease('8ca84cc7')],
         ['0.3.0', () => buildRelease('4397b76a')],
+        ['0.4.0', () => buildRelease('c4a3c6ba')],
       ] as const)
     : ([['0.3.9', () => root]] as const);
 
@@ -177,7 +178,7 @@ for (const [earlier, checkoutOf] of EARLIER) {
       expect(check.includes('(since 0.3.0)')).toBe(isFirstRelease);
       expect(check).not.toContain('Vault');
       // Releases up to 0.3.0 do not look at their files.
-      if (earlier !== '0.3.9') return;
+      if (isFirstRelease || earlier === '0.3.0') return;
       await eventually(async () =>
         expect((await api('/v1/agent/members')).Members).toContainEqual(
           expect.objectContaining({ Tags: expect.objectContaining({ installed: version }) }),
