@@ -205,7 +205,9 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
     });
 
     test('the server still has the recent events, and the time of the last backup', async () => {
-      const events = JSON.parse(region.read('events.json')) as readonly object[];
+      const recorded = JSON.parse(region.read('events.json')) as readonly { Message: string }[];
+      // The outcome of a deployment replaces the event of its start.
+      const events = recorded.filter(({ Message }) => !/^Deployment .* started$/.test(Message));
       expect(events).not.toEqual([]);
       expect(await region.request('/v1/event/recent')).toEqual(
         expect.arrayContaining(events.map((event) => expect.objectContaining({ ...event }))),
