@@ -57,7 +57,7 @@ function prebundledProject(directory) {
     ...sourceProject,
     id: basename(directory),
     roots: [`<rootDir>/${directory}/src`],
-    ...((tier === 'unit' || tier === 'integration') && { runtime: '<rootDir>/tooling/jest/sharing-runtime.mjs' }),
+    ...(['unit', 'integration', 'docs'].includes(tier) && { runtime: '<rootDir>/tooling/jest/sharing-runtime.mjs' }),
     moduleNameMapper: {
       ...sourceProject.moduleNameMapper,
       [`${other}$`]: bundlePaths('index'),
@@ -72,7 +72,7 @@ const wholeTier = {
   projects: directories.map(prebundledProject),
   // Turbo runs the unit tests of several packages at once. Other tests mostly wait, so four of them can share two cores.
   // On macOS, they would compete for the ports of its one loopback address.
-  maxWorkers: tier === 'unit' || process.platform === 'darwin' ? 1 : 4,
+  maxWorkers: tier === 'unit' || tier === 'docs' || process.platform === 'darwin' ? 1 : 4,
   // Node.js never frees the modules of a test file. The limit also makes Jest use a worker when there is only one, which it needs
   // unless its own process has the flags.
   ...((tier !== 'unit' || vm.SourceTextModule === undefined) && { workerIdleMemoryLimit: '768MB' }),

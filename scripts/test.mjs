@@ -1,4 +1,4 @@
-// `test.mjs PART... [FLAGS OF turbo run]` runs the static checks and tests, one part after the other, and prints their totals. The
+// `test.mjs PART... [FLAGS OF turbo run]` runs builds, static checks and tests, one part after the other, and prints their totals. The
 // first failure ends the run, unless `--continue` is given. With `--summary`, it prints the totals of the parts' last runs instead.
 // `--label=NAME` stores a run as `NAME-PART`. The part `changed` takes a commit as its next argument.
 import { spawn } from 'node:child_process';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { suitesOf } from '../tooling/jest/tiers.mjs';
 import { TIER_FLAGS } from '../tooling/jest/vm-modules.mjs';
 import { listChanges, selectSystemTests } from './changed-tests.mjs';
+import { showProgress } from './test-progress.mjs';
 import {
   checkEntry,
   clearResults,
@@ -19,14 +20,21 @@ import {
 } from './test-reports.mjs';
 
 const TURBO_TASKS = {
+  build: 'programs',
   checks: 'checks',
   unit: 'test:unit',
+  docs: 'jest:docs',
   integration: 'jest:integration',
   system: 'jest:system',
   gate: 'jest:system',
   changed: 'jest:system',
   smoke: 'jest:smoke',
+  isolation: 'jest:isolation',
 };
+const WITHOUT_TESTS = ['build', 'checks'];
+/** The other parts have few, long files, and show all their output. */
+const QUIET = [...WITHOUT_TESTS, 'unit', 'docs', 'integration'];
+const LOG_TAIL_LINES = 60;
 /** The packages compile mostly one after the other, so the bundles for the tests use the core that this leaves idle. */
 const BESIDE_CHECKS = ['//#programs'];
 /** The gate installs only the tarballs of the apps, and runs containers on one engine. */
@@ -64,7 +72,7 @@ function selectSuites(part) {
   if (!Object.hasOwn(TURBO_TASKS, part)) {
     throw new Error(`"${part}" is not a tier. To run single files, use: npx jest ${part}`);
   }
-  if (part === 'checks') return [];
+  if (WITHOUT_TESTS.includes(part)) return [];
   if (part !== 'changed') return suitesOf(root, part);
   if (since === undefined) throw new Error('Name the commit to compare with: npm run test:changed -- COMMIT');
   const selected = selectSystemTests(root, listChanges(root, since));
@@ -99,45 +107,59 @@ async function runPart(part, suites) {
     return [];
   }
   clearResults(root, suites);
-  const { code, tasks } = await runTurbo(TURBO_TASKS[part], {
+  const name = reportName(part);
+  const logFile = join(root, '.cache/test-reports', `${name}.log`);
+  const progress = QUIET.includes(part) ? { name, fileCount: files.length, logFile } : undefined;
+  const { code, tasks } = await runTurbo(TURBO_TASKS[part], progress, {
     ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
     ...(part === 'gate' && GATE_VARIABLES),
     // The compiler and the linter are Go programs, which then collect garbage less often.
-    ...(part === 'checks' && { GOGC: '300' }),
+    ...(WITHOUT_TESTS.includes(part) && { GOGC: '300' }),
     // This saves each package a worker. Unit tests start no processes that would inherit the flags.
     ...(part === 'unit' && { NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...TIER_FLAGS].join(' ') }),
   });
   const report = [];
   // A lint check counts as one test, and so does a failed build. A task that turbo has cancelled has no exit code.
-  for (const { taskId, task, execution } of tasks) {
+  for (const { taskId, task, execution, logFile: taskLog } of tasks) {
     if (typeof execution?.exitCode !== 'number' || Object.values(TURBO_TASKS).includes(task)) continue;
     const passed = execution.exitCode === 0;
-    if (!passed || task.startsWith('lint:')) report.push(checkEntry(taskId, passed));
+    if (!passed) report.push(checkEntry(taskId, false, taskLog ? readTail(join(root, taskLog)) : ''));
+    else if (task.startsWith('lint:')) report.push(checkEntry(taskId, true));
   }
   report.push(...readResults(root, suites));
   const hasCause = report.some(({ failed, isMissing }) => failed > 0 && !isMissing);
-  if (code !== 0 && !hasCause) report.push(checkEntry('turbo', false, 'exited with an error although no test failed'));
+  if (code !== 0 && !hasCause)
+    report.push(checkEntry('turbo', false, `exited with an error although no test failed\n${readTail(logFile)}`));
   // Files that the failure has kept from running would only hide it.
   return hasCause && !continues ? report.filter(({ isMissing }) => !isMissing) : report;
 }
 
+function readTail(file) {
+  return existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(-LOG_TAIL_LINES).join('\n') : '';
+}
+
 /** Returns the exit code and the tasks of turbo's run summary. */
-async function runTurbo(task, variables) {
+async function runTurbo(task, progress, variables) {
   rmSync(runs, { recursive: true, force: true });
+  const output = progress === undefined ? 'inherit' : 'pipe';
   const turbo = spawn('turbo', ['run', task, ...(task === 'checks' ? BESIDE_CHECKS : []), '--summarize', ...flags], {
     cwd: root,
     env: {
       ...process.env,
       ...variables,
+      // With the commit in the bundles, every edit and commit would repeat all tests of built code.
+      STEPPE_REVISION: '',
+      TURBO_LOG_ORDER: 'stream',
       STEPPE_ON_FAILURE: continues ? 'continue' : 'stop',
       // Turbo hashes this variable, so it never replays the results of another Node.js.
       STEPPE_TEST_RUNTIME: `${process.version} ${process.platform} ${process.arch}`,
     },
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', output, output],
   });
+  if (progress !== undefined) showProgress(turbo, progress);
   const forward = (signal) => turbo.kill(signal);
   for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, forward);
-  const [code] = await once(turbo, 'exit');
+  const [code] = await once(turbo, 'close');
   for (const signal of ['SIGTERM', 'SIGHUP']) process.off(signal, forward);
   const summaries = existsSync(runs) ? readdirSync(runs) : [];
   return { code, tasks: summaries.flatMap((name) => JSON.parse(readFileSync(join(runs, name), 'utf8')).tasks) };

@@ -5,7 +5,7 @@ const GROUPS = [
   // They profile the worker that runs them, which takes longer the more code it has loaded.
   /\/packages\/profiling\//,
   // The longest files, so that none of them runs alone at the end.
-  /\/src\/(lifecycle\/|remedies\/|install\/|deploy\/|retention\/agents|upgrade\/stored-data|simulation\/simulation|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
+  /\/src\/(lifecycle\/|remedies\/|install\/|deploy\/|retention\/agents|upgrade\/stored-data|simulation\/|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
   undefined,
 ];
 

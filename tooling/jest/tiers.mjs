@@ -9,7 +9,7 @@ export const TIERS = ['unit', 'integration', 'system'];
 export const resultsFile = (tier) => `.cache/${tier === 'gate' ? 'system' : tier}-results.json`;
 
 /**
- * Reads the files that CI runs on every change: `gate`, or `smoke` for its second version of Node.js.
+ * Reads files that CI runs: `gate` on every change, `smoke` on its second version of Node.js, or `isolation` on Debian 13.
  * @returns {string[]}
  */
 export function readSelection(name) {
@@ -20,16 +20,24 @@ export function readSelection(name) {
 /** Matches exactly these files, which are relative to the root. */
 export const patternOfFiles = (files) => `(^|/)(${files.join('|').replaceAll('.', '\\.')})$`;
 
-/** Matches the test files of a tier, of `gate` or `smoke`, or of all tiers. */
-export function testPattern(tier) {
-  if (tier === 'gate' || tier === 'smoke') return patternOfFiles(readSelection(tier));
+/** The quick tests that read Markdown. They run as the part `docs`, so that editing a page repeats no others. */
+const READS_PAGES = '(^|/)test/src/(docs/|workspace/table-rows\\.)';
+
+/** Matches the test files that run in a tier, a selection or `docs`, or all test files. */
+export function testPattern(part) {
+  if (['gate', 'smoke', 'isolation'].includes(part)) return patternOfFiles(readSelection(part));
+  if (part === 'docs') return `${READS_PAGES}.*(?<!\\.system)${namePattern()}`;
+  return part === 'unit' || part === 'integration' ? `^(?!.*${READS_PAGES}).*${namePattern(part)}` : namePattern(part);
+}
+
+function namePattern(tier) {
   if (tier !== undefined && !TIERS.includes(tier)) throw new Error(`unknown tier "${tier}"; use ${TIERS.join(', ')}`);
   const infix = tier === 'unit' ? '(?<!\\.integration|\\.system)' : `\\.${tier}`;
   return `${tier === undefined ? '' : infix}\\.(test|prop|sim)\\.ts$`;
 }
 
 /** The tier of a file; `undefined` if it is not a test. */
-export const tierOf = (path) => TIERS.find((tier) => new RegExp(testPattern(tier)).test(path));
+export const tierOf = (path) => TIERS.find((tier) => new RegExp(namePattern(tier)).test(path));
 
 const NEEDS = ['real-time', 'registry'];
 

@@ -7,7 +7,7 @@ export const SEEDS_FILE = 'fixed-seeds.json';
 /** Short histories, each of which catches a planted fault that the seeds miss. */
 export const LEARNED_FILE = 'learned-histories.jsonl';
 
-/** Reads what `npm test` runs. @param directory - that of the simulation's sources */
+/** Reads what the gate runs. @param directory - that of the simulation's sources */
 export function readFixedHistories(directory: string): {
   readonly seeds: readonly number[];
   readonly regressions: readonly (readonly [name: string, history: History])[];

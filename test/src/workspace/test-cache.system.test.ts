@@ -15,8 +15,13 @@ interface PlannedTask {
 }
 
 const GENERATED: ReadonlySet<string> = new Set(['.git', '.cache', '.turbo', 'node_modules', 'dist', 'tarballs']);
-const SUITES = ['test:unit', 'jest:integration'];
-const FROM_OUTSIDE = ['@steppe/test#test:unit', '@steppe/docs-extending#test:unit', '//#jest:integration'];
+const SUITES = ['test:unit', 'jest:docs', 'jest:integration'];
+const FROM_OUTSIDE = [
+  '@steppe/test#test:unit',
+  '@steppe/docs-extending#test:unit',
+  '//#jest:docs',
+  '//#jest:integration',
+];
 
 /** Files are edited in a copy, because other suites are using the checkout. */
 let copy: string;
@@ -88,13 +93,22 @@ test('a source file invalidates the suites that depend on its package, and no ot
 });
 
 test.each([
-  'README.md',
   'docs/reference/differences.json',
   'tooling/layers.json',
   'test/compatibility/released.json',
   'examples/shop/start.mjs',
 ])('%s invalidates the suites that test from outside', (path) => {
   expect(invalidatedBy(path)).toEqual(expect.arrayContaining(FROM_OUTSIDE));
+});
+
+test('pages invalidate only the tests of the docs', () => {
+  const everything = () => dryRun([...SUITES, 'checks']);
+  const hashes = new Set(everything().map(({ hash }) => hash));
+  const pages = ['.', 'docs', 'docs/extending', 'packages/acl', 'apps/server', 'test', 'tooling', 'examples/shop'];
+  for (const directory of pages) appendFileSync(join(copy, directory, 'README.md'), '\n');
+  before = plan();
+  const changed = everything().filter(({ hash }) => !hashes.has(hash));
+  expect(changed.map(({ taskId }) => taskId)).toEqual(['//#jest:docs']);
 });
 
 test('the scripts that run tests invalidate every suite', () => {

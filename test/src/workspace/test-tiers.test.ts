@@ -13,7 +13,7 @@ const { TIERS, readNeeds, readSelection, suitesOf, testPattern } = (await import
   testPattern: (tier?: string) => string;
 };
 
-const suites = TIERS.flatMap((tier) => suitesOf(root, tier));
+const suites = [...TIERS, 'docs'].flatMap((tier) => suitesOf(root, tier));
 const scheduled = suites.flatMap(({ files }) => files);
 const sources = workspaceDirs
   .map((directory) => join(directory, 'src'))
@@ -50,11 +50,19 @@ test('every file that is named like a test, or declares tests at its top level, 
   expect(scheduled.toSorted()).toEqual(tests.toSorted());
 });
 
+test('no test outside of the part `docs` and the system tier reads the manual, which is not among their inputs', () => {
+  const readsPage = /['`/](docs\/[\w/-]+|CHANGELOG|CONTRIBUTING|ARCHITECTURE)\.md'|\/docs\/(documents|page-steps)\.js/;
+  const readers = ['unit', 'integration']
+    .flatMap((tier) => suitesOf(root, tier).flatMap(({ files }) => files))
+    .filter((file) => readsPage.test(readFileSync(join(root, file), 'utf8')));
+  expect(readers).toEqual([]);
+});
+
 test('no name has an unknown tier, which would make the file a unit test', () => {
   expect(scheduled.filter((path) => !/\/[\w-]+(\.integration|\.system)?\.\w+\.ts$/.test(path))).toEqual([]);
 });
 
-test.each(['gate', 'smoke'])('every file of %s exists', (name) => {
+test.each(['gate', 'smoke', 'isolation'])('every file of %s exists', (name) => {
   const found = suitesOf(root, name).flatMap(({ files }) => files);
   expect(found.toSorted()).toEqual(readSelection(name).toSorted());
 });
