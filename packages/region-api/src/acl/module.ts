@@ -4,7 +4,7 @@ import { AgentConfig } from '@steppe/config/di';
 import { AclResource } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http/internal';
 import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
-import { EVENT_SOURCES } from '@steppe/region/internal';
+import { bootstrapFilesIn, BootstrapRecord, EVENT_SOURCES } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { msToNanoseconds } from '@steppe/values';
@@ -46,9 +46,13 @@ export const aclModule = new ContainerModule(({ bind }) => {
     ({ config, ...deps }) => {
       const directory = serverDir(config);
       const resetFile = directory === undefined ? undefined : join(directory, 'acl-bootstrap-reset');
-      const digestFile = directory === undefined ? undefined : join(config.dataDir, 'acl-bootstrap-digest');
-      return new AclBootstrap({ resetFile, digestFile }, deps);
+      return new AclBootstrap({ resetFile, ...bootstrapFilesOf(config) }, deps);
     },
+  );
+  provide(
+    bind(Startable),
+    { config: AgentConfig, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
+    ({ config, ...deps }) => new BootstrapRecord(bootstrapFilesOf(config).recordFile, deps),
   );
   provide(
     bind(AclTokenGc),
@@ -87,3 +91,11 @@ export const aclModule = new ContainerModule(({ bind }) => {
   bind(EventSource).toConstantValue(EVENT_SOURCES.aclRoles);
   bind(EventSource).toConstantValue(EVENT_SOURCES.aclTokens);
 });
+
+function bootstrapFilesOf(config: AgentConfig): Partial<ReturnType<typeof bootstrapFilesIn>> {
+  const directory = serverDir(config);
+  if (directory === undefined) return {};
+  const files = bootstrapFilesIn(config.dataDir || directory);
+  // A state in memory is meant to begin anew with each start.
+  return config.server.state.engine === 'memory' ? { digestFile: files.digestFile } : files;
+}

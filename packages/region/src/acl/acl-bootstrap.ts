@@ -13,6 +13,8 @@ export interface AclBootstrapOptions {
   readonly resetFile: string | undefined;
   /** If this file exists, the first bootstrap needs the secret whose SHA-256 digest it has. */
   readonly digestFile?: string | undefined;
+  /** If only this file exists, a state without a bootstrap has lost it, and gets no other. */
+  readonly recordFile?: string | undefined;
 }
 
 export interface AclBootstrapDeps {
@@ -24,6 +26,8 @@ export interface AclBootstrapDeps {
 /** Far longer than any index in a reset file. */
 const MAX_RESET_FILE_BYTES = 4_096;
 const RESERVED = 'ACL bootstrap is reserved for "steppe init": repeat that command on the server';
+const CLOSED =
+  'ACL bootstrap is closed, because this region has lost the state in which it was bootstrapped. Restore its storage, or delete the file acl-bootstrapped in the data_dir of the leader';
 
 /**
  * Creates the first management token. Creates another one if a reset file proves access to the leader's file system.
@@ -41,10 +45,10 @@ export class AclBootstrap {
   async run(secret: Secret | undefined): Promise<Indexed<AclToken>> {
     const { state, clock, logger } = this.#deps;
     const resetIndex = this.#resetIndex();
-    const isExpected = this.#isExpected(secret);
+    const refusal = this.#refusalOfFirst(secret);
     const { index, value: accessorId } = await state.transact((tx) => {
       const doneAtIndex = tx.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY)?.modifyIndex;
-      if (doneAtIndex === undefined && !isExpected) throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, RESERVED);
+      if (doneAtIndex === undefined && refusal !== undefined) throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, refusal);
       const token = bootstrapToken(
         { doneAtIndex, resetIndex, secret },
         { nowNs: nowNs(clock), newId: newAclId, isSecretTaken: (wanted) => isSecretTaken(tx, wanted) },
@@ -59,10 +63,11 @@ export class AclBootstrap {
     return { index, value };
   }
 
-  #isExpected(secret: Secret | undefined): boolean {
-    const { digestFile } = this.#options;
-    if (digestFile === undefined || !existsSync(digestFile)) return true;
-    return secret !== undefined && isSameDigest(readFileSync(digestFile, 'utf8').trim(), secretDigest(secret));
+  #refusalOfFirst(secret: Secret | undefined): string | undefined {
+    const { digestFile = '', recordFile = '' } = this.#options;
+    if (!existsSync(digestFile)) return existsSync(recordFile) ? CLOSED : undefined;
+    const digest = readFileSync(digestFile, 'utf8').trim();
+    return secret !== undefined && isSameDigest(digest, secretDigest(secret)) ? undefined : RESERVED;
   }
 
   #resetIndex(): number {

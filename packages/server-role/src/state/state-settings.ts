@@ -3,7 +3,7 @@ import type { AgentConfig } from '@steppe/config';
 import type { StateOptions } from '@steppe/state';
 import { decodeAsciiText, Secret, SteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { localDatabase } from './local-database.js';
 
 /** Characters; enough for a random key in base64 or hexadecimal. */
 const MIN_SECRET_LENGTH = 32;
@@ -43,9 +43,9 @@ function storageOf(config: AgentConfig): StateOptions {
     case 'lmdb':
       if (directory === undefined)
         throw invalid('server.state.engine', 'lmdb requires a data_dir, which -dev does not use');
-      return { engine: 'lmdb', folder: join(directory, 'state') };
+      return localDatabase(config, directory);
     default:
-      return directory === undefined ? { engine: 'memory' } : { engine: 'lmdb', folder: join(directory, 'state') };
+      return directory === undefined ? { engine: 'memory' } : localDatabase(config, directory);
   }
 }
 

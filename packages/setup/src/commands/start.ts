@@ -30,7 +30,8 @@ export async function startMachine(flags: StartFlags, host: SetupHost, upgrade?:
 }
 
 function findObstacle({ layout, settings }: Installation, host: SetupHost): Problem | undefined {
-  const hasRun = readAgentData(layout, host).id !== undefined;
+  const { id, directory, lostDatabase } = readAgentData(layout, host);
+  const hasRun = id !== undefined;
   if (layout.role === 'client') {
     if (hasRun || isPresent(layout.introductionToken)) return undefined;
     return {
@@ -43,6 +44,12 @@ function findObstacle({ layout, settings }: Installation, host: SetupHost): Prob
   if (isPresent(layout.pendingRestore))
     return { cause: '`steppe init -restore` has not finished.', remedy: 'Repeat it, with the same backup.' };
   if (isPresent(layout.pendingToken)) return { cause: '`steppe init` has not finished.', remedy: 'Repeat it.' };
+  if (settings.isSingle && lostDatabase !== undefined) {
+    return {
+      cause: `The database ${lostDatabase} is missing, and this is the only server of its region.`,
+      remedy: `Put it back, or run \`steppe init -restore=FILE -replace\`. Or repeat \`steppe init\` for an empty region, and give \`steppe operator snapshot restore\` the newest file of ${directory}/backups, if there is one.`,
+    };
+  }
   if (hasRun || !settings.isSingle) return undefined;
   return {
     cause: `${layout.dataDir} has no state, and this is the only server of its region.`,

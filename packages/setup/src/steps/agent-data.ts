@@ -13,6 +13,8 @@ export interface AgentData {
   readonly directory: string;
   /** The ID of the server or the node. */
   readonly id: string | undefined;
+  /** The file of a server's own database, if the server has run and that file is gone. */
+  readonly lostDatabase: string | undefined;
   readonly node: NodeCredentials | undefined;
   /** The ID of the region that the node follows. */
   readonly regionId: string | undefined;
@@ -32,8 +34,11 @@ export function readAgentData(layout: Layout, host: SetupHost): AgentData {
   const read = (name: string): string => readIfPresent(join(directory, name))?.trim() ?? '';
   const [id, secret] = [read(`${role}-id`), read('secret-id')];
   const member = tryDecodeJson(MEMBER, read('etcd/member.json'));
+  const database = join(directory, 'state/state.mdb');
+  const isLocal = role === 'server' && member === undefined && ['', 'lmdb'].includes(config?.server.state.engine ?? '');
   return {
     directory,
+    lostDatabase: id !== '' && isLocal && !isPresent(database) ? database : undefined,
     id: id || undefined,
     node: id && secret ? { id, secret } : undefined,
     regionId: tryDecodeJson(WITH_ID, read('region.json'))?.id,

@@ -116,7 +116,9 @@ function reserveBootstrap({ pendingToken, bootstrapDigest }: Layout): void {
 
 /** Without its data, a single server creates an empty region, whose ACLs anybody could bootstrap. */
 function refoundIfEmpty({ layout, settings }: Installation, host: SetupHost): void {
-  if (!settings.isSingle || isPresent(layout.pendingToken) || readAgentData(layout, host).id !== undefined) return;
+  if (!settings.isSingle || isPresent(layout.pendingToken)) return;
+  const { id, lostDatabase } = readAgentData(layout, host);
+  if (id !== undefined && lostDatabase === undefined) return;
   host.warn(`${layout.dataDir} has no state, so the region starts empty.`);
   createFile(layout.pendingToken, readIfPresent(layout.token) ?? `${randomUUID()}\n`, 0o600);
 }

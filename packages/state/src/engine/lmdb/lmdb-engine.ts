@@ -25,6 +25,10 @@ export interface LmdbEngineOptions {
   readonly folder: string;
   /** A file of at least this size that is mostly unused is compacted when it is opened. Bytes, default 64 MiB. */
   readonly compactFromBytes?: number;
+  /** Refuses a missing database instead of creating one. One that is empty or cut short is always refused. */
+  readonly mustExist?: boolean;
+  /** Says what to do about a refused database, at the end of the error. */
+  readonly recovery?: () => string;
 }
 
 interface LmdbEngineDeps {
@@ -85,7 +89,7 @@ export class LmdbEngine implements StateEngine {
 
   async open(sink: EngineSink): Promise<void> {
     const { folder, compactFromBytes = 64 * 1_024 * 1_024 } = this.#options;
-    let storage = await openLmdb(folder);
+    let storage = await openLmdb(folder, this.#options);
     try {
       const before = await readLmdbFileBytes(folder);
       if (before >= compactFromBytes && before > 4 * liveBytes(storage)) {

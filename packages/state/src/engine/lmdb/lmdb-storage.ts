@@ -1,11 +1,12 @@
 import type { Database, RootDatabase } from '#lmdb';
-import { makeDirectoryDurably, renameDurably, syncDirectory } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, renameDurably } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { statfsSync } from 'node:fs';
-import { open as openFile, rm, stat, type FileHandle } from 'node:fs/promises';
+import { open as openFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { stateError } from '../../errors.js';
+import { inspectLmdbFile, type FileCondition } from './lmdb-file.js';
 import { loadLmdb } from './load-lmdb.js';
 
 /** Version of the storage format; later versions can read older ones. */
@@ -17,9 +18,6 @@ const FILE = 'state.mdb';
 const MIN_FREE_BYTES = 1_024 * 1_024;
 /** Address space that is reserved beyond the end of the file, in bytes. */
 const MAP_RESERVE = 512 * 1_024 * 1_024;
-/** Position and value of the magic number in an LMDB file. */
-const MAGIC_OFFSET = 24;
-const MAGIC = Buffer.from('dec0efbe', 'hex');
 
 /** A database file with the three parts of the state. All values are strings. */
 export interface LmdbStorage {
@@ -34,24 +32,38 @@ export interface LmdbStorage {
   readonly inode: bigint;
 }
 
+interface Expectation {
+  readonly mustExist?: boolean;
+  readonly recovery?: () => string;
+}
+
 /**
  * Opens the storage in a directory, or creates it.
  * @throws STATE_FORMAT_UNSUPPORTED, STATE_STORAGE_FAILED, STATE_ENGINE_UNAVAILABLE
  */
-export async function openLmdb(directory: string): Promise<LmdbStorage> {
+export async function openLmdb(directory: string, expected: Expectation = { mustExist: true }): Promise<LmdbStorage> {
   const file = join(directory, FILE);
   const { open } = await loadLmdb();
   await makeDirectoryDurably(directory, 0o700);
   await rm(compactedFile(directory), { force: true });
-  await requireLmdbFile(file);
+  const condition = requireUsable(file, expected);
   let root: RootDatabase<string, string>;
   try {
+    if (condition === 'missing') {
+      // The file gets its name when it is whole, so that an empty one always means a loss.
+      const created = compactedFile(directory);
+      await open({ path: created, noSubdir: true }).close();
+      await rm(`${created}-lock`, { force: true });
+      await sync(created);
+      await renameDurably(created, file);
+    }
+    const restore = condition === 'unflushed' ? { safeRestore: true } : {};
     // All writes are transactions. LMDB would reject its implicit batches along with them, as unhandled rejections.
     const batching = { eventTurnBatching: false };
     // Freeing a page takes time in proportion to the list of free pages in memory, which mass deletions make long.
     const freePages = { maxFreeSpaceToLoad: 2_000, maxFreeSpaceToRetain: 3_000 };
     const options = { noSubdir: true, maxDbs: 4, ...batching, ...freePages, ...(await mapOptions(directory)) };
-    root = open<string, string>({ path: file, encoding: 'string', ...options });
+    root = open<string, string>({ path: file, encoding: 'string', ...options, ...restore });
   } catch (error) {
     const message = errorMessage(error);
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `${file} cannot be opened: ${message}`, error);
@@ -66,8 +78,6 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
     const rows = root.openDB<string, string>({ name: 'rows', encoding: 'string' });
     const log = root.openDB<string, number>({ name: 'log', encoding: 'string' });
     if (format === undefined) {
-      // LMDB flushes its file, but not its name.
-      await syncDirectory(directory);
       await meta.put('format', FORMAT);
       await root.flushed;
     }
@@ -87,26 +97,18 @@ async function mapOptions(directory: string): Promise<{ readonly mapSize?: numbe
   return { mapSize: MAP_RESERVE + (await readLmdbFileBytes(directory).catch(() => 0)) };
 }
 
-/**
- * Checks the magic number first, because LMDB crashes the process on a file of another format.
- * @throws STATE_FORMAT_UNSUPPORTED
- */
-async function requireLmdbFile(file: string): Promise<void> {
-  let handle: FileHandle;
+/** @throws STATE_FORMAT_UNSUPPORTED, STATE_STORAGE_FAILED */
+function requireUsable(file: string, { mustExist = false, recovery }: Expectation): FileCondition {
+  let condition: FileCondition;
   try {
-    handle = await openFile(file, 'r');
+    condition = inspectLmdbFile(file);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `${file} cannot be opened: ${errorMessage(error)}`, error);
   }
-  try {
-    const head = Buffer.alloc(MAGIC_OFFSET + MAGIC.length);
-    const { bytesRead } = await handle.read(head, 0, head.length, 0);
-    // An interrupted start may have left an empty file.
-    if (bytesRead > 0 && !head.subarray(MAGIC_OFFSET).equals(MAGIC)) throw foreign(file, 'no database');
-  } finally {
-    await handle.close();
-  }
+  if (condition === 'foreign') throw foreign(file, 'no database');
+  if (condition === 'whole' || condition === 'unflushed' || (condition === 'missing' && !mustExist)) return condition;
+  const advice = recovery?.() ?? `Restore a copy of it${mustExist ? '' : ', or move it away to start empty'}.`;
+  throw stateError({ code: 'STATE_STORAGE_FAILED' }, `the database ${file} is ${condition}. ${advice}`);
 }
 
 /** Whether opening the directory again would yield the same file, which may have been moved or deleted since. */
