@@ -8,6 +8,7 @@ job "watch" {
 
       config {
         module    = "${meta.examples}/watch.mjs"
+        run       = "function"
         args      = ["10"]
         isolation = "thread"
       }

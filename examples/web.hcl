@@ -22,6 +22,7 @@ job "web" {
       config {
         # `npm start` sets this variable to the directory of the examples.
         module = "${meta.examples}/web.mjs"
+        run    = "function"
         args   = ["Hello"]
       }
 

@@ -15,7 +15,7 @@ export default defineJob({
           Name: 'server',
           Driver: 'node',
           // `npm start` sets this variable to the directory of the examples.
-          Config: { module: '${meta.examples}/web.mjs', args: ['Hello'] },
+          Config: { module: '${meta.examples}/web.mjs', run: 'function', args: ['Hello'] },
           KillTimeout: '10s',
           Resources: { CPU: 100, MemoryMB: 128 },
         },

@@ -34,6 +34,7 @@ job "proxy" {
 
       config {
         module = "${meta.examples}/shop/proxy.mjs"
+        run    = "function"
       }
 
       # The task gets SIGHUP after each change, and reads the list again.

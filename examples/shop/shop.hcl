@@ -37,6 +37,7 @@ job "shop" {
 
       config {
         module = "${meta.examples}/shop/database.mjs"
+        run    = "function"
       }
 
       template {
@@ -118,6 +119,7 @@ job "shop" {
 
       config {
         module = "${meta.examples}/shop/web.mjs"
+        run    = "function"
       }
 
       template {

@@ -4,7 +4,7 @@ import type { AgentConfig } from '@steppe/config';
 /** An upgrade note of the changelog, with a test for whom it concerns. */
 interface Note<Subject> {
   /** The version that has brought the change. */
-  readonly version: '0.3.0' | '0.4.0';
+  readonly version: '0.3.0' | '0.4.0' | '0.5.0';
   readonly applies: (subject: Subject) => boolean;
   readonly text: string;
   /** Whether it concerns nearly everybody, and so is shown only if the earlier version is known to run. */
@@ -36,9 +36,14 @@ function mayExportFunction({ Driver, Config, Templates }: Task): boolean {
 /** The most harmful are first. */
 export const JOB_NOTES: readonly Note<Job>[] = [
   {
+    version: '0.5.0',
+    applies: anyTask(mayExportFunction),
+    text: 'The node driver skips a default function that its module uses and that reads no context, which 0.4.0 called. If it must run, set run = "function" before you upgrade nodes of 0.4.0.',
+  },
+  {
     version: '0.4.0',
     applies: anyTask(mayExportFunction),
-    text: 'The node driver calls a default function that the module has not called itself, even if it might have. Check modules that export a function. Once all nodes are upgraded, run = "program" or "function" leaves no doubt.',
+    text: 'The node driver calls a default function that reads its context, even if the module might have called it itself. Check modules that export a function. Once all nodes are upgraded, run = "program" or "function" leaves no doubt.',
   },
   {
     version: '0.3.0',

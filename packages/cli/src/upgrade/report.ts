@@ -3,11 +3,14 @@ import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { JobsCheck } from './check-jobs.js';
 import type { AgentCheck } from './check-machine.js';
-import { MACHINE_NOTES } from './notes.js';
+import { JOB_NOTES, MACHINE_NOTES } from './notes.js';
 
 const MAX_NAMES = 10;
 /** Its notes stay true after the upgrade, so they are always shown. */
-const NEWEST_NOTES = '0.4.0';
+const NEWEST_NOTES = [...JOB_NOTES, ...MACHINE_NOTES]
+  .map(({ version }) => version)
+  .toSorted(compareVersionTexts)
+  .at(-1);
 
 type Versioned = Pick<(typeof MACHINE_NOTES)[number], 'version' | 'isGeneral'>;
 

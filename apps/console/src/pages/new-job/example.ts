@@ -27,6 +27,7 @@ job "hello" {
 
       config {
         module = "local/server.mjs"
+        run    = "function"
       }
 
       env {

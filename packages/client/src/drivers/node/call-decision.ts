@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import type { CallObserver } from './call-observer.js';
 import { hasServer, hasStopHandler, isServed, type TaskFunction } from './default-export.js';
-import type { ProgramTraits } from './program-source.js';
+import { readsContext, type ProgramTraits } from './program-source.js';
 
 export interface CallDecisionDeps {
   readonly program: ProgramTraits;
@@ -21,7 +21,10 @@ const describe = (name: string): string =>
 export const refusalOf = (name: string, reason: string): string =>
   `The node driver does not call ${describe(name)}, because ${reason}. ${REMEDY}`;
 
-/** Whether the driver calls a default function although the job does not say. A note explains each refusal. */
+/**
+ * Whether the driver calls a default function although the job does not say. A note explains each refusal. Jobs depend on every
+ * case of this rule, so it must not change: `run` is the way to another result.
+ */
 export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Promise<boolean> {
   const { program, observer, note } = deps;
   const named = describe(main.name);
@@ -41,6 +44,10 @@ export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Pr
     note(`The node driver does not run ${named}, because it is a generator. Export a function that iterates over it`);
     return false;
   }
+  const takesContext = readsContext(String(main));
+  if (!takesContext && program.usesExport) return skip('the module uses it, and it reads no context');
+  if (!takesContext && main.length > 1 && !program.onlyDefines)
+    return skip('the module does work of its own, and the function has several parameters');
   if (program.namesExport) {
     const onExit = (): void => void skip(hasRun() ? 'the module has called it' : 'the module has ended the process');
     process.once('exit', onExit);
@@ -55,8 +62,7 @@ export async function shouldCall(main: TaskFunction, deps: CallDecisionDeps): Pr
     }
     if (Number(process.exitCode ?? 0) !== 0) return skip('the module has failed');
   }
-  // Release 0.3.0 left these functions alone.
-  if (program.callsExport || program.passesExport || main.length > 1)
+  if (program.usesExport || main.length > 1 || (program.namesExport && !takesContext))
     note(`The node driver calls ${named}, because the module has not called it. Set run = "program" to prevent that`);
   return true;
 }

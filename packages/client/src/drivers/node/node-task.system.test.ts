@@ -95,6 +95,7 @@ async function finish({ output, exitCode, stop }: Run): Promise<{ exitCode: numb
 const COMPILED = '"use strict";\nObject.defineProperty(exports, "__esModule", { value: true });\n';
 const WAIT = 'const timer = setInterval(() => {}, 1000); setTimeout(() => console.log("ready"), 20);';
 const MAIN = 'async function main() { console.log("ran"); }\n';
+const TASK = 'async function main(context) { console.log("ran"); }\n';
 const ROUTES = `const app = express();
   app.get('/', (_, response) => response.send('ok'));
   app.get('/slow', (request, response) => {
@@ -154,6 +155,7 @@ const PROGRAMS = Object.entries({
     setTimeout(() => commands[process.env.COMMAND ?? 'up'](), 1500);`,
   'bound.mjs': `${MAIN} const task = main.bind(null); export default task; await task();`,
   'failed-before.mjs': `export default ${MAIN} Promise.reject(1).then(main).catch(() => { process.exitCode = 2; });`,
+  'dry-run.mjs': `export default ${MAIN} if (process.argv.includes('--apply')) await main();`,
   'helper.mjs': 'export default () => 1; setTimeout(() => console.log("ran"), 50);',
   'request-handler.cjs': `module.exports = (_, response) => response.end(); require('http').createServer(module.exports).${LISTEN};`,
   'app-listens.mjs': `${APP} app.${LISTEN}; export default app;`,
@@ -197,9 +199,9 @@ const FUNCTIONS = Object.entries({
   'switched-off.mjs': `export default ${MAIN} /* alone */ if (process.env['MODE'] === 'local') { await main(); }`,
   'unset.mjs': `export default ${MAIN} if (typeof process.env.A !== 'undefined' || process.env.A != null) main();`,
   'fallback.mjs': `export default ${MAIN} if ((process.env.MODE ?? 'production') === 'development') main();`,
-  'not-local.mjs': `setInterval(() => {}, 1000); export default ${MAIN} const isLocal = !Date.now(); if (isLocal) await main();`,
-  'unused-action.mjs': `setInterval(() => {}, 1000); export default ${MAIN} const actions = { again: () => main() };`,
-  'never-later.mjs': `export default ${MAIN} setTimeout(() => Date.now() || main(), 1200);`,
+  'not-local.mjs': `setInterval(() => {}, 1000); export default ${TASK} const isLocal = !Date.now(); if (isLocal) await main();`,
+  'unused-action.mjs': `setInterval(() => {}, 1000); export default ${TASK} const actions = { again: () => main() };`,
+  'never-later.mjs': `export default ${TASK} setTimeout(() => Date.now() || main(), 1200);`,
   'esbuild-pool.cjs': `var __export = (to, all) => { for (var name in all) Object.defineProperty(to, name, { get: all[name] }); };
     var __toCommonJS = (from) => ({ __esModule: true, default: from.default });
     var all = {};
@@ -265,11 +267,11 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
       /whether it is the main module/,
     ],
     [
-      `export default ${MAIN} setInterval(() => Date.now() || main(), 50); console.log('ran');`,
+      `export default ${TASK} setInterval(() => Date.now() || main(), 50); console.log('ran');`,
       /still busy, and may call it itself/,
     ],
     [
-      `export default ${MAIN} setTimeout(() => process.exit(Date.now() ? 0 : main()), 20); console.log('ran');`,
+      `export default ${TASK} setTimeout(() => process.exit(Date.now() ? 0 : main()), 20); console.log('ran');`,
       /has ended the process/,
     ],
     [

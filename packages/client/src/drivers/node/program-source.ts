@@ -10,6 +10,10 @@ export interface ProgramTraits {
   readonly callsExport: boolean;
   /** It passes its default export to a function. */
   readonly passesExport: boolean;
+  /** It calls or passes its default export, perhaps only when the process stops. */
+  readonly usesExport: boolean;
+  /** It only imports, defines and exports, so nothing happens unless the driver calls its function. */
+  readonly onlyDefines: boolean;
   /** It calls `listen` of its default export, or may leave that to workers. */
   readonly listensOnExport: boolean;
   readonly listensLater: boolean;
@@ -40,11 +44,15 @@ export function analyzeProgram(
   const live = statements.filter((each) => !handlesProcessEvent(each) && !isSwitchedOff(each, source, environments));
   const running = runningStatements(live);
   const names = new Set([exportName, ...statements.flatMap(({ code }) => EXPORTED_NAME.exec(code)?.slice(1) ?? [])]);
-  const uses = running
-    // The statement that creates the export may wrap a function of the same name.
-    .filter(({ outline }) => !names.has(ASSIGNMENT.exec(outline)?.[1] ?? '='))
-    .flatMap(usesOf)
-    .filter(({ name }) => names.has(name));
+  const exportUsesIn = (reached: readonly Statement[]): ReturnType<typeof usesOf> =>
+    reached
+      // The statement that creates the export may wrap a function of the same name.
+      .filter(({ outline }) => !names.has(ASSIGNMENT.exec(outline)?.[1] ?? '='))
+      .flatMap(usesOf)
+      .filter(({ name }) => names.has(name));
+  const uses = exportUsesIn(running);
+  const stopHandlers = statements.filter(({ start }) => STOP_HANDLER.test(source.slice(start, start + 40)));
+  const untilStop = stopHandlers.length === 0 ? running : runningStatements([...live, ...stopHandlers]);
   return {
     checksMainModule: running.some(checksMainModule),
     namesExport: statements.some(
@@ -55,6 +63,9 @@ export function analyzeProgram(
     mayCallLater: reachesExportLater(live, names),
     callsExport: uses.some(({ isCall }) => isCall) || running.some(callsModuleExports),
     passesExport: uses.some(({ isCall }) => !isCall),
+    usesExport:
+      (untilStop === running ? uses : exportUsesIn(untilStop)).length > 0 || untilStop.some(callsModuleExports),
+    onlyDefines: running.every(({ outline }) => !outline.includes('(') || DEFINITION.test(outline)),
     listensOnExport: running.some(
       (statement) => forks(statement) || [...names].some((name) => statement.code.includes(`${name}.listen(`)),
     ),
@@ -72,6 +83,9 @@ const EXPORTED_NAME =
 const DECLARATION = /^(?:export )?(?:default )?(?:async )?(?:function|class)\b[ *]{0,3}([\w$]*)/;
 const ASSIGNMENT = /^(?:export default|(?:export )?(?:const |let |var )?([\w$.]+)(?::[^=]*| )?=) ?/;
 const FUNCTION = /^(?:async ?)?(?:function\b|(?:\([^()]*\)(?::[^=]*| )?|[\w$]+ ?)=>)/;
+
+const DEFINITION = /^(?:import|export|const|let|var|function|async function|class)\b|^__/;
+const STOP_HANDLER = /^process\.(?:on|once)\(\s*.(?:SIG(?:TERM|INT|QUIT)|exit|uncaught|unhandled)/;
 
 /** Bundlers wrap each dependency in a function, and label functions with `__name`. */
 const ONLY_EXPORTS = /^(?:export default|(?:module\.)?exports(?:\.default)? ?=|Object\.|__name\()|__commonJS\(/;
