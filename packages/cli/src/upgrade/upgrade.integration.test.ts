@@ -1,0 +1,175 @@
+import { describe, expect, test } from '@jest/globals';
+import { VERSION_HEADER } from '@steppe/domain/internal';
+import { SystemClock } from '@steppe/runtime';
+import { createProcessHost, initCluster, layoutOf, type SetupHost } from '@steppe/setup/internal';
+import {
+  closedPort,
+  createTempDirectory,
+  deferCleanup,
+  killProcessTrees,
+  MockServer,
+  ownLoopbackHost,
+  skipUnless,
+  writeFiles,
+} from '@steppe/testing';
+import { spawn } from 'node:child_process';
+import { appendFileSync, closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import type { CliIo } from '../shared/cli-io.js';
+import { createUpgrade } from './upgrade.js';
+
+/** Skips the pauses between two questions about the quorum. */
+class ImpatientClock extends SystemClock {
+  skippedMs = 0;
+  override monotonic() {
+    return this.skippedMs;
+  }
+  override setTimer(ms: number, callback: () => void) {
+    if (ms === 1_000) this.skippedMs += 20_000;
+    return super.setTimer(ms === 1_000 ? 0 : ms, callback);
+  }
+}
+
+interface Situation {
+  running?: string;
+  /** The version after a restart. */
+  restarted?: string;
+  /** The health of each other server, by the time that has passed. */
+  peers?: (elapsedMs: number) => readonly number[];
+  /** Servers that only etcd remembers. */
+  absent?: readonly string[];
+  /** What the new version does when it checks an extension. */
+  trial?: string;
+}
+
+const read = (file: string) => readFileSync(file, 'utf8');
+const BROKEN = 'echo "==> no such module" >&2; exit 1';
+deferCleanup(() => killProcessTrees(({ parent, args }) => parent === process.pid && args.join(' ') === 'sleep 604'));
+
+/** A server from `init`. Its process only sleeps, and its API and its peers are scripted. */
+async function createMachine({ running = '0.4.0', restarted = '0.5.0', peers, absent = [], trial }: Situation = {}) {
+  const [dir, address, clock] = [createTempDirectory(), ownLoopbackHost(), new ImpatientClock()];
+  writeFiles(dir, { agent: `case "$*" in *-check-extensions) ${trial ?? ':'};; *) exec sleep 604;; esac` });
+  let output = '';
+  const write = (text: string | Uint8Array) => void (output += String(text));
+  const environment = { PATH: process.env['PATH'], HOME: dir };
+  const io = { environment, writeOut: write, writeError: write, input: () => Readable.from([]) };
+  const host: SetupHost = {
+    ...createProcessHost({ ...io, version: '0.5.0', findEtcd: async () => '/bin/true' }),
+    agent: ['/bin/sh', join(dir, 'agent')],
+    clock,
+  };
+  await initCluster({ dir, address, bind: address, name: 's', single: peers === undefined, 'no-start': true }, host);
+  const layout = layoutOf('server', dir, host);
+  rmSync(layout.pendingToken);
+  if (trial !== undefined) appendFileSync(layout.config, 'extension "e" {\n  module = "/e.mjs"\n}\n');
+  const others = (peers?.(0) ?? []).map(() => ownLoopbackHost());
+  const servers = Object.fromEntries([...others, ...absent].map((each) => [each, `${each}:4649`]));
+  const storage = peers
+    ? { 'etcd/member.json': JSON.stringify({ cluster: { id: 'c' }, servers }) }
+    : { 'state/state.mdb': 'rows' };
+  writeFiles(join(layout.dataDir, 'server'), { 'server-id': 'id', ...storage });
+  const log = openSync(layout.log, 'a');
+  const agent = spawn('sleep', ['604'], { stdio: ['ignore', log, log] });
+  closeSync(log);
+  writeFileSync(layout.pid, `${agent.pid}`);
+  const isRestarted = () => agent.signalCode !== null;
+  const tls = { key: read(layout.key), cert: read(layout.certificate) };
+  for (const each of [address, ...others]) {
+    await MockServer.start(
+      ({ url }, response) => {
+        const status = peers?.(clock.skippedMs)[others.indexOf(each)] ?? 200;
+        const body =
+          url === '/v1/status/peers'
+            ? [address, ...others].map((peer) => `${peer}:4647`)
+            : { RegionID: 'r', EtcdClusterID: '', Problem: '', Servers: [{ RPCAddress: 'a:1', GossipAddress: 'a:2' }] };
+        response.writeHead(status, { [VERSION_HEADER]: isRestarted() ? restarted : running }).end(JSON.stringify(body));
+      },
+      { tls, host: each, port: 4646 },
+    );
+  }
+  const upgrade = async (flags: object = {}) => {
+    output = '';
+    const context = { flags: { dir, ...flags }, args: [], io: io as unknown as CliIo };
+    const result = await createUpgrade(() => host)
+      .run(context as never)
+      .catch((error: Error) => error.message);
+    return { result, output, isRestarted: isRestarted(), waitedMs: clock.skippedMs };
+  };
+  return { layout, agent, upgrade };
+}
+
+const upgrade = async (situation: Situation, flags?: object) => (await createMachine(situation)).upgrade(flags);
+const DONE = { result: 0, isRestarted: true, output: expect.stringContaining('is ready, with version 0.5.0') };
+const refused = (text: string) => ({ result: expect.stringContaining(text), isRestarted: false });
+
+skipUnless(
+  describe,
+  process.platform === 'linux',
+  'needs Linux',
+)('upgrade', () => {
+  test('restarts an older agent with the signal that leaves its tasks running, and only once', async () => {
+    const machine = await createMachine();
+    expect(await machine.upgrade()).toMatchObject(DONE);
+    expect(machine.agent.signalCode).toBe('SIGINT');
+    const pid = read(machine.layout.pid);
+    expect(await machine.upgrade({ force: true })).toMatchObject({ result: 0 });
+    expect(read(machine.layout.pid)).toBe(pid);
+  });
+
+  test.each<[string, Situation]>([
+    ['An earlier version may not read its data', { running: '0.5.1' }],
+    ['no such module', { trial: BROKEN }],
+    ['an extension has ended the process, with exit code 0', { trial: 'exit 0' }],
+    ['2 of its 2 servers must work', { peers: () => [200] }],
+    ['2 of its 3 servers must work, and these are not healthy', { peers: () => [200, 500] }],
+    ['3 of its 4 servers must work, and these are not healthy: gone', { peers: () => [200, 200], absent: ['gone'] }],
+  ])('needs -force if: %s', async (reason, situation) => {
+    const machine = await createMachine(situation);
+    expect(await machine.upgrade()).toMatchObject(refused(reason));
+    expect(await machine.upgrade({ force: true })).toMatchObject(DONE);
+  });
+
+  test.each([[[]], [[200, 200]], [[200, 200, 200, 500]]])('does not wait beside the servers %j', async (health) => {
+    expect(await upgrade({ peers: () => health })).toMatchObject({ ...DONE, waitedMs: 0 });
+  });
+
+  test.each([
+    [{}, { isRestarted: false, waitedMs: 120_000 }],
+    [{ timeout: '40s' }, { isRestarted: false, waitedMs: 40_000 }],
+    [{ timeout: '10m' }, { ...DONE, waitedMs: 180_000 }],
+  ])('with %j, and a peer that needs three minutes', async (flags, outcome) => {
+    expect(await upgrade({ peers: (ms) => [200, ms < 180_000 ? 500 : 200] }, flags)).toMatchObject(outcome);
+  });
+
+  test('fails if the restarted agent still has another version', async () => {
+    expect((await upgrade({ restarted: '0.4.0' })).result).toContain('runs version 0.4.0, and this program is 0.5.0');
+  });
+
+  test.each([
+    ['agent.pid', 'started by other means'],
+    ['server/state/state.mdb', 'state.mdb is missing'],
+    ['server/server-id', 'has no state'],
+  ])('leaves an agent without %s alone, even with -force', async (file, reason) => {
+    const machine = await createMachine();
+    rmSync(join(machine.layout.dataDir, file));
+    expect(await machine.upgrade({ force: true })).toMatchObject(refused(reason));
+  });
+
+  test('prints the notes and warnings of an agent until it is upgraded', async () => {
+    const trial = 'echo "==> EXTENSION: a typo"; echo "==> The agent can be composed."';
+    const machine = await createMachine({ running: '0.3.0', trial });
+    expect((await machine.upgrade()).output).toMatch(/^Upgrade notes[^]*a typo[^]*strict = true[^]*is ready/);
+    expect((await machine.upgrade()).output).not.toContain('Upgrade notes');
+  });
+
+  test.each([
+    [{}, 0],
+    [{ trial: BROKEN }, 1],
+  ])('restarts nothing with -check, and %j gives the exit code %i', async (situation, result) => {
+    const flags = { check: true, address: `http://127.0.0.1:${await closedPort()}` };
+    const output = expect.stringContaining('Upgrade from 0.4.0 to 0.5.0');
+    expect(await upgrade(situation, flags)).toMatchObject({ result, output, isRestarted: false });
+  });
+});
