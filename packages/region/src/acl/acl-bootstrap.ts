@@ -48,7 +48,8 @@ export class AclBootstrap {
     const refusal = this.#refusalOfFirst(secret);
     const { index, value: accessorId } = await state.transact((tx) => {
       const doneAtIndex = tx.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY)?.modifyIndex;
-      if (doneAtIndex === undefined && refusal !== undefined) throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, refusal);
+      if (doneAtIndex === undefined && refusal !== undefined)
+        throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, refusal);
       const token = bootstrapToken(
         { doneAtIndex, resetIndex, secret },
         { nowNs: nowNs(clock), newId: newAclId, isSecretTaken: (wanted) => isSecretTaken(tx, wanted) },

@@ -13,6 +13,8 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
   // An unknown level would silence the whole log.
   const sink = { level: is.newer(is.oneOf(...LOG_LEVELS)), write: is.callable, close };
   const bytes = is.valid('bytes', (chunk) => ArrayBuffer.isView(chunk));
+  // Checks may have had a member of that name, such as a status, before it had a meaning.
+  const code: Contract = (value) => (typeof value === 'string' ? value : undefined);
   return {
     '@steppe/runtime/Startable': is.object<Startable>({
       name: is.text,
@@ -25,7 +27,7 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
       name: is.text,
       order: number,
       role: is.oneOf('server', 'client'),
-      check: is.reported(is.eitherMethod(is.object({ ok: is.flag, message: is.text, code: is.newer(is.text) }))),
+      check: is.reported(is.eitherMethod(is.object({ ok: is.flag, message: is.text, code }))),
     }),
     '@steppe/agent/StatsSection': is.object<StatsSection>({ name: is.text, read: is.method(is.record(is.text)) }),
     '@steppe/agent/Reloadable': is.object<Reloadable>({

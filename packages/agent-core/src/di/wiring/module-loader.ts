@@ -11,6 +11,7 @@ import { contracts } from '../contracts/contracts.js';
 import { AddedBinding, type Callback, type Handler } from './added-binding.js';
 import type { AddedServices } from './added-services.js';
 import { ownCopy, publishedClasses } from './class-copies.js';
+import { completeWrapper } from './old-wrappers.js';
 import { pointName, serviceName } from './service-names.js';
 import { ASYNC_ADVICE, refusePromise, WiringProblem } from './wiring-problem.js';
 
@@ -168,8 +169,9 @@ export class ModuleLoader implements Wiring {
         this.#mistake(origin, `${what} must return the instance or a replacement`);
         return instance;
       }
-      this.#services.created(origin, result);
-      return result;
+      const completed = completeWrapper(service, result, instance);
+      this.#services.created(origin, completed);
+      return completed;
     };
   }
 

@@ -1,10 +1,9 @@
-import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import { Clock, Logger, token } from '@steppe/runtime/di';
+import { Clock, Logger } from '@steppe/runtime/di';
 import { CONTRIBUTION_GUARD, type ContributionGuard } from '@steppe/runtime/internal';
 import { SteppeError } from '@steppe/values';
-import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
+import { Container, type ContainerModule } from 'inversify';
 import type { Agent as AgentType } from '../../lifecycle/agent.js';
 import { CallWatch } from '../contracts/call-watch.js';
 import { Agent } from '../tokens.js';
@@ -12,17 +11,8 @@ import { AddedServices } from './added-services.js';
 import { Diagnosis, type Role } from './diagnosis.js';
 import { START_WARNINGS } from './extension-warnings.js';
 import { ModuleLoader } from './module-loader.js';
+import { completeRebound } from './old-wrappers.js';
 import { WiringProblem } from './wiring-problem.js';
-
-/**
- * Wrappable services whose interfaces have grown since a release, each with its built-in implementation. Task drivers do
- * not belong here: a wrapper that restricts one must not gain its other methods.
- */
-const GROWN_SERVICES: readonly (readonly [ServiceIdentifier<object>, ServiceIdentifier<object>])[] = [
-  [ClientRuntime, DefaultClientRuntime],
-  // By id, because the worker does not contain this package.
-  [token('@steppe/state/Leadership'), token('@steppe/state/DefaultLeadership')],
-];
 
 export interface ModuleEntry {
   readonly module: ContainerModule;
@@ -54,7 +44,7 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     loader.bindClassCopies();
     loader.registerDeactivations();
     diagnosis.checkOverrides();
-    completeWrappers(container);
+    completeRebound(container, loader.bound);
     const agent = container.get(Agent);
     loader.isComposing = false;
     diagnosis.checkUse();
@@ -79,28 +69,4 @@ function missingRole(container: Container): Role | undefined {
     // The configuration may be the very binding that is invalid.
     return undefined;
   }
-}
-
-/** Lets wrappers inherit the members that they lack from the built-in service. Call it when all modules are loaded. */
-function completeWrappers(container: Container): void {
-  for (const [service, builtIn] of GROWN_SERVICES) {
-    if (!container.isBound(builtIn)) continue;
-    container.onActivation(service, (context, wrapper) => withFallback(wrapper, context.get(builtIn)));
-  }
-}
-
-function withFallback(wrapper: object, builtIn: object): object {
-  if (wrapper === builtIn) return wrapper;
-  // An empty target, because a proxy may not replace the members of a frozen one.
-  return new Proxy(
-    {},
-    {
-      has: (_, key) => key in wrapper || key in builtIn,
-      get: (_, key): unknown => {
-        const owner = key in wrapper ? wrapper : builtIn;
-        const member: unknown = Reflect.get(owner, key);
-        return typeof member === 'function' ? member.bind(owner) : member;
-      },
-    },
-  );
 }
