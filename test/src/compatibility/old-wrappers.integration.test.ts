@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
+import { HealthCheck } from '@steppe/agent/di';
 import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { startDevAgent } from '../kit/test-agent.js';
+import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
 
 /** The methods of `ClientRuntime` in the first release. */
 const METHODS = ['servers', 'setServers', 'allocations', 'files', 'usage', 'restart', 'signal', 'hostUsage'] as const;
@@ -23,6 +24,19 @@ test('a wrapper keeps its own methods, and inherits those that were added after 
   try {
     expect((await agent.request('/v1/agent/self')).json()).toMatchObject({ stats: { client: { wrapped: 'yes' } } });
     expect((await agent.request('/v1/client/metadata')).json()).toMatchObject({ Meta: { rack: 'r1' } });
+  } finally {
+    await agent.stop();
+  }
+});
+
+test('a health check may have a `code` of its own, which is not reported', async () => {
+  const check = () => ({ ok: true, message: 'slow', code: 200 });
+  const module = new ContainerModule(({ bind }) => {
+    bind(HealthCheck).toConstantValue({ name: 'upstream', role: 'server', order: -100, check });
+  });
+  const agent = await startServerAgent({ modules: [module] });
+  try {
+    expect((await agent.request('/v1/agent/health')).json()).toEqual({ server: { ok: true, message: 'slow' } });
   } finally {
     await agent.stop();
   }
