@@ -119,8 +119,9 @@ export class SecretsMounts {
   }
 }
 
+/** The pinned path is a link, which newer versions of `mount` follow only if it is not the last component. */
 const fstabLine = ({ mountPoint, sizeMb, noswap }: Tmpfs): string =>
-  `tmpfs ${mountPoint.pinnedPath} tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB}${noswap ? ',noswap' : ''} 0 0\n`;
+  `tmpfs ${mountPoint.pinnedPath}/. tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB}${noswap ? ',noswap' : ''} 0 0\n`;
 
 function isMounted(task: Directory, name: string): boolean {
   const stats = task.lstat(name);

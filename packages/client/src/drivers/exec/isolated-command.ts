@@ -27,8 +27,23 @@ export interface Confinement {
   readonly innerSetpriv: string | undefined;
 }
 
-/** Programs that isolation needs, all from util-linux. */
-export const ISOLATION_TOOLS = ['unshare', 'setpriv', 'nsenter', 'mount', 'umount', 'pivot_root'];
+/** Programs that isolation needs, with their packages. */
+const ISOLATION_TOOLS = {
+  unshare: 'util-linux',
+  setpriv: 'util-linux',
+  nsenter: 'util-linux',
+  mount: 'mount or util-linux',
+  umount: 'mount or util-linux',
+  pivot_root: 'util-linux-extra or util-linux',
+};
+
+/** Shell commands that fail with the name of the package if one of those programs is missing. */
+export const REQUIRE_TOOLS: string = Object.entries(ISOLATION_TOOLS)
+  .map(
+    ([tool, from]) =>
+      `command -v ${tool} >/dev/null || { echo 'there is no program ${tool}: install the package ${from}' >&2; exit 1; }`,
+  )
+  .join('\n');
 
 const CATCHABLE = Object.entries(constants.signals)
   .filter(([name]) => !/^SIG(KILL|STOP|CONT|CHLD)$/.test(name))

@@ -26,7 +26,7 @@ import {
   createNamespaces,
   enterLegacyTask,
   enterNamespaces,
-  ISOLATION_TOOLS,
+  REQUIRE_TOOLS,
   type Confinement,
 } from './isolated-command.js';
 import { ownBinds, rootDirScript, volumeBinds, type TaskBind } from './root-dir.js';
@@ -48,9 +48,7 @@ const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
  * `--root`.
  */
 const CHECK = `
-for tool in ${ISOLATION_TOOLS.join(' ')}; do
-  command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
-done
+${REQUIRE_TOOLS}
 env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
 /** Drivers are fingerprinted together, and share one run. */
 let runningCheck: Promise<string | undefined> | undefined;
