@@ -13,6 +13,8 @@ const STREAM = v.object({
   stream: v.picklist(['stdout', 'stderr']),
   /** Size at which its files are rotated. */
   fileBytes: COUNT,
+  /** The most that its files may hold together; absent until its task is known. */
+  keptBytes: v.optional(COUNT),
   /** Where earlier runs of the task have ended. */
   breaks: v.array(POSITION),
   /** The first byte that a sink has not got. Without a position, that is the oldest byte left. */

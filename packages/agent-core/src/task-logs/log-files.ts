@@ -40,11 +40,11 @@ export class LogFiles {
     return this.#withDirectory((logs) => logs.lstat(this.#prefix + number)) !== undefined;
   }
 
-  /** The end of each file, oldest first. */
-  list(): readonly FilePosition[] {
+  /** The end of each file from a number onwards, oldest first. */
+  list(firstNumber = 0): readonly FilePosition[] {
     const list = (logs: Directory): readonly FilePosition[] =>
       findLogNumbers(logs, this.#prefix).flatMap((number) => {
-        const stats = logs.lstat(this.#prefix + number);
+        const stats = number < firstNumber ? undefined : logs.lstat(this.#prefix + number);
         return stats?.isFile() === true ? [{ number, size: stats.size }] : [];
       });
     return this.#withDirectory(list) ?? [];
@@ -52,7 +52,7 @@ export class LogFiles {
 
   /** Moves the files from a number onwards to the same place below another root. */
   moveTo(root: string, firstNumber: number): void {
-    const files = this.list().filter(({ number }) => number >= firstNumber);
+    const files = this.list(firstNumber);
     if (files.length === 0) return;
     using(Directory.open(join(root, ...LOGS), { createWithMode: 0o700 }), (target) =>
       this.#withDirectory((logs) => {

@@ -15,12 +15,14 @@ interface Cursor {
   atEnd?: { readonly number: number; readonly version: string; readonly flushAtMs: number } | undefined;
   /** Whether it has got all of a retained log. */
   isDone?: boolean;
+  /** While it is behind: how many bytes it may read before its backlog is measured again. */
+  allowance?: number | undefined;
 }
 
 export interface StreamRead {
   readonly lines: readonly TaskLogLine[];
   readonly bytes: number;
-  /** Bytes before these lines that rotation has deleted. */
+  /** Bytes before these lines that rotation has deleted, or would have. */
   readonly lostBytes: number;
   readonly hasMore: boolean;
   /** Moves the cursor past the lines. */
@@ -44,6 +46,7 @@ export class OutputStream {
   #files: LogFiles;
   #isRetained = false;
   #fileBytes: number;
+  #keptBytes: number | undefined;
   #breaks: readonly FilePosition[];
 
   /** @param stored - has a cursor for each sink */
@@ -52,6 +55,7 @@ export class OutputStream {
     this.#clock = clock;
     this.#files = new LogFiles(root, source);
     this.#fileBytes = stored.fileBytes;
+    this.#keptBytes = stored.keptBytes;
     this.#breaks = stored.breaks;
     this.#cursors = new Map(stored.cursors.map(({ sink, position, resets }) => [sink, { position, resets }]));
   }
@@ -59,7 +63,14 @@ export class OutputStream {
   get stored(): StoredStream {
     const { task, stream } = this.source;
     const cursors = Array.from(this.#cursors, ([sink, { position, resets }]) => ({ sink, position, resets }));
-    return { task, stream, fileBytes: this.#rotatesAt(), breaks: this.#openBreaks(), cursors };
+    return {
+      task,
+      stream,
+      fileBytes: this.#rotatesAt(),
+      keptBytes: this.#keeps(),
+      breaks: this.#openBreaks(),
+      cursors,
+    };
   }
 
   /** Whether all sinks have got all of a retained log. */
@@ -95,6 +106,7 @@ export class OutputStream {
   /** Moves the files that a sink still needs below another root. May be repeated. */
   retainIn(root: string): void {
     this.#rotatesAt();
+    this.#keeps();
     this.task = undefined;
     this.#files.moveTo(root, this.#slowest().number);
     this.#files = new LogFiles(root, this.source);
@@ -110,7 +122,8 @@ export class OutputStream {
   /** Reads the next lines for a sink, which must commit them before it reads again. */
   async read(sink: string, maxLines: number): Promise<StreamRead> {
     const cursor = this.#cursor(sink);
-    const { position, atEnd } = cursor;
+    const { atEnd } = cursor;
+    const { position, allowance, skipped } = this.#skipExcess(sink);
     const [hasEnded, isRetained] = [this.#hasEnded(), this.#isRetained];
     // Taken first, so that a write during the read is noticed.
     const version = this.#version(atEnd ?? position ?? START);
@@ -134,15 +147,43 @@ export class OutputStream {
         return { namespace, jobId, group, allocId, task, stream, id, text, isPartial, readAtMs };
       }),
       bytes: length,
-      lostBytes: this.#lostBytes(position, begin),
+      lostBytes: skipped + this.#lostBytes(position, begin),
       hasMore,
       commit: () => {
         cursor.position = next;
         cursor.resets = resets;
+        cursor.allowance = hasMore ? allowance - length : undefined;
         cursor.atEnd = hasMore ? undefined : { number: end.number, version, flushAtMs };
         cursor.isDone = isRetained && !hasMore;
       },
     };
+  }
+
+  /**
+   * Where a sink continues. A task can make its log any size without writing, with sparse files or hard links. The sink
+   * then gets only the end that rotation would have kept.
+   */
+  #skipExcess(sink: string): Pick<Cursor, 'position'> & { readonly allowance: number; readonly skipped: number } {
+    const { position, allowance } = this.#cursor(sink);
+    const kept = this.#keeps();
+    if (position === undefined || kept === undefined || allowance === undefined || allowance > 0)
+      return { position, allowance: allowance ?? 0, skipped: 0 };
+    const ends = this.#files.list(position.number);
+    const unread = this.unreadBytes(sink, ends);
+    const backlog = unread - this.#lostBytes(position, ends[0]);
+    // The writer exceeds the limit by one file if it cannot rotate.
+    if (backlog <= kept + this.#rotatesAt()) return { position, allowance: backlog, skipped: 0 };
+    // Some file systems allow sizes at which a position can be neither read nor stored.
+    if (!Number.isSafeInteger(2 * backlog)) throw new Error(`the log claims to have ${backlog} bytes`);
+    return { position: positionBeforeEnd(ends, kept), allowance: kept, skipped: unread - kept };
+  }
+
+  /** Never shrinks, because a running task keeps the limit with which it was started. */
+  #keeps(): number | undefined {
+    const files = this.task?.task().logConfig?.maxFiles;
+    if (files !== undefined)
+      this.#keptBytes = Math.min(Math.max(this.#keptBytes ?? 0, files * this.#rotatesAt()), Number.MAX_SAFE_INTEGER);
+    return this.#keptBytes;
   }
 
   /** The bytes between a cursor and the first file that is left. Files are rotated at exactly their limit. */
@@ -181,6 +222,15 @@ export class OutputStream {
   #cursor(sink: string): Cursor {
     return this.#cursors.get(sink) as Cursor;
   }
+}
+
+function positionBeforeEnd(ends: readonly FilePosition[], bytes: number): FilePosition {
+  let left = bytes;
+  for (const { number, size } of ends.toReversed()) {
+    if (size >= left) return { number, size: size - left };
+    left -= size;
+  }
+  return START;
 }
 
 function restOf(

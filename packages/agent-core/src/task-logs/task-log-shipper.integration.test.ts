@@ -48,7 +48,7 @@ class Allocation {
   attach(shipper: TaskLogShipper, { isRestored = false } = {}): this {
     const allocation = { namespace: 'shop', jobId: 'web', taskGroup: 'front' };
     const context = { id: this.id, isRestored, current: () => ({ allocation }) };
-    const task = { name: 'main', state: () => this, task: () => ({ logConfig: { maxFileSizeMb: 1 } }) };
+    const task = { name: 'main', state: () => this, task: () => ({ logConfig: { maxFiles: 2, maxFileSizeMb: 1 } }) };
     const hook = shipper.attach(context as AllocHookContext)?.forTask?.(task as unknown as TaskHookContext);
     this.beforeStart = async () => hook?.setUp?.({ signal: new AbortController().signal });
     return this;
@@ -191,6 +191,27 @@ test('after a stop, delivery resumes at the next line; a new sink begins with wh
   allocation.write('while down\n').attach(await start(second, late), { isRestored: true });
   await until(() => expect([second.texts, late.lines.length]).toEqual([['while down'], 1_025]));
   expect([...first.gaps, ...second.gaps, ...late.gaps]).toEqual([]);
+});
+
+test.each([
+  ['one sparse file', 1, 16 * MIB],
+  ['sparse files of the permitted size', 16, MIB],
+  ['small sparse files', 512, MIB / 128],
+])('of %s, a sink gets what the logs block keeps, and a gap, also after a restart', async (_, count, size) => {
+  const sink = new Sink();
+  const before = await start(new Sink());
+  const allocation = new Allocation().attach(before).write('');
+  await close(before);
+  for (let number = 0; number < count; number += 1) {
+    writeFileSync(join(allocation.logs, `main.stdout.${number}`), '');
+    truncateSync(join(allocation.logs, `main.stdout.${number}`), size);
+  }
+  writeFileSync(join(allocation.logs, `main.stdout.${count}`), '\nlast\n');
+  await start(sink);
+  await until(() => expect(sink.texts.at(-1) === 'last').toBe(true));
+  const shipped = sink.texts.slice(0, -1).join('').length;
+  expect(shipped).toBeLessThanOrEqual(2.25 * MIB);
+  expect(sink.gaps).toMatchObject([{ reason: 'rotation', bytes: count * size - shipped }]);
 });
 
 test('rotation is reported with the exact number of lost bytes', async () => {

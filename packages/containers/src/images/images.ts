@@ -174,15 +174,26 @@ export class Images {
   }
 }
 
+/** A sparse file costs its task nothing, but the engine would get all of it. File systems may compress, or count blocks late. */
+const MAX_HOLE_BYTES = 4 * 1_024 ** 3;
+const MAX_COMPRESSION = 100;
+
 /** Opens an archive with an image in the directory of a task. Rejects with DRIVER_START_REFUSED. */
 async function openArchive(taskDir: string, file: string): Promise<Readable> {
   try {
     const { entry } = using(openBelow(dirname(taskDir), [basename(taskDir)]), (task) => resolvePath(task, file));
+    if (entry.stats.size > MAX_HOLE_BYTES + MAX_COMPRESSION * 512 * entry.stats.blocks) {
+      entry.close();
+      throw startRefused(
+        `cannot load the image: ${JSON.stringify(file)} is a sparse file of ${entry.stats.size} bytes`,
+      );
+    }
     // Ends at its present size, even if another task keeps writing to it.
     return (await using(entry, openRegular)).createReadStream({ end: Math.max(0, entry.stats.size - 1) });
   } catch (error) {
-    const isOutside = (error as NodeJS.ErrnoException).code === 'EXDEV';
-    if (isOutside) throw startRefused(`cannot load an image from outside of the task: ${file}`);
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'DRIVER_START_REFUSED') throw error;
+    if (code === 'EXDEV') throw startRefused(`cannot load an image from outside of the task: ${file}`);
     throw startRefused(`cannot load the image: the task has no file ${JSON.stringify(file)}`, error);
   }
 }
