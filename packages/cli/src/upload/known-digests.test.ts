@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { createTempDirectory, writeFiles } from '@steppe/testing';
-import { readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, skipUnless, writeFiles } from '@steppe/testing';
+import { chownSync, readdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listTree } from './file-tree.js';
 import { forgetDigests, hashUnchangedTree } from './known-digests.js';
@@ -26,4 +26,15 @@ test('a digest is reused until it is forgotten or a file changes, even to the sa
   expect(await digest()).toBe(first);
   install('two');
   expect(await digest()).toBe((await hashTree('a', listTree(directory))).digest);
+});
+
+const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
+
+testAsRoot("root leaves no cache in another user's home", async () => {
+  const HOME = createTempDirectory();
+  chownSync(HOME, 1234, 1234);
+  const directory = createTempDirectory();
+  writeFiles(directory, { 'index.js': '' });
+  await hashUnchangedTree('a', listTree(directory), { HOME });
+  expect(readdirSync(HOME)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { versionText } from '@steppe/agent';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { replaceFileSync, userDirectory, type Environment } from '@steppe/runtime/internal';
+import { findForeignOwner, replaceFileSync, userDirectory, type Environment } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
 import { lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
@@ -43,7 +43,9 @@ export function forgetDigests(environment: Environment): Promise<void> {
 
 function fileOf(environment: Environment): string | undefined {
   const directory = userDirectory('XDG_CACHE_HOME', environment);
-  return directory === undefined ? undefined : join(directory, 'digests.json');
+  // Root's files would lock the user out, and the user's digests must not choose what root deploys.
+  if (directory === undefined || findForeignOwner(directory) !== undefined) return undefined;
+  return join(directory, 'digests.json');
 }
 
 function readKnown(file: string): v.InferOutput<typeof KNOWN> {

@@ -1,10 +1,12 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { createTempDirectory } from '@steppe/testing';
+import { createTempDirectory, skipUnless } from '@steppe/testing';
 import {
   chmodSync,
+  chownSync,
   existsSync,
   lstatSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   statSync,
   symlinkSync,
@@ -102,4 +104,13 @@ test('takes nothing else', () => {
     code: 1,
     error: '-autocomplete-install takes no arguments, got -autocomplete-uninstall\n',
   });
+});
+
+const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
+
+testAsRoot("root creates nothing among another user's files", () => {
+  mkdirSync(path('.config/fish'), { recursive: true });
+  chownSync(path('.config/fish'), 1234, 1234);
+  expect(change('-autocomplete-install').out).toContain('run this command as that user');
+  expect(readdirSync(path('.config/fish'))).toEqual([]);
 });

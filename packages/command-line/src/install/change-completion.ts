@@ -42,7 +42,10 @@ const install: Change = (shell, program, directories) => {
   const places = shell.places(directories, program.name);
   const place = places.find(({ sign }) => existsSync(sign));
   if (place === undefined) return undefined;
-  const { file } = place;
+  const { file, sign } = place;
+  // The user could not change what root creates there.
+  if (!existsSync(file) && process.geteuid?.() === 0 && statSync(sign).uid !== 0)
+    return `not installed in ${sign}, which belongs to another user; run this command as that user`;
   const line = `${shell.line(program)}${markOf(program)}`;
   if (hasLine(file, line)) return `already installed in ${file}`;
   // The program may have moved since an earlier installation.

@@ -34,7 +34,7 @@ export type { Rate } from '../waiting/token-bucket.js';
 export { FaultsImpl } from '../logger/faults.js';
 export { rateLimitedLogger } from '../logger/rate-limited-logger.js';
 export { findExposure, isRootOwner, type Exposure } from '../files/exposure.js';
-export { userDirectory, type Environment } from '../files/user-directories.js';
+export { findForeignOwner, userDirectory, type Environment } from '../files/user-directories.js';
 export { createFileSync, replaceFile, replaceFileSync } from '../files/replace-file.js';
 export {
   makeDirectoryDurably,

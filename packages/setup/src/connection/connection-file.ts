@@ -1,7 +1,14 @@
-import { replaceFileSync, userDirectory, type Environment } from '@steppe/runtime/internal';
+import {
+  findForeignOwner,
+  makeDirectoryDurablySync,
+  replaceFileSync,
+  userDirectory,
+  type Environment,
+} from '@steppe/runtime/internal';
 import { isObject } from '@steppe/values/internal';
-import { fchownSync, statSync } from 'node:fs';
+import { existsSync, fchownSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { asUser } from '../machine/as-user.js';
 import { readIfPresent } from '../machine/files.js';
 
 export function connectionFile(environment: Environment): string | undefined {
@@ -22,6 +29,14 @@ export function parseFields(text: string): Readonly<Record<string, unknown>> {
 }
 
 export const readFields = (file: string): Readonly<Record<string, unknown>> => parseFields(readIfPresent(file) ?? '{}');
+
+/** Creates a private directory. In another user's home, root does so as that user, who would otherwise be locked out. */
+export function makeUserDirectory(path: string): void {
+  const make = (): boolean => makeDirectoryDurablySync(path, 0o700);
+  const owner = existsSync(path) ? undefined : findForeignOwner(path);
+  if (owner === undefined) make();
+  else asUser(owner.uid, owner.gid, make);
+}
 
 export function writeFields(file: string, fields: object): void {
   // Under sudo, root may be writing in the home directory of a user.

@@ -1,8 +1,8 @@
-import { makeDirectoryDurablySync, type Environment } from '@steppe/runtime/internal';
+import type { Environment } from '@steppe/runtime/internal';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
-import { readFields, requireConnectionFile, writeFields } from './connection-file.js';
+import { makeUserDirectory, readFields, requireConnectionFile, writeFields } from './connection-file.js';
 import { savedConnection, type SavedConnection } from './saved-connection.js';
 
 interface Login extends SavedConnection {
@@ -44,7 +44,7 @@ export function saveLogin(login: Login, environment: Environment): Replacement {
 export function importConnection({ ca, ...connection }: PortableConnection, environment: Environment): Replacement {
   const file = requireConnectionFile(environment);
   const directory = dirname(file);
-  makeDirectoryDurablySync(directory, 0o700);
+  makeUserDirectory(directory);
   let caCert = '';
   if (ca !== '') {
     const path = findName(join(directory, 'connection-ca'), 'pem', ca);
@@ -66,7 +66,7 @@ function hasCredentials(file: string, connection: SavedConnection): boolean {
 
 function replace(file: string, fields: object, isKept: boolean): Replacement {
   const directory = dirname(file);
-  makeDirectoryDurablySync(directory, 0o700);
+  makeUserDirectory(directory);
   let backup: string | undefined;
   if (isKept) {
     const text = readFileSync(file, 'utf8');

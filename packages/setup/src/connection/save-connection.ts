@@ -1,14 +1,21 @@
 import { caPin, certificatesIn, issuerIn, pinnedCa } from '@steppe/certificates/internal';
 import { errorMessage } from '@steppe/values';
-import { makeDirectoryDurablySync, type Environment } from '@steppe/runtime/internal';
+import type { Environment } from '@steppe/runtime/internal';
 import type { X509Certificate } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
+import { asUser } from '../machine/as-user.js';
 import { replaceFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
-import { connectionFile, readFields, requireConnectionFile, writeFields } from './connection-file.js';
+import {
+  connectionFile,
+  makeUserDirectory,
+  readFields,
+  requireConnectionFile,
+  writeFields,
+} from './connection-file.js';
 import type { PortableConnection } from './replace-connection.js';
 import { savedConnection } from './saved-connection.js';
 
@@ -53,8 +60,8 @@ export function updateConnection(change: Change, host: SetupHost): void {
     const lacksCa =
       saved.caCert.startsWith(join(dirname(file), 'connection-ca.')) && !certificatesIn(ca).every(isTrusted);
     const moved = formerAddresses.reduce((each, former) => each.replaceAll(`"${former}"`, `"${address}"`), text);
-    if (lacksCa) replaceFile(saved.caCert, ca, 0o644);
-    if (moved !== text) replaceFile(file, moved, 0o600);
+    if (lacksCa) replaceFile(saved.caCert, ca, 0o644, statSync(dirname(file)));
+    if (moved !== text) replaceFile(file, moved, 0o600, statSync(dirname(file)));
     if (lacksCa || moved !== text) host.print(`Updated the connection in ${file}.`);
     return true;
   });
@@ -123,8 +130,8 @@ function saveForUser(environment: Environment, { ca, layout, ...connection }: Co
     if (serversFile !== undefined && fields['serversFile'] === undefined) writeFields(file, { ...fields, serversFile });
     return true;
   }
-  makeDirectoryDurablySync(dirname(file), 0o700);
-  replaceFile(join(dirname(file), CA_FILE), ca, 0o644);
+  makeUserDirectory(dirname(file));
+  replaceFile(join(dirname(file), CA_FILE), ca, 0o644, statSync(dirname(file)));
   writeFields(file, { ...connection, caCert: CA_FILE, serversFile });
   host.print(`Saved the connection for the command line in ${file}.`);
   return true;
@@ -136,20 +143,5 @@ function homeOfUser(): string | undefined {
     return userInfo().homedir;
   } catch {
     return undefined;
-  }
-}
-
-/** @param action - must be synchronous, because the whole process changes its user */
-function asUser<Result>(user: number, group: number, action: () => Result): Result {
-  const [groups, ownGroup] = [process.getgroups?.() ?? [], process.getegid?.() ?? 0];
-  try {
-    process.setgroups?.([group]);
-    process.setegid?.(group);
-    process.seteuid?.(user);
-    return action();
-  } finally {
-    process.seteuid?.(0);
-    process.setegid?.(ownGroup);
-    process.setgroups?.(groups);
   }
 }
