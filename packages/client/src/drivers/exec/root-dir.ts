@@ -2,6 +2,7 @@ import { escapeMount, shellQuote } from '@steppe/runtime/internal';
 import { posix } from 'node:path';
 import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
+import { hideFiles } from './hidden-files.js';
 import { moveStageTo, nestedVolumes, STAGE } from './nested-volumes.js';
 import { Submounts } from './submounts.js';
 import { addMountPoints } from './system-mount-points.js';
@@ -137,13 +138,15 @@ const systemFiles = (
 ): string =>
   [
     `mkdir -p ${directories} ${topDirectories(system).map(inRoot).join(' ')}`,
-    ...system.binds.flatMap((each) => [
-      each.isCopied === true ? copy(each) : bind({ ...each, readOnly: true }),
-      ...addMountPoints(each, volumes),
-      ...submounts.below(each).map(bindSubmount),
-    ]),
+    ...system.binds
+      .filter(({ source, isImplicit }) => isImplicit !== true || !submounts.hiddenPaths.includes(source))
+      .flatMap((each) => [
+        each.isCopied === true ? copy(each) : bind({ ...each, readOnly: true }),
+        ...addMountPoints(each, volumes),
+        ...submounts.below(each).map(bindSubmount),
+      ]),
     ...symlinks([...system.links]),
-    ...system.appearancesOf(submounts.hiddenPaths).map(hide),
+    ...hideFiles(system, submounts.hiddenPaths),
   ].join('\n');
 
 const topDirectories = ({ binds }: SystemView): readonly string[] =>
@@ -211,12 +214,6 @@ function bindSubmount({ source, target }: Bind): string {
 }
 
 const copy = ({ source, target }: Bind): string => `install -D -m 0555 ${shellQuote(source)} ${inRoot(target)}`;
-
-/** The path is missing if its parent is hidden, or if it is on a file system that the task does not get. */
-function hide({ source, target }: Bind): string {
-  const cover = isLeaf(source) ? '--bind -o ro,nodev /dev/null' : '-t tmpfs -o ro,size=4k,mode=0 tmpfs';
-  return `if [ -e ${inRoot(target)} ]; then mount ${cover} ${inRoot(target)}; fi`;
-}
 
 /** @param source - on the node; empty for the node's own file, if the task sees that */
 function nameFile(path: string, system: SystemView, source: string): string {

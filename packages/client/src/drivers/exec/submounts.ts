@@ -23,7 +23,7 @@ export class Submounts {
     const hidden = resolveRealPaths(hiddenPaths);
     const outside = mounts.filter(({ mountpoint }) => !hidden.some((path) => isAtOrBelow(path, mountpoint)));
     const aliases = hidden.flatMap((path) => aliasesOf(path, mountOf(path, mounts), outside));
-    this.hiddenPaths = [...new Set([...hidden, ...aliases])];
+    this.hiddenPaths = [...new Set([...hiddenPaths, ...hidden, ...aliases])];
     const shown = outside.filter(({ type }) => !KERNEL_TYPE.test(type));
     this.#mountpoints = [...new Set(shown.map(({ mountpoint }) => mountpoint))].toSorted();
   }

@@ -120,7 +120,7 @@ export class SystemView {
 
   /** Where paths of the node appear as part of a larger directory, parents first. */
   appearancesOf(paths: readonly string[]): readonly Bind[] {
-    const found = resolveRealPaths(paths).flatMap((source) =>
+    const found = [...new Set(resolveRealPaths(paths))].flatMap((source) =>
       this.binds.flatMap((bind) => {
         const names = namesBelow(bind.source, source);
         if (names === undefined || (names.length === 0 && bind.isImplicit !== true)) return [];
