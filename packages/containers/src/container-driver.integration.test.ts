@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
+import { findGapsOf } from '@steppe/client/internal';
 import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContainerDriver } from './container-driver.js';
 import { dockerDriver } from './docker-driver.js';
@@ -236,6 +237,27 @@ test('an image archive that the task does not have is named', async () => {
     code: 'DRIVER_START_REFUSED',
     message: 'cannot load the image: the task has no file "local/box.tar"',
   });
+});
+
+test('a huge sparse file is not sent to the engine as an image archive', async () => {
+  engine.plan('GET /images/local/box:1/json', { status: 404, answer: { message: 'No such image' } });
+  const start = task({ load: 'box.tar' });
+  const local = join(start.taskFolder, 'local');
+  mkdirSync(local, { recursive: true });
+  writeFileSync(join(local, 'box.tar'), '');
+  truncateSync(join(local, 'box.tar'), 2 ** 33);
+  await expect(newDriver().start(start)).rejects.toThrow('is a sparse file');
+});
+
+test.each([
+  [{ SecurityOptions: ['name=seccomp,profile=default'] }, []],
+  [{ SecurityOptions: ['name=seccomp,profile=unconfined'] }, ['ENGINE_WITHOUT_SECCOMP']],
+  [{ MemoryLimit: false }, ['ENGINE_WITHOUT_LIMITS', 'ENGINE_WITHOUT_SECCOMP']],
+])('an engine with %j has the isolation gaps %j', async (answer, codes) => {
+  engine.plan('GET /info', { status: 200, answer });
+  const driver = newDriver();
+  await driver.fingerprint();
+  expect((await findGapsOf(driver)).map(({ code }) => code)).toEqual(codes);
 });
 
 test('a latest image that only exists here is not used, and the error says how to use it', async () => {

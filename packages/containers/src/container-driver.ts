@@ -8,7 +8,13 @@ import type {
   TaskPrefetch,
   TaskStart,
 } from '@steppe/client';
-import { findContainerPidsCgroup, watchRefusedForks } from '@steppe/client/internal';
+import {
+  findContainerPidsCgroup,
+  gapsOf,
+  registerGaps,
+  watchRefusedForks,
+  type IsolationGap,
+} from '@steppe/client/internal';
 import type { DriverInfo } from '@steppe/domain';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
@@ -125,6 +131,7 @@ export class ContainerDriver implements TaskDriver {
       known: this.#known,
       leftovers: this.#leftovers,
     });
+    registerGaps(this, () => this.#findGaps());
   }
 
   async fingerprint({ id } = { id: '' }): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
@@ -175,6 +182,17 @@ export class ContainerDriver implements TaskDriver {
 
   shareCores(cores: readonly number[]): void {
     this.#cores.share(cores);
+  }
+
+  async #findGaps(): Promise<readonly IsolationGap[]> {
+    const { health } = this.#deps;
+    await health.completeAbilities();
+    const { lacks } = health.abilities;
+    return [
+      ...(lacks.length > 0 ? gapsOf('ENGINE_WITHOUT_LIMITS', `${this.name} lacks ${lacks.join(', ')}`) : []),
+      ...(health.lacksSeccomp ? gapsOf('ENGINE_WITHOUT_SECCOMP', this.name) : []),
+      ...(this.#cores.isRefused ? gapsOf('CORES_SHARED', `${this.name} refuses to limit the cores of containers`) : []),
+    ];
   }
 
   /** Cancels the driver's timers. Containers keep running. */

@@ -1,3 +1,4 @@
+import { IsolationProbe } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, many, MetricSource, namedLogger, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
@@ -25,7 +26,7 @@ export const diagnosticsModule = new ContainerModule(({ bind }) => {
   }
   provide(
     bind(HttpRouteContribution),
-    { config: AgentConfig, checks: many(HealthCheck), clock: Clock },
+    { config: AgentConfig, checks: many(HealthCheck), probes: many(IsolationProbe), clock: Clock },
     ({ config, ...deps }) => new DiagnosticsRoutes(config, deps),
   );
 });

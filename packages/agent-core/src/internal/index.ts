@@ -34,7 +34,14 @@ export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc
 export { NodeDrainSelf, NodeGetDrain, NodeRejoin } from '../rpc/drain-methods.js';
 export { LeaveRequests } from '../leave/leave-requests.js';
 export type { Departure } from '../leave/leave-requests.js';
-export { readMountpoints, removePath, uninstallNode } from '@steppe/client/internal';
+export {
+  findSecretsOnDisk,
+  listAllocRoots,
+  readMountpoints,
+  removePath,
+  uninstallNode,
+  type IsolationGap,
+} from '@steppe/client/internal';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export { nodeRequest, type NodeProof } from '../rpc/node-request.js';
 export { clientDir } from '../identity/create-identity.js';

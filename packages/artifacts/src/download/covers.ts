@@ -17,11 +17,11 @@ interface Visibility {
 
 /** Finds the existing paths at which the visibility changes, innermost first. */
 export function findCovers({ hidden, shown, programs }: Visibility): readonly Cover[] {
-  const needed = programs.flatMap(resolveLinks);
+  const needed = findUnhidden(hidden, programs);
   const wanted = new Map<string, boolean>();
   for (const path of hidden.flatMap(resolveLinks)) {
     // A download has its own `/dev`.
-    if (!isInside(path, '/dev') && !needed.some((program) => isInside(program, path))) wanted.set(path, true);
+    if (!isInside(path, '/dev') && !needed.includes(path)) wanted.set(path, true);
   }
   for (const path of shown) {
     for (const target of resolveLinks(path)) {
@@ -36,6 +36,12 @@ export function findCovers({ hidden, shown, programs }: Visibility): readonly Co
     if (isHidden !== (outer?.isHidden ?? false)) covers.unshift({ path, isHidden });
   }
   return covers;
+}
+
+/** The directories that cannot be hidden, because they contain one of the programs. */
+export function findUnhidden(hidden: readonly string[], programs: readonly string[]): readonly string[] {
+  const files = programs.flatMap(resolveLinks);
+  return hidden.flatMap(resolveLinks).filter((path) => files.some((file) => isInside(file, path)));
 }
 
 const isInside = (path: string, directory: string): boolean => path.startsWith(join(directory, '/'));

@@ -1,12 +1,13 @@
+import { gapsOf, registerGaps, type IsolationGap } from '@steppe/client/internal';
 import { programFile, type Clock, type Logger } from '@steppe/runtime';
 import { captureProgram, requireMounts, userDirectory, type Captured } from '@steppe/runtime/internal';
 import { TRUST_VARIABLES } from '@steppe/runtime/tls/internal';
 import { existsSync, realpathSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { placeDownload } from '../files/place-files.js';
 import { fullAddress } from '../source/full-address.js';
-import { findCovers, type Cover } from './covers.js';
+import { findCovers, findUnhidden, type Cover } from './covers.js';
 import type { DownloadReply, DownloadRequest } from './download-request.js';
 import type { DownloadSettings } from './download-settings.js';
 import { isolatedCommand, userMappings, type Isolation } from './isolation.js';
@@ -34,6 +35,7 @@ interface DownloadContext {
   readonly signal: AbortSignal;
 }
 
+const LOCATION = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
 const GRACE_MS = 3_000;
 const MINUTE_MS = 60_000;
 const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
@@ -42,17 +44,18 @@ const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
 export class DownloadProgram {
   readonly #deps: DownloadProgramDeps;
   #mapping: Promise<readonly string[] | undefined> | undefined;
-  #hasWarned = false;
+  /** Why the latest attempt at isolation has failed. */
+  #problem: string | undefined;
 
   constructor(deps: DownloadProgramDeps) {
     this.#deps = deps;
+    registerGaps(this, (allocations) => this.#findGaps(allocations));
   }
 
   /** Rejects with the reason if the download fails, takes too long or is aborted. */
   async run(request: DownloadRequest, context: DownloadContext): Promise<void> {
     const { folder, allocations, title = 'steppe-download', signal } = context;
-    const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
-    const { clock, program = programFile(location) } = this.#deps;
+    const { clock, program = programFile(LOCATION) } = this.#deps;
     const plain = [process.execPath, program, title] as const;
     await requireMounts(...this.#deps.settings.writable);
     const isolation: Isolation = {
@@ -64,13 +67,7 @@ export class DownloadProgram {
       // The probe hides no paths, so a path that cannot be hidden fails the download instead of disabling isolation.
       covers: [],
     };
-    this.#mapping ??= this.#tryIsolation(isolation);
-    const mapping = await this.#mapping.catch((error: unknown) => {
-      this.#mapping = undefined;
-      throw error;
-    });
-    // The failure may be transient, such as a lack of memory.
-    if (mapping === undefined) this.#mapping = undefined;
+    const mapping = await this.#findMapping(isolation);
     const options = { env: this.#environment(request), hasOwnGroup: true, graceMs: GRACE_MS, signal, clock };
     const needsSshConfig = mapping !== undefined && mapping.length > 0 && isRepository(request);
     const owned = needsSshConfig ? await findSshConfigFiles({ ...options, timeoutMs: MINUTE_MS }) : [];
@@ -92,6 +89,35 @@ export class DownloadProgram {
     const { problem, staged } = parseReply(result);
     if (problem !== undefined) throw new Error(problem);
     if (staged !== undefined) await placeDownload(staged, request);
+  }
+
+  async #findGaps(allocations: string): Promise<readonly IsolationGap[]> {
+    const { settings, hiddenPaths = [], program = programFile(LOCATION) } = this.#deps;
+    if (settings.disableIsolation) return gapsOf('DOWNLOADS_UNISOLATED', 'disable_filesystem_isolation is set');
+    await requireMounts(allocations, ...hiddenPaths);
+    const withoutMounts = existsSync(allocations) ? realpathSync(allocations) : '';
+    const trial = {
+      title: 'steppe-download',
+      mountPoint: tmpdir(),
+      withoutMounts,
+      writable: [],
+      owned: [],
+      covers: [],
+    };
+    if ((await this.#findMapping(trial)) === undefined)
+      return gapsOf('DOWNLOADS_UNISOLATED', this.#problem ?? 'the node does not run Linux');
+    return gapsOf('DOWNLOADS_SEE_FILES', ...findUnhidden(hiddenPaths, [process.execPath, program]));
+  }
+
+  async #findMapping(isolation: Isolation): Promise<readonly string[] | undefined> {
+    this.#mapping ??= this.#tryIsolation(isolation);
+    const mapping = await this.#mapping.catch((error: unknown) => {
+      this.#mapping = undefined;
+      throw error;
+    });
+    // The failure may be transient, such as a lack of memory.
+    if (mapping === undefined) this.#mapping = undefined;
+    return mapping;
   }
 
   /**
@@ -119,8 +145,9 @@ export class DownloadProgram {
         logger.warn('artifact downloads cannot use the ssh settings of the agent', { error: before });
       return mapping;
     }
-    if (!this.#hasWarned) logger.warn('artifact downloads are not isolated from the node', { error: problem });
-    this.#hasWarned = true;
+    if (this.#problem === undefined)
+      logger.warn('artifact downloads are not isolated from the node', { error: problem });
+    this.#problem = problem;
     return undefined;
   }
 

@@ -94,7 +94,7 @@ const diagnostics = (
   'GET /v1/agent/diagnostics': (request: Query) => {
     const target = targetOf(request);
     const Time = new Date(Date.now() + (aheadMs[target] ?? 0)).toISOString();
-    return { body: { Checks: [], Disks: [DISK], Time, ...changes[target] } };
+    return { body: { Checks: [], Disks: [DISK], IsolationGaps: [], Time, ...changes[target] } };
   },
 });
 const failing = (Name: string, OK: boolean): Script =>
@@ -202,7 +202,7 @@ test.each<[string, string, string, Script]>([
   ['security.acl', 'info', B, ofB({ config: { ACL: {}, DevMode: true } })],
   ['security.state-secret', 'warning', B, ofB({ stats: { state: { ...STATE, encrypted: 'false' } } })],
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.node.isolation': 'process,sandbox' })],
-  ['security.confinement', 'info', N1, attributes('n1', { 'driver.exec.seccomp': 'unavailable' })],
+  ['security.confinement', 'warning', N1, attributes('n1', { 'driver.exec.seccomp': 'unavailable' })],
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.podman.unconfined.enabled': '0' })],
   ['nodes.unheard', 'warning', N1, nodes(node('n1', { Unheard: true }), node('n2'))],
   ['nodes.down', 'warning', N1, nodes(node('n1', { Status: 'down' }), node('n2'))],

@@ -1,5 +1,6 @@
 import { parseMountInfo, mountOf } from '@steppe/runtime/internal';
-import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { runProgram } from '../host/run-program.js';
 
 const CAP_SYS_ADMIN = 1n << 21n;
@@ -12,13 +13,14 @@ export const mount = (...args: readonly string[]): Promise<string> => runProgram
 export const unmount = (paths: readonly string[]): Promise<string> =>
   runProgram('umount', [...VERBATIM, '--lazy', ...paths]);
 
-/** Why this agent cannot create mounts below an existing directory that a container engine would see; `undefined` if it can. */
+/** Why this agent cannot create mounts below a directory that a container engine would see; `undefined` if it can. */
 export function mountProblem(directory: string): string | undefined {
   if (process.platform !== 'linux') return 'the node does not run Linux';
   const [, effective = '0'] = /^CapEff:\s*(\w+)$/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
   if (process.getuid?.() !== 0 || (BigInt(`0x${effective}`) & CAP_SYS_ADMIN) === 0n) {
     return 'the agent does not run as root with CAP_SYS_ADMIN';
   }
+  if (!existsSync(directory)) return mountProblem(dirname(directory));
   return propagationProblem(
     realpathSync(directory),
     readFileSync('/proc/self/mountinfo', 'utf8'),

@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Batches } from './batches.js';
 import { Directory, ifPresent, using } from './directory.js';
 import { mount, mountProblem, unmount } from './mount-programs.js';
+import { isPrivateDirReserved } from './private-dir.js';
 import { PRIVATE_DIR, privateDirectory } from './records.js';
 
 export const SECRETS_DIR = 'secrets';
@@ -45,6 +46,8 @@ export class SecretsMounts {
   readonly #unmounts: Batches<Directory>;
   #problem: { readonly text: string | undefined } | undefined;
   #hasWarned = false;
+  /** Why the latest mount has failed. */
+  #failure: string | undefined;
   /** Whether the kernel accepts `noswap`; unknown until a mount has succeeded. */
   #hasNoswap: boolean | undefined;
 
@@ -63,6 +66,11 @@ export class SecretsMounts {
     const { allocations, isEnabled } = this.#options;
     this.#problem ??= { text: isEnabled ? mountProblem(allocations) : 'the option "alloc_dir.mounts" is "false"' };
     return this.#problem.text === undefined;
+  }
+
+  /** Why new tasks get no tmpfs, as far as is known. */
+  get problem(): string | undefined {
+    return this.canMount ? this.#failure : this.#problem?.text;
   }
 
   /** Creates the `secrets` directory of a task, or mounts it again after a reboot. Falls back to the disk. */
@@ -98,10 +106,12 @@ export class SecretsMounts {
         problem = this.canMount ? await this.#mounts.add({ mountPoint, sizeMb, noswap }) : this.#problem?.text;
         if (!isMounted(task, name)) continue;
         this.#hasNoswap ??= noswap;
+        this.#failure = undefined;
         return;
       }
       mountPoint.chmod(ON_DISK);
-      if (!this.#hasWarned) this.#logger.warn('secrets of tasks are stored on disk', { error: errorMessage(problem) });
+      this.#failure = errorMessage(problem);
+      if (!this.#hasWarned) this.#logger.warn('secrets of tasks are stored on disk', { error: this.#failure });
       this.#hasWarned = true;
     });
   }
@@ -122,6 +132,13 @@ export class SecretsMounts {
 /** The pinned path is a link, which newer versions of `mount` follow only if it is not the last component. */
 const fstabLine = ({ mountPoint, sizeMb, noswap }: Tmpfs): string =>
   `tmpfs ${mountPoint.pinnedPath}/. tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB}${noswap ? ',noswap' : ''} 0 0\n`;
+
+/** Whether a task has had to use the disk, where its secrets stay until its allocation is removed. */
+export const hasSecretsOnDisk = (task: Directory): boolean =>
+  [SECRETS_DIR, ...(isPrivateDirReserved(task.shownPath) ? [PRIVATE_DIR] : [])].some((name) => {
+    const stats = task.lstat(name);
+    return stats?.isDirectory() === true && stats.dev === task.stats.dev && (stats.mode & 0o777) !== MOUNT_POINT;
+  });
 
 function isMounted(task: Directory, name: string): boolean {
   const stats = task.lstat(name);

@@ -2,6 +2,7 @@ import { coresText } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { TaskStart } from '../drivers/task-driver.js';
+import { gapsOf, registerGaps, type IsolationGap } from '../isolation/isolation-gap.js';
 import { hasParent, prepareCgroups } from './cgroup-hierarchy.js';
 import { cgroupPlan, type CgroupHierarchy, type CgroupPlan, type TaskLimits } from './cgroup-plan.js';
 import { clientError } from '../errors.js';
@@ -33,10 +34,12 @@ export class TaskCgroups {
     | { readonly problem: string }
     | undefined;
   #hasWarned = false;
+  #shareFailure: string | undefined;
 
   constructor(options: TaskCgroupsOptions, { logger }: { readonly logger: Logger }) {
     this.#options = options;
     this.#logger = logger;
+    registerGaps(this, () => this.#findGaps());
   }
 
   /** Why tasks cannot be limited; `undefined` if they can. */
@@ -57,7 +60,9 @@ export class TaskCgroups {
     if ('problem' in found || found.place.cores.length === 0) return;
     try {
       shareCores(found.place, cores);
+      this.#shareFailure = undefined;
     } catch (error) {
+      this.#shareFailure = errorMessage(error);
       this.#logger.warn('tasks may use cores that others have reserved', {
         shared_cores: coresText(cores),
         error: errorMessage(error),
@@ -92,6 +97,15 @@ export class TaskCgroups {
     });
   }
 
+  #findGaps(): readonly IsolationGap[] {
+    const found = this.#find();
+    if ('problem' in found) return gapsOf('NO_CGROUPS', found.problem);
+    return [
+      ...(found.pids === undefined ? gapsOf('NO_PIDS_LIMIT', withoutPids(found.place)) : []),
+      ...gapsOf('CORES_SHARED', this.#shareFailure),
+    ];
+  }
+
   #find() {
     // Uninstalling another agent of this machine removes a parent that has no tasks.
     if (this.#place !== undefined && ('problem' in this.#place || hasParent(this.#place.place))) return this.#place;
@@ -100,9 +114,7 @@ export class TaskCgroups {
       const place = prepareCgroups({ root, parent: nameOf(parent), logger: this.#logger });
       const pids = applyPidsLimits(place, pidsLimits);
       if (pids === undefined) {
-        this.#logger.warn('tasks run without a limit on processes', {
-          error: `the pids controller in ${place.root} is missing or cannot be written`,
-        });
+        this.#logger.warn('tasks run without a limit on processes', { error: withoutPids(place) });
       }
       this.#place = { place, pids };
     } catch (error) {
@@ -121,6 +133,9 @@ export function limitsOf(
   if (cgroups === undefined && (task.surroundings?.cores.length ?? 0) > 0) throw withoutCores();
   return cgroups?.planFor(task, changes);
 }
+
+const withoutPids = ({ root }: CgroupHierarchy): string =>
+  `the pids controller in ${root} is missing or cannot be written`;
 
 const withoutCores = (problem = 'this agent cannot use the cpuset controller'): Error =>
   clientError({ code: 'DRIVER_START_REFUSED' }, `cannot reserve cores for the task: ${problem}`);

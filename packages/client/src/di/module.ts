@@ -2,6 +2,7 @@ import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable
 import { ContainerModule, type Bind } from 'inversify';
 import { RunTimeLimit } from '../hooks/run-time-limit.js';
 import { loadNodeIdentity } from '../identity/node-identity.js';
+import { findNodeGaps } from '../isolation/node-gaps.js';
 import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
 import { NodeStorage } from '../runtime/node-storage.js';
 import { createGroupNetworks, createHostMeter, createParts, type RuntimeParts } from '../runtime/parts/create-parts.js';
@@ -10,6 +11,7 @@ import { UsageSampler } from '../usage/usage-sampler.js';
 import { CsiLink, CsiService } from './csi.js';
 import { bindDrivers } from './drivers.js';
 import { bindFingerprinters } from './fingerprinters.js';
+import { IsolationProbe } from './isolation-probe.js';
 import { ServerFinder } from './server-finder.js';
 import { TaskNameServer } from './task-name-server.js';
 import {
@@ -18,15 +20,18 @@ import {
   ClientRuntime,
   ClientRuntimeOptions,
   DefaultClientRuntime,
+  DefaultExecDriver,
   DefaultGroupNetworks,
   DefaultHostMeter,
   DefaultJavaDriver,
+  ExecOptions,
   Fingerprinter,
   GroupNetworks,
   HostMeter,
   HostResolver,
   NodeIdentity,
   ServerLink,
+  TaskCgroups,
   TaskDriver,
   VolumeLink,
 } from './tokens.js';
@@ -81,6 +86,11 @@ export const clientModule = new ContainerModule(({ bind }) => {
   provide(bind(DefaultClientRuntime), { parts: Parts }, ({ parts }) => new ClientRuntimeImpl(parts));
   bind(ClientRuntime).toService(DefaultClientRuntime);
   bind(Startable).toService(DefaultClientRuntime);
+  provide(
+    bind(IsolationProbe),
+    { parts: Parts, cgroups: TaskCgroups, exec: DefaultExecDriver, sandbox: optional(ExecOptions) },
+    (deps) => ({ findGaps: () => findNodeGaps(deps) }),
+  );
   provide(
     bind(UsageSampler),
     { parts: Parts, clock: Clock, logger: namedLogger('client') },

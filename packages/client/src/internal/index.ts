@@ -31,3 +31,6 @@ export { CsiLink, CsiService } from '../di/csi.js';
 export type { CsiHost } from '../volumes/csi-service.js';
 export { propagationOf } from '../volumes/volume-mounts.js';
 export { keepUnreadable, readRecordFile } from '../host/record-file.js';
+export { IsolationProbe } from '../di/isolation-probe.js';
+export { findGapsOf, gapsOf, registerGaps, type IsolationGap } from '../isolation/isolation-gap.js';
+export { findSecretsOnDisk, listAllocRoots } from '../isolation/secrets-gaps.js';

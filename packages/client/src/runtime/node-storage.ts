@@ -51,6 +51,11 @@ export class NodeStorage {
     });
   }
 
+  /** Why new tasks get no tmpfs for their secrets. */
+  get tmpfsProblem(): string | undefined {
+    return this.#secrets.problem;
+  }
+
   /** Path of an entry in the state directory; `undefined` if the node is transient. */
   statePath(name: string): string | undefined {
     const { stateFolder } = this.#options;

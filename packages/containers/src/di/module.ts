@@ -1,4 +1,5 @@
 import { ClientRuntimeOptions, TaskDriver } from '@steppe/client/di';
+import { findGapsOf, IsolationProbe } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
@@ -26,6 +27,7 @@ export const containersModule = new ContainerModule(({ bind }) => {
     );
     bind(token).toService(builtIn);
     bind(TaskDriver).toService(token);
+    provide(bind(IsolationProbe), { part: builtIn }, ({ part }) => ({ findGaps: () => findGapsOf(part) }));
     provide(
       bind(Startable),
       { driver: builtIn },

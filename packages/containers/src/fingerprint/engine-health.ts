@@ -68,6 +68,13 @@ export class EngineHealth {
     return engineAbilities(this.#facts?.info, this.#facts?.podmanInfo);
   }
 
+  /** False while that is unknown. */
+  get lacksSeccomp(): boolean {
+    const isFilter = (option: string): boolean =>
+      option.startsWith('name=seccomp') && !option.includes('profile=unconfined');
+    return this.#facts?.info?.SecurityOptions.some(isFilter) === false;
+  }
+
   /** Waits for the details of an engine that was too busy for them in every check so far. Never rejects. */
   async completeAbilities(): Promise<void> {
     const facts = this.#facts;

@@ -39,6 +39,11 @@ export class ContainerCores {
     return cores === this.#refused || this.#deps.health.abilities.lacks.includes('cpuset') ? '' : cores;
   }
 
+  /** Whether the engine has refused to keep containers on the shared cores. */
+  get isRefused(): boolean {
+    return this.#failed.size > 0 || (this.#refused === this.#shared && this.#refused !== '');
+  }
+
   /**
    * Stops asking for shared cores if an error shows that the engine does not have them, as on another machine.
    * @returns whether it does

@@ -1,3 +1,4 @@
+import { findGapsOf, IsolationProbe } from '@steppe/client/internal';
 import { join, resolve } from 'node:path';
 import { AllocationHook, ConsulApi, Fingerprinter, TaskApi } from '@steppe/client/di';
 import { machineInterfaces, templateSettings } from '@steppe/config';
@@ -38,6 +39,7 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       new TemplatesHook({ ...deps, settings: templateSettings(config.client.template), interfaces: machineInterfaces }),
   );
   bind(AllocationHook).toService(TemplatesHook);
+  provide(bind(IsolationProbe), { part: TemplatesHook }, ({ part }) => ({ findGaps: () => findGapsOf(part) }));
   provide(
     bind(Startable),
     { hook: TemplatesHook },

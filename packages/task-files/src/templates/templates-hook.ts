@@ -1,4 +1,5 @@
 import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
+import { gapsOf, registerGaps, type IsolationGap } from '@steppe/client/internal';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
 import type { SecretPrograms } from '../secret-programs/secret-programs.js';
@@ -35,6 +36,7 @@ export class TemplatesHook implements AllocationHook {
     this.#deps = deps;
     this.#pool = new RenderPool({ clock, logger });
     this.#shares = new TemplateShares({ renderer: this.#pool, renderSimple, clock });
+    registerGaps(this, () => this.#findGaps());
   }
 
   attach(allocation: AllocHookContext): AttachedHook | undefined {
@@ -52,5 +54,9 @@ export class TemplatesHook implements AllocationHook {
   /** Stops the renderer processes, which otherwise exit after ten idle seconds. */
   stop(): void {
     this.#pool.stop();
+  }
+
+  #findGaps(): readonly IsolationGap[] {
+    return gapsOf('TEMPLATES_IN_AGENT', this.#pool.findProblem());
   }
 }

@@ -4,6 +4,7 @@ import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
 import { DOMAIN_CHECK } from './domain-check.js';
 import { EXTENSION_CHECKS } from './extension-checks.js';
+import { ISOLATION_CHECK } from './isolation-check.js';
 import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
 import { NODE_CHECKS } from './node-checks.js';
@@ -23,6 +24,7 @@ export const CHECKS: readonly Check[] = [
   ...AGENT_CHECKS,
   ...SECURITY_CHECKS,
   CONFINEMENT_CHECK,
+  ISOLATION_CHECK,
   UNHEARD_CHECK,
   ...NODE_CHECKS,
   VAULT_CHECK,

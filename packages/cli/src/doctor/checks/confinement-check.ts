@@ -4,6 +4,8 @@ import { eachAgent, given, settingsOf, type Check, type Finding, type Outcome } 
 interface Recommendation extends Pick<Finding, 'cause' | 'remedy'> {
   /** False for an agent that is too old to have the setting, because it would refuse the remedy. */
   readonly isLacking: (attributes: NodeAttributes) => boolean;
+  /** Whether the node is configured for the protection, and still lacks it. */
+  readonly isFallback?: boolean;
 }
 
 const inPlugin = (name: string, settings: string): string => `plugin "${name}" { config { ${settings} } }`;
@@ -41,6 +43,7 @@ const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     isLacking: (attributes) => attributes['driver.exec.seccomp'] === 'unavailable',
+    isFallback: true,
     cause: 'It cannot load a seccomp filter for sandboxed tasks',
     remedy: 'On x64 and arm64, install perl, and restart its agent.',
   },
@@ -68,9 +71,9 @@ const RECOMMENDATIONS: readonly Recommendation[] = [
 function recommend({ subject, attributes }: AgentFacts): readonly Outcome[] {
   if (attributes === undefined) return [];
   const findingsOf = (values: NodeAttributes): readonly Finding[] =>
-    RECOMMENDATIONS.filter(({ isLacking }) => isLacking(values)).map(({ cause, remedy }) => ({
-      // A region whose jobs are all trusted needs none of these, so they do not affect the exit code.
-      severity: 'info',
+    RECOMMENDATIONS.filter(({ isLacking }) => isLacking(values)).map(({ cause, remedy, isFallback = false }) => ({
+      // A region whose jobs are all trusted needs none of the settings, so they do not affect the exit code.
+      severity: isFallback ? 'warning' : 'info',
       subject,
       cause,
       remedy,

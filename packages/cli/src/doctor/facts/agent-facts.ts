@@ -17,6 +17,14 @@ export interface AgentFacts {
   readonly diagnostics: Fact<Diagnostics>;
   /** Only for a node. */
   readonly attributes?: Fact<NodeAttributes>;
+  /** Only for a node; `undefined` as a value if its version does not report them. */
+  readonly isolation?: Fact<readonly ReportedGap[] | undefined>;
+}
+
+/** A protection that a node lacks. A newer agent may have codes that this program does not know. */
+export interface ReportedGap {
+  readonly code: string;
+  readonly detail: string;
 }
 
 export type NodeAttributes = Readonly<Record<string, string>>;
@@ -111,6 +119,8 @@ const DIAGNOSTICS = object({
   Disks: list(object({ Path: text, SizeBytes: number, AvailableBytes: number, Inodes: number, FreeInodes: number })),
 });
 
+const ISOLATION = object({ IsolationGaps: v.optional(list(object({ Code: text, Detail: text }))) });
+
 /** Needs no token, and describes only the agent at the address. */
 export async function readHealth(client: ApiClient, options: RequestOptions): Promise<readonly CheckResult[]> {
   const report = await client.get('/v1/agent/health', { stale: true }, options).catch(reportIn);
@@ -178,6 +188,16 @@ export async function readDiagnostics(
       freeInodes: disk.FreeInodes,
     })),
   };
+}
+
+/** A request of its own, because it can take too long for a comparison of clocks. */
+export async function readIsolation(
+  client: ApiClient,
+  target: AgentTarget,
+  options: RequestOptions,
+): Promise<readonly ReportedGap[] | undefined> {
+  const reply = await client.get('/v1/agent/diagnostics', { ...target, isolation: true }, options);
+  return decodeValue(ISOLATION, reply).IsolationGaps?.map(({ Code, Detail }) => ({ code: Code, detail: Detail }));
 }
 
 const labelled = (label: string, names: string): readonly string[] =>

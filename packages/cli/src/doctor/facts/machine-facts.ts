@@ -1,5 +1,7 @@
+import { findSecretsOnDisk, listAllocRoots, type IsolationGap } from '@steppe/agent-core/internal';
 import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
 import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
+import { requireMounts } from '@steppe/runtime/internal';
 import { findAddressProblem, findUnfinishedCommand, readDeparture } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
@@ -52,6 +54,8 @@ export interface InstalledAgent {
   readonly disks: Fact<readonly DiskSpace[]>;
   /** `undefined` without the client role. */
   readonly cgroups: Cgroups | undefined;
+  /** What its directories show, as far as this user can read them. */
+  readonly isolation?: readonly IsolationGap[] | undefined;
   readonly health: LocalAgent;
   /** The version that it runs; `undefined` if it does not tell. */
   readonly version?: string | undefined;
@@ -85,11 +89,12 @@ export async function collectMachineFacts(
   deadline: Deadline,
 ): Promise<MachineFacts> {
   const inspect = async (paths: readonly string[], config: AgentConfig): Promise<InstalledAgent> => {
-    const [etcdProblem, disks, health, version] = await Promise.all([
+    const [etcdProblem, disks, health, version, isolation] = await Promise.all([
       needsEtcd(config) ? deadline.attempt(() => findEtcdProblem(config, caller)) : undefined,
       deadline.attempt(() => readDataDiskSpace(config)),
       askLocalAgent(config, deadline),
       deadline.attempt(({ signal }) => askLocalVersion(config, signal)),
+      deadline.attempt(() => inspectAllocations(config)),
     ]);
     return {
       paths,
@@ -103,6 +108,7 @@ export async function collectMachineFacts(
       etcdProblem,
       disks,
       cgroups: config.client.enabled ? inspectCgroups(config) : undefined,
+      isolation: valueOf(isolation),
       health,
       version: valueOf(version),
     };
@@ -116,6 +122,13 @@ export async function collectMachineFacts(
     installations,
     agents: await Promise.all(agents),
   };
+}
+
+async function inspectAllocations({ client, dataDir }: AgentConfig): Promise<readonly IsolationGap[]> {
+  if (!client.enabled) return [];
+  const parent = client.allocDir || join(dataDir, 'alloc');
+  await requireMounts(parent);
+  return findSecretsOnDisk(listAllocRoots(parent));
 }
 
 function inspectSetup([file = '']: readonly string[], config: AgentConfig): SetupFacts | undefined {

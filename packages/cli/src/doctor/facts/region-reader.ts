@@ -18,6 +18,7 @@ import * as v from 'valibot';
 import { jsonField } from '../../shared/json-field.js';
 import {
   readDiagnostics,
+  readIsolation,
   readSettings,
   type AgentFacts,
   type AgentTarget,
@@ -180,7 +181,10 @@ export class RegionReader {
     return {
       settings,
       diagnostics: await this.#read('agent:read', (options) => readDiagnostics(this.#client, target, options)),
-      ...(nodeId !== '' && { attributes: await this.#attributes(nodeId) }),
+      ...(nodeId !== '' && {
+        attributes: await this.#attributes(nodeId),
+        isolation: await this.#read('agent:read', (options) => readIsolation(this.#client, target, options)),
+      }),
     };
   }
 

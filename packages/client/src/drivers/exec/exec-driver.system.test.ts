@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { TaskCgroups } from '../../cgroups/task-cgroups.js';
+import { observeTask } from '../../isolation/observe-task.js';
 import { DRIVER_CONFORMANCE } from '../../testing/driver-conformance.js';
 import type { RunningTask, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
@@ -181,6 +182,60 @@ if (detected) {
         hiding,
       );
       expect(stdout).toBe('rest\n');
+    });
+
+    test.each(['/node', '/'])("does not see the agent's files in %s after they are replaced", async (target) => {
+      const node = createTempDirectory();
+      const change = (script: string): unknown => execFileSync('sh', ['-ec', `umask 022; ${script}`], { cwd: node });
+      change(`chmod 755 .; mkdir -p opt/app opt/keys opt/live opt/closed links late; chmod 700 opt/closed
+        for file in top.hcl "opt/it's *.hcl" opt/app/a.hcl opt/keys/key opt/closed/key opt/closed/other; do echo secret >"$file"; done
+        echo public >'opt/.a b'; ln -s '.a b' opt/link; ln -s ../opt/keys/key links/key`);
+      const hidden = [
+        'top.hcl',
+        "opt/it's *.hcl",
+        'opt/app/a.hcl',
+        'opt/keys',
+        'opt/closed/key',
+        'links/key',
+        'late/key',
+      ];
+      const system = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+      const hiddenPaths = hidden.map((name) => join(node, name));
+      const task = await driverWith({}, { chrootEnv: { ...system, [node]: target }, hiddenPaths }).start(
+        startOf('sleep 100'),
+      );
+      await beside(task, 'true');
+      change(`sed -i s/secret/secrets/ top.hcl links/key; sed -i.bak s/secret/secrets/ opt/it*; rm -r opt/app opt/keys; mkdir opt/app opt/keys
+        for file in opt/app/a.hcl opt/keys/key ${target === '/' ? '' : 'late/key'}; do echo secret >$file; done
+        echo edited >>'opt/.a b'; echo new >opt/live/file`);
+      const seen = await beside(
+        task,
+        `cd ${target}; grep -rs secret top.hcl opt links late; cat opt/link opt/live/file`,
+      );
+      const flags = await beside(
+        task,
+        `grep -E ' (/node)?/opt(/live)? ' /proc/self/mountinfo | cut -d' ' -f6 | grep -v '^ro,.*nodev'`,
+      );
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
+      expect([seen, flags, log('stderr').replace('Killed\n', '')]).toEqual(['public\nedited\nnew\n', '', '']);
+    });
+
+    test.each(['off', 'default'])('shows an observer what it sees, and whether its filter is %s', async (seccomp) => {
+      const task = await driverWith({ seccomp }, { hiddenPaths: ['/etc/group', '/usr/share'] }).start(
+        startOf('sleep 100'),
+      );
+      await beside(task, 'true');
+      const paths = ['/etc/group', '/etc/passwd', '/usr/share', '/usr/share/misc', '/usr/lib'];
+      const observed = observeTask(
+        join(allocation, 'main'),
+        paths.map((source) => ({ source, target: source })),
+      );
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
+      expect(observed).toEqual({
+        isUnlimited: false,
+        isUnfiltered: seccomp === 'off',
+        visible: ['/etc/passwd', '/usr/lib'],
+      });
     });
 
     test('sees the processes of the node only if the node allows it', async () => {

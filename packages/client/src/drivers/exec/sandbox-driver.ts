@@ -42,7 +42,7 @@ export interface ExecDriverDeps {
 }
 
 const DEFAULT_USER = 'nobody';
-const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
+export const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
 /**
  * Fails with the reason if a tool or a privilege is missing. BusyBox lacks `env -S`, and util-linux before 2.34
  * `--root`.

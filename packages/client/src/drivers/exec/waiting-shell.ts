@@ -42,7 +42,8 @@ export async function waitForIsolatedShell(shim: number, clock: Clock): Promise<
   return undefined;
 }
 
-function isIsolated(pid: number): boolean {
+/** Whether a waiting shell has a complete root. */
+export function isIsolated(pid: number): boolean {
   const root = join(PROCESSES, `${pid}`, 'root');
   try {
     // In the order of the steps that build the root.

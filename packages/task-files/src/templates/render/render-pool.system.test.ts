@@ -48,6 +48,7 @@ test('renders in the calling thread, with a warning, if the program cannot be lo
   pool = new RenderPool({ clock, logger, program: `${PROGRAM}.missing` });
   expect([await render(QUICK), await render(QUICK)]).toEqual(['webweb', 'webweb']);
   expect(JSON.stringify(logger.lines)).toContain('templates are rendered in the main thread');
+  expect(pool.findProblem()).toBeDefined();
 });
 
 test('limits dependencies and the length of errors', async () => {

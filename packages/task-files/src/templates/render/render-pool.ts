@@ -29,6 +29,7 @@ export class RenderPool implements Renderer {
   readonly #waiting = new Set<(renderer: RenderProcess | undefined) => void>();
   /** `null` if a bundled app lacks the program, or it cannot be loaded. */
   #program: string | null | undefined;
+  #problem: string | undefined;
   #isStarting = false;
   #hasEverStarted = false;
   #growth: Timer | undefined;
@@ -51,6 +52,12 @@ export class RenderPool implements Renderer {
         this.#release(renderer);
       }
     }
+  }
+
+  /** Why templates are rendered in the calling thread. */
+  findProblem(): string | undefined {
+    this.#findProgram();
+    return this.#problem;
   }
 
   stop(): void {
@@ -77,6 +84,7 @@ export class RenderPool implements Renderer {
 
   #fallBack(error: unknown): void {
     this.#program = null;
+    this.#problem = errorMessage(error);
     this.#deps.logger.warn('templates are rendered in the main thread, where a job can stall the agent', {
       error: errorMessage(error),
     });
