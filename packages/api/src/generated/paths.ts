@@ -382,6 +382,7 @@ export interface AgentCertificateRenewal {
 export interface AgentDiagnostics {
   Checks: readonly { Code?: string; Message: string; Name: string; OK: boolean; Role: 'client' | 'server' }[];
   Disks: readonly { AvailableBytes: number; FreeInodes: number; Inodes: number; Path: string; SizeBytes: number }[];
+  IsolationGaps?: readonly { Code: string; Detail: string }[];
   Time: string;
 }
 
@@ -4631,6 +4632,8 @@ export interface Paths {
         client_id?: string;
         /** Region of the named agent. Default: that of this agent. */
         region?: string;
+        /** Adds `IsolationGaps`. */
+        isolation?: boolean;
       };
       reply: AgentDiagnostics;
     };
