@@ -252,9 +252,10 @@ test('a huge sparse file is not sent to the engine as an image archive', async (
 test.each([
   [{ SecurityOptions: ['name=seccomp,profile=default'] }, []],
   [{ SecurityOptions: ['name=seccomp,profile=unconfined'] }, ['ENGINE_WITHOUT_SECCOMP']],
+  [{ OSType: '' }, []],
   [{ MemoryLimit: false }, ['ENGINE_WITHOUT_LIMITS', 'ENGINE_WITHOUT_SECCOMP']],
 ])('an engine with %j has the isolation gaps %j', async (answer, codes) => {
-  engine.plan('GET /info', { status: 200, answer });
+  engine.plan('GET /info', { status: 200, answer: { OSType: 'linux', ...answer } });
   const driver = newDriver();
   await driver.fingerprint();
   expect((await findGapsOf(driver)).map(({ code }) => code)).toEqual(codes);

@@ -186,6 +186,7 @@ export class ContainerDriver implements TaskDriver {
 
   async #findGaps(): Promise<readonly IsolationGap[]> {
     const { health } = this.#deps;
+    if (!health.isHealthy) return [];
     await health.completeAbilities();
     const { lacks } = health.abilities;
     return [

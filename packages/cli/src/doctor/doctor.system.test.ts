@@ -357,7 +357,7 @@ test('5,000 nodes are read in pages, sampled and grouped', async () => {
     { Subject: expect.stringMatching(/ and 4995 more$/), Remedy: expect.stringContaining('NODE_ID') },
   ]);
   expect(Notes).toContainEqual(expect.stringContaining('25 of 5000 nodes'));
-  expect(agent.seen().filter((request) => request.includes('diagnostics?node_id'))).toHaveLength(25);
+  expect(agent.seen().filter((request) => request.includes('diagnostics?node_id'))).toHaveLength(2 * 25);
 });
 
 test('-all-nodes asks every node', async () => {

@@ -72,7 +72,8 @@ export class EngineHealth {
   get lacksSeccomp(): boolean {
     const isFilter = (option: string): boolean =>
       option.startsWith('name=seccomp') && !option.includes('profile=unconfined');
-    return this.#facts?.info?.SecurityOptions.some(isFilter) === false;
+    const info = this.#facts?.info;
+    return info?.OSType === 'linux' && !info.SecurityOptions.some(isFilter);
   }
 
   /** Waits for the details of an engine that was too busy for them in every check so far. Never rejects. */
