@@ -24,7 +24,7 @@ export function listHelper(): Helper {
   // Outside of a bundle, it has several modules and a dependency.
   const own = readPackage(join(directory, '../../..'));
   const project = { ...own, manifest: { ...own.manifest, dependencies: {}, peerDependencies: {} } };
-  const installation = readInstallation(project, [findPackage('sirv', own.directory) ?? 'sirv']);
+  const installation = readInstallation(project, [findPackage('mrmime', own.directory) ?? 'mrmime']);
   const root = commonDirectory(own.directory, [
     ...installation.installed.map((each) => each.directory),
     ...installation.links.keys(),

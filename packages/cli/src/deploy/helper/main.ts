@@ -1,5 +1,5 @@
 // The helper that `steppe deploy` uploads beside an app that needs it. As a preload, it prepares the app's process. As the main
-// module, it serves a site or runs a command. It runs on the node, so it may import only this directory and `sirv`.
+// module, it serves a site or runs a command. It runs on the node, so it may import only this directory and `mrmime`.
 import { fileURLToPath } from 'node:url';
 import { holdAllocation, runHeld } from './held-allocation.js';
 import { servePreviousAssets } from './previous-assets.js';

@@ -1,14 +1,13 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { Server, type IncomingMessage, type ServerResponse } from 'node:http';
 import { join, posix } from 'node:path';
-import sirv from 'sirv';
-
-export const YEAR_SECONDS = 31_536_000;
+import { listPublicFiles, pathOf } from './public-files.js';
+import { IMMUTABLE, sendFile } from './send-file.js';
 
 interface Asset {
   /** The end of its URL. The start depends on the settings of the app. */
   readonly suffix: string;
-  readonly serve: (request: IncomingMessage, response: ServerResponse) => void;
+  readonly file: string;
 }
 
 /**
@@ -19,17 +18,10 @@ interface Asset {
 export function servePreviousAssets(local: string, assets: string): void {
   const byName = new Map<string, readonly Asset[]>();
   for (const release of readdirSync(join(local, 'previous'))) {
-    const directory = join(local, 'previous', release, assets);
-    if (!existsSync(directory)) continue;
-    const send = sirv(directory, { etag: true, maxAge: YEAR_SECONDS, immutable: true, extensions: [] });
-    for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
-      if (existsSync(join(local, 'app', assets, name)) || !statSync(join(directory, name)).isFile()) continue;
-      const serve: Asset['serve'] = (request, response) => {
-        request.url = encodeURI(`/${name}`);
-        send(request, response);
-      };
+    for (const [name, file] of listPublicFiles(join(local, 'previous', release, assets))) {
+      if (existsSync(join(local, 'app', assets, name))) continue;
       const key = posix.basename(name);
-      byName.set(key, [...(byName.get(key) ?? []), { suffix: `/${posix.basename(assets)}/${name}`, serve }]);
+      byName.set(key, [...(byName.get(key) ?? []), { suffix: `/${posix.basename(assets)}${name}`, file }]);
     }
   }
   // oxlint-disable-next-line typescript/unbound-method -- the proxy passes the server on
@@ -38,18 +30,8 @@ export function servePreviousAssets(local: string, assets: string): void {
       const [event, request, response] = args;
       const path = event === 'request' && /^(?:GET|HEAD)$/.test(request.method ?? '') ? pathOf(request) : '';
       const asset = byName.get(posix.basename(path))?.find(({ suffix }) => path.endsWith(suffix));
-      if (asset === undefined) return Reflect.apply(emit, server, args);
-      asset.serve(request, response);
-      return true;
+      const isSent = asset !== undefined && sendFile(response, asset.file, { 'Cache-Control': IMMUTABLE });
+      return isSent || Reflect.apply(emit, server, args);
     },
   });
-}
-
-export function pathOf({ url = '' }: IncomingMessage): string {
-  const [path = ''] = url.split('?', 1);
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
 }

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import sirv from 'sirv';
-import { pathOf, YEAR_SECONDS } from './previous-assets.js';
+import { listPublicFiles, pathOf } from './public-files.js';
+import { IMMUTABLE, sendFile } from './send-file.js';
 
 /** Serves a directory on `PORT`. @param args - `--assets` with the path of the hashed files, and `--all-pages` */
 export function serveSite(directory: string, args: readonly string[]): void {
@@ -14,28 +14,40 @@ export function serveSite(directory: string, args: readonly string[]): void {
   // By a common convention, a site with a page for errors is no single-page app, unless it also has 200.html.
   const fallback = has('200.html') ? '/200.html' : hasAllPages || notFound !== undefined ? undefined : '/index.html';
   const isAsset = (path: string): boolean => assets !== undefined && path.startsWith(`/${assets}/`);
-  const send = sirv(directory, {
-    etag: true,
-    gzip: true,
-    brotli: true,
-    setHeaders: (response, path) => {
+  const files = listPublicFiles(directory);
+  const send = (response: ServerResponse, path: string): boolean =>
+    candidatesOf(path, response.req).some((name) => {
+      const file = files.get(name);
+      if (file === undefined) return false;
       // Builds copy the files of `public` under their own names.
       const isHashed = isAsset(path) && !existsSync(join('public', path));
-      response.setHeader('Cache-Control', isHashed ? `public, max-age=${YEAR_SECONDS}, immutable` : 'no-cache');
-    },
-  });
-  const answerMissing = (request: IncomingMessage, response: ServerResponse): void => {
+      return sendFile(response, file, { 'Cache-Control': isHashed ? IMMUTABLE : 'no-cache', Vary: 'Accept-Encoding' });
+    });
+  const answer = (request: IncomingMessage, response: ServerResponse): void => {
     const path = pathOf(request);
+    // Some generators leave escapes such as %23 in the names of files.
+    if (send(response, pathOf(request, decodeURI)) || send(response, path)) return;
     const isPage = !isAsset(path) && (extname(path) === '' || request.headers.accept?.includes('text/html') === true);
-    if (isPage && fallback !== undefined) return send(Object.assign(request, { url: fallback }), response);
+    if (isPage && fallback !== undefined && send(response, fallback)) return;
     const type = notFound === undefined ? 'text/plain' : 'text/html; charset=utf-8';
     response.writeHead(404, { 'Cache-Control': 'no-cache', 'Content-Type': type }).end(notFound ?? 'Not found');
   };
   const server = createServer((request, response) => {
-    if (request.method === 'GET' || request.method === 'HEAD')
-      send(request, response, () => answerMissing(request, response));
+    if (request.method === 'GET' || request.method === 'HEAD') answer(request, response);
     else response.writeHead(405, { Allow: 'GET, HEAD' }).end();
   });
   server.listen(Number(process.env['PORT']));
   process.once('SIGTERM', () => server.close());
+}
+
+/** The files that can answer for a path, the best first. A build may have compressed them. */
+function candidatesOf(path: string, { headers }: IncomingMessage): readonly string[] {
+  const accepted = (headers['accept-encoding'] ?? '').toLowerCase().replaceAll(' ', '').split(',');
+  const compressed = (encoding: string, ending: string): readonly string[] =>
+    accepted.some((each) => each.split(';')[0] === encoding && Number(each.split(';q=')[1]) !== 0)
+      ? [`.html${ending}`, `.htm${ending}`, ending]
+      : [];
+  const base = path.endsWith('/') ? path.slice(0, -1) : path;
+  const endings = [...compressed('br', '.br'), ...compressed('gzip', '.gz'), '', '.html', '.htm'];
+  return endings.flatMap((ending) => [`${base}${ending}`, `${base}/index${ending}`]);
 }
