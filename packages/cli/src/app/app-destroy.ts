@@ -1,12 +1,13 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
+import { requireTarget } from '../deploy/app-identity.js';
 import { listVolumes, volumePrefix } from '../deploy/app-volumes.js';
 import { listParts, type Part } from '../deploy/app-parts.js';
 import { unlessMissing } from '../deploy/deployed-job.js';
 import { warnTo } from '../deploy/release-notices.js';
 import { oneLine } from '../format/control-characters.js';
-import { defineCommand } from '../shared/command.js';
+import { defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { unlessDenied } from '../shared/unless-denied.js';
@@ -26,7 +27,9 @@ export const appDestroy = defineCommand({
   run: async ({ flags, io }) => {
     const app = chooseApp(flags, io);
     const { client, name } = app;
-    const job = await readService(app);
+    if (app.ignoredNamespace !== undefined)
+      throw new UsageError('Name the namespace of the app to destroy with -namespace');
+    const job = await readService(app, io);
     const listing = listVolumes(client, volumePrefix(name));
     const volumes =
       (await (flags.volumes === true
@@ -37,6 +40,7 @@ export const appDestroy = defineCommand({
     const variables = job === undefined && parts.length === 0 ? [] : await listVariables(client, name);
     const doomed = flags.volumes === true ? volumes : [];
     if (job === undefined && parts.length + doomed.length === 0) throw noSuchApp(app);
+    requireTarget(app, job);
     await requireAllLaunches(client, parts);
     const names = oneLine(volumes.map(({ Name }) => Name).join(', '));
     const question = `Destroy the app "${name}" with all its versions and stored values${doomed.length === 0 ? '' : `, and the data of ${names}`}?`;
@@ -61,7 +65,9 @@ export const appDestroy = defineCommand({
     }
 
     if (volumes.length > doomed.length)
-      io.writeOut(`Its data stays in ${names}. To delete it, run this again with -volumes.\n`);
+      io.writeOut(
+        `Its data stays in ${names}. To delete it, run this again with -volumes${app.claimedTarget === undefined ? '' : ` -namespace=${app.scope['namespace'] ?? 'default'}, and without -target`}.\n`,
+      );
     return 0;
   },
 });

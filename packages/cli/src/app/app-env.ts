@@ -1,12 +1,15 @@
 import type { Job, Task } from '@steppe/api';
 import type { FlagValues } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
+import { cronTasksOf } from '../deploy/app-parts.js';
 import type { Strings } from '../deploy/app-runtime.js';
 import { syncCronTasks } from '../deploy/cron-tasks.js';
-import { META, taskOf, variablePath } from '../deploy/deployed-job.js';
+import { editedJob, META, taskOf, variablePath } from '../deploy/deployed-job.js';
 import { parseDotenv } from '../deploy/dotenv.js';
 import { frameworkNamed } from '../deploy/frameworks.js';
+import { PART_NAME } from '../deploy/package-settings.js';
 import { registerJob } from '../deploy/register-job.js';
+import { runtimeOf } from '../deploy/registered-runtime.js';
 import { warnTo } from '../deploy/release-notices.js';
 import { followRollout } from '../deploy/rollout.js';
 import { copyItems, readValues, storeEnv } from '../deploy/stored-env.js';
@@ -66,6 +69,7 @@ export const appEnvSet = defineCommand({
     }
     if (values.has('PORT')) throw new UsageError('The job sets PORT. `steppe deploy -port` chooses a static port');
     const app = await findApp(flags, io);
+    requireUnedited(app.job);
     judgeValues(values).forEach(warnTo(io));
     return rollOut(app, { ...keysOf(app.job), ...(await storeEnv(app.client, app.name, values)) }, { flags, io });
   },
@@ -78,6 +82,7 @@ export const appEnvUnset = defineCommand({
   run: async ({ flags, args, io }) => {
     if (args.length === 0) throw new UsageError('This command takes at least one argument: <name>');
     const app = await findApp(flags, io);
+    requireUnedited(app.job);
     const keys = keysOf(app.job);
     for (const name of args)
       if (!Object.hasOwn(keys, name)) warnTo(io)(`the app has no stored value ${name.split('=')[0]}`);
@@ -87,6 +92,14 @@ export const appEnvUnset = defineCommand({
     });
   },
 });
+
+/** The job is about to be registered with the caller's rights, and the names of its groups become paths of variables. */
+function requireUnedited(job: Job): void {
+  // The cron tasks would otherwise be refused only after the rollout.
+  if (Object.keys(cronTasksOf(job)).length > 0) runtimeOf(job, () => undefined);
+  const odd = job.TaskGroups?.find(({ Name, Tasks }) => !PART_NAME.test(Name) || Tasks?.[0]?.Name !== 'app');
+  if (odd !== undefined) throw editedJob(job, `a group "${odd.Name}" that is no process of an app`);
+}
 
 async function readLines(io: CliIo): Promise<ReadonlyMap<string, string>> {
   const text = await readText('-', io);
@@ -124,7 +137,9 @@ async function rollOut(
   );
   const TaskGroups = groups.map((group) => ({
     ...group,
-    Tasks: group.Tasks?.map((task) => withKeys(task, keys, variablePath(name, group.Name))) ?? null,
+    Tasks:
+      group.Tasks?.map((task) => (task.Name === 'app' ? withKeys(task, keys, variablePath(name, group.Name)) : task)) ??
+      null,
   }));
   const written = await registerJob(client, { ...job, TaskGroups }, job.JobModifyIndex);
   printWarnings(written, io);

@@ -1,12 +1,14 @@
 import type { ApiClient, JobDispatchResponse } from '@steppe/api';
 import { posix } from 'node:path';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
-import { HELPER_DIRECTORY, runtimeOf, type Runtime } from '../deploy/app-runtime.js';
+import { HELPER_DIRECTORY, type Runtime } from '../deploy/app-runtime.js';
 import { awaitAllocation, explainFailure, hasEnded, hasStarted } from '../deploy/batch-allocation.js';
 import { oneOffJob, type BatchJob } from '../deploy/batch-jobs.js';
 import { META } from '../deploy/deployed-job.js';
 import { sendHelper } from '../deploy/helper-files.js';
 import { registerPart } from '../deploy/register-job.js';
+import { runtimeOf } from '../deploy/registered-runtime.js';
+import { warnTo } from '../deploy/release-notices.js';
 import { copyItems } from '../deploy/stored-env.js';
 import { placementFailures } from '../eval/placement-failure.js';
 import { defineCommand, UsageError } from '../shared/command.js';
@@ -29,8 +31,11 @@ export const appRun = defineCommand({
     const words = args[0] === '--' ? args.slice(1) : args;
     if (words.length === 0) throw new UsageError('This command takes at least one argument: <command>');
     if ((flags.memory ?? 64) < 64) throw new UsageError(`-memory must be at least 64, got ${flags.memory}`);
+    // The command would run in production.
+    if ((flags.target ?? flags.name) === undefined && words.some((word) => /^-target(?:=|$)/.test(word)))
+      throw new UsageError('Put -target before the command. If it is a flag of the command, quote the whole command');
     const { client, name, job } = await findApp(flags, io);
-    const runtime = { ...runtimeOf(job), ...(flags.memory !== undefined && { memory: flags.memory }) };
+    const runtime = { ...runtimeOf(job, warnTo(io)), ...(flags.memory !== undefined && { memory: flags.memory }) };
     const helper = await sendHelper(client, io);
     const parent = oneOffJob(runtime, helper);
     await copyItems(client, name, runtime.storedKeys, [parent.variable]);

@@ -1,9 +1,10 @@
 import type { AllocationListStub, ApiClient, Job } from '@steppe/api';
 import { isDeepStrictEqual } from 'node:util';
-import { runtimeOf } from '../deploy/app-runtime.js';
 import { listVolumes, volumePrefix } from '../deploy/app-volumes.js';
 import { CRON_PREFIX, cronTasksOf, listParts, type Part } from '../deploy/app-parts.js';
 import { isIdle, partId } from '../deploy/deployed-job.js';
+import { warnOfFaultyHelper } from '../deploy/helper-version.js';
+import { ownVolumesOf, releaseOf } from '../deploy/registered-runtime.js';
 import { warnTo } from '../deploy/release-notices.js';
 import { listAddresses } from '../deploy/rollout.js';
 import { groupNamed } from '../deploy/settings.js';
@@ -47,6 +48,7 @@ export const appStatus = defineCommand({
       formatTable(['Volume', 'Mounted At', 'Node', 'State'], await volumeRows(client, job)),
     ];
     io.writeOut(`${sections.filter((section) => section !== '').join('\n\n')}\n`);
+    warnOfFaultyHelper(job, warnTo(io));
     if (domains.length > 0) await warnUnlessServed(client, job.Namespace, warnTo(io));
     return 0;
   },
@@ -70,7 +72,6 @@ function cronRows(client: ApiClient, job: Job, parts: readonly Part[]): Promise<
   const prefix = partId(job.ID, CRON_PREFIX);
   const registered = parts.filter(({ ID, ParentID, Stop }) => ID.startsWith(prefix) && ParentID === '' && !Stop);
   const names = new Set([...Object.keys(cronTasksOf(job)), ...registered.map(({ ID }) => ID.slice(prefix.length))]);
-  const releaseOf = (each: Job): unknown => [runtimeOf(each).artifacts, runtimeOf(each).storedKeys];
   return Promise.all(
     [...names].map(async (name) => {
       const id = `${prefix}${name}`;
@@ -96,7 +97,7 @@ async function describeRun(client: ApiClient, { ID: id, SubmitTime, Status }: Pa
 }
 
 async function volumeRows(client: ApiClient, job: Job): Promise<readonly string[][]> {
-  const { volumes } = runtimeOf(job);
+  const volumes = ownVolumesOf(job);
   const known = volumes.length === 0 ? [] : await unlessDenied(listVolumes(client, volumePrefix(job.ID)));
   return volumes.map(({ source, destination }) => {
     const volume = known?.find(({ Name }) => Name === source);

@@ -1,8 +1,8 @@
 import type { Job } from '@steppe/api';
 import type { FlagValues } from '@steppe/values';
 import { existsSync } from 'node:fs';
-import { APP_FLAGS, identifyApp, type AppIdentity } from '../deploy/app-identity.js';
-import { isFromDeploy, unlessMissing } from '../deploy/deployed-job.js';
+import { APP_FLAGS, checkOwnData, identifyApp, requireTarget, type AppIdentity } from '../deploy/app-identity.js';
+import { isFromDeploy, isLegacyJob, unlessMissing } from '../deploy/deployed-job.js';
 import { readPackage } from '../deploy/packages.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
@@ -20,15 +20,20 @@ export function chooseApp(flags: Flags, io: CliIo): AppIdentity {
 }
 
 /** @returns `undefined` if the app has no service @throws an `Error` if a job of that name is not an app */
-export async function readService({ client, name }: AppIdentity): Promise<Job | undefined> {
-  const job = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
-  if (job === undefined || isFromDeploy(job)) return job;
-  throw new Error(`\`steppe deploy\` did not create the job "${name}", so use the commands of \`steppe job\` for it.`);
+export async function readService(app: AppIdentity, io: CliIo): Promise<Job | undefined> {
+  const job = await unlessMissing(app.client.get('/v1/job/{id}', { id: app.name }));
+  if (job !== undefined && !isFromDeploy(job))
+    throw new Error(
+      `\`steppe deploy\` did not create the job "${app.name}", so use the commands of \`steppe job\` for it.`,
+    );
+  checkOwnData(app, job !== undefined && isLegacyJob(job), io);
+  if (job !== undefined) requireTarget(app, job);
+  return job;
 }
 
 export async function findApp(flags: Flags, io: CliIo): Promise<AppIdentity & { readonly job: Job }> {
   const app = chooseApp(flags, io);
-  const job = await readService(app);
+  const job = await readService(app, io);
   if (job === undefined) throw noSuchApp(app);
   return { ...app, job };
 }

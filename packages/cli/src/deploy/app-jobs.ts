@@ -7,6 +7,7 @@ import {
   artifactsOf,
   HELPER_DIRECTORY,
   inTask,
+  isUpload,
   PREVIOUS_DIRECTORY,
   type Artifact,
   type Runtime,
@@ -15,6 +16,7 @@ import {
 import type { VolumePlan } from './app-volumes.js';
 import { IDLE_GROUP, META } from './deployed-job.js';
 import { findFramework } from './frameworks.js';
+import { HELPER_VERSION, servesFiles } from './helper-version.js';
 import type { Process, ServiceJob } from './job-text.js';
 import type { PackagedApp } from './package-app.js';
 import type { Package } from './packages.js';
@@ -40,6 +42,8 @@ export interface AppPlan extends Pick<Runtime, 'name' | 'scope' | 'isolation' | 
   readonly domains: readonly string[];
   /** The value of `-entry`. */
   readonly entry: string | undefined;
+  /** The target that the job records. */
+  readonly claimedTarget: string | undefined;
   readonly isLegacy: boolean;
   /** The wildcard address of the nodes. */
   readonly host: string;
@@ -54,9 +58,9 @@ const RULES = '2';
 
 /** The hashed files of the last releases. @param own - the source of this release's */
 export function previousAssets(current: Job | undefined, own: string | undefined): readonly Artifact[] {
-  const sources = artifactsOf(current).flatMap(({ source }) =>
-    source.endsWith(ASSETS) && source !== own ? source : [],
-  );
+  const sources = artifactsOf(current)
+    .filter(isUpload)
+    .flatMap(({ source }) => (source.endsWith(ASSETS) && source !== own ? source : []));
   return (own === undefined ? [] : sources)
     .slice(0, KEPT_RELEASES)
     .map((source, at) => ({ source, destination: `${PREVIOUS_DIRECTORY}/${at + 1}` }));
@@ -84,6 +88,7 @@ export function serviceJobOf(plan: AppPlan, artifacts: readonly Artifact[], help
     name,
     scope,
     isolation,
+    knowsRun: run !== undefined,
     platform,
     storedKeys,
     artifacts,
@@ -106,7 +111,6 @@ export function serviceJobOf(plan: AppPlan, artifacts: readonly Artifact[], help
     cpu: worker.cpu ?? cpu,
     memory: worker.memory ?? memory,
     heartbeat,
-    run,
   }));
   const web = webLaunch(plan, layout, hasPrevious);
   if (web !== undefined)
@@ -117,7 +121,6 @@ export function serviceJobOf(plan: AppPlan, artifacts: readonly Artifact[], help
       cpu,
       memory,
       heartbeat,
-      run,
     });
   // A job needs a group, and the cron tasks follow the versions of this job.
   if (processes.length === 0)
@@ -127,12 +130,19 @@ export function serviceJobOf(plan: AppPlan, artifacts: readonly Artifact[], help
   const meta: Strings = {
     ...(plan.entry !== undefined && { [META.entry]: plan.entry }),
     ...(!plan.isLegacy && { [META.rules]: RULES }),
+    ...(plan.claimedTarget !== undefined && { [META.target]: plan.claimedTarget }),
+    ...(processes.some((each) => servesFiles(each, each.env)) && { [META.helper]: `${HELPER_VERSION}` }),
     ...(framework?.publicPrefix !== undefined && { [META.framework]: framework.name }),
     ...(Object.keys(commands.cron).length > 0 && { [META.cron]: JSON.stringify(commands.cron) }),
     ...(processes[0]?.workDir !== workDir && { [META.directory]: workDir }),
     ...((processes[0]?.cpu !== cpu || processes[0].memory !== memory) && { [META.resources]: `${cpu} ${memory}` }),
   };
-  return { runtime, settings, meta, domains: plan.domains, processes };
+  // The helper has no function to call.
+  const withRun = (each: Process): Process => ({
+    ...each,
+    run: run && (each.module === layout.helper ? 'program' : run),
+  });
+  return { runtime, settings, meta, domains: plan.domains, processes: processes.map(withRun) };
 }
 
 function sharedEnv({ project, volumes, isLegacy, isolation }: AppPlan, layout: Layout): Strings {

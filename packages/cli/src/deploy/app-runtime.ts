@@ -1,8 +1,8 @@
 import type { Job } from '@steppe/api';
 import { posix } from 'node:path';
-import { META, resourcesOf, taskOf } from './deployed-job.js';
+import { taskOf } from './deployed-job.js';
 import { attributes, block, constraint, named } from './hcl-text.js';
-import { splitStored, withStored } from './task-env.js';
+import { withStored } from './task-env.js';
 
 export type Strings = Readonly<Record<string, string>>;
 
@@ -23,6 +23,8 @@ export interface Runtime {
   /** The `region` and `namespace`, if the user has chosen them. */
   readonly scope: Strings;
   readonly isolation: string;
+  /** Whether the app is only for nodes that know the setting `run`. */
+  readonly knowsRun: boolean;
   /** Such as `linux/amd64`; `undefined` for any. */
   readonly platform: string | undefined;
   readonly artifacts: readonly Artifact[];
@@ -54,35 +56,11 @@ export const HELPER_DIRECTORY = 'local/helper';
 /** The hashed assets of earlier releases, each in a directory of its own. */
 export const PREVIOUS_DIRECTORY = 'local/previous';
 
-const SHARED_ENV = /^(?:NODE_ENV|HOME|PATH|STEPPE_APP_LINKS|npm_package_\w+)$/;
-
 /** The path at which a task sees something below `local`. */
 export const inTask = (...parts: readonly string[]): string =>
   posix.join('${NOMAD_TASK_DIR}', posix.relative('local', posix.join(...parts)));
 
-/** The release that a registered version of an app runs, without the helper. */
-export function runtimeOf(job: Job): Runtime {
-  const task = taskOf(job);
-  const { defaults, keys } = splitStored(task?.Env);
-  const required = (name: string): string | undefined =>
-    job.Constraints?.find(({ LTarget }) => LTarget === `\${attr.${name}}`)?.RTarget;
-  const [kernel, arch] = [required('kernel.name'), required('cpu.arch')];
-  return {
-    name: job.ID,
-    scope: {},
-    isolation: String(task?.Config?.['isolation']),
-    platform: kernel === undefined || arch === undefined ? undefined : `${kernel}/${arch}`,
-    artifacts: artifactsOf(job).filter(({ destination }) => destination === APP_DIRECTORY),
-    workDir: job.Meta?.[META.directory] ?? String(task?.Config?.['work_dir']),
-    env: Object.fromEntries(Object.entries(defaults).filter(([name]) => SHARED_ENV.test(name))),
-    storedKeys: keys,
-    volumes: (task?.VolumeMounts ?? []).map(({ Volume, Destination }) => ({
-      source: Volume,
-      destination: Destination,
-    })),
-    ...resourcesOf(job),
-  };
-}
+export const isUpload = ({ source }: Artifact): boolean => /^upload::sha256:[\da-f]{64}\/[\w.-]+$/.test(source);
 
 export const artifactsOf = (job: Job | undefined): readonly Artifact[] =>
   (taskOf(job)?.Artifacts ?? []).map(({ GetterSource, RelativeDest }) => ({
@@ -125,7 +103,9 @@ export function taskText(runtime: Runtime, command: TaskCommand, variable: strin
     block('resources', attributes({ cpu, memory })),
   );
   return [
-    ...volumes.map(({ source }) => named('volume', source, attributes({ type: 'host', source, ...access }))),
+    ...[...new Set(volumes.map(({ source }) => source))].map((source) =>
+      named('volume', source, attributes({ type: 'host', source, ...access })),
+    ),
     task,
   ].join('\n\n');
 }

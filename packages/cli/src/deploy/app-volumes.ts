@@ -51,10 +51,11 @@ export function planVolumes(app: string, volumes: Strings): VolumePlan {
   };
 }
 
+export const isVolumeOf = (prefix: string, name: string): boolean =>
+  name.startsWith(prefix) && !/^-|--/.test(name.slice(prefix.length));
+
 export const listVolumes = async (client: ApiClient, prefix: string): Promise<readonly HostVolumeStub[]> =>
-  (await listHostVolumes(client, {})).filter(
-    ({ Name }) => Name.startsWith(prefix) && !/^-|--/.test(Name.slice(prefix.length)),
-  );
+  (await listHostVolumes(client, {})).filter(({ Name }) => isVolumeOf(prefix, Name));
 
 /** The attributes that a node must have, with an operator and a value for each. */
 export type Requirements = readonly (readonly [attribute: string, operator: string, value: string])[];

@@ -69,7 +69,8 @@ function batchJob(runtime: Runtime, helper: ShippedHelper, { part, args, launch 
   const variable = `nomad/jobs/${id}`;
   const { workDir, cpu, memory } = runtime;
   const module = posix.join(HELPER_DIRECTORY, helper.module);
-  const command = { module, args, env: {}, workDir, heartbeat: '1m', cpu, memory: memory + HELPER_MEMORY_MB };
+  const run = runtime.knowsRun ? 'program' : undefined;
+  const command = { module, args, run, env: {}, workDir, heartbeat: '1m', cpu, memory: memory + HELPER_MEMORY_MB };
   const artifacts = [
     ...runtime.artifacts.filter(({ destination }) => destination === APP_DIRECTORY),
     { source: helper.source, destination: HELPER_DIRECTORY },
@@ -80,7 +81,7 @@ function batchJob(runtime: Runtime, helper: ShippedHelper, { part, args, launch 
     attributes({ ...runtime.scope, type: 'batch' }),
     block('meta', attributes({ [META.app]: runtime.name, ...meta })),
     launch,
-    ...constraintsText(runtime),
+    ...constraintsText(runtime, run),
     named(
       'group',
       'command',

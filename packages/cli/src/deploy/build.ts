@@ -5,24 +5,29 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
+import { chooseBuildValues } from './build-values.js';
+import { findFramework } from './frameworks.js';
 import { ancestorsOf, findPackageManager, type Installation } from './packages.js';
 import type { Step } from './start-script.js';
-
-/** These would make this machine run other code, or send its requests elsewhere. Whoever stores values must not control that. */
-const OF_THE_MACHINE =
-  /^(?:PATH|HOME|SHELL|ENV|IFS|CDPATH|PS4|SHELLOPTS|COMSPEC|PATHEXT|TMPDIR|TE?MP|PORT|CC|CXX|PREFIX|ZDOTDIR)$|^(?:NODE_(?!ENV$)|NPM_|PNPM_|YARN_|BUN_|COREPACK_|LD_|DYLD_|BASH|GIT_(?:CONFIG|SSH|EXEC|DIR|EXTERNAL|ASKPASS|PROXY)|XDG_|SSL_CERT|OPENSSL_|PYTHON|PERL|NAPI_|NOMAD_|STEPPE_)|_(?:PROXY|BINARY|BINARY_PATH|LIBRARY|MIRROR)$/i;
 
 interface BuildOptions {
   /** The values of the deployment. */
   readonly values: ReadonlyMap<string, string>;
+  /** Those of them that the build may get. */
+  readonly allowed: readonly string[];
   /** Parts of the start script that write files. They run last. */
   readonly steps: readonly Step[];
   readonly io: CliIo;
 }
 
 /** Runs the `build` scripts of a project and its workspace dependencies. Their output goes to standard error. */
-export async function runBuilds({ project, local }: Installation, { values, steps, io }: BuildOptions): Promise<void> {
-  const passed = [...values].filter(([name]) => !OF_THE_MACHINE.test(name));
+export async function runBuilds(
+  { project, local }: Installation,
+  { values, allowed, steps, io }: BuildOptions,
+): Promise<void> {
+  const built = local.filter(({ manifest }) => Boolean(manifest.scripts['build']));
+  if (built.length + steps.length === 0) return;
+  const passed = chooseBuildValues(values, { allowed, framework: findFramework(project) }, io);
   // pnpm would otherwise install first if it finds node_modules outdated.
   const env = { ...io.environment, ...Object.fromEntries(passed), pnpm_config_verify_deps_before_run: 'false' };
   const path = io.environment['PATH'] ?? '';
@@ -31,7 +36,7 @@ export async function runBuilds({ project, local }: Installation, { values, step
   const isAbsent =
     /^(?:yarn|bun)$/.test(preferred) && !path.split(delimiter).some((each) => existsSync(join(each, preferred)));
   const manager = isAbsent ? 'npm' : preferred;
-  for (const { directory: cwd } of local.filter(({ manifest }) => Boolean(manifest.scripts['build']))) {
+  for (const { directory: cwd } of built) {
     io.writeError(`Running \`${manager} run build\` in ${cwd}\n`);
     await runBuild(manager, ['run', 'build'], { cwd, env, shell: process.platform === 'win32' }, io);
   }

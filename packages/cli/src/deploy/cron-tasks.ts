@@ -1,11 +1,12 @@
 import type { ApiClient } from '@steppe/api';
 import type { CliIo } from '../shared/cli-io.js';
-import { runtimeOf } from './app-runtime.js';
 import { CRON_PREFIX, cronTasksOf, listParts } from './app-parts.js';
 import { cronJob } from './batch-jobs.js';
 import { partId, unlessMissing } from './deployed-job.js';
 import { sendHelper } from './helper-files.js';
 import { registerPart } from './register-job.js';
+import { runtimeOf } from './registered-runtime.js';
+import { warnTo } from './release-notices.js';
 import { copyItems } from './stored-env.js';
 
 /**
@@ -19,7 +20,7 @@ export async function syncCronTasks(client: ApiClient, app: string, io: CliIo): 
     index = job.JobModifyIndex;
     const tasks = Object.entries(cronTasksOf(job));
     if (tasks.length > 0) {
-      const runtime = runtimeOf(job);
+      const runtime = runtimeOf(job, warnTo(io));
       const helper = await sendHelper(client, io);
       const jobs = tasks.map(([name, task]) => cronJob(runtime, helper, name, task));
       await copyItems(

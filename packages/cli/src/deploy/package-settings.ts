@@ -66,6 +66,10 @@ const OF_TARGET = {
     v.record(NAME, VOLUME_PATH, OBJECT),
     'Directories that outlast releases, by the names of their volumes.',
   ),
+  buildEnv: setting(
+    v.array(matching(/^(?:[A-Za-z_][\w.-]*\*?|\*)$/, 'must be a name, which may end in *'), 'must be a list of names'),
+    'The stored values that the build may get, such as API_URL or VITE_*.',
+  ),
   procfile: setting(
     FLAG,
     'Whether the Procfile is followed. The default is true, except for an app that 0.3.0 has deployed.',
@@ -103,22 +107,39 @@ export type PackageSettings = v.InferOutput<typeof TARGET>;
 export type CronTask = v.InferOutput<typeof CRON_TASK>;
 
 /** A target has the settings of the project, except for its name and its domain. @throws an `Error` that names the setting */
-export function readPackageSettings({ directory, manifest }: Package, target: string | undefined): PackageSettings {
-  const { steppe = {} } = manifest;
-  const result = v.safeParse(PACKAGE_SETTINGS, steppe);
-  const problems = [
-    ...findLists(steppe, 'steppe'),
-    ...(result.success
-      ? findSchedules(result.output, 'steppe')
-      : result.issues.map((issue) => describe(issue, 'steppe'))),
-  ];
-  if (!result.success || problems.length > 0)
-    throw new Error(`Error in ${join(directory, 'package.json')}: ${[...new Set(problems)].join('; ')}`);
-  const { targets = {}, ...settings } = result.output;
+export function readPackageSettings(project: Package, target: string | undefined): PackageSettings {
+  const problem = settingsProblem(project);
+  if (problem !== undefined) throw new Error(`Error in ${problem}`);
+  const { targets = {}, ...settings } = v.parse(PACKAGE_SETTINGS, project.manifest.steppe ?? {});
   if (target === undefined) return settings;
   if (Object.hasOwn(targets, target)) return { ...settings, name: undefined, domain: undefined, ...targets[target] };
   const known = Object.keys(targets).join(', ') || 'none';
   throw new UsageError(`package.json has no target "${target}" under steppe.targets; it has ${known}`);
+}
+
+/** The file, and all that is wrong with its settings. */
+export function settingsProblem({ directory, manifest: { steppe = {} } }: Package): string | undefined {
+  const result = v.safeParse(PACKAGE_SETTINGS, steppe);
+  const problems = new Set([
+    ...findLists(steppe, 'steppe'),
+    ...(result.success
+      ? findSchedules(result.output, 'steppe')
+      : result.issues.map((issue) => describe(issue, 'steppe'))),
+  ]);
+  return problems.size === 0 ? undefined : `${join(directory, 'package.json')}: ${[...problems].join('; ')}`;
+}
+
+/** The names of the targets of a project with valid settings. */
+export const targetsOf = ({ manifest: { steppe } }: Package): readonly string[] =>
+  isObject(steppe) && isObject(steppe['targets']) ? Object.keys(steppe['targets']) : [];
+
+/** 0.3.0 did not read the key `steppe`, so a project may have data of its own there. Then only valid settings remain. */
+export function withoutOwnData(project: Package): Package {
+  const { steppe = {} } = project.manifest;
+  const entries = isObject(steppe) ? Object.entries(steppe) : undefined;
+  if (entries?.every(([key]) => Object.hasOwn(PACKAGE_SETTINGS.entries, key)) === true) return project;
+  const valid = (entries ?? []).filter(([key, value]) => v.is(PACKAGE_SETTINGS, { [key]: value }));
+  return { ...project, manifest: { ...project.manifest, steppe: Object.fromEntries(valid) } };
 }
 
 /** The schema would take a list for an object with numbered keys. */

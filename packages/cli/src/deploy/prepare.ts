@@ -1,6 +1,6 @@
 import { ConnectionFailed, type Job } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { realpathSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -8,24 +8,26 @@ import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readText } from '../shared/read-input.js';
 import { unlessDenied } from '../shared/unless-denied.js';
 import { readCommands } from './app-commands.js';
-import type { AppIdentity } from './app-identity.js';
+import { checkOwnData, requireTarget, type AppIdentity } from './app-identity.js';
 import type { AppPlan } from './app-jobs.js';
 import type { Strings } from './app-runtime.js';
 import { planVolumes } from './app-volumes.js';
 import { runBuilds } from './build.js';
-import { isFromDeploy, META, taskOf, unlessMissing, variablePath } from './deployed-job.js';
+import { isFromDeploy, isLegacyJob, META, taskOf, unlessMissing, variablePath } from './deployed-job.js';
 import { parseDotenv } from './dotenv.js';
+import type { Start } from './entry-point.js';
 import { findFramework } from './frameworks.js';
 import { ensureIgnored } from './ignore-file.js';
 import { findNativeModules } from './native-modules.js';
 import { isFile } from './node-command.js';
-import { packageApp } from './package-app.js';
+import { packageApp, type PackagedApp } from './package-app.js';
 import { readInstallation, type Installation, type Package } from './packages.js';
+import { ownVolumesOf } from './registered-runtime.js';
 import { describeRelease, PORT_IGNORED, warnTo } from './release-notices.js';
 import { hasLegacyStaging } from './release.js';
 import { checkSettings, SETTING_FLAGS, settingsOf, withPackageSettings, type Settings } from './settings.js';
 import { readValues, storeEnv } from './stored-env.js';
-import { checkEngine, checkPlatforms, findTargets, withRunSetting, type Targets } from './target-nodes.js';
+import { checkEngine, checkPlatforms, findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
 import { splitStored } from './task-env.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
@@ -42,7 +44,7 @@ export const PROJECT_FLAGS = {
   },
   'env-file': { kind: 'string', value: 'file', usage: 'file of NAME=value lines to store for the environment, or -' },
   'skip-build': { kind: 'bool', usage: 'do not run build scripts' },
-  force: { kind: 'bool', usage: 'replace a job that this command did not create' },
+  force: { kind: 'bool', usage: 'replace a job that this command did not create, or not for this -target' },
   output: { kind: 'bool', usage: 'copy the files to .steppe-release, and print the jobs instead of running them' },
 } as const satisfies FlagTable;
 
@@ -71,10 +73,9 @@ export async function prepareApp(project: Package, context: Context): Promise<Ap
   // A job that -force replaces is another app, but one from -output is this one.
   const earlier = flags.output === true ? current : ownJob(current);
   const wasLegacy =
-    earlier === undefined
-      ? flags.output === true && hasLegacyStaging(project.directory)
-      : earlier.Meta?.[META.rules] === undefined;
+    earlier === undefined ? flags.output === true && hasLegacyStaging(project.directory) : isLegacyJob(earlier);
   const isLegacy = flags.legacy ?? written.legacy ?? wasLegacy;
+  checkOwnData(context, isLegacy, io);
   const entry =
     (flags.entry ?? written.entry ?? (written.web === undefined ? ownJob(current)?.Meta?.[META.entry] : '')) ||
     undefined;
@@ -83,7 +84,8 @@ export async function prepareApp(project: Package, context: Context): Promise<Ap
   if (domains.length > 0 && !commands.hasWeb) throw new Error('A domain needs a web process.');
   const before = storedKeysOf(current, name);
   const values = given ?? (await unlessDenied(readValues(client, name, before)));
-  if (values === undefined)
+  const allowed = written.buildEnv ?? (isLegacy ? [] : ['*']);
+  if (values === undefined && allowed.length > 0)
     warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(name)}`);
   const notes = [
     ...commands.warnings,
@@ -92,7 +94,7 @@ export async function prepareApp(project: Package, context: Context): Promise<Ap
   ];
   notes.forEach(warn);
   if (flags['skip-build'] !== true)
-    await runBuilds(installation, { values: values ?? new Map(), steps: commands.buildSteps, io });
+    await runBuilds(installation, { values: values ?? new Map(), allowed, steps: commands.buildSteps, io });
 
   const hasNodeOptions = given?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in before;
   const packaged = packageApp(installation, commands, {
@@ -101,17 +103,24 @@ export async function prepareApp(project: Package, context: Context): Promise<Ap
     replaced: Object.keys(volumes.links),
     hasNodeOptions,
   });
-  const settings = settingsOf(chosen, ownJob(current));
+  if (isLegacy && earlier !== undefined && (flags.legacy ?? written.legacy) === undefined)
+    await requireLegacyHistory(packaged, context);
+  const isProgram =
+    earlier === undefined && !isLegacy && isKnownProgram(packaged, entry === undefined ? commands.start : undefined);
+  const setsRun = isProgram && targets.nodes.length > 0 && targets.nodes.every(knowsRun);
+  const settings = settingsOf({ ...(setsRun && { run: 'program' }), ...chosen }, ownJob(current));
+  if (settings.isolation === 'process' && chosen.isolation === undefined)
+    warn('the app keeps running without isolation, as its job does; -isolation=sandbox changes that');
   describeRelease(
     { project, packaged, commands, settings, volumes, isLegacy, hasNodeOptions, isNew: earlier === undefined },
     io,
   );
   const platform = await checkPlatforms(client, targets, { modules: findNativeModules(packaged.release), warn });
   const storedKeys = await updateEnv(before, given, context);
-  for (const { Volume } of taskOf(ownJob(current))?.VolumeMounts ?? []) {
-    if (!volumes.mounts.some(({ source }) => source === Volume))
+  for (const old of current !== undefined && isFromDeploy(current) ? ownVolumesOf(current) : []) {
+    if (!volumes.mounts.some(({ source }) => source === old.source))
       warn(
-        `the app no longer mounts the volume ${Volume}. Its data stays until you delete it with \`steppe volume delete\``,
+        `the app no longer mounts the volume ${old.source}. Its data stays until you delete it with \`steppe volume delete\``,
       );
   }
   if (earlier !== undefined && wasLegacy && !isLegacy && packaged.release.localData.length > 0)
@@ -131,11 +140,30 @@ export async function prepareApp(project: Package, context: Context): Promise<Ap
     volumes,
     domains,
     entry,
+    claimedTarget: context.claimedTarget,
     isLegacy,
     host,
     current,
   };
 }
+
+/** Whoever may submit the job can make it look like one of 0.3.0, whose releases include the keys and databases of this machine. */
+async function requireLegacyHistory({ release }: PackagedApp, { client, name }: Context): Promise<void> {
+  if (release.localData.length === 0) return;
+  const history = await unlessMissing(client.get('/v1/job/{id}/versions', { id: name }));
+  if ((history?.Versions ?? []).every(isLegacyJob)) return;
+  throw new Error(
+    `The job "${name}" has gone back to the rules of 0.3.0, which would upload keys or databases such as ${release.localData[0]?.path}. Pass -legacy=false to leave them out, or -legacy to upload them.`,
+  );
+}
+
+/** A module that no command starts may be written for the node driver, and rely on the call of its default export. */
+const isKnownProgram = ({ entry }: PackagedApp, start: Start | undefined): boolean =>
+  entry === undefined ||
+  entry.isSite ||
+  entry.isBuiltServer ||
+  start !== undefined ||
+  !readFileSync(entry.module).includes('export');
 
 /** @param values - `undefined` keeps those of the current job */
 async function updateEnv(
@@ -179,8 +207,9 @@ async function readEnvFile({ local }: Installation, { flags, io }: Context): Pro
 
 async function readRegion(
   settingsFor: (job: Job | undefined) => Settings,
-  { client, name, flags, io }: Context,
+  context: Context,
 ): Promise<{ readonly current: Job | undefined; readonly targets: Targets }> {
+  const { client, name, flags, io } = context;
   try {
     const current = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
     if (current !== ownJob(current) && flags.force !== true && flags.output !== true) {
@@ -188,6 +217,7 @@ async function readRegion(
         `The job "${name}" exists, and \`steppe deploy\` did not create it. Choose another -name, or replace it with -force.`,
       );
     }
+    if (ownJob(current) !== undefined && flags.force !== true) requireTarget(context, current);
     const { isolation, run } = settingsFor(ownJob(current));
     const targets = await findTargets(client, isolation, warnTo(io));
     return { current, targets: run === undefined ? targets : withRunSetting(targets) };

@@ -8,6 +8,8 @@ import { domainsIn } from '../ingress/routes.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { syncCronTasks } from './cron-tasks.js';
 import { buildFailureReport } from './failure-report.js';
+import { warnOfFaultyHelper } from './helper-version.js';
+import { warnTo } from './release-notices.js';
 import { groupNamed } from './settings.js';
 
 /** Follows a new version of an app's service, and then gives its cron tasks the version that runs. @returns the exit code */
@@ -26,6 +28,7 @@ export async function followRollout(
     success: 'Job registration successful',
     isDeploying: true,
   });
+  warnOfFaultyHelper(job, warnTo(io));
   const deployments = (await client.get('/v1/job/{id}/deployments', { id: name })) ?? [];
   const newestFirst = deployments.toSorted((a, b) => b.CreateIndex - a.CreateIndex);
   const own = newestFirst.find(({ JobVersion }) => JobVersion === job.Version);

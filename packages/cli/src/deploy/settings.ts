@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { withoutRouteTags } from '../ingress/routes.js';
-import { resourcesOf } from './deployed-job.js';
+import { isolationOf, resourcesOf } from './deployed-job.js';
 import type { PackageSettings } from './package-settings.js';
 import type { Package } from './packages.js';
 
@@ -25,7 +25,8 @@ export const SETTING_FLAGS = {
   isolation: { kind: 'string', usage: 'sandbox, or process to run without isolation; initially sandbox' },
   run: {
     kind: 'string',
-    usage: 'program, or function to call the default export; initially empty, so that the node decides',
+    usage:
+      'program, function to call the default export, or empty to let the node decide; initially program for most apps',
   },
 } as const satisfies FlagTable;
 
@@ -41,7 +42,7 @@ export interface Settings {
   readonly hasCanary: boolean;
   /** `undefined` leaves the choice to the nodes' abilities. */
   readonly isolation: string | undefined;
-  /** Only on request, because nodes of 0.3.0 refuse the setting. */
+  /** `undefined` lets the node decide. Nodes of 0.3.0 refuse the setting. */
   readonly run: string | undefined;
 }
 
@@ -90,7 +91,10 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
   const web = groupNamed(current, 'web');
   const task = group?.Tasks?.[0];
   const oldHeartbeat = task?.Config?.['heartbeat'];
-  const oldRun = task?.Config?.['run'];
+  // The helper is always a program, so the first task may not have the app's setting.
+  const oldRun = ['function', 'program'].find((run) =>
+    current?.TaskGroups?.some(({ Tasks }) => Tasks?.[0]?.Config?.['run'] === run),
+  );
   const oldPort = group?.Networks?.[0]?.ReservedPorts?.[0]?.Value ?? 0;
   const { port = oldPort, 'healthy-deadline': deadline } = flags;
   const deadlineNs =
@@ -107,8 +111,8 @@ export function settingsOf(flags: Flags, current: Job | undefined): Settings {
     healthyDeadlineMs: deadlineNs === undefined ? 60_000 : deadlineNs / NS_PER_MS,
     heartbeat: flags.heartbeat ?? (typeof oldHeartbeat === 'string' ? oldHeartbeat : '10s'),
     hasCanary: flags.canary ?? hadCanary,
-    isolation: flags.isolation ?? (task?.Config?.['isolation'] === 'process' ? 'process' : undefined),
-    run: (flags.run ?? (typeof oldRun === 'string' ? oldRun : '')) || undefined,
+    isolation: flags.isolation ?? (isolationOf(current) === 'process' ? 'process' : undefined),
+    run: (flags.run ?? oldRun) || undefined,
   };
 }
 

@@ -65,9 +65,12 @@ function causeOf({ Drivers }: NodeListStub): string {
   return 'the sandbox needs Linux, cgroups, a Steppe agent that runs as root, and a place in allowed_isolation of plugin "node"';
 }
 
+export const knowsRun = ({ Drivers }: NodeListStub): boolean =>
+  Drivers['node']?.Attributes?.['driver.node.run'] !== undefined;
+
 /** The targets whose driver knows the setting `run`. */
 export function withRunSetting({ isolation, nodes }: Targets): Targets {
-  const able = nodes.filter(({ Drivers }) => Drivers['node']?.Attributes?.['driver.node.run'] !== undefined);
+  const able = nodes.filter(knowsRun);
   if (able.length > 0 || nodes.length === 0) return { isolation, nodes: able };
   throw new Error('No node knows the setting run, which needs Steppe 0.4.0. Upgrade a node, or pass -run="".');
 }

@@ -2,7 +2,7 @@ type Strings = Readonly<Record<string, string>>;
 
 /** A default that a stored value overrides is kept under this prefix, so that it returns when the value is unset. */
 const OVERRIDDEN = 'STEPPE_DEFAULT_';
-const REFERENCE = /\$\{secret\.env\.([\w.-]{1,500}-\d{13})\}$/;
+const REFERENCE = /\$\{secret\.env\.(([\w.-]{1,500})-\d{13})\}$/;
 
 /** The environment of a task. @param keys - for each stored value, the key of its item */
 export function withStored(defaults: Strings, keys: Strings): Strings {
@@ -22,8 +22,10 @@ export function splitStored(env: Strings | null | undefined): { readonly default
   const defaults = new Map([['NODE_ENV', 'production']]);
   const keys = new Map<string, string>();
   for (const [name, value] of Object.entries(env ?? {})) {
-    const key = REFERENCE.exec(value)?.[1];
-    if (key === undefined) defaults.set(name.startsWith(OVERRIDDEN) ? name.slice(OVERRIDDEN.length) : name, value);
+    const [, key, storedAs] = REFERENCE.exec(value) ?? [];
+    // Under another name, a secret could pass for a public value.
+    if (key === undefined || storedAs !== name)
+      defaults.set(name.startsWith(OVERRIDDEN) ? name.slice(OVERRIDDEN.length) : name, value);
     else keys.set(name, key);
   }
   return { defaults: Object.fromEntries(defaults), keys: Object.fromEntries(keys) };
