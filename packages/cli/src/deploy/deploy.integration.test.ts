@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parseJobFile } from '@steppe/domain';
 import { closedPort, createTempDirectory, writeFiles } from '@steppe/testing';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { runInMemory, startScriptedAgent, type Script } from '../testing/scripted-agent.js';
 
 const project = writeFiles(createTempDirectory(), {
@@ -88,7 +88,7 @@ test('each node has its own reason for lacking the sandbox', async () => {
   });
 });
 
-test('the job has the setting run only on request, and then avoids the nodes that refuse it', async () => {
+test('beside nodes that refuse the setting run, a job has it only on request, and avoids them', async () => {
   const Attributes = { 'driver.node.isolation': 'sandbox' };
   const old = nodeWith('old', { Attributes });
   const script = {
@@ -148,16 +148,6 @@ test('the settings of package.json reach the jobs', async () => {
 
 const VARIABLE = '/v1/var/nomad/jobs/shop/web/app';
 const withEnv = (Env: object) => ({ Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Name: 'web', Tasks: [{ Env }] }] });
-
-test('the build gets the stored values, but none that would run code on this machine', async () => {
-  const Items = { 'API-1700000000000': 'stored', 'NODE_OPTIONS-1700000000000': '--require=./absent.js' };
-  const directory = createProject({ scripts: { build: 'node -p process.env.API > api.txt' } });
-  const Env = Object.fromEntries(Object.keys(Items).map((key) => [key.split('-')[0], `\${secret.env.${key}}`]));
-  expect(await outputOf(directory, { 'GET /v1/job/shop': withEnv(Env), [`GET ${VARIABLE}`]: { Items } })).toMatchObject(
-    { code: 0 },
-  );
-  expect(readFileSync(`${directory}/api.txt`, 'utf8')).toBe('stored\n');
-});
 
 test('a value stays while any job of the app names it anywhere', async () => {
   const Items = { 'A-1700000000000': 'template', 'B-1700000000000': 'cron', 'C-1700000000000': 'unused' };

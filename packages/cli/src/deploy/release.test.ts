@@ -133,3 +133,48 @@ test('the links in the output of a build go along, with their packages', () => {
   expect(names('app')).toContain('.next/node_modules/tool-1f');
   expect(names('dependencies')).toEqual(['node_modules/tool/package.json']);
 });
+
+test('each kind of database is left out with its journals, but not files that only resemble one', () => {
+  const kept = {
+    'a.db-notes': '',
+    'a.db2': 'text',
+    'lmdb.txt': '',
+    'only/CURRENT': '',
+    'other/LOCK': '',
+    'package.json': '{}',
+  };
+  const { names, localData } = list({
+    ...kept,
+    'a.db': 'SQLite format 3\0',
+    'a.db-journal': '',
+    'a.db-shm': '',
+    duck: '12345678DUCK',
+    'dump.rdb': 'REDIS0011',
+    'level/CURRENT': '',
+    'level/LOCK': '',
+    'lmdb/data.mdb': '',
+  });
+  expect(localData).toEqual(['a.db', 'duck', 'dump.rdb', 'level', 'lmdb']);
+  expect(names('app')).toEqual([...Object.keys(kept), 'main.js'].toSorted());
+});
+
+test.each([
+  [false, '.env.public'],
+  [true, '.yarn/cache/a.zip'],
+])('private files, profiles and staged releases stay here (0.3.0: %s)', (isLegacy, shipped) => {
+  const files = [
+    '.env',
+    'api/.env.local',
+    '.env.public',
+    '.git/config',
+    '.npmrc',
+    '.steppe-release/app/a',
+    '.yarn/cache/a.zip',
+    'steppe-heap-20260102-1.heapsnapshot',
+  ];
+  const { names } = list(
+    { ...Object.fromEntries(files.map((name) => [name, ''])), 'package.json': '{}', '.steppeignore': '!.env.public' },
+    isLegacy,
+  );
+  expect(names('app')).toEqual(['.steppeignore', 'main.js', 'package.json', shipped].toSorted());
+});

@@ -1,12 +1,12 @@
 import type { CliCommand } from '@steppe/extension';
 import { MockServer } from '@steppe/testing';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';
 import { runCli } from '../dispatch/main-command.js';
 
 /** A request that the agent received. */
-interface SeenRequest {
+export interface SeenRequest {
   readonly method: string;
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
@@ -14,7 +14,7 @@ interface SeenRequest {
 }
 
 /** A reply: status, headers and a body, which is sent as JSON unless it is a string, bytes or a stream of bytes. */
-interface ScriptedReply {
+export interface ScriptedReply {
   readonly status?: number;
   readonly index?: number;
   readonly headers?: Readonly<Record<string, string>>;
@@ -23,10 +23,10 @@ interface ScriptedReply {
 
 type Handler = (request: SeenRequest) => ScriptedReply | Promise<ScriptedReply>;
 
-/** Handlers by method and path, such as `GET /v1/jobs`. A value that is not a function is the body of a successful reply. */
+/** Handlers by method and path, such as `GET /v1/jobs`, or `*` for all others. A value that is not a function is the body of a successful reply. */
 export type Script = Readonly<Record<string, Handler | object | null>>;
 
-interface CliResult {
+export interface CliResult {
   readonly code: number;
   readonly out: string;
   readonly error: string;
@@ -44,6 +44,8 @@ interface Where {
 
 export interface ScriptedAgent {
   readonly address: string;
+  /** For upgrades to WebSockets. */
+  readonly server: Server;
   readonly requests: readonly SeenRequest[];
   /** Requests as `METHOD /path?query`, in order. */
   readonly seen: () => readonly string[];
@@ -58,7 +60,7 @@ export async function startScriptedAgent(script: Script): Promise<ScriptedAgent>
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const seen = await seenRequest(request);
     requests.push(seen);
-    const entry = script[`${seen.method} ${seen.path}`];
+    const { [`${seen.method} ${seen.path}`]: entry = script['*'] } = script;
     const reply = entry === undefined ? { status: 404, body: 'Invalid' } : await answer(entry, seen);
     const { status = 200, index = 7, headers = {}, body = {} } = reply;
     response.writeHead(status, { 'X-Nomad-Index': `${index}`, ...headers });
@@ -69,6 +71,7 @@ export async function startScriptedAgent(script: Script): Promise<ScriptedAgent>
   const address = server.url;
   return {
     address,
+    server: server.raw,
     requests,
     seen: () =>
       requests.map(({ method, path, query }) => {

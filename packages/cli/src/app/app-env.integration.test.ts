@@ -1,0 +1,175 @@
+import { expect, test } from '@jest/globals';
+import { ALL_PARTS, CRON, denied, refusal, Shop, VALUES, VITE } from '../testing/shop.js';
+
+const rows = ({ out }: { readonly out: string }): readonly string[] => out.trim().replaceAll(' ', '').split('\n');
+
+test('the list shows only public values, unless it is asked to reveal them', async () => {
+  const shop = await Shop.deployed({}, VITE);
+  await shop.succeed('app env set VITE_A=a NODE_ENV=b MY_VITE_A=c PUBLIC_A=d');
+  for (const line of ['app env list', 'app env list -reveal=false'])
+    expect(rows(await shop.succeed(line))).toEqual([
+      'KEY=(hidden)',
+      'MY_VITE_A=(hidden)',
+      'NODE_ENV=b',
+      'PUBLIC_A=(hidden)',
+      'VITE_A=a',
+    ]);
+  expect(rows(await shop.succeed('app env list -reveal'))).toEqual([
+    'KEY=sesame',
+    'MY_VITE_A=c',
+    'NODE_ENV=b',
+    'PUBLIC_A=d',
+    'VITE_A=a',
+  ]);
+});
+
+test('without a framework nothing is public, and the names need no right to the values', async () => {
+  const shop = await Shop.deployed();
+  await shop.succeed('app env set VITE_A=a');
+  shop.script[`GET /v1/var/${VALUES}`] = denied;
+  expect(rows(await shop.succeed('app env list'))).toEqual(['KEY=(hidden)', 'VITE_A=(hidden)']);
+  expect(await shop.run('app env list -reveal')).toMatchObject(refusal('Permission denied'));
+});
+
+test('values reach every process and cron task, without a release step, and appear in no job or output', async () => {
+  const shop = await Shop.deployed(ALL_PARTS);
+  const { changes, out, error } = await shop.succeed('app env set A=x=sesame B= -', 'C="sesame 2"');
+  expect(changes).toEqual([
+    `write ${VALUES}`,
+    'write nomad/jobs/shop/mail/app',
+    'register shop',
+    'write nomad/jobs/shop/cron-sums',
+    'register shop/cron-sums',
+  ]);
+  for (const values of [shop.values(), shop.values('shop', 1), shop.values('shop/cron-sums')])
+    expect(values).toEqual({ KEY: 'sesame', A: 'x=sesame', B: '', C: 'sesame 2' });
+  expect(shop.task('shop', 1).Secrets).toMatchObject([
+    { Path: 'nomad/jobs/shop/mail/app', Config: { error_on_missing_key: true } },
+  ]);
+  expect(out).toContain('Version 1 is deployed');
+  expect(out + error + JSON.stringify([...shop.region.jobs])).not.toContain('sesame');
+});
+
+test.each([
+  ['set', '', 'at least one argument'],
+  ['unset', '', 'at least one argument'],
+  ['set A=1 sesame', '', 'argument 2 is not NAME=value'],
+  ['set 1A=sesame', '', 'argument 1 is not NAME=value'],
+  ['set PORT=1', '', 'The job sets PORT'],
+  ['set -', 'PORT=1', 'The job sets PORT'],
+  ['set -', 'A=1\nsesame', 'standard input: line 2'],
+])('%s with the input %j is refused before any request', async (line, input, text) => {
+  const result = await (await Shop.create()).run(`app env ${line}`, input);
+  expect(result).toMatchObject({ ...refusal(text), requests: [] });
+  expect(result.error).not.toContain('sesame');
+});
+
+test('unset removes only the named values, restores defaults, and leaves the items to earlier versions', async () => {
+  const shop = await Shop.deployed();
+  const { Env } = shop.task();
+  await shop.succeed('app env set HOST=a KEY_2=b');
+  expect(await shop.succeed('app env unset HOST KEY_2 KEY_3=sesame')).toMatchObject({
+    changes: ['register shop'],
+    error: 'Warning: the app has no stored value KEY_3\n',
+  });
+  expect(shop.task().Env).toEqual(Env);
+  await shop.succeed('app env unset KEY');
+  expect(shop.task().Secrets ?? []).toEqual([]);
+  expect((await shop.succeed('app env list')).out).toBe('The app has no stored values.\n');
+});
+
+test('the same values restart nothing, but finish an interrupted command', async () => {
+  const shop = await Shop.deployed(CRON);
+  const same = { out: 'The app has these values already.\n', changes: [] };
+  expect(await shop.succeed('app env set KEY=sesame')).toMatchObject(same);
+  shop.region.jobs.delete('shop/cron-sums');
+  expect((await shop.succeed('app env set KEY=sesame')).changes).toEqual(['register shop/cron-sums']);
+
+  shop.region.rollout = 'running';
+  await shop.run('app env set KEY=new');
+  expect(await shop.run('app env set KEY=new')).toMatchObject(refusal('is still running'));
+  expect(await shop.succeed('app env set -detach KEY=new')).toMatchObject(same);
+});
+
+test('a failed rollout leaves everything on the old values', async () => {
+  const shop = await Shop.deployed(CRON);
+  shop.region.rollout = 'failed';
+  expect(await shop.run('app env set KEY=new')).toMatchObject(
+    refusal('reverted to version 0', [`write ${VALUES}`, 'register shop']),
+  );
+  expect([shop.values(), shop.values('shop/cron-sums')]).toEqual([{ KEY: 'sesame' }, { KEY: 'sesame' }]);
+});
+
+test('with -detach, the cron tasks do not wait for the rollout', async () => {
+  const shop = await Shop.deployed(CRON);
+  shop.region.rollout = 'running';
+  expect((await shop.succeed('app env set -detach KEY=new')).out).toMatch(/^Evaluation ID/);
+  expect(shop.values('shop/cron-sums')).toEqual({ KEY: 'new' });
+});
+
+test('a stopped app stays stopped, and keeps its count', async () => {
+  const shop = await Shop.deployed({ count: 3 });
+  shop.region.job().Stop = true;
+  expect((await shop.succeed('app env set KEY=new')).out).toBe(
+    'The app is stopped. It gets the values when it starts again.\n',
+  );
+  expect([shop.region.job().Stop, shop.group().Count, shop.values()]).toEqual([true, 3, { KEY: 'new' }]);
+  expect((await shop.succeed('app env set KEY=new')).out).toContain('already');
+});
+
+test('neither a deployment nor values that were stored meanwhile are overwritten', async () => {
+  const shop = await Shop.deployed();
+  shop.before('PUT /v1/jobs', () => shop.region.store(shop.region.job()));
+  expect(await shop.run('app env unset KEY')).toMatchObject(refusal('has changed since this command started'));
+  shop.before(`PUT /v1/var/${VALUES}`, () => shop.region.variables.set(VALUES, { Items: {}, ModifyIndex: 1 }));
+  expect(await shop.run('app env set A=1')).toMatchObject(refusal('has just been changed'));
+});
+
+test('changes of embedded values, and doubtful values, get warnings', async () => {
+  const shop = await Shop.deployed({}, VITE);
+  expect((await shop.succeed('app env set VITE_A=1 B=localhost')).error).toMatch(
+    /localhost in B.*\n.*Vite embeds VITE_A in/,
+  );
+  expect((await shop.succeed('app env set B=2')).error).toBe('');
+  expect((await shop.succeed('app env unset VITE_A')).error).toContain('Vite embeds VITE_A in');
+});
+
+test.each([VALUES, 'nomad/jobs/shop/cron-sums'])(
+  '%s loses only unused items that are over an hour old',
+  async (path) => {
+    const shop = await Shop.deployed(CRON);
+    const { region } = shop;
+    const ages = { fresh: 55, old: 61, earlier: 99, running: 99, dead: 99, part: 99 };
+    const now = Date.now();
+    const keyOf = (name: keyof typeof ages): string => `${name}-${now - ages[name] * 60_000}`;
+    const items = Object.entries(ages).map(([name, age]) => [`${name}-${now - age * 60_000}`, name]);
+    Object.assign(region.variables.get(path)?.Items ?? {}, Object.fromEntries(items), { own: 'own' });
+    const [service, cron] = [region.job(), region.job('shop/cron-sums')];
+    region.store({ ...service, Meta: { key: keyOf('earlier') } });
+    region.store(service);
+    for (const [name, Status, ParentID] of [
+      ['running', 'running', cron.ID],
+      ['dead', 'dead', cron.ID],
+      ['part', 'dead', ''],
+    ] as const)
+      region.jobs.set(`shop/${name}`, [
+        { ...cron, ID: `shop/${name}`, Status, ParentID, Meta: { ...cron.Meta, key: keyOf(name) } },
+      ]);
+    await shop.succeed('app env set KEY=new');
+    expect(Object.values(region.variables.get(path)?.Items ?? {})).toEqual([
+      'sesame',
+      'fresh',
+      'earlier',
+      'running',
+      'part',
+      'own',
+      'new',
+    ]);
+  },
+);
+
+test('nothing is pruned if the versions cannot be read', async () => {
+  const shop = await Shop.deployed();
+  shop.script['GET /v1/job/shop/versions'] = denied;
+  expect(await shop.run('app env set A=1')).toMatchObject(refusal('Permission denied'));
+});
