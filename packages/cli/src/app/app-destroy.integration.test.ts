@@ -132,3 +132,12 @@ test.each([
     requests.filter(({ method, path }) => method === 'DELETE' && path.endsWith(DATA)).map(({ query }) => query),
   ).toEqual(Array.from({ length: attempts }, () => ({})));
 });
+
+test.each(['DELETE /v1/job/shop/cron-sums', 'GET /v1/jobs', 'GET /v1/vars', 'GET /v1/volumes'])(
+  'nothing is deleted after %s has failed',
+  async (route) => {
+    const shop = await Shop.deployed(CRON);
+    shop.script[route] = broken;
+    expect(await shop.run('app destroy -yes')).toMatchObject(refusal('broken'));
+  },
+);

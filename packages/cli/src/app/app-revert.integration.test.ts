@@ -65,3 +65,9 @@ test('a missing version and a failed rollout are failures', async () => {
   shop.region.rollout = 'failed';
   expect(await shop.run('app revert')).toMatchObject(refusal('version 2 failed', ['revert shop to 0']));
 });
+
+test('a revert that has cancelled a rollout does not go further when it is repeated', async () => {
+  const shop = await withHistory({}, 'successful', 'cancelled');
+  expect((await shop.succeed('app revert')).changes).toEqual(['revert shop to 1']);
+  expect((await shop.succeed('app revert')).changes).toEqual([]);
+});

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { WebSocketServer } from 'ws';
 import { taskState } from '../testing/app-region.js';
 import { EVAL_ID, evalOf } from '../testing/job-shapes.js';
+import type { SeenRequest } from '../testing/scripted-agent.js';
 import { broken, denied, refusal, Shop } from '../testing/shop.js';
 
 const PREPARED = ['write nomad/jobs/shop/run', 'register shop/run'];
@@ -94,4 +95,23 @@ test('the exit code outlasts a failure to stop the job', async () => {
   const shop = await withExec();
   shop.script['DELETE /v1/job/shop/run/dispatch-0'] = broken;
   expect((await shop.run('app run ls')).code).toBe(3);
+});
+
+test('a pending evaluation is awaited', async () => {
+  const shop = await Shop.deployed();
+  shop.script[`GET /v1/evaluation/${EVAL_ID}`] = ({ query }: SeenRequest) =>
+    query['index'] === '1'
+      ? { body: evalOf({ FailedTGAllocs: { command: {} } }) }
+      : { index: 1, body: evalOf({ Status: 'pending' }) };
+  expect(await shop.run('app run ls')).toMatchObject(refusal('cannot be placed', STOPPED));
+});
+
+test('a command keeps the isolation and the platform of the app, and cannot write where that only reads', async () => {
+  const shop = await Shop.deployed({ volumes: { data: '/data' } });
+  for (const [name, RTarget] of Object.entries({ 'kernel.name': 'linux', 'cpu.arch': 'arm64' }))
+    shop.region.job().Constraints?.push({ LTarget: `\${attr.${name}}`, Operand: '=', RTarget });
+  Object.assign(shop.task().VolumeMounts?.[0] ?? {}, { ReadOnly: true });
+  await shop.run('app run ls');
+  expect(shop.region.job('shop/run').Constraints).toEqual(shop.region.job().Constraints);
+  expect(shop.task('shop/run').VolumeMounts).toBeNull();
 });

@@ -94,3 +94,14 @@ test('its output is printed once, and is not needed for its success', async () =
   shop.script[LOGS] = denied;
   expect((await shop.succeed('deploy -cpu=7')).error).toContain('cannot read the output');
 });
+
+test('a step that is being stopped is awaited, and then repeated', async () => {
+  const shop = await Shop.create(STEP);
+  const { batch } = shop.region;
+  shop.region.batch = taskState('complete', 'Started', 'Killing');
+  await shop.run('deploy');
+  shop.region.batch = batch;
+  const step = Object.assign(shop.region.job('shop/release'), { Stop: true, Status: 'running' });
+  shop.before('GET /v1/job/shop/release/allocations', () => Object.assign(step, { Status: 'dead' }));
+  expect((await shop.succeed('deploy')).changes).toEqual(BOTH);
+});

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { routeTags } from '../ingress/routes.js';
-import { allocOf } from '../testing/job-shapes.js';
+import { allocOf, EVAL_ID, evalOf } from '../testing/job-shapes.js';
 import { ALL_PARTS, broken, CRON, denied, refusal, Shop, VALUES } from '../testing/shop.js';
 
 test('each part is ready before the next needs it, and a repetition changes nothing', async () => {
@@ -239,4 +239,19 @@ test.each([
   const { error } = await shop.run('deploy');
   expect(error).toContain(remedy);
   expect(error).toContain('`steppe job logs -all -namespace=team shop`');
+});
+
+test('healthy instances do not hide a failed evaluation, or the warnings of the servers', async () => {
+  const shop = await Shop.deployed();
+  shop.script[`GET /v1/evaluation/${EVAL_ID}`] = evalOf({ Status: 'failed' });
+  shop.script['PUT /v1/jobs'] = { EvalID: EVAL_ID, JobModifyIndex: 99, Warnings: 'take care' };
+  for (const line of ['deploy', 'app env set A=1'])
+    expect(await shop.run(line)).toMatchObject({ code: 2, out: expect.stringContaining('take care') });
+});
+
+test('a command reports its own version, although a later one has succeeded', async () => {
+  const shop = await Shop.deployed();
+  shop.region.rollout = 'cancelled';
+  shop.before('GET /v1/job/shop/versions', () => shop.region.store(shop.region.job(), 'successful'));
+  expect(await shop.run('deploy -cpu=7')).toMatchObject(refusal('version 1 was cancelled', ['register shop']));
 });

@@ -56,7 +56,8 @@ export class AppRegion {
 
   answer({ method, path, query, body }: SeenRequest): ScriptedReply | Promise<never> {
     if (Number(query['index']) > 0) return new Promise<never>(() => undefined);
-    const [, kind, rest = ''] = /^\/v1\/(\w+)\/?(.*)$/.exec(path) ?? [];
+    const [kind = '', ...segments] = path.slice('/v1/'.length).split('/');
+    const rest = segments.join('/');
     const { prefix = '' } = query;
     const sent = body as Body;
     if (kind === 'job') return found(this.#answerJob(method, rest, query, sent));
@@ -80,7 +81,7 @@ export class AppRegion {
       upload: {},
       client: '',
     };
-    return found(bodies[kind ?? '']);
+    return found(bodies[kind]);
   }
 
   job(id = 'shop'): StoredJob {
