@@ -99,7 +99,7 @@ const diagnostics = (
 });
 const failing = (Name: string, OK: boolean): Script =>
   diagnostics({ 'b.global': { Checks: [{ Name, OK, Message: 'trouble' }] } });
-const jobs = (...list: readonly object[]): Script => ({ 'GET /v1/jobs/health': list });
+const jobs = (...list: readonly object[]): Script => ({ 'GET /v1/jobs': [], 'GET /v1/jobs/health': list });
 const job = (Status: string, ID = 'web'): object => ({ Namespace: 'shop', ID, Status, Reason: 'the reason' });
 
 const attributes = (id: string, Attributes: object = {}): Script => ({ [`GET /v1/node/${id}`]: { Attributes } });

@@ -1,4 +1,5 @@
 import { AGENT_CHECKS } from './agent-checks.js';
+import { APP_CHECK } from './app-check.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
@@ -31,5 +32,6 @@ export const CHECKS: readonly Check[] = [
   ...CSI_CHECKS,
   VOLUME_CHECK,
   ...JOB_CHECKS,
+  APP_CHECK,
   DOMAIN_CHECK,
 ];

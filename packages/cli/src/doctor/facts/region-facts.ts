@@ -8,7 +8,7 @@ import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from 
 import type { Deadline } from './deadline.js';
 import { collectDomainFacts, type DomainFacts } from './domain-facts.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
-import { RegionReader, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
+import { RegionReader, type AppFacts, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
 
 export interface RegionFacts {
   /** Of the agent that was asked first, without credentials. */
@@ -27,6 +27,7 @@ export interface RegionFacts {
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
   readonly domains?: readonly DomainFacts[];
+  readonly apps?: Fact<readonly AppFacts[]>;
   /** The alive servers, and the nodes that were asked; each agent once. */
   readonly agents: readonly AgentFacts[];
   /** Connected nodes outside the sample. */
@@ -82,6 +83,7 @@ export async function collectRegionFacts(
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
   const domains = collectDomainFacts(client, deadline);
+  const apps = reader.apps();
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
     reading.leader.then((leader) => (valueOf(leader)?.address === '' ? readVoters(reader) : undefined)),
     reading.leader.then((leader) =>
@@ -114,6 +116,7 @@ export async function collectRegionFacts(
     csiPlugins,
     csiVolumes,
     domains: await domains,
+    apps: await apps,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
     unaskedNodes: (await connected).length - nodes.length,
   });

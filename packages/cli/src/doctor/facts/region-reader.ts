@@ -15,6 +15,8 @@ import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
 import * as v from 'valibot';
+import { isFromDeploy, META, unlessMissing } from '../../deploy/deployed-job.js';
+import { hasFaultyHelper } from '../../deploy/helper-version.js';
 import { jsonField } from '../../shared/json-field.js';
 import {
   readDiagnostics,
@@ -46,8 +48,17 @@ export interface LeaderAnswer {
   readonly clock: ClockOffset | undefined;
 }
 
+export interface AppFacts {
+  readonly namespace: string;
+  readonly id: string;
+  /** Whether its user keeps a job file from `steppe deploy -output`. */
+  readonly hasJobFile: boolean;
+  readonly hasFaultyHelper: Fact<boolean>;
+}
+
 export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
 export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
+const APPS_AT_ONCE = 8;
 const PAGE_SIZE = 1_000;
 const PLUGINS_AT_ONCE = 4;
 /** No region has it, so only a rule for all namespaces allows it. */
@@ -140,6 +151,24 @@ export class RegionReader {
         }));
       return { value, nextToken: header('x-nomad-nexttoken') ?? '' };
     });
+  }
+
+  /** Those that are not stopped. */
+  async apps(): Promise<Fact<readonly AppFacts[]>> {
+    const jobs = await this.#fetchPages('list-jobs', (page, options) =>
+      this.#client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
+    );
+    if ('missing' in jobs) return jobs;
+    const apps = jobs.value.filter((job) => !job.Stop && (isFromDeploy(job) || job.Meta?.[META.rules] !== undefined));
+    const value = await mapLimit(apps, APPS_AT_ONCE, async (app): Promise<AppFacts> => {
+      const key = { namespace: app.Namespace, id: app.ID };
+      const isFaulty = await this.#read('read-job', async (options) => {
+        const job = await unlessMissing(this.#client.get('/v1/job/{id}', { ...key, stale: true }, options));
+        return job !== undefined && hasFaultyHelper(job);
+      });
+      return { ...key, hasJobFile: !isFromDeploy(app), hasFaultyHelper: isFaulty };
+    });
+    return { value };
   }
 
   /** A list of all namespaces silently omits those that the token may not see. */

@@ -1,0 +1,57 @@
+import { expect, test } from '@jest/globals';
+import { createClient } from '@steppe/api/node';
+import { CRON, denied, Shop, VITE } from '../../testing/shop.js';
+import { Deadline } from '../facts/deadline.js';
+import { RegionReader } from '../facts/region-reader.js';
+import { APP_CHECK } from './app-check.js';
+import type { Facts, Outcome } from './check.js';
+
+const NAMED = [
+  { severity: 'critical', subject: 'app shop in default', remedy: expect.stringContaining('Deploy the app again') },
+];
+
+async function judge({ agent }: Shop): Promise<readonly Outcome[]> {
+  const apps = await new RegionReader(
+    createClient({ address: agent.address, retries: 0 }, {}),
+    new Deadline(600_000),
+  ).apps();
+  const facts = { region: { apps } } as Facts;
+  return APP_CHECK.applies?.(facts) === true ? APP_CHECK.judge(facts) : [];
+}
+
+/** Deploys releases with these assets, and leaves the job as 0.4.0 wrote it. */
+async function deployedByOldRelease(settings: object, ...assets: readonly string[]): Promise<Shop> {
+  const shop = await Shop.create(settings, VITE);
+  for (const text of assets) await shop.write({ 'dist/index.html': '', 'dist/assets/a.js': text }).succeed('deploy');
+  delete shop.region.job().Meta?.['steppe_deploy_helper'];
+  return shop;
+}
+
+test.each([
+  ['a site', { entry: 'dist', ...CRON }, ['a']],
+  ['a server with earlier assets', {}, ['a', 'b']],
+])('%s is named until it is deployed again, and after a revert', async (_, settings, assets) => {
+  const shop = await deployedByOldRelease(settings, ...assets);
+  for (const line of ['app status', 'app env set A=1', 'deploy', 'app revert']) {
+    expect((await shop.succeed(line)).error.includes('any visitor can end')).toBe(line !== 'deploy');
+    expect(await judge(shop)).toMatchObject(line === 'deploy' ? [] : NAMED);
+  }
+});
+
+test('an app whose helper answers no requests is not named', async () => {
+  const settings = { ...CRON, web: 'node server.js site', processes: { a: 'a | b' }, volumes: { files: 'files' } };
+  expect(await judge(await deployedByOldRelease(settings, 'a'))).toEqual([]);
+});
+
+test('a job file has its own remedy, a stopped app none, and what cannot be read is a gap', async () => {
+  const shop = await deployedByOldRelease({ entry: 'dist' }, 'a');
+  delete shop.region.job().Meta?.['steppe_deploy'];
+  expect(await judge(shop)).toMatchObject([{ remedy: expect.stringContaining('-output') }]);
+  expect((await shop.succeed('deploy -output')).out).toContain('steppe_deploy_helper');
+  shop.script['GET /v1/job/shop'] = denied;
+  expect(await judge(shop)).toEqual([{ subject: 'app shop in default', reason: expect.stringContaining('token') }]);
+  shop.region.job().Stop = true;
+  expect(await judge(shop)).toEqual([]);
+  shop.script['GET /v1/jobs'] = denied;
+  expect(await judge(shop)).toEqual([{ subject: '', reason: expect.stringContaining('token') }]);
+});

@@ -1,0 +1,22 @@
+import { shorten } from '@steppe/values';
+import { FAULTY_HELPER } from '../../deploy/helper-version.js';
+import { valueOf } from '../facts/fact.js';
+import type { AppFacts } from '../facts/region-reader.js';
+import { given, type Check, type Outcome } from './check.js';
+
+const DEPLOY = 'Deploy the app again with this version of `steppe deploy`. Its code need not change.';
+const OUTPUT =
+  'Run `steppe deploy -output` of this version, copy the printed `meta` block into your job file, and run that file.';
+
+function findingsOf({ namespace, id, hasJobFile, hasFaultyHelper }: AppFacts): readonly Outcome[] {
+  const subject = `app ${shorten(id)} in ${namespace}`;
+  const cause = `With one request, ${FAULTY_HELPER}`;
+  const finding: Outcome = { severity: 'critical', subject, cause, remedy: hasJobFile ? OUTPUT : DEPLOY };
+  return given(hasFaultyHelper, (isFaulty) => (isFaulty ? [finding] : []), subject);
+}
+
+export const APP_CHECK: Check = {
+  id: 'jobs.apps',
+  applies: ({ region: { apps } }) => apps !== undefined && valueOf(apps)?.length !== 0,
+  judge: ({ region }) => given(region.apps ?? { value: [] }, (apps) => apps.flatMap(findingsOf)),
+};
