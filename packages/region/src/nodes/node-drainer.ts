@@ -11,7 +11,7 @@ import {
   type StateTransaction,
 } from '@steppe/state';
 import { CSI_ATTACHMENTS } from '@steppe/state/internal';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
@@ -121,6 +121,8 @@ export class NodeDrainer implements Startable {
     const { state, clock, logger } = this.#deps;
     let retryAtMs = Infinity;
     const failed = (error: unknown, fields: NodeFields = {}): void => {
+      // A node that has been deleted meanwhile needs no drain.
+      if (isSteppeError(error, 'NODE_NOT_FOUND')) return;
       logger.warn('failed to drain node', { ...fields, error: errorMessage(error) });
       retryAtMs = clock.now() + RETRY_MS;
     };
