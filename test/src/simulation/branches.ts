@@ -40,6 +40,10 @@ const OF_EVALUATIONS: Signs<Evaluation> = [
     'disconnect window expired',
     ({ triggeredBy, status }) => triggeredBy === 'max-disconnect-timeout' && status === 'complete',
   ],
+  [
+    'port kept for the ingress',
+    ({ failedTgAllocs }) => JSON.stringify(failedTgAllocs).includes('kept for the ingress'),
+  ],
   ['periodic launch', ({ triggeredBy }) => triggeredBy === 'periodic-job'],
 ];
 

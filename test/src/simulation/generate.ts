@@ -2,6 +2,7 @@ import { SeededRandom } from '@steppe/runtime/simulation';
 import { AFFINITY_NAMES, CONDITION_NAMES } from './conditions.js';
 import { CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
+import { withIngress } from './ingress-inputs.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 import type { Machine } from './machine.js';
 import { RARE_FEATURES, withRareInputs } from './rare-inputs.js';
@@ -54,7 +55,7 @@ const USUAL_FEATURES = [
 
 type Feature = (typeof USUAL_FEATURES)[number];
 
-export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES];
+export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress'];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
 const THEMES: readonly (readonly Feature[])[] = [
@@ -82,13 +83,18 @@ const WAITS = [0, 0, 0.01, 0.3, 2, 8, 15, 15, 40, 40, 90, 90, 400, 700, 1_500, 5
 
 /** Every seventh seed has rare inputs too. */
 const RARE_REMAINDER = 2;
+/** Every eleventh has the ingress. */
+const INGRESS_REMAINDER = 3;
 
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */
 export function generate(seed: number): History & { readonly features: readonly string[] } {
   const generator = new Generator(seed);
   const steps = generator.steps();
   const rare = seed % 7 === RARE_REMAINDER ? withRareInputs(steps, new SeededRandom(seed)) : { features: [], steps };
-  return { seed, features: [...generator.features, ...rare.features], steps: rare.steps };
+  const features = [...generator.features, ...rare.features];
+  return seed % 11 === INGRESS_REMAINDER
+    ? { seed, features: [...features, 'ingress'], steps: withIngress(rare.steps, new SeededRandom(seed)) }
+    : { seed, features, steps: rare.steps };
 }
 
 class Generator {

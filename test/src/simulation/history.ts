@@ -60,6 +60,8 @@ const STEP = v.variant('do', [
   v.strictObject({ do: v.literal('break-disk'), volume: v.string(), seconds: AMOUNT }),
   // `lose-disk` deletes an unused disk behind the back of the servers.
   v.strictObject({ do: v.picklist(['delete-volume', 'lose-disk']), volume: v.string() }),
+  // Creates the volume of the ingress.
+  v.strictObject({ do: v.literal('host-ingress'), node: NAME }),
   // Adds a machine, or changes its settings.
   v.strictObject({ do: v.literal('configure'), node: NAME, with: MACHINE }),
   v.strictObject({

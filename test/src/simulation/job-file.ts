@@ -70,7 +70,7 @@ export const JOB_FILE = v.strictObject({
     v.picklist(['static', 'dynamic', 'bridge', 'private', 'shared', 'static-of-task', 'dynamic-of-task']),
   ),
   volume: v.exactOptional(
-    v.picklist(['sticky', 'single-writer', 'writer', 'reader', 'static-writer', 'static-reader']),
+    v.picklist(['sticky', 'single-writer', 'writer', 'reader', 'static-writer', 'static-reader', 'certificates']),
   ),
   csi: v.exactOptional(v.picklist(CSI_REQUEST_NAMES)),
   /** Replace the mount flags of `csi`. */
@@ -97,6 +97,8 @@ export type JobFile = v.InferOutput<typeof JOB_FILE>;
 
 export const STATIC_PORT = 8080;
 export const VOLUME = 'data';
+/** The volume of the ingress. */
+export const CERTIFICATES = 'certificates';
 export const STATIC_VOLUME = 'static';
 export const LAUNCH_PERIOD_MS = 12 * HOUR;
 
@@ -246,6 +248,7 @@ function networkOf(port: NonNullable<JobFile['port']>): object {
 const HOST_REQUESTS = {
   sticky: { Source: VOLUME, AccessMode: 'single-node-writer', Sticky: true },
   'single-writer': { Source: VOLUME, AccessMode: 'single-node-single-writer' },
+  certificates: { Source: CERTIFICATES },
   writer: { Source: VOLUME },
   reader: { Source: VOLUME, ReadOnly: true },
   'static-writer': { Source: STATIC_VOLUME },

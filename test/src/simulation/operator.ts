@@ -18,10 +18,10 @@ import { isSteppeError } from '@steppe/values';
 import { breakDisk, createVolume, loseDisk, startDeletion } from './csi/volume-steps.js';
 import { asEarlyRelease } from './early-release.js';
 import type { Step } from './history.js';
-import { jobOf, VOLUME, type JobFile } from './job-file.js';
+import { CERTIFICATES, jobOf, VOLUME, type JobFile } from './job-file.js';
 import { ModelNode } from './model-node.js';
 import type { Region } from './region.js';
-import { allocationsOf, configurationOf, deploymentOf, isActive, isRunning, jobIn, keyOf } from './rows.js';
+import { allocationsOf, configurationOf, deploymentOf, INGRESS, isActive, isRunning, jobIn, keyOf } from './rows.js';
 import type { Server } from './server.js';
 import { SECOND } from './time.js';
 
@@ -233,6 +233,12 @@ export class Operator {
       case 'reconnect':
         if (node !== undefined) node.isConnected = step.do === 'reconnect';
         return node?.connectionChanged();
+      case 'host-ingress':
+        return region.request(async (server) => {
+          await server.get(Namespaces).upsert({ ...NAMESPACE_WIRE.empty, name: INGRESS });
+          const volume = decodeVolume({ Name: CERTIFICATES, Namespace: INGRESS, NodeID: step.node });
+          return server.get(HostVolumes).create(volume, new AbortController());
+        });
       case 'lie':
         return node?.lie();
       case 'purge-node':

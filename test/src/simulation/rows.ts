@@ -18,9 +18,12 @@ import {
 } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow } from '@steppe/state/internal';
 
+/** The ID and the namespace of the ingress. */
+export const INGRESS = 'steppe-ingress';
+
 /** The job `d` and its launches have a namespace of their own, which has no volumes. */
 export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
-  namespace: id.startsWith('d') ? 'team' : 'default',
+  namespace: id === INGRESS ? INGRESS : id.startsWith('d') ? 'team' : 'default',
   id,
 });
 

@@ -1,5 +1,6 @@
 import { UnexpectedResponse, type ApiClient, type Namespace } from '@steppe/api';
-import { NAMESPACE_WIRE, parseNamespaceHcl } from '@steppe/domain';
+import { parseNamespaceHcl } from '@steppe/domain';
+import { encodeNamespace, NAMESPACE_LIMITS_WIRE } from '@steppe/domain/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
 import { orNone } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
@@ -60,10 +61,16 @@ export const namespaceApply = defineCommand({
     ...CLIENT_FLAGS,
     description: { kind: 'string', usage: 'description of the namespace' },
     quota: { kind: 'string', usage: 'quota of the namespace; only Nomad Enterprise has quotas' },
+    'max-priority': { kind: 'int', usage: 'highest priority of its jobs and evaluations; 0 for no limit' },
+    'static-ports': {
+      kind: 'string',
+      value: 'ports',
+      usage: 'static ports that its jobs may ask for: all, none, or a list such as 5432,8000-8100',
+    },
     json: { kind: 'bool', usage: 'treat the file as JSON' },
   } as const satisfies FlagTable,
   takes: '<namespace, file, or ->',
-  help: 'Creates or replaces a namespace, by name or from an HCL or JSON file.',
+  help: 'Creates or replaces a namespace, by name or from an HCL or JSON file. Its limits stay unless the flags or a limits block change them.',
   run: async ({ flags, args, io }) => {
     const given = requireArgument(args, '<namespace>');
     const client = createCommandClient({ flags, io });
@@ -71,15 +78,27 @@ export const namespaceApply = defineCommand({
     const reading = {
       isJson: flags.json === true,
       what: 'namespace',
-      parseHcl: (source: string) => NAMESPACE_WIRE.encode(parseNamespaceHcl(source)),
+      parseHcl: (source: string) => encodeNamespace(parseNamespaceHcl(source)),
     };
     const body = isFile ? await readNamed(given, reading, io) : await fetchNamespaceOrNew(client, given);
+    const changes = {
+      ...(flags['max-priority'] !== undefined && { MaxPriority: flags['max-priority'] }),
+      ...(flags['static-ports'] !== undefined && { StaticPorts: flags['static-ports'] }),
+    };
+    const fetchLimits = async (): Promise<Namespace['Limits']> => (await fetchNamespaceOrNew(client, body.Name)).Limits;
+    const ofFile = isFile ? limitsIn(body) : undefined;
+    const Limits = Object.keys(changes).length === 0 ? ofFile : { ...(ofFile ?? (await fetchLimits())), ...changes };
     const described = {
       ...body,
+      ...(Limits && { Limits }),
       ...(flags.description === undefined ? {} : { Description: flags.description }),
       ...(flags.quota === undefined ? {} : { Quota: flags.quota }),
     };
     await withErrorPrefix('Error applying namespace specification: ', () => client.put('/v1/namespace', {}, described));
+    if (Limits !== undefined && (await fetchLimits()) === undefined)
+      throw new Error(
+        'The namespace was applied, but this region shows no limits for it. They need servers of Steppe 0.5.0 or later, and can take a moment to arrive from the authoritative region.',
+      );
     io.writeOut(`Successfully applied namespace ${goQuote(body.Name)}!\n`);
     return 0;
   },
@@ -99,8 +118,20 @@ export const namespaceDelete = defineCommand({
   },
 });
 
+/** Servers ignore unknown keys in JSON, so a misspelt one would lift a limit. */
+function limitsIn(file: object): object | undefined {
+  const given: unknown = Object.entries(file).find(([key]) => key.toLowerCase() === 'limits')?.[1];
+  if (given === undefined || given === null) return undefined;
+  const limits = NAMESPACE_LIMITS_WIRE.encode(NAMESPACE_LIMITS_WIRE.decode(given, 'Limits'));
+  const known = Object.keys(limits);
+  const unknown = Object.keys(given).find((key) => !known.some((each) => each.toLowerCase() === key.toLowerCase()));
+  if (unknown !== undefined)
+    throw new Error(`Limits has the unknown key ${goQuote(unknown)}; use ${known.join(' and ')}`);
+  return limits;
+}
+
 /** The existing namespace, or a new one. */
-async function fetchNamespaceOrNew(client: ApiClient, name: string): Promise<Namespace | Pick<Namespace, 'Name'>> {
+async function fetchNamespaceOrNew(client: ApiClient, name: string): Promise<Pick<Namespace, 'Name' | 'Limits'>> {
   try {
     return await client.get('/v1/namespace/{name}', { name });
   } catch (error) {
@@ -115,6 +146,7 @@ function namespaceDetails({
   Quota,
   Capabilities,
   NodePoolConfiguration: pools,
+  Limits,
   Meta,
 }: Namespace): string {
   const names = (list: readonly string[] | null | undefined): string => orNone((list ?? []).join(','));
@@ -143,6 +175,17 @@ function namespaceDetails({
               ['Default', orNone(pools.Default)],
               ['Allowed', (pools.Allowed ?? []).length === 0 ? '*' : names(pools.Allowed)],
               ['Denied', names(pools.Denied)],
+            ]),
+          ),
+        ]
+      : []),
+    ...(Limits
+      ? [
+          section(
+            'Limits',
+            formatKeyValues([
+              ['Max Priority', orNone(`${Limits.MaxPriority || ''}`)],
+              ['Static Ports', Limits.StaticPorts],
             ]),
           ),
         ]

@@ -22,6 +22,8 @@ export interface DriverWatchOptions {
 const INTERVAL_MS = 30_000;
 /** How long the start of the agent waits for drivers. Later results change the registration. */
 const STARTUP_WAIT_MS = 1_000;
+/** A description may quote the output of a program, and is part of the node's registration. */
+const MAX_DESCRIPTION_LENGTH = 2_048;
 const UNKNOWN = { attributes: {}, detected: false, healthy: false, healthDescription: 'not fingerprinted yet' };
 
 /**
@@ -123,7 +125,8 @@ export class DriverWatch {
   }
 
   /** @returns whether something has changed */
-  #update(name: string, info: Omit<DriverInfo, 'updateTimeMs'>): boolean {
+  #update(name: string, found: Omit<DriverInfo, 'updateTimeMs'>): boolean {
+    const info = { ...found, healthDescription: found.healthDescription.slice(0, MAX_DESCRIPTION_LENGTH) };
     if (isDeepStrictEqual({ ...this.#infos.get(name), updateTimeMs: 0 }, { ...info, updateTimeMs: 0 })) return false;
     this.#infos.set(name, { ...info, updateTimeMs: this.#deps.clock.now() });
     this.#onChange();

@@ -110,6 +110,16 @@ describe('registration and heartbeats', () => {
     expect(JSON.stringify([sent, logger.lines, client.stats()])).not.toContain(secret);
   });
 
+  test('registers without what the servers would refuse, and logs that', async () => {
+    const text = 'x'.repeat(600_000);
+    const driver = new FakeTaskDriver({ clock: new SimClock() });
+    driver.fingerprint = async () => ({ attributes: { text }, detected: true, healthy: true, healthDescription: text });
+    const { link, logger, start } = create({ drivers: [driver] });
+    await start();
+    expect(JSON.stringify(link.registrations[0]?.registration).length).toBeLessThan(10_000);
+    expect(logger.messages('error')).toEqual([expect.stringContaining('limits of its registration')]);
+  });
+
   test('starts without servers and retries registration soon, and later every 15 to 30 s', async () => {
     const { clock, counters, link, logger, start } = create();
     link.onCall = failing('connection refused');

@@ -1,5 +1,6 @@
 import type { DriverInfo, NodeRegistration } from '@steppe/domain';
 import { DISK_PRESSURE_ATTRIBUTE } from '@steppe/domain/internal';
+import { fitRegistration } from '@steppe/domain/schema/internal';
 import { collectByKey, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import type { DriverWatch } from '../drivers/driver-watch.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
@@ -45,6 +46,7 @@ export class LocalNode {
   readonly #fingerprints: FingerprintWatch;
   #problem: FingerprintProblem | undefined;
   #registration: NodeRegistration | undefined;
+  #omitted = 0;
 
   /** @throws an `Error` if two fingerprinters have the same name */
   constructor(options: ClientRuntimeOptions, deps: LocalNodeDeps) {
@@ -127,12 +129,26 @@ export class LocalNode {
     };
     const { node } = this.#options;
     const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };
-    this.#registration = {
+    this.#registration = this.#fit({
       ...nodeRegistration(identity.id, { ...node, hostVolumes, meta: this.metadata.effective }, all),
       ...this.#deps.csi?.registration,
-    };
+    });
     this.#updateProblem(found);
     return this.#registration;
+  }
+
+  #fit(whole: NodeRegistration): NodeRegistration {
+    const { registration, omitted } = fitRegistration(whole, ['volumes', 'plugins', 'attributes']);
+    const [first] = omitted;
+    if (first !== undefined && omitted.length !== this.#omitted) {
+      this.#deps.logger.error('the node does not offer what exceeds the limits of its registration', {
+        count: omitted.length,
+        among: [...new Set(omitted.map(({ owner }) => owner))].join(', '),
+        example: first.key.slice(0, 100),
+      });
+    }
+    this.#omitted = omitted.length;
+    return registration;
   }
 
   #updateProblem({ resources }: NodeFingerprint): void {

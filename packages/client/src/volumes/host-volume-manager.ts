@@ -1,4 +1,5 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
+import { distinctCapabilities } from '@steppe/domain/internal';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { makeDirectoryDurably, rateLimitedLogger, replaceFile, requireMounts } from '@steppe/runtime/internal';
@@ -122,7 +123,7 @@ export class HostVolumeManager {
 
   /** @returns reports on the work that the servers wait for */
   async #execute(volumes: readonly StoredVolume[]): Promise<readonly VolumeReport[]> {
-    const offered: Record<string, HostVolume> = {};
+    const offered = new Map<string, HostVolume>();
     const reports: VolumeReport[] = [];
     for (const volume of volumes) {
       const { id, name, namespace, requestedCapabilities, step } = volume;
@@ -130,8 +131,8 @@ export class HostVolumeManager {
       try {
         const isKnown = step === 'keep' && this.#volumes[name]?.created?.id === id;
         if (!isKnown) report = { ...report, ...(await this.#do(volume)) };
-        const created = { id, namespace, requestedCapabilities };
-        if (step !== 'delete') offered[name] = { path: report.hostPath, readOnly: false, created };
+        const created = { id, namespace, requestedCapabilities: distinctCapabilities(requestedCapabilities) };
+        if (step !== 'delete') offered.set(name, { path: report.hostPath, readOnly: false, created });
       } catch (error) {
         report = { ...report, problem: errorMessage(error) };
         this.#deps.logger.warn(`failed to ${step} volume`, { volume_id: id, error: report.problem });
@@ -142,8 +143,8 @@ export class HostVolumeManager {
       if (volumes.some(({ id }) => id === created?.id)) continue;
       this.#deps.logger.warn('the servers no longer have a volume; its data is kept', { volume_id: created?.id, path });
     }
-    this.#volumes = offered;
-    this.#lacksVolume = volumes.some(({ name, step }) => step === 'keep' && !Object.hasOwn(offered, name));
+    this.#volumes = Object.fromEntries(offered);
+    this.#lacksVolume = volumes.some(({ name, step }) => step === 'keep' && !offered.has(name));
     return reports;
   }
 

@@ -142,3 +142,8 @@ export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDige
 export { compareVersionTexts } from '../values/version.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
+export { distinctCapabilities } from '../volume/dynamic-volume.js';
+export { INGRESS_JOB, isIngress } from '../job/ingress.js';
+export { staticPortsOf } from '../job/static-ports.js';
+export { encodeNamespace } from '../namespace/namespace.js';
+export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';

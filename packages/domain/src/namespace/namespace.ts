@@ -1,4 +1,5 @@
 import { integer, object, text, textList, textMap, wireSchema, type WireOf } from '../wire/wire-schema.js';
+import { NAMESPACE_LIMITS_WIRE } from './limits.js';
 
 /** Task drivers and network modes that the jobs of a namespace may use. Disabled ones take precedence. */
 const CAPABILITIES_WIRE = wireSchema('NamespaceCapabilities', {
@@ -24,6 +25,7 @@ export const NAMESPACE_WIRE = wireSchema(
     description: text('Description'),
     capabilities: object('Capabilities', CAPABILITIES_WIRE),
     nodePoolConfiguration: object('NodePoolConfiguration', NODE_POOLS_WIRE),
+    limits: object('Limits', NAMESPACE_LIMITS_WIRE),
     meta: textMap('Meta'),
     createIndex: integer('CreateIndex'),
     modifyIndex: integer('ModifyIndex'),
@@ -31,6 +33,13 @@ export const NAMESPACE_WIRE = wireSchema(
   { unsupported: { Quota: 'quotas', VaultConfiguration: 'Vault settings', ConsulConfiguration: 'Consul settings' } },
 );
 export type Namespace = WireOf<typeof NAMESPACE_WIRE>;
+
+/** The JSON of a namespace. Without limits, it has only the fields that Nomad has. */
+export function encodeNamespace(namespace: Namespace): Record<string, unknown> {
+  const json = NAMESPACE_WIRE.encode(namespace);
+  if (namespace.limits === undefined) delete json['Limits'];
+  return json;
+}
 
 /** Namespace for jobs that do not specify one; always exists. */
 export const DEFAULT_NAMESPACE = 'default';

@@ -20,6 +20,15 @@ const NAMESPACE_RULE: BlockRule = {
         },
       },
     },
+    limits: {
+      json: 'Limits',
+      block: {
+        keys: {
+          max_priority: { json: 'MaxPriority', kind: 'integer' },
+          static_ports: { json: 'StaticPorts', kind: 'text' },
+        },
+      },
+    },
     node_pool_config: {
       json: 'NodePoolConfiguration',
       block: {

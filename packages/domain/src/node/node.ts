@@ -6,7 +6,6 @@ import {
   fields,
   fieldsFor,
   integer,
-  jsonBytes,
   list,
   name,
   record,
@@ -15,18 +14,16 @@ import {
   type Infer,
   type Schema,
 } from '../schema/schema-parts.js';
-import type { VolumeCapability } from '../volume/dynamic-volume.js';
+import { distinctCapabilities, type VolumeCapability } from '../volume/dynamic-volume.js';
 import { DRAIN_STATUSES, NODE_STATUSES, SCHEDULING_ELIGIBILITIES } from './node-status.js';
 
 // Nodes are not trusted, so everything that they say about themselves has a limit.
 
 /** Half of what etcd accepts, so that servers can still write the row to drain the node or mark it down. */
-const MAX_REGISTRATION_BYTES = 512 * 1_024;
+export const MAX_REGISTRATION_BYTES = 512 * 1_024;
 /** Highest number of processors that Linux supports. */
 const MAX_CORES = 8_192;
 const MAX_ADDRESSES = 4_096;
-/** Schedulers expand the ranges of reserved ports for each placement. */
-const MAX_RESERVED_PORTS = 2 ** 20;
 const MAX_PORT = 65_535;
 
 /** Ids are keys of the state, and appear in URLs. The registry rejects an empty one with Nomad's message. */
@@ -47,14 +44,14 @@ const DRIVER = fields({
 /** Whether a task driver is available and healthy on a node. */
 export interface DriverInfo extends Infer<typeof DRIVER> {}
 
-/** Users can repeat a capability any number of times, which must not make the registration too large. */
 const CAPABILITIES: Schema<readonly VolumeCapability[]> = v.pipe(
   v.array(fieldsFor<VolumeCapability>({ accessMode: name, attachmentMode: name })),
-  v.transform((all) => [...new Map(all.map((each) => [JSON.stringify(each), each])).values()]),
+  v.transform((all) => distinctCapabilities(all)),
 );
 
-const HOST_VOLUME = fields({
-  path: longText,
+export const HOST_VOLUME = fields({
+  // `fitRegistration` leaves out a volume whose path is too long.
+  path: text(Number.POSITIVE_INFINITY),
   readOnly: v.boolean(),
   /** Only for volumes that were created through the API; the others are in the node's configuration. */
   created: v.exactOptional(fields({ id: name, namespace: name, requestedCapabilities: CAPABILITIES })),
@@ -149,7 +146,7 @@ export interface ReservedResources extends Infer<typeof RESERVED_RESOURCES> {}
 /** A registration can create the pool. */
 const nodePool: Schema<string> = v.pipe(v.string(), v.regex(/^[\w-]{1,128}$/, 'Invalid node pool name'));
 
-const DESCRIPTION = fields({
+export const DESCRIPTION = fields({
   /** UUID. */
   id: nodeId,
   datacenter: name,
@@ -182,33 +179,6 @@ const DESCRIPTION = fields({
 });
 /** A client node, as it describes itself when it registers. */
 export interface NodeRegistration extends Infer<typeof DESCRIPTION> {}
-
-/** Adds the limits that concern several fields. */
-export const NODE_REGISTRATION: Schema<NodeRegistration> = v.pipe(
-  DESCRIPTION,
-  v.check(
-    (node) => jsonBytes(node) <= MAX_REGISTRATION_BYTES,
-    `the registration is larger than ${MAX_REGISTRATION_BYTES} bytes`,
-  ),
-  v.check(
-    ({ resources: { minDynamicPort, maxDynamicPort } }) => minDynamicPort <= maxDynamicPort,
-    'the range of dynamic ports is empty',
-  ),
-  v.check(
-    (node) => reservedPortCount(node) <= MAX_RESERVED_PORTS,
-    `more than ${MAX_RESERVED_PORTS} ports are reserved across all addresses`,
-  ),
-);
-
-/** Number of ports in all reserved ranges, including repeated ones. */
-function reservedPortCount({ reserved, resources: { interfaces = [] } }: NodeRegistration): number {
-  const ofAddresses = interfaces.flatMap(({ addresses }) => addresses.map(({ reservedPorts }) => reservedPorts));
-  let total = 0;
-  for (const [, from, to] of [reserved.ports, ...ofAddresses].join(',').matchAll(/(\d{1,5})-(\d{1,5})/g)) {
-    total += Math.max(0, Number(to) - Number(from) + 1);
-  }
-  return total;
-}
 
 const EVENT = fields({
   message: v.string(),

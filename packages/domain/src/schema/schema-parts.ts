@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { jsonMap } from '../decoding/json-schemas.js';
 
 /** Names and ids. Above every limit that the configuration or a job has for them. */
-const MAX_NAME_LENGTH = 1_024;
+export const MAX_NAME_LENGTH = 1_024;
 /** Year 2248. Clients of the API read times as 64-bit nanoseconds. */
 const MAX_TIME_MS = 2 ** 43;
 

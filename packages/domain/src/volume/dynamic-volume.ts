@@ -7,6 +7,11 @@ export const CAPABILITY_WIRE = wireSchema('Capability', {
 });
 export type VolumeCapability = WireOf<typeof CAPABILITY_WIRE>;
 
+/** Users can repeat a capability any number of times, which must not make a node's registration too large. */
+export const distinctCapabilities = (all: readonly VolumeCapability[]): readonly VolumeCapability[] => [
+  ...new Map(all.map((each) => [JSON.stringify(each), each])).values(),
+];
+
 /** A dynamic host volume: a directory on one node, created through the API for the jobs of its namespace. */
 export const DYNAMIC_VOLUME_WIRE = wireSchema('HostVolume', {
   /** UUID. */

@@ -1,4 +1,4 @@
-import { NAMESPACE_WIRE } from '@steppe/domain';
+import { encodeNamespace } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { namespacesOf, regionError, type Namespaces, type StateReads } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
@@ -27,7 +27,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     const { prefix, filter } = request.common;
     const visible = namespacesOf(read.value)
       .filter(({ name }) => name.startsWith(prefix) && mayUse(name))
-      .map((each) => NAMESPACE_WIRE.encode(each));
+      .map(encodeNamespace);
     const shown = await REQUEST_SLICER.run(
       filterRows(visible, filter, (each) => each),
       request,
@@ -43,7 +43,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     const read = await readRows(this.#deps.reads, request, [{ table: NAMESPACES, key: nameOf(request) }]);
     const namespace = namespacesOf(read.value).find(({ name }) => name === nameOf(request));
     if (namespace === undefined) throw regionError('NAMESPACE_NOT_FOUND');
-    return json(NAMESPACE_WIRE.encode(namespace), readHeaders(read));
+    return json(encodeNamespace(namespace), readHeaders(read));
   }
 
   upsertByName(request: ApiRequest): Promise<Reply> {

@@ -6,6 +6,7 @@ import {
   type Namespace,
   type SchedulerConfiguration,
 } from '@steppe/domain';
+import { encodeNamespace } from '@steppe/domain/internal';
 import {
   NAMESPACES,
   NODE_POOLS,
@@ -14,7 +15,8 @@ import {
   type RowIndexes,
   type StateReader,
 } from '@steppe/state';
-import { checkNamespace, namespacesOf } from '../jobs/namespaces.js';
+import { encodeJson } from '@steppe/values';
+import { checkNamespace, namespacesOf, withKeptLimits } from '../jobs/namespaces.js';
 import { checkNodePool } from '../jobs/node-pools.js';
 import { checkedConfiguration } from '../jobs/scheduler-settings.js';
 import { NO_INDEXES, type ObjectKind } from './object-kind.js';
@@ -26,16 +28,16 @@ export const NAMESPACE_KIND: ObjectKind = {
   table: NAMESPACES,
   decode(json) {
     const given = NAMESPACE_WIRE.decode(json, 'Namespace');
-    const content = contentOf(NAMESPACE_WIRE, given);
     return {
       key: given.name,
-      revision: content,
+      revision: encodeJson(encodeNamespace({ ...given, ...NO_INDEXES })),
       isShared: true,
       prepare(reader) {
         checkNamespace(given);
         const stored = reader.get(NAMESPACES, given.name) ?? builtInNamespace(reader, given.name);
-        const isSame = stored !== undefined && contentOf(NAMESPACE_WIRE, stored) === content;
-        return { isSame, write: (tx) => tx.put(NAMESPACES, given) };
+        const next = withKeptLimits(reader, given);
+        const isSame = stored !== undefined && contentOf(NAMESPACE_WIRE, stored) === contentOf(NAMESPACE_WIRE, next);
+        return { isSame, write: (tx) => tx.put(NAMESPACES, next) };
       },
     };
   },

@@ -5,6 +5,7 @@ import { regionError } from '../errors.js';
 import { readNamespace } from '../jobs/store-job.js';
 import { requireUpdate } from '../volumes/host-volumes.js';
 import { claimId } from '../volumes/volume-claims.js';
+import { roomProblem } from '../volumes/volume-limits.js';
 import { volumeProblem } from '../volumes/volume-problems.js';
 import { NO_INDEXES, type ObjectKind, type PreparedObject } from './object-kind.js';
 
@@ -25,7 +26,7 @@ export const VOLUME_KIND: ObjectKind = {
 
 function preparedVolume(reader: StateReader, given: DynamicVolume): PreparedObject {
   const { id, name, namespace, nodeId, hostPath } = given;
-  const problem = volumeProblem(given);
+  const problem = volumeProblem(given) ?? roomProblem(reader, given);
   if (problem !== undefined) throw refused(problem);
   if (!isUuid(id) || nodeId === '' || hostPath === '') throw refused('a volume needs an ID, a node and a host path');
   if (readNamespace(reader, namespace) === undefined) {

@@ -58,7 +58,7 @@ export function examineJob(reader: StateReader, given: Job, settings: JobSetting
 export function checkJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
   const namespace = readNamespace(reader, given.namespace || DEFAULT_NAMESPACE);
   const canonical = canonicalReadJob(withVaultIdentity(given, settings.vaultIdentity), {
-    priority: settings.defaultPriority,
+    priority: Math.min(settings.defaultPriority, namespace?.limits?.maxPriority || Number.POSITIVE_INFINITY),
     region: settings.region,
     nodePool: namespace?.nodePoolConfiguration?.default || DEFAULT_NODE_POOL,
   });

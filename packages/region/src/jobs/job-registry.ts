@@ -1,7 +1,9 @@
 import {
+  DEFAULT_NAMESPACE,
   isLaunchedOnly,
   isTerminalAllocation,
   newEvaluation,
+  problemText,
   warningText,
   withTransition,
   type Allocation,
@@ -14,7 +16,7 @@ import {
   type ScalingEvent,
   type VersionTag,
 } from '@steppe/domain';
-import { scalingProblem } from '@steppe/domain/internal';
+import { limitProblems, priorityProblem, scalingProblem } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { ALLOCATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
 import { goQuote, isSteppeError } from '@steppe/values';
@@ -34,7 +36,7 @@ import { isLargeJob, purgeJob, purgeJobParts } from './purge-job.js';
 import { putJob, putSubmission, sourceOf, stopJob, type PutJobOptions } from './put-job.js';
 import { scaleProblem } from './scale-problem.js';
 import { markStable } from './stable-versions.js';
-import { requireRegistration, type JobAuthor } from './store-job.js';
+import { readNamespace, requireRegistration, type JobAuthor } from './store-job.js';
 import { putTag, removeTag, type TagOptions } from './version-tags.js';
 
 export interface JobRegistryDeps extends WithAdmissions {
@@ -116,7 +118,7 @@ export class JobRegistry {
    */
   async register(given: Job, options: RegisterOptions): Promise<JobWrite> {
     const { evalPriority, enforceIndex, submission } = options;
-    this.#requirePriority(evalPriority);
+    this.#requirePriority(given, evalPriority);
     assertScalable(given);
     const sourceWarnings = this.#sourceWarnings(submission);
     return this.#writeReviewed(options, (tx, stamp, review) => {
@@ -146,7 +148,7 @@ export class JobRegistry {
   /** Stops or purges a job; does nothing if the job does not exist. @throws what a transaction throws */
   async deregister(key: JobKey, options: DeregisterOptions): Promise<JobWrite> {
     const { purge, evalPriority, noShutdownDelay } = options;
-    this.#requirePriority(evalPriority);
+    this.#requirePriority(key, evalPriority);
     // Nomad: has no effect on a purge.
     if (noShutdownDelay && !purge && readJob(this.#deps.state.snapshot(), key) !== undefined) {
       await this.#setDesiredTransition(key, { noShutdownDelay: true }, (each) => !isTerminalAllocation(each));
@@ -179,7 +181,7 @@ export class JobRegistry {
   /**
    * Creates a new evaluation for a job. Admission rules can refuse that of a dead job, which may then run again.
    * @param forceReschedule - replaces failed allocations now, regardless of the reschedule policy
-   * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, JOB_HELD, JOB_ADMISSION_*, and what a transaction throws
+   * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, JOB_HELD, JOB_INVALID, JOB_ADMISSION_*, and what a transaction throws
    */
   async evaluate(
     key: JobKey,
@@ -192,6 +194,7 @@ export class JobRegistry {
     requireReleased(this.#deps.state.snapshot(), key);
     const admit = (reader: StateReader, review: Review): Job => {
       const job = requireJob(reader, key);
+      if (!job.stop) requireLimits(reader, job);
       if (job.status === 'dead' && !job.stop) requireAdmitted(review(reader, job, 'register'));
       return job;
     };
@@ -372,10 +375,14 @@ export class JobRegistry {
     ];
   }
 
-  #requirePriority(priority: number): void {
+  #requirePriority(job: JobKey, priority: number): void {
     const { maxPriority } = this.#settings;
-    if (priority >= 0 && priority <= maxPriority) return;
-    throw regionError('JOB_REQUEST_INVALID', `Eval priority must be between 1 and ${maxPriority} inclusively`);
+    const namespace = readNamespace(this.#deps.state.snapshot(), job.namespace || DEFAULT_NAMESPACE);
+    const problem =
+      priority >= 0 && priority <= maxPriority
+        ? namespace && priorityProblem('evaluation', priority, namespace)
+        : `Eval priority must be between 1 and ${maxPriority} inclusively`;
+    if (problem !== undefined) throw regionError('JOB_REQUEST_INVALID', problem);
   }
 }
 
@@ -414,6 +421,13 @@ function requireJob(reader: StateReader, key: JobKey): Job {
   const job = readJob(reader, key);
   if (job === undefined) throw regionError('JOB_NOT_FOUND');
   return job;
+}
+
+/** @throws JOB_INVALID for a job that is older than the limits of its namespace, and exceeds them */
+function requireLimits(reader: StateReader, job: Job): void {
+  const namespace = readNamespace(reader, job.namespace);
+  const problems = namespace === undefined ? [] : limitProblems(job, namespace);
+  if (problems.length > 0) throw regionError('JOB_INVALID', problemText(problems));
 }
 
 function requireIndex(existing: Job | undefined, enforced: number | undefined): void {

@@ -1,4 +1,5 @@
 import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
+import { limitsProblem } from '@steppe/domain/internal';
 import { JOBS, NAMESPACES, VARIABLES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { hasCsiVolumes } from '../csi/volume-status.js';
@@ -24,11 +25,19 @@ export function jobThatUses(reader: StateReader, namespace: string): string | un
 }
 
 /** @throws NAMESPACE_REFUSED */
-export function checkNamespace({ name, description }: Namespace): void {
+export function checkNamespace({ name, description, limits }: Namespace): void {
   if (!NAMESPACE_NAME.test(name))
     throw refused(`invalid name ${goQuote(name)}. Must match regex ${NAMESPACE_NAME.source}`);
   if (description.length > MAX_DESCRIPTION) throw refused(`description longer than ${MAX_DESCRIPTION}`);
+  const problem = limits && limitsProblem(limits);
+  if (problem !== undefined) throw refused(problem);
 }
+
+/** Nomad's clients drop the fields that they do not know, so a write without limits must not lift them. */
+export const withKeptLimits = (reader: StateReader, given: Namespace): Namespace => ({
+  ...given,
+  limits: given.limits ?? reader.get(NAMESPACES, given.name)?.limits,
+});
 
 /** Writes namespaces. */
 export class Namespaces {
@@ -41,12 +50,12 @@ export class Namespaces {
   }
 
   /**
-   * Adds a namespace, or replaces the one with the same name.
+   * Adds a namespace, or replaces the one with the same name. Its limits stay unless new ones are given.
    * @throws NAMESPACE_REFUSED, and what a transaction throws
    */
   upsert(namespace: Namespace): Promise<Indexed<void>> {
     checkNamespace(namespace);
-    return this.#state.transact((tx) => tx.put(NAMESPACES, namespace));
+    return this.#state.transact((tx) => tx.put(NAMESPACES, withKeptLimits(tx, namespace)));
   }
 
   /** @throws NAMESPACE_NOT_FOUND, NAMESPACE_REFUSED if it has running jobs, CSI volumes or variables, and what a transaction throws */

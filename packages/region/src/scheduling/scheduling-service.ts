@@ -1,10 +1,12 @@
 import { isClientTerminal, isTerminalAllocation, type Allocation } from '@steppe/domain';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
 import { isReady, type SchedulingLeader } from '@steppe/scheduler';
 import {
   ALLOCATIONS,
   EVALUATIONS,
   HOST_VOLUMES,
+  jobKey,
   JOBS,
   NODES,
   SCHEDULER_CONFIGURATION,
@@ -16,6 +18,7 @@ import {
   type StateStore,
 } from '@steppe/state';
 import { CSI_VOLUMES } from '@steppe/state/internal';
+import { groupOn, readIngressPlace } from './ingress-place.js';
 import { jobOfAllocation } from './job-rows.js';
 
 export interface SchedulingServiceDeps {
@@ -81,8 +84,19 @@ export class SchedulingService implements Startable {
       this.#onMutation(mutation, snapshot, before);
       this.#feedCsiVolumes(mutation, snapshot, before);
     }
+    if (before !== undefined && commit.mutations.some(affectsIngress)) this.#feedIngress(snapshot, before);
     if (commit.mutations.some(affectsAllNodes)) {
       for (const node of snapshot.rows(NODES)) if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
+    }
+  }
+
+  /** Its node has room once the ingress is changed or stopped, even if no allocation ends. */
+  #feedIngress(snapshot: StateSnapshot, before: StateSnapshot): void {
+    const [old, current] = [before, snapshot].map(readIngressPlace);
+    for (const id of old?.nodeIds ?? []) {
+      const node = snapshot.get(NODES, id);
+      if (node !== undefined && groupOn(current, id) !== old?.group)
+        this.#deps.leader.feed.roomOn(node, snapshot.index);
     }
   }
 
@@ -143,6 +157,9 @@ export class SchedulingService implements Startable {
     }
   }
 }
+
+const affectsIngress = ({ table, key }: Mutation): boolean =>
+  table === HOST_VOLUMES.name || (table === JOBS.name && key === jobKey(INGRESS_JOB));
 
 /** A group without its claim may be placed on any node, and so may one that is now allowed to preempt. */
 const affectsAllNodes = ({ op, table }: Mutation): boolean =>

@@ -7,6 +7,7 @@ import {
   type JobKey,
   type Node,
   type SchedulerConfiguration,
+  type TaskGroup,
 } from '@steppe/domain';
 import type { CoreState, CsiState, SchedulingState, VolumeState } from '@steppe/scheduler';
 import type { CoreLookup } from '@steppe/scheduler/internal';
@@ -25,6 +26,7 @@ import {
 } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
 import { claimsOfJob } from '../volumes/volume-claims.js';
+import { groupOn, readIngressPlace, type IngressPlace } from './ingress-place.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
 
 /** Tables that decide where allocations can be placed. */
@@ -33,6 +35,7 @@ const PLACEMENT_TABLES = [NODES, ALLOCATIONS, HOST_VOLUMES, VOLUME_CLAIMS, CSI_V
 /** Presents a state or transaction to schedulers, the plan applier and garbage collection. */
 export class SchedulingStateView implements SchedulingState, CoreState {
   readonly #reader: StateReader;
+  #ingress: { readonly place: IngressPlace | undefined } | undefined;
 
   constructor(reader: StateReader) {
     this.#reader = reader;
@@ -60,6 +63,17 @@ export class SchedulingStateView implements SchedulingState, CoreState {
     volume: (namespace, id) => this.#reader.get(CSI_VOLUMES, csiVolumeKey(namespace, id)),
     users: (namespace, id) => this.#reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, id)),
   };
+
+  /** @internal */
+  get ingress(): IngressPlace | undefined {
+    this.#ingress ??= { place: readIngressPlace(this.#reader) };
+    return this.#ingress.place;
+  }
+
+  /** @internal */
+  ingressOn(nodeId: string): TaskGroup | undefined {
+    return groupOn(this.ingress, nodeId);
+  }
 
   #claims(job: JobKey, group: string, volumeName: string): ReturnType<NonNullable<VolumeState['claims']>> {
     return [...this.#reader.find(VOLUME_CLAIMS, 'job', jobKey(job))]

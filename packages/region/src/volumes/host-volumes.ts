@@ -27,6 +27,7 @@ import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { deleteVolume } from './volume-claims.js';
+import { roomProblem } from './volume-limits.js';
 import { updateProblem, volumeProblem } from './volume-problems.js';
 
 export interface HostVolumesDeps {
@@ -142,6 +143,8 @@ export class HostVolumes {
         createTimeMs: known?.createTimeMs ?? clock.now(),
         modifyTimeMs: clock.now(),
       };
+      const shortage = roomProblem(tx, row);
+      if (shortage !== undefined) throw refused(shortage);
       tx.put(HOST_VOLUMES, { ...row, state: '', step: 'create', problem: '' });
       return known;
     });
@@ -227,14 +230,19 @@ function nodeForVolume(reader: StateReader, volume: DynamicVolume): Pick<Dynamic
   const constraints = volume.constraints.map((each) => ({ ...each, operand: each.operand || '=' }));
   const cache = new ConditionCache();
   const count = { existing: 0, infeasible: 0 };
+  let shortage: string | undefined;
   for (const node of reader.rows(NODES)) {
     if (!isReady(node) || (nodeId !== '' && node.id !== nodeId)) continue;
     if (nodePool !== '' && nodePool !== ALL_NODE_POOL && node.nodePool !== nodePool) continue;
     const hasPlugin = pluginId === '' || pluginAttribute(pluginId) in node.attributes;
     if (!hasPlugin || !constraints.every((constraint) => meets(constraint, node, cache))) count.infeasible += 1;
     else if (hasVolume(reader, node, name)) count.existing += 1;
-    else return { nodeId: node.id, nodePool: node.nodePool };
+    else {
+      shortage = roomProblem(reader, { ...volume, nodeId: node.id });
+      if (shortage === undefined) return { nodeId: node.id, nodePool: node.nodePool };
+    }
   }
+  if (shortage !== undefined) throw refused(`could not place volume ${goQuote(name)}: ${shortage}`);
   const reasons = [
     `${count.existing} nodes had existing volume`,
     '0 nodes filtered by node pool governance',

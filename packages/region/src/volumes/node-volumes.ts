@@ -3,6 +3,7 @@ import type { Clock } from '@steppe/runtime';
 import { HOST_VOLUMES, type StateStore } from '@steppe/state';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { deleteVolume } from './volume-claims.js';
+import { withinLimits } from './volume-limits.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
 const MAX_WAIT_MS = 300_000;
@@ -45,6 +46,9 @@ export class NodeVolumes {
 
   #read(nodeId: string): NodeVolumesAnswer {
     const snapshot = this.#state.snapshot();
-    return { index: snapshot.tableIndex(HOST_VOLUMES), volumes: [...snapshot.find(HOST_VOLUMES, 'node', nodeId)] };
+    return {
+      index: snapshot.tableIndex(HOST_VOLUMES),
+      volumes: Array.from(snapshot.find(HOST_VOLUMES, 'node', nodeId), withinLimits),
+    };
   }
 }

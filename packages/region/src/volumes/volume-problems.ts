@@ -1,5 +1,6 @@
 import { problemText, type DynamicVolume } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
+import { sizeProblems } from './volume-limits.js';
 
 const ACCESS_MODES: ReadonlySet<string> = new Set([
   'single-node-reader-only',
@@ -14,6 +15,7 @@ export function volumeProblem(volume: DynamicVolume): string | undefined {
   const { name, requestedCapabilities, requestedCapacityMinBytes: min, requestedCapacityMaxBytes: max } = volume;
   const problems = [
     ...(name === '' ? ['missing name'] : []),
+    ...sizeProblems(volume),
     ...(max > 0 && max < min ? [`capacity_max (${max}) must be larger than capacity_min (${min})`] : []),
     ...requestedCapabilities.flatMap(({ accessMode, attachmentMode }) => [
       ...(ATTACHMENT_MODES.has(attachmentMode) ? [] : [`invalid attachment mode: ${goQuote(attachmentMode)}`]),

@@ -103,6 +103,9 @@ function portCause(dimension: string, full: readonly FullNode[], namespace: stri
     .flatMap(({ node, proposed }) => proposed.allocations.filter(holds).map((holder) => ({ node, holder })));
   const found = holders.find(({ holder }) => holder.namespace === namespace) ?? holders[0];
   const lead = `Port ${port} (${quoted(label)}) is taken on ${counted(full.length, 'feasible node')}`;
+  const isKept = ({ proposed }: FullNode): boolean => proposed.hold?.ports.includes(Number(port)) === true;
+  if (found === undefined ? full.some(isKept) : full.every(isKept))
+    return causeOf('port', full.length, `${lead}: it is kept for the ingress`);
   if (found === undefined) {
     const name = quoted(full[0]?.node.name ?? '');
     return causeOf(

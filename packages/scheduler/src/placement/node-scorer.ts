@@ -93,9 +93,9 @@ export class NodeScorer {
   #assign(
     node: Node,
     group: TaskGroup,
-    { allocations: proposed, used: others }: ProposedOnNode,
+    { allocations: proposed, used: others, hold }: ProposedOnNode,
   ): (Assigned & { readonly used: Usage }) | string {
-    const ports = assignPorts(node, group, { proposed, random: this.#random });
+    const ports = assignPorts(node, group, { proposed, withheld: hold?.ports, random: this.#random });
     if (typeof ports === 'string') return ports;
     const cores = assignCores(node, group, { proposed });
     if (cores === undefined) return 'cores';

@@ -4,6 +4,7 @@ import { usedBy, type Usage } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan } from '../worker/planner.js';
+import { ingressHold, usedWithHold, type IngressHold } from './ingress-hold.js';
 import { OwnAllocations } from './own-allocations.js';
 
 /** The allocations that hold resources on a node. */
@@ -21,6 +22,8 @@ type OfGroup = Pick<Allocation, 'namespace' | 'jobId' | 'taskGroup'>;
 export interface ProposedOnNode extends NodeLoad {
   /** Number of live allocations of the plan's job, by group. */
   readonly own: ReadonlyMap<string, number>;
+  /** Its resources are part of `used`. */
+  readonly hold?: IngressHold | undefined;
 }
 
 /** The job's fields that a plan needs. */
@@ -107,7 +110,13 @@ export class PlacementContext {
     const known = this.#proposed.get(nodeId);
     if (known !== undefined) return known;
     const { allocations, used } = this.#withPlan(nodeId, nodeLoad(this.state.allocationsOfNode(nodeId)));
-    const proposed = { allocations, used, own: this.#ownByGroup(allocations) };
+    const hold = ingressHold(this.state, nodeId, this.#job);
+    const proposed = {
+      allocations,
+      used: hold === undefined ? used : usedWithHold(allocations, hold),
+      hold,
+      own: this.#ownByGroup(allocations),
+    };
     this.#proposed.set(nodeId, proposed);
     return proposed;
   }

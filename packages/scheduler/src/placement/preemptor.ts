@@ -1,9 +1,11 @@
 import { allPortsOf, isServerTerminal, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
+import { isIngress, staticPortsOf } from '@steppe/domain/internal';
 import { assignPorts } from '../rank/assign-ports.js';
 import { preemptionScore } from '../rank/preemption-score.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { capacityOf, exceededLimit, usedBy, withoutUsage, withUsage } from '../resources/node-fit.js';
 import { choosePreemptions, type Preemptible } from './choose-preemptions.js';
+import { usedWithHold } from './ingress-hold.js';
 import type { NodeScorer, Rating, RatingOptions } from './node-scorer.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 
@@ -64,7 +66,7 @@ export class Preemptor {
       .filter((each) => each !== undefined);
     const held = this.#holdersOfPorts(node, group, { staying, preemptible });
     if (held === undefined) return undefined;
-    const used = usedBy(staying);
+    const used = usedWithHold(staying, options.proposed.hold);
     const asked = scorer.askedOn(node, group);
     const capacity = capacityOf(node);
     const cores = asked.reservedCores === 0 ? Number.POSITIVE_INFINITY : (node.resources.reservableCores?.length ?? 0);
@@ -82,7 +84,7 @@ export class Preemptor {
     if (chosen === undefined) return undefined;
     const preempted = chosen.map(({ allocation }) => allocation);
     const allocations = staying.filter((each) => !preempted.includes(each));
-    const proposed = { ...options.proposed, allocations, used: usedBy(allocations) };
+    const proposed = { ...options.proposed, allocations, used: usedWithHold(allocations, options.proposed.hold) };
     const rating = scorer.rate(node, group, { ...options, proposed });
     if (typeof rating === 'string' || chosen.length === 0) return typeof rating === 'string' ? undefined : rating;
     const preemption = preemptionScore(chosen.map(({ priority }) => priority));
@@ -94,6 +96,7 @@ export class Preemptor {
   #preemptible(allocation: Allocation): Preemptible | undefined {
     const { namespace, jobId, taskGroup } = allocation;
     if (namespace === this.#job.namespace && jobId === this.#job.id) return undefined;
+    if (isIngress(namespace, jobId)) return undefined;
     const job = this.#jobOf(allocation);
     if (job === undefined || job.priority > this.#job.priority - PRIORITY_GAP) return undefined;
     const lost = this.#deps.context.preemptions.countOf(allocation);
@@ -123,7 +126,7 @@ export class Preemptor {
       return typeof assignPorts(node, group, { proposed, random }) !== 'string';
     };
     if (isFreeWithout([])) return [];
-    const asked = staticPorts(group);
+    const asked = new Set(staticPortsOf(group));
     let holders = preemptible.filter(({ allocation: { allocatedResources } }) =>
       (allocatedResources === undefined ? [] : allPortsOf(allocatedResources)).some(({ value }) => asked.has(value)),
     );
@@ -135,9 +138,4 @@ export class Preemptor {
     }
     return holders;
   }
-}
-
-function staticPorts({ networks, tasks }: TaskGroup): ReadonlySet<number> {
-  const all = [...networks, ...tasks.flatMap(({ resources }) => resources?.networks ?? [])];
-  return new Set(all.flatMap(({ reservedPorts }) => reservedPorts.map(({ value }) => value)));
 }

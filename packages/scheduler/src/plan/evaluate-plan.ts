@@ -12,6 +12,7 @@ import { claimConflicts, withClaims } from '../csi/plan-claims.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
+import { ingressProblem } from './ingress-problem.js';
 import { latePlacements } from './late-placements.js';
 import { volumeConflicts } from './volume-conflicts.js';
 
@@ -122,7 +123,7 @@ export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string):
   }
   // The others already have their resources.
   const added = placed.filter(({ id }) => !known.has(id));
-  return readyNodeProblem(plan, node, live, added);
+  return readyNodeProblem(state, plan, node, { live, added });
 }
 
 /** Finds the allocations that a plan changes and those that are live in one pass, because most may have ended long ago. */
@@ -149,21 +150,19 @@ function isForDownNode(state: SchedulingState, allocation: Allocation): boolean 
 }
 
 function readyNodeProblem(
+  state: SchedulingState,
   plan: Plan,
   node: Node,
-  live: readonly Allocation[],
-  added: readonly Allocation[],
+  { live, added }: Readonly<Record<'live' | 'added', readonly Allocation[]>>,
 ): string | undefined {
   if (added.length === 0) return undefined;
   if (node.schedulingEligibility !== 'eligible' || node.drain !== undefined) return 'node is not eligible';
   if (hasDiskPressure(node)) return 'node is under disk pressure';
   const stops = [...(plan.nodeUpdate[node.id] ?? []), ...(plan.nodePreemptions?.[node.id] ?? [])];
   const gone = new Set(stops.map(({ allocationId }) => allocationId));
-  return fitProblem(
-    node,
-    added.filter((each) => !isTerminalAllocation(each)),
-    live.filter(({ id }) => !gone.has(id)),
-  );
+  const starting = added.filter((each) => !isTerminalAllocation(each));
+  const staying = live.filter(({ id }) => !gone.has(id));
+  return fitProblem(node, starting, staying) ?? ingressProblem(state, plan, node, { live, staying, added: starting });
 }
 
 /**

@@ -17,15 +17,22 @@ export interface AssignedPorts {
 
 export const NO_PORTS: AssignedPorts = { ports: [], networks: [], taskNetworks: {} };
 
+interface PortOptions {
+  readonly proposed: readonly Allocation[];
+  /** Ports that the group gets on no address, not even with `ignore_collision`. */
+  readonly withheld?: readonly number[] | undefined;
+  readonly random: EvaluationRandom;
+}
+
 /** Assigns ports to a group on a node; returns the reason if that fails. */
 export function assignPorts(
   node: Node,
   group: TaskGroup,
-  { proposed, random }: { readonly proposed: readonly Allocation[]; readonly random: EvaluationRandom },
+  { proposed, withheld = [], random }: PortOptions,
 ): AssignedPorts | string {
   const tasks = group.tasks.filter(({ resources }) => (resources?.networks.length ?? 0) > 0);
   if (group.networks.length === 0 && tasks.length === 0) return NO_PORTS;
-  const used = new PortSet(node);
+  const used = new PortSet(node, withheld);
   for (const allocation of proposed) used.reserveFor(allocation);
   // Ports are forwarded to the networks of groups over IPv4 only.
   const isIpv6 = node.prefersIpv6 === true && group.networks.every(({ mode }) => mode === '' || mode === 'host');
@@ -113,7 +120,7 @@ function assign(asked: Port, addresses: readonly string[], { node, used, random 
   const { label, to, ignoreCollision } = asked;
   for (const hostIp of addresses) {
     const value = asked.value || freePort(node, hostIp, { used, random });
-    if (value === undefined || !(ignoreCollision || used.isFree(value, hostIp))) continue;
+    if (value === undefined || !(ignoreCollision ? used.canShare(value) : used.isFree(value, hostIp))) continue;
     // As in Nomad, -1 uses the assigned port on both sides.
     const port = { label, value, to: to === -1 ? value : to, hostIp, ...(ignoreCollision && { ignoreCollision }) };
     used.take(port);

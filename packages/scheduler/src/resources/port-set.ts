@@ -7,12 +7,14 @@ const ANY = '';
 export class PortSet {
   /** Reserved on every address. */
   readonly #reserved: ReadonlySet<number>;
+  readonly #withheld: readonly number[];
   /** Ports by address, each with whether an allocation needs it exclusively. */
   readonly #used = new Map<string, Map<number, boolean>>();
 
-  /** Starts with the node's reserved ports. */
-  constructor({ reserved, resources }: Node) {
-    this.#reserved = new Set(parsePorts(reserved.ports));
+  /** Starts with the node's reserved ports. @param withheld - further ones, which cannot even be shared */
+  constructor({ reserved, resources }: Node, withheld: readonly number[] = []) {
+    this.#withheld = withheld;
+    this.#reserved = new Set([...parsePorts(reserved.ports), ...withheld]);
     for (const { addresses } of resources.interfaces ?? []) {
       for (const { address, reservedPorts } of addresses) {
         for (const port of parsePorts(reservedPorts)) this.#on(address).set(port, true);
@@ -22,6 +24,10 @@ export class PortSet {
 
   isFree(port: number, address: string): boolean {
     return !this.#reserved.has(port) && [address, ANY].every((each) => this.#used.get(each)?.has(port) !== true);
+  }
+
+  canShare(port: number): boolean {
+    return !this.#withheld.includes(port);
   }
 
   /** @returns whether no other allocation needs the port exclusively */

@@ -1,4 +1,13 @@
-import type { Allocation, Deployment, Evaluation, Job, JobKey, Node, SchedulerConfiguration } from '@steppe/domain';
+import type {
+  Allocation,
+  Deployment,
+  Evaluation,
+  Job,
+  JobKey,
+  Node,
+  SchedulerConfiguration,
+  TaskGroup,
+} from '@steppe/domain';
 
 /** Immutable view of a region's state at one index, for schedulers and the plan applier. */
 export interface SchedulingState {
@@ -28,6 +37,8 @@ export interface SchedulingState {
   readonly volumes?: VolumeState;
   /** By default, there are no CSI volumes. */
   readonly csi?: CsiState;
+  /** The group of the ingress, if that is enabled and this node has its volume. @internal */
+  ingressOn?(nodeId: string): TaskGroup | undefined;
 }
 
 /** The part of a region's state that concerns CSI volumes. */

@@ -3,6 +3,7 @@ import type { Allocation, Deployment } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
 import {
   allocationsOf,
+  INGRESS,
   awaitsPromotion,
   groupIn,
   isCanary,
@@ -24,6 +25,7 @@ export function checkDisruption(view: View, before: Allocation, after: Allocatio
 }
 
 function checkEviction(view: View, evicted: Allocation): void {
+  if (evicted.jobId === INGRESS) throw new Violation('the ingress is not evicted', label(evicted));
   const winner = view.state.get(ALLOCATIONS, evicted.preemptedByAllocation ?? '');
   const prioritiesOf = (each: Allocation): readonly number[] =>
     [specOf(view, each).job, jobIn(view.state, each.jobId)].flatMap((job) => job?.priority ?? []);

@@ -10,12 +10,14 @@ import {
   deploymentOf,
   groupIn,
   hasEnded,
+  INGRESS,
   isCanary,
   isLive,
   jobIn,
   jobsIn,
   label,
 } from '../rows.js';
+import { keptGroup } from './ingress.js';
 import {
   expectThat,
   hasJustChanged,
@@ -27,7 +29,7 @@ import {
   type View,
 } from './ledger.js';
 import type { Decision } from './plans.js';
-import { hasItsPort, portsOf } from './ports.js';
+import { hasItsPort, hasStaticPort, portsOf } from './ports.js';
 import {
   demandOf,
   hasStickyVolume,
@@ -164,8 +166,10 @@ function checkFit(view: View, placed: Allocation): void {
     const taken = new Set(others.flatMap<string | number>(numbersOf));
     expectThat(!numbersOf(placed).some((each) => taken.has(each)), `no ${kind} is held twice`, label(placed));
   }
-  if (node === undefined || [...view.region.nodes.keys()].some((id) => hasJustChanged(view, id))) return;
+  if (node === undefined || [INGRESS, ...view.region.nodes.keys()].some((id) => hasJustChanged(view, id))) return;
   const spec = specOf(view, placed);
+  const isKept = hasStaticPort(spec.group) && keptGroup(view, node.id, spec.job) !== undefined;
+  expectThat(!isKept, 'no job is placed on the port of the ingress', label(placed));
   const lacking = shortage(view, node, spec, counts);
   // A port with `ignore_collision` may be shared in either order.
   if (lacking !== undefined && lacking !== 'port') throw new Violation(`no ${lacking} is overbooked`, label(placed));

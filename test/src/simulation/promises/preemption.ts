@@ -3,14 +3,13 @@ import type { Allocation, Node } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL, PLUGIN } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
-import { allocationsOn, configurationOf, hasEnded, isLive, label } from '../rows.js';
+import { allocationsOn, configurationOf, hasEnded, INGRESS, isLive, label } from '../rows.js';
 import { expectThat, type View } from './ledger.js';
 import type { Decision } from './plans.js';
 import { hasStaticPort } from './ports.js';
 import {
   conflict,
   demandOf,
-  groupsOn,
   hasStickyVolume,
   isAllowedOn,
   isOpen,
@@ -24,7 +23,7 @@ export const mayPreempt = ({ state }: View, { job }: Spec): boolean =>
   configurationOf(state).preemption?.[job.type as 'system'] === true;
 
 const isWeaker = (view: View, other: Allocation, { job }: Spec): boolean =>
-  other.jobId !== job.id && other.jobId !== PLUGIN && specOf(view, other).job.priority <= job.priority - 10;
+  ![job.id, PLUGIN, INGRESS].includes(other.jobId) && specOf(view, other).job.priority <= job.priority - 10;
 
 /** The priority, and then how far its resources are from those that are asked. */
 function costOf(victim: Spec, { group }: Spec): number {
@@ -50,11 +49,7 @@ export function checkPreemption(decision: Decision, placed: Allocation): void {
   expectThat(!hasRoom, 'nothing is evicted while a node has room', detail);
   const staying = allocationsOn(state, node.id).filter((each) => isLive(each) && !stops.has(each.id));
   const fitsWithout = (gone: readonly Allocation[]): boolean =>
-    lackingResources(
-      node,
-      spec.group,
-      groupsOn(decision, node, (each) => staying.includes(each) && !gone.includes(each)),
-    ).length === 0;
+    lackingResources(decision, node, spec, (each) => staying.includes(each) && !gone.includes(each)).length === 0;
   const weaker = staying.filter((each) => isWeaker(decision, each, spec));
   const [best, second] = weaker
     .map((each) => ({ each, cost: costOf(specOf(decision, each), spec) }))
@@ -112,16 +107,11 @@ export function nodesToClear(view: View, spec: Spec): readonly Node[] {
   if (!mayPreempt(view, spec) || hasStickyVolume(spec.group) || CSI_LABEL in spec.group.volumes) return [];
   // Nothing is evicted for a dynamic port.
   const isShort = (node: Node): boolean =>
-    !hasStaticPort(spec.group) &&
-    lackingResources(
-      node,
-      spec.group,
-      groupsOn(view, node, (other) => !hasEnded(other)),
-    ).includes('port');
+    !hasStaticPort(spec.group) && lackingResources(view, node, spec, (other) => !hasEnded(other)).includes('port');
   const stays = (other: Allocation): boolean => !hasEnded(other) && !isWeaker(view, other, spec);
   return view.state
     .rows(NODES)
     .filter((node) => isOpen(node) && isAllowedOn(node, spec) && !isShort(node))
-    .filter((node) => lackingResources(node, spec.group, groupsOn(view, node, stays)).length === 0)
+    .filter((node) => lackingResources(view, node, spec, stays).length === 0)
     .filter((node) => conflict(view, node, spec, (other) => !hasEnded(other)) === undefined);
 }

@@ -8,7 +8,6 @@ import { allocationsOf, deploymentOf, hasEnded, holdsSlot, isActive, isLive, isR
 import { expectThat, type View } from './ledger.js';
 import { hasStaticPort } from './ports.js';
 import {
-  groupsOn,
   hasDrivers,
   hasNetworks,
   isAllowedOn,
@@ -74,8 +73,10 @@ export function checkPolicies({ state }: View, job: Job): void {
 function supports(view: View, node: Node, spec: Spec): Readonly<Record<string, boolean>> {
   const { job, group } = spec;
   const isCandidate = isOpen(node) && isInPool(node, job) && isInDatacenters(node, job);
-  const others = groupsOn(view, node, (each: Allocation) => !hasEnded(each));
-  const lacking = isCandidate && isAllowedOn(node, spec) ? lackingResources(node, group, others) : [];
+  const lacking =
+    isCandidate && isAllowedOn(node, spec)
+      ? lackingResources(view, node, spec, (each: Allocation) => !hasEnded(each))
+      : [];
   return {
     ...Object.fromEntries(lacking.map((kind) => [kind, true])),
     nodes: !isOpen(node),

@@ -7,8 +7,9 @@ import { collide, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/vol
 import { VOLUME } from '../job-file.js';
 import { CORE_MHZ } from '../machine.js';
 import { allocationsOf, allocationsOn, csiVolumeIn, groupIn, hasEnded, isLive } from '../rows.js';
+import { absentIngress, keptGroup } from './ingress.js';
 import { versionKey, type View } from './ledger.js';
-import { lacksPort } from './ports.js';
+import { hasStaticPort, lacksPort } from './ports.js';
 
 /** A group in one version of its job. */
 export interface Spec {
@@ -82,8 +83,16 @@ export const capacityOf = ({ resources, reserved }: Node): Record<'cpu' | 'memor
 });
 
 /** The resources that a node lacks for a group beside others, by the kinds of their causes. */
-export function lackingResources(node: Node, group: TaskGroup, others: readonly TaskGroup[]): readonly string[] {
-  const all = [group, ...others];
+export function lackingResources(
+  view: View,
+  node: Node,
+  { job, group }: Spec,
+  counts: (other: Allocation) => boolean,
+): readonly string[] {
+  const present = allocationsOn(view.state, node.id).filter(counts);
+  const others = present.map((each) => specOf(view, each).group);
+  const kept = keptGroup(view, node.id, job);
+  const all = [group, ...others, ...absentIngress(kept, present)];
   const [asked, capacity] = [demandOf(all), capacityOf(node)];
 
   const sharesCores = all.some(({ tasks }) => tasks.some(({ resources }) => !resources?.cores));
@@ -93,12 +102,12 @@ export function lackingResources(node: Node, group: TaskGroup, others: readonly 
     disk: asked.disk > capacity.disk,
     cores: asked.cores > 0 && asked.cores > (node.resources.reservableCores?.length ?? 0) - Number(sharesCores),
     allocations: all.length > (node.maxAllocs || Infinity),
-    port: lacksPort(node, group, others),
+    port: lacksPort(node, group, others) || (kept !== undefined && hasStaticPort(group)),
   };
   return Object.entries(lacks).flatMap(([kind, isLacking]) => (isLacking ? kind : []));
 }
 
-export const groupsOn = (view: View, node: Node, counts: (other: Allocation) => boolean): readonly TaskGroup[] =>
+const groupsOn = (view: View, node: Node, counts: (other: Allocation) => boolean): readonly TaskGroup[] =>
   allocationsOn(view.state, node.id)
     .filter(counts)
     .map((each) => specOf(view, each).group);
@@ -112,8 +121,7 @@ export const shortage = (
   node: Node,
   spec: Spec,
   counts: (other: Allocation) => boolean,
-): string | undefined =>
-  lackingResources(node, spec.group, groupsOn(view, node, counts))[0] ?? conflict(view, node, spec, counts);
+): string | undefined => lackingResources(view, node, spec, counts)[0] ?? conflict(view, node, spec, counts);
 
 /** A shortage that preemption does not end. */
 export function conflict(

@@ -14,6 +14,7 @@ import {
   isRunning,
   label,
 } from '../rows.js';
+import { absentIngress, keptGroup } from './ingress.js';
 import { expectThat } from './ledger.js';
 import type { Decision } from './plans.js';
 import { mayPreempt } from './preemption.js';
@@ -113,7 +114,8 @@ function loadScores(decision: Decision, { job, group }: Spec, node: Node, earlie
     ...allocationsOn(decision.state, node.id).filter((each) => !hasEnded(each) && !decision.stops.has(each.id)),
     ...earlier.filter(({ nodeId }) => nodeId === node.id),
   ];
-  const used = demandOf([group, ...present.map((each) => specOf(decision, each).group)]);
+  const kept = absentIngress(keptGroup(decision, node.id, job), present);
+  const used = demandOf([group, ...kept, ...present.map((each) => specOf(decision, each).group)]);
   const { cpu, memory } = capacityOf(node);
   const emptiness = (10 ** (1 - used.cpu / cpu) + 10 ** (1 - used.memory / memory) - 2) / 18;
   const siblings = present.filter((each) => isLive(each) && each.jobId === job.id && each.taskGroup === group.name);

@@ -4,6 +4,7 @@ import {
   ALLOCATIONS,
   EVALUATIONS,
   HOST_VOLUMES,
+  JOBS,
   NODES,
   SCHEDULER_CONFIGURATION,
   VOLUME_CLAIMS,
@@ -13,7 +14,7 @@ import {
 import { CSI_VOLUMES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
-import { hasEnded, isLive, jobIn } from '../rows.js';
+import { hasEnded, INGRESS, isLive, jobIn } from '../rows.js';
 import { MINUTE } from '../time.js';
 import { expectThat, type View } from './ledger.js';
 import { hasDrivers, isAllowedOn, isInDatacenters, isInPool, isOpen, meetsConstraints, type Spec } from './room.js';
@@ -31,6 +32,8 @@ export function recordRoom({ state, ledger }: View, { table, key }: Mutation, be
   if (table === NODES.name) return note(key, ...[before, state].map((each) => each.get(NODES, key)?.computedClass));
   if (table === CSI_VOLUMES.name) return note(CSI);
   if ([HOST_VOLUMES, VOLUME_CLAIMS, SCHEDULER_CONFIGURATION].some(({ name }) => name === table)) return note(ANY);
+  if (table === JOBS.name && jobIn(before, INGRESS)?.jobModifyIndex !== jobIn(state, INGRESS)?.jobModifyIndex)
+    for (const { namespace, nodeId } of before.rows(HOST_VOLUMES)) if (namespace === INGRESS) noteNode(nodeId);
   const old = table === ALLOCATIONS.name ? before.get(ALLOCATIONS, key) : undefined;
   if (old === undefined) return;
   const now = state.get(ALLOCATIONS, key);

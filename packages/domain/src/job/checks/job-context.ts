@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/values';
 import { unreservedName } from '@steppe/values/internal';
+import { limitProblems } from '../../namespace/limits.js';
 import type { Namespace } from '../../namespace/namespace.js';
 import type { Job } from '../job.js';
 
@@ -17,7 +18,7 @@ export function jobContextProblems(job: Job, { namespace, hasNodePool }: JobCont
   return [
     ...(namespace === undefined ? [`job ${goQuote(id)} is in nonexistent namespace ${goQuote(job.namespace)}`] : []),
     ...(hasNodePool ? [] : [`job ${goQuote(id)} is in nonexistent node pool ${goQuote(nodePool)}`]),
-    ...(namespace === undefined ? [] : ruleProblems(job, namespace)),
+    ...(namespace === undefined ? [] : [...ruleProblems(job, namespace), ...limitProblems(job, namespace)]),
   ];
 }
 

@@ -2,7 +2,7 @@ import { jobContextProblems } from '@steppe/domain/internal';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
 
 /**
- * The built-in rule that limits a job to the drivers, network modes and node pools of its namespace. It runs after the
+ * The built-in rule that holds a job to the capabilities, node pools and limits of its namespace. It runs after the
  * rules of extensions, and in the transaction of every write.
  */
 export const NAMESPACE_RULE = {

@@ -92,7 +92,8 @@ export class JobFeed {
 }
 
 function jobState({ id: copy, job: key }: JobCopy, allocations: readonly Allocation[], reader: StateReader): JobState {
-  const job = new SchedulingStateView(reader).job(key.namespace, key.id);
+  const view = new SchedulingStateView(reader);
+  const job = view.job(key.namespace, key.id);
   const stored = [...reader.find(JOB_VERSIONS, 'job', jobKey(key))];
   const followUpIds = new Set(allocations.map(({ followupEvalId }) => followupEvalId));
   return {
@@ -100,6 +101,7 @@ function jobState({ id: copy, job: key }: JobCopy, allocations: readonly Allocat
     key,
     copy,
     job,
+    ingress: view.ingress,
     versions: stored.flatMap(({ modifyIndex }) => jobVersion(reader, key, modifyIndex) ?? []),
     deployments: decisiveDeployments(reader, key, { job, allocations }),
     followUps: [...followUpIds].flatMap((id) => reader.get(EVALUATIONS, id) ?? []),

@@ -6,6 +6,7 @@ import type { DraftPlan } from '@steppe/scheduler';
 import type { Commit, ImagePiece } from '@steppe/state';
 import type { ThreadPort } from '../../threads/spawn-thread.js';
 import type { CsiPlacements } from './csi-placements.js';
+import type { IngressPlace } from '../ingress-place.js';
 import type { OccupancyChange } from './occupants.js';
 import type { BriefResult } from './omitted-fields.js';
 
@@ -44,6 +45,8 @@ export interface JobState {
   readonly deployments: readonly Deployment[];
   /** The evaluations that its allocations refer to. */
   readonly followUps: readonly Evaluation[];
+  /** @internal */
+  readonly ingress?: IngressPlace | undefined;
 }
 
 /** The response to a plan. */

@@ -2,6 +2,7 @@ import type { Allocation, Job } from '@steppe/domain';
 import type { CsiPlacement, SchedulingState } from '@steppe/scheduler';
 import { imageOf, Projection, type ImagePiece } from '@steppe/state';
 import { csiVolumeKey } from '@steppe/state/internal';
+import { groupOn } from '../ingress-place.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';
 import { Occupancy } from './occupancy.js';
 import { SCHEDULING_TABLES } from './scheduling-tables.js';
@@ -63,7 +64,7 @@ export class ThreadState {
    * The state for an evaluation of one job. Of other jobs it has only occupants and outlines, which is all that the
    * built-in schedulers read. Occupants may be newer than the rest; the leader checks every plan again anyway.
    */
-  viewFor({ index, key, copy, job, versions, deployments, followUps }: JobState): SchedulingState {
+  viewFor({ index, key, copy, job, versions, deployments, followUps, ingress }: JobState): SchedulingState {
     const tables = new SchedulingStateView(this.#projection.snapshot);
     const occupancy = this.#occupancy;
     const csiVolumes = this.#csiVolumes;
@@ -86,6 +87,7 @@ export class ThreadState {
       allocationsOfJob: (namespace, id) => (isOwn(namespace, id) ? allocations : []),
       deploymentsOfJob: (namespace, id) => (isOwn(namespace, id) ? deployments : []),
       allocationsOfNode: (nodeId) => occupancy.ofNode(nodeId) as readonly Allocation[],
+      ingressOn: (nodeId) => groupOn(ingress, nodeId),
       nodes: () => tables.nodes(),
       node: (id) => tables.node(id),
     };

@@ -1,0 +1,120 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { JOB_WIRE, parseNamespaceHcl } from '@steppe/domain';
+import { jobSpec } from '@steppe/testing';
+import { Launches } from '../testing/launches.js';
+import { Namespaces } from './namespaces.js';
+
+let region: Launches;
+beforeEach(() => (region = new Launches()).start());
+afterEach(() => region.stop());
+
+const WRITE = {
+  isManagement: true,
+  enforceIndex: undefined,
+  evalPriority: 0,
+  preserveCounts: false,
+  preserveResources: false,
+  purge: false,
+  noShutdownDelay: false,
+};
+const TOO_HIGH = 'priority 41 is not allowed in namespace "default", whose max_priority is 40';
+
+const apply = async (text: string) =>
+  new Namespaces({ region: 'global' }, region.state).upsert(parseNamespaceHcl(`name = "default"\n${text}`));
+const limitPriority = () => apply('limits { max_priority = 40 }');
+const register = (job: object, group: object = {}, evalPriority = 0) =>
+  region.jobs.register(
+    JOB_WIRE.decode(
+      jobSpec('nightly', { job: { Name: 'nightly', Type: 'batch', ...job }, group: { Name: 'run', ...group } }),
+      'Job',
+    ),
+    { ...WRITE, evalPriority },
+  );
+const dispatch = (priority: number) =>
+  region.dispatches.dispatch(
+    region.key,
+    { payload: '', meta: {}, idPrefix: '', priority, idempotencyToken: '' },
+    WRITE,
+  );
+const onPort = (Value: number, kind = 'ReservedPorts') => ({ Networks: [{ [kind]: [{ Label: 'p', Value }] }] });
+
+test.each<[string, (priority: number) => Promise<unknown>]>([
+  ['a job', (Priority) => register({ Priority })],
+  ['its evaluation', (priority) => register({}, {}, priority)],
+  ['a stop', (evalPriority) => region.jobs.deregister(region.key, { ...WRITE, evalPriority })],
+  ['a dispatch', (priority) => register({ ParameterizedJob: {} }).then(() => dispatch(priority))],
+])('limits the priority of %s', async (_, write) => {
+  await limitPriority();
+  await write(40);
+  await expect(write(41)).rejects.toThrow(TOO_HIGH);
+});
+
+test.each([
+  [40, 40],
+  [60, 50],
+  [0, 50],
+])('with max_priority %i, the priority 0 stands for %i', async (max, priority) => {
+  await apply(`limits { max_priority = ${max} }`);
+  await register({});
+  expect(region.job()?.priority).toBe(priority);
+});
+
+test.each<[string, object, () => Promise<unknown>]>([
+  [
+    'scaled',
+    {},
+    () =>
+      region.jobs.scale(region.key, {
+        ...WRITE,
+        group: 'run',
+        count: 2,
+        event: { error: false, message: '', meta: {} },
+      }),
+  ],
+  ['restored', {}, () => register({}).then(() => region.jobs.revert(region.key, { ...WRITE, version: 0 }))],
+  ['evaluated', {}, () => region.jobs.evaluate(region.key, { forceReschedule: true })],
+  ['dispatched', { ParameterizedJob: {} }, () => dispatch(0)],
+  [
+    'launched',
+    { Periodic: { Enabled: true, SpecType: 'cron', Spec: '@daily' } },
+    () => region.periodic.force(region.key),
+  ],
+])('an older job above a limit can be stopped, but not %s', async (_, job, write) => {
+  await register({ Priority: 41, ...job });
+  await limitPriority();
+  await expect(write()).rejects.toThrow(TOO_HIGH);
+  await region.jobs.deregister(region.key, WRITE);
+});
+
+test('allows only the listed static ports', async () => {
+  await apply('limits { static_ports = "5432, 8000-8100" }');
+  for (const port of [5_432, 8_000, 8_100]) await register({}, onPort(port));
+  for (const port of [5_433, 7_999, 8_101])
+    await expect(register({}, onPort(port))).rejects.toThrow(`static port ${port} is not allowed`);
+});
+
+test('finds a static port wherever a job can have one', async () => {
+  await apply('limits { static_ports = "none" }');
+  await register({}, onPort(0, 'DynamicPorts'));
+  for (const group of [
+    onPort(80),
+    onPort(80, 'DynamicPorts'),
+    { Tasks: [{ Name: 't', Driver: 'exec', Resources: onPort(80) }] },
+  ])
+    await expect(register({}, group)).rejects.toThrow('static port 80 is not allowed');
+});
+
+test('a write without limits keeps them, and an empty block lifts them', async () => {
+  await limitPriority();
+  await apply('description = "from a client of Nomad"');
+  await expect(register({ Priority: 41 })).rejects.toThrow(TOO_HIGH);
+  await apply('limits {}');
+  await register({ Priority: 100 }, onPort(80));
+});
+
+test.each([
+  'max_priority = -1',
+  ...['', '0', '65536', '9-8', '80-', '1-2-3', '80;81', '80,none'].map((ports) => `static_ports = "${ports}"`),
+])('refuses %s', async (line) => {
+  await expect(apply(`limits { ${line} }`)).rejects.toThrow(`${line.split(' ')[0]} must be`);
+});

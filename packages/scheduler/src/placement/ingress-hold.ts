@@ -1,0 +1,28 @@
+import { totalsOf, type Allocation, type JobKey } from '@steppe/domain';
+import { isIngress, staticPortsOf } from '@steppe/domain/internal';
+import { NO_CORES } from '../rank/assign-cores.js';
+import { NO_PORTS } from '../rank/assign-ports.js';
+import { usedBy, withUsage, type Usage } from '../resources/node-fit.js';
+import type { SchedulingState } from '../state/scheduling-state.js';
+import { resourcesOf } from './resources-of.js';
+
+/** What a node keeps for the ingress, also between its allocations, because it can run nowhere else. */
+export interface IngressHold {
+  /** On all addresses, because it listens on all. */
+  readonly ports: readonly number[];
+  readonly usage: Usage;
+}
+
+/** What a job must leave to the ingress on a node; `undefined` if nothing. */
+export function ingressHold(state: SchedulingState, nodeId: string, job: JobKey): IngressHold | undefined {
+  const group = isIngress(job.namespace, job.id) ? undefined : state.ingressOn?.(nodeId);
+  if (group === undefined) return undefined;
+  const totals = totalsOf(resourcesOf(group, { ports: NO_PORTS, cores: NO_CORES }, state.configuration));
+  return { ports: staticPortsOf(group), usage: { ...totals, allocations: 1 } };
+}
+
+/** Total resources of allocations, and of the ingress unless it is among them. */
+export const usedWithHold = (allocations: readonly Allocation[], hold: IngressHold | undefined): Usage =>
+  hold === undefined || allocations.some(({ namespace, jobId }) => isIngress(namespace, jobId))
+    ? usedBy(allocations)
+    : withUsage(usedBy(allocations), hold.usage);

@@ -1,0 +1,26 @@
+import { allPortsOf, type Allocation, type Node, type Plan } from '@steppe/domain';
+import { isIngress } from '@steppe/domain/internal';
+import { ingressHold, usedWithHold } from '../placement/ingress-hold.js';
+import { capacityOf, exceededLimit } from '../resources/node-fit.js';
+import type { SchedulingState } from '../state/scheduling-state.js';
+
+/**
+ * What a plan takes from the ingress on a node; `undefined` if nothing. The plan may be older than the ingress, or come
+ * from a server of an earlier release.
+ */
+export function ingressProblem(
+  state: SchedulingState,
+  plan: Plan,
+  node: Node,
+  { live, staying, added }: Readonly<Record<'live' | 'staying' | 'added', readonly Allocation[]>>,
+): string | undefined {
+  const hold = ingressHold(state, node.id, plan.job);
+  if (hold === undefined) return undefined;
+  if (live.some((each) => isIngress(each.namespace, each.jobId) && !staying.includes(each)))
+    return 'the ingress cannot be evicted';
+  const port = added
+    .flatMap(({ allocatedResources }) => (allocatedResources === undefined ? [] : allPortsOf(allocatedResources)))
+    .find(({ value }) => hold.ports.includes(value));
+  if (port !== undefined) return `port ${port.value} is kept for the ingress`;
+  return exceededLimit(node, usedWithHold([...staying, ...added], hold), capacityOf(node));
+}
