@@ -13,13 +13,21 @@ export async function requireFreeDomains(
   if (domains.length === 0) return;
   for (const other of (await unlessDenied(listRoutes(client))) ?? []) {
     const taken = other.domains.find((domain) => domains.includes(domain));
-    if (taken !== undefined && (other.namespace !== namespace || other.name !== name))
+    if (taken === undefined) continue;
+    if (other.namespace === namespace ? other.name !== name : await mayBeServed(client, other.namespace))
       throw new Error(
         `The domain ${taken} belongs to the app "${other.name}" in the namespace "${other.namespace}". Remove it there first.`,
       );
   }
   await warnUnlessServed(client, namespace, warn);
 }
+
+/** Any job can have the tags of a domain, which must not let a namespace that the ingress leaves out block one. */
+const mayBeServed = (client: ApiClient, namespace: string): Promise<boolean> =>
+  client.get('/v1/job/{id}', INGRESS_JOB).then(
+    (job: Job) => job.Stop || servedBy(job).includes(namespace),
+    () => true,
+  );
 
 /** Warns if no running ingress serves the domains of a namespace, as far as the token can see. */
 export async function warnUnlessServed(

@@ -1,11 +1,12 @@
 import type { Job } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import * as v from 'valibot';
 import { attributes, block, named } from '../deploy/hcl-text.js';
 
 /** The name of its job, namespace, service and policy. With a namespace of its own, those who deploy cannot reach its keys. */
-export const INGRESS = 'steppe-ingress';
-export const INGRESS_JOB = { id: INGRESS, namespace: INGRESS } as const;
+export const INGRESS = INGRESS_JOB.id;
+export { INGRESS_JOB };
 export const CERTIFICATES = 'certificates';
 export const TASK = 'traefik';
 const META_KEY = 'steppe_ingress';
@@ -36,7 +37,10 @@ export const servedBy = (job: Job | undefined): readonly string[] =>
 export const policyText = (namespaces: readonly string[]): string =>
   `${namespaces.map((name) => named('namespace', name, attributes({ capabilities: ['read-job'] }))).join('\n\n')}\n`;
 
-export function ingressText(settings: IngressSettings, { autoRevert }: { readonly autoRevert: boolean }): string {
+export function ingressText(
+  settings: IngressSettings,
+  { autoRevert, volume }: { readonly autoRevert: boolean; readonly volume: string },
+): string {
   const { namespaces, driver, source, email, server, ca } = settings;
   const acme = '--certificatesResolvers.acme.acme';
   const args = [
@@ -81,7 +85,7 @@ export function ingressText(settings: IngressSettings, { autoRevert }: { readonl
       CERTIFICATES,
       attributes({
         type: 'host',
-        source: CERTIFICATES,
+        source: volume,
         access_mode: 'single-node-multi-writer',
         attachment_mode: 'file-system',
       }),

@@ -1,29 +1,104 @@
-import { expect, test } from '@jest/globals';
-import { startScriptedAgent } from '../testing/scripted-agent.js';
+import { describe, expect, test } from '@jest/globals';
+import type { Job } from '@steppe/api';
+import { X509Certificate } from 'node:crypto';
+import { rootCertificates } from 'node:tls';
+import { jsonField } from '../shared/json-field.js';
+import { startScriptedAgent, type Script } from '../testing/scripted-agent.js';
+import { ingressSettingsOf, policyText } from './ingress-job.js';
 
-function version(namespaces: readonly string[], state: object = { Stable: true }) {
-  const settings = { namespaces, driver: 'exec', source: 'traefik', email: '', server: '', ca: '' };
-  return { Stop: false, Meta: { steppe_ingress: JSON.stringify(settings) }, ...state };
+const DEFAULTS = { namespaces: ['default'], driver: 'exec', source: 'traefik', email: '', server: '', ca: '' };
+const VOLUME = { ID: 'v', Name: 'certificates', NodeID: 'aa', PluginID: 'mkdir' };
+const POLICY = '/v1/acl/policy/steppe-ingress';
+const JOB = '/v1/job/steppe-ingress';
+const CREATE = 'PUT /v1/volume/host/create';
+
+const fails =
+  (status: number, body = 'refused') =>
+  () => ({ status, body });
+const mounting = (changes: object = {}) => ({
+  TaskGroups: [{ Volumes: { certificates: { Type: 'host', Source: 'certificates', ...changes } } }],
+});
+const granting = (names: readonly string[], Capabilities = ['read-job']): Script => ({
+  [`GET ${POLICY}`]: { RulesJSON: { Namespaces: names.map((Name) => ({ Name, Capabilities })) } },
+});
+const node = (ID: string, CreateIndex: number, changes: object = {}) => ({
+  ID,
+  Name: ID,
+  CreateIndex,
+  Status: 'ready',
+  SchedulingEligibility: 'eligible',
+  ...changes,
+});
+const nodeWith = (changes: object): Script => ({ 'GET /v1/node/aa': node('aa', 3, changes) });
+const volumes = (...all: readonly object[]): Script => ({
+  'GET /v1/volumes': all.map((each) => ({ ...VOLUME, ...each })),
+});
+
+function version(namespaces: readonly string[], state: object = { Stable: true }, settings: object = {}) {
+  const Meta = { steppe_ingress: JSON.stringify({ ...DEFAULTS, namespaces, ...settings }) };
+  return { Stop: false, JobModifyIndex: 9, Meta, ...mounting(), ...state };
 }
 
-async function run(command: string, flags: readonly string[], Versions = [version(['default'])]) {
+const CA = new X509Certificate(rootCertificates[0] ?? '').toString().trim();
+
+/** @param Versions - none for a region that has never had an ingress */
+async function run(command: string, flags: readonly string[], Versions = [version(['default'])], script: Script = {}) {
   const agent = await startScriptedAgent({
-    'GET /v1/job/steppe-ingress': () => ({ body: Versions[0] }),
-    'GET /v1/job/steppe-ingress/versions': { Versions },
+    ...volumes(),
+    ...(Versions[0] && {
+      [`GET ${JOB}`]: Versions[0],
+      [`GET ${JOB}/versions`]: { Versions },
+      'GET /v1/namespace/steppe-ingress': {},
+      ...granting(['default', 'other']),
+      ...volumes({}),
+    }),
     'GET /v1/namespace/default': {},
-    'GET /v1/namespace/steppe-ingress': {},
-    'GET /v1/volumes': [{ Name: 'certificates', NodeID: 'n' }],
-    'GET /v1/node/n': { Name: 'n' },
-    'PUT /v1/job/steppe-ingress/plan': {},
-    'PUT /v1/acl/policy/steppe-ingress': {},
+    'GET /v1/namespace/other': {},
+    'GET /v1/nodes': [
+      node('bb', 4),
+      node('aa', 3),
+      node('cc', 1, { Status: 'down' }),
+      node('dd', 2, { SchedulingEligibility: 'ineligible' }),
+    ],
+    ...nodeWith({}),
+    'GET /v1/node/bb': node('bb', 4),
+    'PUT /v1/namespace/steppe-ingress': {},
+    [CREATE]: { Volume: VOLUME },
+    'GET /v1/volume/host/v': { State: 'ready' },
+    [`PUT ${JOB}/plan`]: {},
+    [`PUT ${POLICY}`]: {},
+    [`DELETE ${POLICY}`]: {},
+    [`DELETE ${JOB}`]: { EvalID: 'e' },
     'PUT /v1/jobs': { EvalID: 'e' },
     'GET /v1/evaluation/e': { ID: 'e', JobID: 'steppe-ingress', Status: 'complete', FailedTGAllocs: { proxy: {} } },
     'GET /v1/evaluation/e/allocations': [],
+    ...script,
   });
-  const result = await agent.run(`ingress ${command}`, flags);
+  const result = await agent.run(`ingress ${command}`, flags, `a key\n${CA}\n`);
   await agent.stop();
-  return { ...result, registered: agent.requests.find(({ path }) => path === '/v1/jobs')?.body };
+  const writes = agent.requests.filter(({ method, path }) => method !== 'GET' && !path.endsWith('/plan'));
+  const bodies = Object.fromEntries(writes.map(({ method, path, body }) => [`${method} ${path}`, body]));
+  const registered = bodies['PUT /v1/jobs'];
+  const job = jsonField(registered, 'Job') as Job | undefined;
+  // Each request is for the namespace of the ingress, and none purges or forces anything.
+  for (const { query } of writes)
+    expect({ purge: 'false', ...query }).toEqual({ purge: 'false', namespace: 'steppe-ingress' });
+  return {
+    ...result,
+    bodies,
+    writes: Object.keys(bodies),
+    registered,
+    group: job?.TaskGroups?.[0],
+    settings: ingressSettingsOf(job),
+    rules: jsonField(bodies[`PUT ${POLICY}`], 'Rules'),
+  };
 }
+
+const refusal = (text: string, writes: readonly string[] = []) => ({
+  code: 1,
+  error: expect.stringContaining(text),
+  writes,
+});
 
 const BOTH = ['default', 'other'];
 const UNSTABLE = { Stable: false };
@@ -45,5 +120,188 @@ test.each([
 
 test('ingress enable claims no success that it has not seen', async () => {
   expect((await run('enable', ['-detach'])).out).toContain('will serve');
-  expect((await run('enable', [])).error).toMatch(/has not succeeded\.\n$/);
+  expect(await run('enable', [])).toMatchObject({
+    code: 2,
+    out: expect.not.stringContaining('serves'),
+    error: expect.stringMatching(/has not succeeded\.\n$/),
+  });
+});
+
+describe('ingress enable', () => {
+  const IMAGE = 'docker.io/library/traefik:v3.7';
+  const ENGINES = { docker: { Healthy: true }, podman: { Healthy: true } };
+
+  test('first creates a namespace, a volume on the oldest usable node, and a policy for the job alone', async () => {
+    const { bodies, writes, settings, group } = await run('enable', ['-detach'], []);
+    expect(writes).toEqual(['PUT /v1/namespace/steppe-ingress', CREATE, `PUT ${POLICY}`, 'PUT /v1/jobs']);
+    expect(bodies).toMatchObject({
+      [CREATE]: { Volume: { Name: 'certificates', NodeID: 'aa' } },
+      [`PUT ${POLICY}`]: {
+        Rules: 'namespace "default" {\n  capabilities = ["read-job"]\n}\n',
+        JobACL: { Namespace: 'steppe-ingress', JobID: 'steppe-ingress' },
+      },
+      'PUT /v1/jobs': {
+        EnforceIndex: true,
+        JobModifyIndex: 0,
+        Job: { ID: 'steppe-ingress', Namespace: 'steppe-ingress', Priority: 80 },
+      },
+    });
+    expect(settings).toEqual(DEFAULTS);
+    expect(group).toMatchObject({
+      Networks: [{ ReservedPorts: [{ Value: 80 }, { Value: 443 }] }],
+      Tasks: [
+        {
+          Config: {
+            command: 'traefik',
+            args: expect.arrayContaining([
+              '--providers.nomad.namespaces=default',
+              '--providers.nomad.exposedByDefault=false',
+            ]),
+          },
+        },
+      ],
+    });
+  });
+
+  test.each([
+    [[], ENGINES, 'docker', IMAGE],
+    [[], { ...ENGINES, docker: { Healthy: false } }, 'podman', IMAGE],
+    [['-image=own'], ENGINES, 'docker', 'own'],
+    [['-program=/own'], ENGINES, 'exec', '/own'],
+  ])('with %j and the drivers %j uses %s', async (flags, Drivers, driver, source) => {
+    expect(await run('enable', ['-detach', ...flags], [], nodeWith({ Drivers }))).toMatchObject({
+      settings: { driver, source },
+    });
+  });
+
+  test('takes a node, and only the certificates of a file', async () => {
+    const { bodies, settings } = await run('enable', ['-detach', '-node=bb', '-acme-ca=-'], []);
+    expect([bodies[CREATE], settings?.ca.trim()]).toMatchObject([{ Volume: { NodeID: 'bb' } }, CA]);
+  });
+
+  test('keeps the settings that no flag changes', async () => {
+    const earlier = { source: '/own', email: 'a@example.com', server: 'https://acme.example.com', ca: CA };
+    const again = (...flags: string[]) =>
+      run('enable', ['-detach', ...flags], [version(['other'], {}, earlier)], nodeWith({ Drivers: ENGINES }));
+    expect(await again()).toMatchObject({
+      settings: { ...earlier, driver: 'exec', namespaces: BOTH },
+      registered: { JobModifyIndex: 9 },
+      writes: [`PUT ${POLICY}`, 'PUT /v1/jobs'],
+    });
+    expect(await again('-email=', '-acme-server=', '-image=new', '-namespace=other')).toMatchObject({
+      settings: { email: '', server: '', driver: 'docker', source: 'new', namespaces: ['other'] },
+    });
+  });
+
+  test('does not bring back the namespaces of a stopped ingress', async () => {
+    expect(await run('enable', ['-detach'], [version(['other'], { Stop: true })])).toMatchObject({
+      settings: DEFAULTS,
+    });
+  });
+
+  test.each([
+    ['-image=a -program=b', 'cannot be used with'],
+    ['-program=', 'must not be empty'],
+    ['-acme-server=http://acme.example.com', 'https://'],
+    ['-email=nobody', 'email address'],
+    ['-acme-ca=/dev/null', 'no certificate'],
+    ['-namespace=*', 'Name one namespace'],
+    ['-namespace=absent', 'no namespace "absent"'],
+    ['-image=a', 'runs no containers'],
+    ['-node=bb', 'certificates are on the node aa'],
+    ['-node=ee', 'No node(s)'],
+  ])('refuses %s', async (flags, text) => {
+    expect(await run('enable', flags.split(' '))).toMatchObject(refusal(text));
+  });
+
+  test.each<[string, Script, number]>([
+    ['needs a management token', { [`GET ${JOB}`]: fails(403) }, 0],
+    ['needs a management token', { [`GET ${POLICY}`]: fails(403) }, 0],
+    ['no node that is ready', { 'GET /v1/nodes': [] }, 0],
+    ['did not create the volume', volumes({ PluginID: '' }), 0],
+    ['several volumes', volumes({}, { NodeID: 'bb' }), 0],
+    ['Error creating the namespace', { 'PUT /v1/namespace/steppe-ingress': fails(403) }, 1],
+    ['Error creating the volume', { [CREATE]: fails(400) }, 2],
+    ['cannot be placed', { [`PUT ${JOB}/plan`]: { FailedTGAllocs: { proxy: {} } } }, 2],
+    ['Error applying the policy', { [`PUT ${POLICY}`]: fails(403) }, 3],
+    ['run it again', { 'PUT /v1/jobs': fails(400, 'Enforcing job modify index') }, 4],
+  ])('ends at the error "%s"', async (text, script, writes) => {
+    const result = await run('enable', ['-detach'], [], script);
+    expect([result.code, result.error, result.writes.length]).toEqual([1, expect.stringContaining(text), writes]);
+  });
+
+  test('is not led to a node by a volume with a similar name', async () => {
+    const { bodies } = await run('enable', ['-detach'], [], volumes({ Name: 'certificates2', NodeID: 'bb' }));
+    expect(bodies[CREATE]).toMatchObject({ Volume: { Name: 'certificates', NodeID: 'aa' } });
+  });
+
+  test('avoids the name of a volume of another namespace, and finds its own again', async () => {
+    const { bodies, group } = await run('enable', ['-detach'], [], nodeWith({ HostVolumes: { certificates: {} } }));
+    const Source = group?.Volumes?.['certificates']?.Source;
+    expect([Source, bodies[CREATE]]).toMatchObject([
+      expect.stringMatching(/^certificates-/),
+      { Volume: { Name: Source } },
+    ]);
+    for (const command of ['enable', 'disable'])
+      expect(
+        await run(command, ['-detach'], [version(BOTH, mounting({ Source }))], volumes({ Name: Source })),
+      ).toMatchObject({ registered: { Job: mounting({ Source }) } });
+  });
+});
+
+describe('ingress disable', () => {
+  const STOP = [`DELETE ${POLICY}`, `DELETE ${JOB}`];
+
+  test('stops the ingress after the last namespace, and keeps its volume', async () => {
+    expect(await run('disable', ['-detach'])).toMatchObject({ code: 0, writes: STOP });
+  });
+
+  test('refuses a namespace that is not served', async () => {
+    expect(await run('disable', ['-namespace=third'])).toMatchObject(refusal('No ingress serves'));
+    expect(await run('disable', [], [])).toMatchObject(refusal('No ingress serves'));
+  });
+
+  test('withdraws a permission that the job no longer lists', async () => {
+    expect(await run('disable', ['-detach'], [version(['other'])])).toMatchObject({ rules: policyText(['other']) });
+    expect(await run('disable', [], [], granting(['default']))).toMatchObject({
+      code: 0,
+      writes: [`DELETE ${POLICY}`],
+    });
+  });
+
+  test('stops nothing if it cannot delete the policy, unless ACLs are off', async () => {
+    const after = (reply: Script[string]) => run('disable', ['-detach'], undefined, { [`DELETE ${POLICY}`]: reply });
+    expect(await after(fails(403))).toMatchObject(refusal('refused', [`DELETE ${POLICY}`]));
+    expect(await after(fails(400, 'ACL support disabled'))).toMatchObject({ code: 0, writes: STOP });
+  });
+});
+
+describe.each([
+  ['enable', BOTH],
+  ['disable', ['other']],
+])('with a job that another token may have written, ingress %s', (command, namespaces) => {
+  test('grants no namespace that the policy lacks', async () => {
+    expect(await run(command, ['-detach'], [version([...BOTH, 'secret', '*'])])).toMatchObject({
+      code: 0,
+      rules: policyText(namespaces),
+      settings: { namespaces },
+      error: expect.stringContaining('"secret", "*"'),
+    });
+    const { rules } = await run(command, ['-detach'], [version(BOTH)], granting(BOTH, ['deny']));
+    expect(rules ?? '').not.toContain('other');
+  });
+
+  test('keeps every valid name without ACLs', async () => {
+    const off = fails(400, 'ACL support disabled');
+    expect(
+      await run(command, ['-detach'], [version([...BOTH, '*'])], { [`GET ${POLICY}`]: off, [`PUT ${POLICY}`]: off }),
+    ).toMatchObject({ code: 0, settings: { namespaces } });
+  });
+
+  test.each([{ Source: 'own' }, { ReadOnly: true }, { Type: 'csi' }, { PerAlloc: true }])(
+    'does not give the keys to a program whose volume has %j',
+    async (changes) => {
+      expect(await run(command, ['-detach'], [version(BOTH, mounting(changes))])).toMatchObject(refusal('not trusted'));
+    },
+  );
 });

@@ -1,6 +1,7 @@
 import type { ApiClient, Job } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import { createVolume, listVolumes } from '../deploy/app-volumes.js';
+import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { randomUUID } from 'node:crypto';
+import { createVolume } from '../deploy/app-volumes.js';
 import { unlessMissing } from '../deploy/deployed-job.js';
 import { registerJob, requireRoom } from '../deploy/register-job.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -16,12 +17,12 @@ import {
   CERTIFICATES,
   INGRESS,
   INGRESS_JOB,
-  ingressSettingsOf,
   ingressText,
   policyText,
   servedBy,
   type IngressSettings,
 } from './ingress-job.js';
+import { findCertificates, grantedNamespaces, readGrants, requireOwnSettings } from './stored-ingress.js';
 
 const DEFAULT_IMAGE = 'docker.io/library/traefik:v3.7';
 
@@ -59,17 +60,22 @@ export const ingressEnable = defineCommand({
   run: async ({ flags, io }) => {
     if (flags.image !== undefined && flags.program !== undefined)
       throw new UsageError('-image cannot be used with -program');
+    const empty = (['image', 'program', 'node'] as const).find((flag) => flags[flag] === '');
+    if (empty !== undefined) throw new UsageError(`-${empty} must not be empty`);
     if (!/^(?:https:\/\/\S+)?$/.test(flags['acme-server'] ?? ''))
       throw new UsageError('-acme-server must be an https:// URL');
     if (!/^(?:[^\s@]+@[^\s@]+)?$/.test(flags.email ?? '')) throw new UsageError('-email must be an email address');
     const ca = flags['acme-ca'] === undefined ? undefined : await readCa(flags['acme-ca'], io);
-    const { client, namespace, job } = await readIngress({ flags, io });
+    const { client, namespace, job, others } = await readIngress({ flags, io });
     if ((await unlessMissing(client.get('/v1/namespace/{name}', { name: namespace }))) === undefined)
       throw new Error(`There is no namespace "${namespace}".`);
-    const earlier = ingressSettingsOf(job);
-    const [volume] = await listVolumes(client, CERTIFICATES);
+    const volume = await findCertificates(client, job);
     const node = await client.get('/v1/node/{id}', { id: await chooseNode(client, flags.node, volume?.NodeID) });
-    const engine = ['docker', 'podman'].find((name) => node.Drivers?.[name]?.Healthy === true);
+    // All namespaces share the names of a node's volumes, so any of them may have taken the usual one.
+    const holder = node.HostVolumes?.[CERTIFICATES];
+    const name = volume?.Name ?? (holder === undefined ? CERTIFICATES : `${CERTIFICATES}-${randomUUID().slice(0, 8)}`);
+    const earlier = requireOwnSettings(job, name);
+    const engine = ['docker', 'podman'].find((each) => node.Drivers?.[each]?.Healthy === true);
     const isImage =
       flags.image !== undefined ||
       (flags.program === undefined && (earlier === undefined ? engine !== undefined : earlier.driver !== 'exec'));
@@ -77,7 +83,7 @@ export const ingressEnable = defineCommand({
     if (driver === undefined)
       throw new Error(`The node ${oneLine(node.Name)} runs no containers. Install Traefik there, and pass -program.`);
     const settings = {
-      namespaces: [...new Set([...servedBy(job), namespace])].toSorted(),
+      namespaces: [...others, namespace].toSorted(),
       driver,
       source: flags.image ?? flags.program ?? earlier?.source ?? (isImage ? DEFAULT_IMAGE : 'traefik'),
       email: flags.email ?? earlier?.email ?? '',
@@ -92,8 +98,8 @@ export const ingressEnable = defineCommand({
           { Name: INGRESS, Description: 'The proxy of `steppe ingress`' },
         );
     });
-    if (volume === undefined) await createVolume(client, { name: CERTIFICATES, requirements: [], nodeId: node.ID });
-    const code = await runIngress(client, settings, job, { flags, io });
+    if (volume === undefined) await createVolume(client, { name, requirements: [], nodeId: node.ID });
+    const code = await runIngress(client, settings, { job, volume: name }, { flags, io });
     const address = node.Attributes?.['unique.network.ip-address'] ?? '';
     const serves = flags.detach === true ? 'will serve' : 'serves';
     if (code === 0)
@@ -109,29 +115,46 @@ export const ingressDisable = defineCommand({
   takes: '',
   help: 'Stops serving the domains of a namespace. After the last one, it stops Traefik. The certificates stay on their volume.',
   run: async ({ flags, io }) => {
-    const { client, namespace, job } = await readIngress({ flags, io });
-    const settings = ingressSettingsOf(job);
-    if (settings === undefined || !servedBy(job).includes(namespace))
-      throw new Error(`No ingress serves the namespace "${namespace}".`);
-    const namespaces = settings.namespaces.filter((each) => each !== namespace);
-    if (namespaces.length > 0) return runIngress(client, { ...settings, namespaces }, job, { flags, io });
+    const { client, namespace, job, others, isEnabled } = await readIngress({ flags, io });
+    if (!isEnabled) throw new Error(`No ingress serves the namespace "${namespace}".`);
+    if (others.length > 0) {
+      const volume = (await findCertificates(client, job))?.Name ?? CERTIFICATES;
+      const settings = requireOwnSettings(job, volume);
+      if (settings !== undefined)
+        return runIngress(client, { ...settings, namespaces: others }, { job, volume }, { flags, io });
+    }
     await unlessWithoutAcl(client.delete('/v1/acl/policy/{name}', { name: INGRESS }));
+    if (job === undefined) return 0;
     return reportEvaluation(client, await client.delete('/v1/job/{id}', INGRESS_JOB), { flags, io });
   },
 });
 
-/** The client is one for the namespace of the ingress. */
-async function readIngress({
-  flags,
-  io,
-}: Context): Promise<{ client: ApiClient; namespace: string; job: Job | undefined }> {
+interface Ingress {
+  /** For the namespace of the ingress. */
+  readonly client: ApiClient;
+  /** The one that the command is about. */
+  readonly namespace: string;
+  readonly job: Job | undefined;
+  /** Whether the job or the policy names the namespace. */
+  readonly isEnabled: boolean;
+  /** The other namespaces that it serves. */
+  readonly others: string[];
+}
+
+async function readIngress({ flags, io }: Context): Promise<Ingress> {
   const namespace = connectionOf({ flags, io }).namespace || 'default';
   if (namespace === '*') throw new UsageError('Name one namespace with -namespace');
   const client = createCommandClient({ flags: { ...flags, namespace: INGRESS }, io });
-  const job = await withErrorPrefix('Error reading the ingress, which needs a management token: ', () =>
-    unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
+  const [job, grants] = await withErrorPrefix('Error reading the ingress, which needs a management token: ', () =>
+    Promise.all([unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)), readGrants(client)]),
   );
-  return { client, namespace, job };
+  const others = [...new Set(grantedNamespaces(job, grants))].filter((each) => each !== namespace);
+  const dropped = servedBy(job).filter((each) => each !== namespace && !others.includes(each));
+  if (dropped.length > 0)
+    io.writeError(
+      `Warning: leaving out the namespaces ${dropped.map(goQuote).join(', ')}, which the job of the ingress lists but its policy does not allow. \`steppe ingress enable -namespace=NAME\` adds one.\n`,
+    );
+  return { client, namespace, job, others, isEnabled: [...servedBy(job), ...grants].includes(namespace) };
 }
 
 async function chooseNode(client: ApiClient, given: string | undefined, ofVolume: string | undefined): Promise<string> {
@@ -154,10 +177,10 @@ async function chooseNode(client: ApiClient, given: string | undefined, ofVolume
 async function runIngress(
   client: ApiClient,
   settings: IngressSettings,
-  job: Job | undefined,
+  { job, volume }: { readonly job: Job | undefined; readonly volume: string },
   context: Context,
 ): Promise<number> {
-  const text = ingressText(settings, { autoRevert: await isSafeToRevert(client, settings) });
+  const text = ingressText(settings, { volume, autoRevert: await isSafeToRevert(client, settings) });
   await requireRoom(client, text);
   const policy = {
     Name: INGRESS,

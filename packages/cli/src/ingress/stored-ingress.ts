@@ -1,0 +1,63 @@
+// A token with rights in the namespace of the ingress can write its job and volumes. The commands run with a management
+// token, so they take over from there only what gives that writer nothing new.
+import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
+import { goQuote } from '@steppe/values';
+import { wildcardMatcher } from '@steppe/values/internal';
+import { unlessMissing } from '../deploy/deployed-job.js';
+import { isRefusal } from '../shared/is-refusal.js';
+import { listHostVolumes } from '../volume/volume-lookup.js';
+import { CERTIFICATES, INGRESS, ingressSettingsOf, servedBy, type IngressSettings } from './ingress-job.js';
+
+const NAMESPACE_NAME = /^[a-zA-Z0-9-]{1,128}$/;
+const VOLUME_NAME = /^certificates(?:-[0-9a-f]{8})?$/;
+
+/** The patterns of the namespaces that the policy allows, which only a management token can write. Without ACLs, all. */
+export async function readGrants(client: ApiClient): Promise<readonly string[]> {
+  try {
+    const policy = await unlessMissing(client.get('/v1/acl/policy/{name}', { name: INGRESS }));
+    return (policy?.RulesJSON?.Namespaces ?? []).flatMap(({ Name, Capabilities }) =>
+      Capabilities?.includes('read-job') === true ? Name : [],
+    );
+  } catch (error) {
+    if (isRefusal(error, 'ACL_DISABLED')) return ['*'];
+    throw error;
+  }
+}
+
+/** The namespaces that the job lists and the policy allows. */
+export const grantedNamespaces = (job: Job | undefined, grants: readonly string[]): readonly string[] =>
+  servedBy(job).filter((name) => NAMESPACE_NAME.test(name) && grants.some((grant) => wildcardMatcher(grant)(name)));
+
+/** @throws an `Error` if it is not clear which volume has the certificates */
+export async function findCertificates(client: ApiClient, job: Job | undefined): Promise<HostVolumeStub | undefined> {
+  const all = (await listHostVolumes(client, {})).filter(({ Name }) => VOLUME_NAME.test(Name));
+  const [volume] = all;
+  const remove = `steppe volume delete -namespace=${INGRESS} -type=host`;
+  if (all.length > 1)
+    throw new Error(
+      `The ingress has several volumes for its certificates: ${all.map(({ ID }) => ID).join(', ')}. Delete the spare ones with \`${remove} ID\`.`,
+    );
+  // A registered volume can be any directory of the node.
+  if (volume?.PluginID === '' && !mounts(job, volume.Name))
+    throw new Error(
+      `\`steppe ingress enable\` did not create the volume ${goQuote(volume.Name)}. Remove it with \`${remove} ${volume.ID}\`, which keeps its directory.`,
+    );
+  return volume;
+}
+
+/**
+ * The settings choose the program that gets the keys, so whoever wrote them must have been allowed to mount these.
+ * @throws an `Error` otherwise
+ */
+export function requireOwnSettings(job: Job | undefined, volume: string): IngressSettings | undefined {
+  const settings = ingressSettingsOf(job);
+  if (settings === undefined || mounts(job, volume)) return settings;
+  throw new Error(
+    `The job ${INGRESS} does not mount the volume ${goQuote(volume)}, so its settings are not trusted. Remove it with \`steppe job stop -purge -namespace=${INGRESS} ${INGRESS}\`, and run \`steppe ingress enable\` for each namespace.`,
+  );
+}
+
+function mounts(job: Job | undefined, volume: string): boolean {
+  const request = job?.TaskGroups?.[0]?.Volumes?.[CERTIFICATES];
+  return request?.Type === 'host' && request.Source === volume && !request.ReadOnly && !request.PerAlloc;
+}
