@@ -2508,6 +2508,7 @@ export interface Namespace {
   ConsulConfiguration: unknown;
   CreateIndex: number;
   Description: string;
+  Limits?: NamespaceLimits;
   Meta: Readonly<Record<string, string>> | null;
   ModifyIndex: number;
   Name: string;
@@ -2536,10 +2537,21 @@ export interface NamespaceInput {
   Capabilities?: NamespaceCapabilitiesInput | null;
   CreateIndex?: number | null;
   Description?: string | null;
+  Limits?: NamespaceLimitsInput | null;
   Meta?: Readonly<Record<string, string>> | null;
   ModifyIndex?: number | null;
   Name: string | null;
   NodePoolConfiguration?: NamespaceNodePoolsInput | null;
+}
+
+export interface NamespaceLimits {
+  MaxPriority: number;
+  StaticPorts: string;
+}
+
+export interface NamespaceLimitsInput {
+  MaxPriority?: number | null;
+  StaticPorts?: string | null;
 }
 
 export interface NamespaceNodePools {
