@@ -10,7 +10,7 @@ export interface IngressPlace {
 
 /** `undefined` unless the ingress is meant to run */
 export function readIngressPlace(reader: StateReader): IngressPlace | undefined {
-  // Every evaluation reads this, so a damaged row must not make it throw.
+  // Every evaluation reads this, so a corrupt row must not make it throw.
   const row = reader.get(JOBS, jobKey(INGRESS_JOB));
   const job = row && reader.get(JOB_VERSIONS, jobVersionKey(row, row.version));
   const group = job?.taskGroups[0];
