@@ -1,8 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { HealthCheck } from '@steppe/agent/di';
 import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
-import { provide } from '@steppe/runtime/di';
+import { Clock, provide, Random } from '@steppe/runtime/di';
+import { EvalBroker as Broker } from '@steppe/scheduler';
+import { EvalBroker } from '@steppe/scheduler/di';
+import { eventually, jobSpec } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
+import { realTasksModule } from '../kit/real-tasks.js';
 import { startDevAgent, startServerAgent } from '../kit/test-agent.js';
 
 /** The methods of `ClientRuntime` in the first release. */
@@ -37,6 +41,26 @@ test('a health check may have a `code` of its own, which is not reported', async
   const agent = await startServerAgent({ modules: [module] });
   try {
     expect((await agent.request('/v1/agent/health')).json()).toEqual({ server: { ok: true, message: 'slow' } });
+  } finally {
+    await agent.stop();
+  }
+});
+
+test('jobs are placed through a broker of 0.3.0 that the module has created itself', async () => {
+  const module = new ContainerModule(({ rebind }) => {
+    provide(rebind(EvalBroker), { clock: Clock, random: Random }, (deps) => {
+      const inner = new Broker({}, deps);
+      const get = (_: object, name: string) => {
+        const member: unknown = name === 'opening' ? undefined : Reflect.get(inner, name);
+        return typeof member === 'function' ? member.bind(inner) : member;
+      };
+      return new Proxy({}, { get }) as Broker;
+    });
+  });
+  const agent = await startDevAgent({ modules: [module, realTasksModule] });
+  try {
+    await agent.request('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: jobSpec('one') }) });
+    await eventually(async () => expect((await agent.request('/v1/allocations')).json()).toHaveLength(1));
   } finally {
     await agent.stop();
   }

@@ -1,5 +1,6 @@
 import type { Job, Task, TaskGroup } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
+import { hasFaultyHelper } from '../deploy/helper-version.js';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
 interface Note<Subject> {
@@ -9,6 +10,8 @@ interface Note<Subject> {
   readonly text: string;
   /** Whether it concerns nearly everybody, and so is shown only if the earlier version is known to run. */
   readonly isGeneral?: boolean;
+  /** Whether each job that it concerns needs work, whatever version runs. All of them are then named. */
+  readonly needsAction?: boolean;
 }
 
 export interface Machine {
@@ -39,6 +42,12 @@ export const JOB_NOTES: readonly Note<Job>[] = [
     version: '0.5.0',
     applies: anyTask(mayExportFunction),
     text: 'The node driver skips a default function that its module uses and that reads no context, which 0.4.0 called. If it must run, set run = "function" before you upgrade nodes of 0.4.0.',
+  },
+  {
+    version: '0.5.0',
+    applies: hasFaultyHelper,
+    needsAction: true,
+    text: 'Any visitor can end the app through the file server that 0.4.0 has uploaded with it. Run `steppe deploy` of this version, even if the code is unchanged. With -output, also copy the printed meta block into your job file.',
   },
   {
     version: '0.4.0',

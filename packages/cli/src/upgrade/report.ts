@@ -41,8 +41,9 @@ export const machineItems = (
 
 export const jobItems = ({ concerned }: JobsCheck, from: string | undefined): readonly string[] =>
   [...concerned].flatMap(([note, names]) => {
-    if (names.length === 0 || !isDue(note, from)) return [];
-    const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-    const subject = `job${names.length === 1 ? '' : 's'} ${names.toSorted().slice(0, MAX_NAMES).join(', ')}${more}`;
+    if (names.length === 0 || !(note.needsAction ?? isDue(note, from))) return [];
+    const limit = note.needsAction === true ? names.length : MAX_NAMES;
+    const more = names.length > limit ? ` and ${names.length - limit} more` : '';
+    const subject = `job${names.length === 1 ? '' : 's'} ${names.toSorted().slice(0, limit).join(', ')}${more}`;
     return item(`${subject} (since ${note.version})`, note.text);
   });

@@ -146,3 +146,10 @@ test('a configuration that does not load fails the check', async () => {
   const result = await check([], { config: 'client {', script: { 'GET /v1/jobs': denied } });
   expect(result).toMatchObject({ code: 1, out: expect.stringMatching(/would not start[^]*Nothing was checked/) });
 });
+
+test('every app that must be deployed again is named', async () => {
+  const site = node({ module: 'local/helper/main.mjs', args: ['site'], run: 'program' });
+  const jobs = Array.from({ length: 11 }, (_, at) => jobSpec(`${10 + at}`, site));
+  const cured = jobSpec('cured', { ...site, job: { Meta: { steppe_deploy_helper: '2' } } });
+  expect((await check([], { jobs: [...jobs, cured] })).out).toMatch(/team\/20 \(since 0\.5\.0\)\n.*Any visitor/);
+});
