@@ -19,18 +19,20 @@ export function showProgress(turbo, { name, fileCount, logFile }) {
   const startedMs = Date.now();
   const print = (text) => process.stdout.write(`${name}: ${text}\n`);
   const elapsed = () => `after ${Math.round((Date.now() - startedMs) / 1_000)} s`;
-  let finished = 0;
+  const finished = new Set();
   for (const input of [turbo.stdout, turbo.stderr]) {
     createInterface({ input }).on('line', (colored) => {
       const line = stripVTControlCharacters(colored);
       writeSync(log, `${line}\n`);
-      if (FINISHED_FILE.test(line)) finished += 1;
+      // Jest repeats its failures at the end.
+      if (finished.has(line)) return;
+      if (FINISHED_FILE.test(line)) finished.add(line);
       if (NOTABLE.test(line)) print(line.slice(line.indexOf(' ')).trim());
     });
   }
   print('started');
   const timer = setInterval(
-    () => print(`${fileCount === 0 ? 'running' : `${finished} of ${fileCount} files`} ${elapsed()}`),
+    () => print(`${fileCount === 0 ? 'running' : `${finished.size} of ${fileCount} files`} ${elapsed()}`),
     INTERVAL_MS,
   );
   turbo.on('close', (code) => {

@@ -33,7 +33,7 @@ const TURBO_TASKS = {
 };
 const WITHOUT_TESTS = ['build', 'checks'];
 /** The other parts have few, long files, and show all their output. */
-const QUIET = [...WITHOUT_TESTS, 'unit', 'docs', 'integration'];
+const QUIET = new Set([...WITHOUT_TESTS, 'unit', 'docs', 'integration']);
 const LOG_TAIL_LINES = 60;
 /** The packages compile mostly one after the other, so the bundles for the tests use the core that this leaves idle. */
 const BESIDE_CHECKS = ['//#programs'];
@@ -109,7 +109,7 @@ async function runPart(part, suites) {
   clearResults(root, suites);
   const name = reportName(part);
   const logFile = join(root, '.cache/test-reports', `${name}.log`);
-  const progress = QUIET.includes(part) ? { name, fileCount: files.length, logFile } : undefined;
+  const progress = QUIET.has(part) ? { name, fileCount: files.length, logFile } : undefined;
   const { code, tasks } = await runTurbo(TURBO_TASKS[part], progress, {
     ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
     ...(part === 'gate' && GATE_VARIABLES),

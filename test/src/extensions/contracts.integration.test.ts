@@ -75,8 +75,8 @@ test('every contribution point has a row', () => {
     sources.join('').matchAll(/\b(?:many|getAll(?:Async)?)\(([A-Z]\w+)\)/g),
     ([, name]) => name,
   );
-  // Agents ignore commands: own-commands.test.ts of the command line has their table.
-  expect(new Set([...Object.keys(ROWS), 'CliCommand'])).toEqual(new Set(points));
+  // Agents ignore commands: own-commands.test.ts of the command line has their table. Extensions cannot import the probes.
+  expect(new Set([...Object.keys(ROWS), 'CliCommand', 'IsolationProbe'])).toEqual(new Set(points));
 });
 
 describe.each(Object.entries(ROWS))('%s', (point, { token, valid, mistakes = {}, results = {} }) => {
