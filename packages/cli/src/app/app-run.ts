@@ -13,7 +13,7 @@ import { copyItems } from '../deploy/stored-env.js';
 import { placementFailures } from '../eval/placement-failure.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
-import { COMMON_FLAGS, findApp } from './find-app.js';
+import { COMMON_FLAGS, findApp, findAppFlag } from './find-app.js';
 
 /** The shell of the task knows where its files are. */
 const IN_TASK = 'helper=$1; shift; exec node "$NOMAD_TASK_DIR/$helper" run "$@"';
@@ -32,8 +32,9 @@ export const appRun = defineCommand({
     if (words.length === 0) throw new UsageError('This command takes at least one argument: <command>');
     if ((flags.memory ?? 64) < 64) throw new UsageError(`-memory must be at least 64, got ${flags.memory}`);
     // The command would run in production.
-    if ((flags.target ?? flags.name) === undefined && words.some((word) => /^-target(?:=|$)/.test(word)))
-      throw new UsageError('Put -target before the command. If it is a flag of the command, quote the whole command');
+    const late = (flags.target ?? flags.name) === undefined ? findAppFlag(words) : undefined;
+    if (late !== undefined)
+      throw new UsageError(`Put ${late} before the command. If it is a flag of the command, quote the whole command`);
     const { client, name, job } = await findApp(flags, io);
     const runtime = { ...runtimeOf(job, warnTo(io)), ...(flags.memory !== undefined && { memory: flags.memory }) };
     const helper = await sendHelper(client, io);

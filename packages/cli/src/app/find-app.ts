@@ -3,6 +3,7 @@ import type { FlagValues } from '@steppe/values';
 import { existsSync } from 'node:fs';
 import { APP_FLAGS, checkOwnData, identifyApp, requireTarget, type AppIdentity } from '../deploy/app-identity.js';
 import { isFromDeploy, isLegacyJob, unlessMissing } from '../deploy/deployed-job.js';
+import { targetsOf } from '../deploy/package-settings.js';
 import { readPackage } from '../deploy/packages.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
@@ -40,3 +41,13 @@ export async function findApp(flags: Flags, io: CliIo): Promise<AppIdentity & { 
 
 export const noSuchApp = ({ name, scope }: AppIdentity): Error =>
   new Error(`The namespace "${scope['namespace'] ?? 'default'}" has no app "${name}".`);
+
+/** A flag among the words of a command that was meant to choose the app. Many programs have a `--target` or `--name` of their own. */
+export function findAppFlag(words: readonly string[]): string | undefined {
+  const targets = existsSync('package.json') ? targetsOf(readPackage(process.cwd())) : [];
+  const found = words.find((word, at) => {
+    const [flag, value = words[at + 1] ?? ''] = word.split('=');
+    return flag === '-target' || /^-name(?:space)?=/.test(word) || (flag === '--target' && targets.includes(value));
+  });
+  return found?.split('=')[0];
+}

@@ -92,9 +92,17 @@ test.each([
   'app revert 0 -target=staging',
   'app run reset -target=staging',
   'app run reset -target staging',
+  'app run reset --target=staging',
+  'app run reset --target staging',
+  'app run reset -name=shop-staging',
 ])('%s leaves production alone', async (line) => {
   const { requests } = await (await Shop.create(TARGETS)).run(line);
   expect(requests.map(({ path }) => path)).not.toContain('/v1/job/shop');
+});
+
+test.each(['tsc --target es2020', 'find . -name a', 'migrate --name=a'])('%s keeps its own flag', async (command) => {
+  const { requests } = await (await Shop.create(TARGETS)).run(`app run ${command}`);
+  expect(requests.map(({ path }) => path)).toContain('/v1/job/shop');
 });
 
 test('a target inherits the settings, except the name and the domain', async () => {
