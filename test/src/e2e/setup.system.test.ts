@@ -159,6 +159,20 @@ skipUnless(
     await run('test ! -e another');
   });
 
+  test('reports an emptied etcd, and only a repeated run bootstraps it again', async () => {
+    const steppe = 'env HOME=/root/lost steppe';
+    const init = `${steppe} init -dir=lost -address=127.0.0.5`;
+    await run(`${init}; ${steppe} var put kept a=1; ${steppe} operator snapshot save lost.snap`);
+    await run(`for file in lost/server-data/agent.pid lost/server-data/server/etcd/etcd.pid; do
+      pid=$(grep -oE '[0-9]+' $file | sed -n 1p); kill -INT $pid; while [ -e /proc/$pid/exe ]; do sleep 0.1; done; done`);
+    await run(`rm -r lost/server-data/server/etcd/data/member lost/server-data/acl-bootstrapped`);
+    await run(`${steppe} start -dir=lost`);
+    expect(await refused(`${steppe} acl bootstrap`)).toContain('repeat `steppe init`');
+    expect(await run(`${steppe} operator api /v1/agent/health`)).toContain('has lost the state');
+    expect(await run(`${init} 2>&1`)).toContain('Its management token is valid again');
+    await run(`${steppe} operator snapshot restore lost.snap; ${steppe} var get kept`);
+  });
+
   test('shows why an agent has not started', async () => {
     const init = 'steppe init -dir=broken -address=127.0.0.1';
     await run(`${init} -no-start; rm broken/server-keys/state-secret`);

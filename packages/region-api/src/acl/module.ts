@@ -4,7 +4,7 @@ import { AgentConfig } from '@steppe/config/di';
 import { AclResource } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http/internal';
 import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
-import { bootstrapFilesIn, BootstrapRecord, EVENT_SOURCES } from '@steppe/region/internal';
+import { BootstrapRecord, EVENT_SOURCES, findBootstrapFiles, type BootstrapFiles } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { msToNanoseconds } from '@steppe/values';
@@ -46,13 +46,17 @@ export const aclModule = new ContainerModule(({ bind }) => {
     ({ config, ...deps }) => {
       const directory = serverDir(config);
       const resetFile = directory === undefined ? undefined : join(directory, 'acl-bootstrap-reset');
-      return new AclBootstrap({ resetFile, ...bootstrapFilesOf(config) }, deps);
+      const files = bootstrapFilesOf(config);
+      return new AclBootstrap({ resetFile, ...(isVolatile(config) ? { digestFile: files?.digestFile } : files) }, deps);
     },
   );
   provide(
     bind(Startable),
-    { config: AgentConfig, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
-    ({ config, ...deps }) => new BootstrapRecord(bootstrapFilesOf(config).recordFile, deps),
+    { config: AgentConfig, identity: AgentIdentity, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
+    ({ config, identity, ...deps }) => {
+      const hasBootstrap = config.acl.enabled && isAuthoritative(config, identity) && !isVolatile(config);
+      return new BootstrapRecord(hasBootstrap ? bootstrapFilesOf(config) : undefined, deps);
+    },
   );
   provide(
     bind(AclTokenGc),
@@ -92,10 +96,10 @@ export const aclModule = new ContainerModule(({ bind }) => {
   bind(EventSource).toConstantValue(EVENT_SOURCES.aclTokens);
 });
 
-function bootstrapFilesOf(config: AgentConfig): Partial<ReturnType<typeof bootstrapFilesIn>> {
+function bootstrapFilesOf(config: AgentConfig): BootstrapFiles | undefined {
   const directory = serverDir(config);
-  if (directory === undefined) return {};
-  const files = bootstrapFilesIn(config.dataDir || directory);
-  // A state in memory is meant to begin anew with each start.
-  return config.server.state.engine === 'memory' ? { digestFile: files.digestFile } : files;
+  return directory === undefined ? undefined : findBootstrapFiles(config.dataDir || directory, config.tls);
 }
+
+/** A state in memory is meant to begin anew with each start. */
+const isVolatile = ({ server }: AgentConfig): boolean => server.state.engine === 'memory';

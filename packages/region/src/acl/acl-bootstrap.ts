@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';
 import { isSecretTaken } from './acl-tokens.js';
+import { expectsBootstrap, lostStateText } from './bootstrap-files.js';
 
 export interface AclBootstrapOptions {
   /** `acl-bootstrap-reset` in the server's data directory; `undefined` if the server keeps no data. */
@@ -15,6 +16,8 @@ export interface AclBootstrapOptions {
   readonly digestFile?: string | undefined;
   /** If only this file exists, a state without a bootstrap has lost it, and gets no other. */
   readonly recordFile?: string | undefined;
+  /** Has the same effect, for a server that `steppe init` has bootstrapped. */
+  readonly isFromInit?: boolean | undefined;
 }
 
 export interface AclBootstrapDeps {
@@ -26,8 +29,6 @@ export interface AclBootstrapDeps {
 /** Far longer than any index in a reset file. */
 const MAX_RESET_FILE_BYTES = 4_096;
 const RESERVED = 'ACL bootstrap is reserved for "steppe init": repeat that command on the server';
-const CLOSED =
-  'ACL bootstrap is closed, because this region has lost the state in which it was bootstrapped. Restore its storage, or delete the file acl-bootstrapped in the data_dir of the leader';
 
 /**
  * Creates the first management token. Creates another one if a reset file proves access to the leader's file system.
@@ -65,8 +66,9 @@ export class AclBootstrap {
   }
 
   #refusalOfFirst(secret: Secret | undefined): string | undefined {
-    const { digestFile = '', recordFile = '' } = this.#options;
-    if (!existsSync(digestFile)) return existsSync(recordFile) ? CLOSED : undefined;
+    const { digestFile = '', isFromInit } = this.#options;
+    if (expectsBootstrap(this.#options)) return `ACL bootstrap is closed, because ${lostStateText(isFromInit)}`;
+    if (!existsSync(digestFile)) return undefined;
     const digest = readFileSync(digestFile, 'utf8').trim();
     return secret !== undefined && isSameDigest(digest, secretDigest(secret)) ? undefined : RESERVED;
   }

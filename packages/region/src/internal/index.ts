@@ -1,5 +1,6 @@
 /** Shared among Steppe's packages; not a public API. */
-export { bootstrapFilesIn, BootstrapRecord } from '../acl/bootstrap-record.js';
+export { expectsBootstrap, findBootstrapFiles, type BootstrapFiles } from '../acl/bootstrap-files.js';
+export { BootstrapRecord } from '../acl/bootstrap-record.js';
 export { AuthMethodReplica, sharedAuthItems } from '../auth-methods/auth-method-replica.js';
 export type { SharedAuthItem } from '../auth-methods/auth-method-replica.js';
 export { AuthMethods } from '../auth-methods/auth-methods.js';

@@ -1,27 +1,28 @@
 import type { AgentConfig } from '@steppe/config';
-import { bootstrapFilesIn } from '@steppe/region/internal';
+import { expectsBootstrap, findBootstrapFiles } from '@steppe/region/internal';
 import type { StateOptions } from '@steppe/state';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The database of a region's only server, with the way back from its loss. @param directory - that of the server */
-export function localDatabase({ dataDir, acl }: AgentConfig, directory: string): StateOptions {
+export function localDatabase({ dataDir, acl, tls }: AgentConfig, directory: string): StateOptions {
   const folder = join(directory, 'state');
-  const { digestFile, recordFile } = bootstrapFilesIn(dataDir || directory);
+  const files = findBootstrapFiles(dataDir || directory, tls);
   const recovery = (): string => {
     const snapshot = findNewestSnapshot(join(directory, 'backups'));
-    const files = [folder, recordFile].filter((path) => existsSync(path));
-    const byHand = `start the agent${acl.enabled ? ' and at once run `steppe acl bootstrap`' : ''}`;
+    const record = existsSync(files.recordFile) ? ` and ${files.recordFile}` : '';
+    const steps = files.isFromInit
+      ? `move ${folder} away, and repeat \`steppe init\` with its flags`
+      : `stop whatever restarts the agent, move ${folder}${record} away, and start it${acl.enabled ? '. Run `steppe acl bootstrap` at once' : ''}`;
     return [
-      'Put a whole copy back, or restore a backup with `steppe init -restore=FILE -replace`.',
-      `Otherwise, start empty: move ${files.join(' and ')} away, and repeat \`steppe init\`; on a server that was set up by hand, ${byHand}.`,
+      `Put a whole copy back, or restore a backup${files.isFromInit ? ': add `-restore=FILE -replace` to your `steppe init`' : ''}.`,
+      `Otherwise, start empty: ${steps}.`,
       snapshot === undefined
         ? 'This server has no automatic snapshot.'
         : `Then restore the newest automatic snapshot: steppe operator snapshot restore ${snapshot}`,
     ].join('\n');
   };
-  // With the digest, `steppe init` is founding the region again.
-  return { engine: 'lmdb', folder, mustExist: existsSync(recordFile) && !existsSync(digestFile), recovery };
+  return { engine: 'lmdb', folder, mustExist: expectsBootstrap(files), recovery };
 }
 
 function findNewestSnapshot(folder: string): string | undefined {

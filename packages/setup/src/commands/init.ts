@@ -14,6 +14,7 @@ import { layoutOf } from '../plan/layout.js';
 import type { Backup } from '../restore/backup.js';
 import { prepareRestore } from '../restore/prepare-restore.js';
 import { restoreBackup, RETURN_ADVICE } from '../restore/restore-backup.js';
+import { repeatLostBootstrap } from '../steps/acl-bootstrap.js';
 import { foundRegion } from '../steps/found-region.js';
 import { ownApi, type Installation } from '../steps/installation.js';
 import { addLocalClient } from '../steps/local-client.js';
@@ -53,7 +54,8 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
     }
     const token = (pending ?? readIfPresent(layout.token) ?? '').trim();
     const administration = { api: ownApi(installation), token, clock: host.clock };
-    if (pending !== undefined && backup === undefined) await bootstrapAcls(administration);
+    if (pending === undefined) await repeatLostBootstrap(layout, administration, host);
+    else if (backup === undefined) await bootstrapAcls(administration);
     const isSaved = connect(installation, administration, host);
     if (flags.client) {
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);

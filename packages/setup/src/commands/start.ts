@@ -47,7 +47,7 @@ function findObstacle({ layout, settings }: Installation, host: SetupHost): Prob
   if (settings.isSingle && lostDatabase !== undefined) {
     return {
       cause: `The database ${lostDatabase} is missing, and this is the only server of its region.`,
-      remedy: `Put it back, or run \`steppe init -restore=FILE -replace\`. Or repeat \`steppe init\` for an empty region, and give \`steppe operator snapshot restore\` the newest file of ${directory}/backups, if there is one.`,
+      remedy: `Put it back, or add \`-restore=FILE -replace\` to your \`steppe init\`. Or repeat that with its flags for an empty region, and give \`steppe operator snapshot restore\` the newest file of ${directory}/backups, if there is one.`,
     };
   }
   if (hasRun || !settings.isSingle) return undefined;

@@ -1,6 +1,6 @@
 import { createKey } from '@steppe/certificates';
 import { privateAddress } from '@steppe/values';
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { InitFlags } from '../commands/flags.js';
 import { problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
@@ -11,6 +11,7 @@ import { withoutFounding } from '../plan/configuration.js';
 import type { Layout } from '../plan/layout.js';
 import { settingsOf, type Settings } from '../plan/settings.js';
 import { keysFrom, settingsFrom, type Backup } from '../restore/backup.js';
+import { reserveBootstrap } from './acl-bootstrap.js';
 import { readAgentData } from './agent-data.js';
 import { generateKeys, issueLocally, randomKey, readBackupKeys, type FoundingKeys } from './founding-keys.js';
 import { createInstallation, readInstallation, type Installation } from './installation.js';
@@ -56,7 +57,7 @@ export async function foundRegion(
     host,
   );
   refoundIfEmpty(installation, host);
-  reserveBootstrap(layout);
+  reserveBootstrap(layout, readIfPresent(layout.pendingToken));
   await startAgent(installation, facts, host);
   await moveLocalClient({ from: server, to: installation, flags }, host);
   if (survey.wantsStart && isPresent(layout.pendingToken)) forbidFounding(layout);
@@ -108,13 +109,7 @@ function readGivenKeys(
   }
 }
 
-function reserveBootstrap({ pendingToken, bootstrapDigest }: Layout): void {
-  const token = readIfPresent(pendingToken)?.trim().toLowerCase();
-  if (token === undefined || isPresent(bootstrapDigest)) return;
-  createFile(bootstrapDigest, `${createHash('sha256').update(token).digest('hex')}\n`, 0o644);
-}
-
-/** Without its data, a single server creates an empty region, whose ACLs anybody could bootstrap. */
+/** Without its data, a single server starts only if the bootstrap of its ACLs is reserved again. */
 function refoundIfEmpty({ layout, settings }: Installation, host: SetupHost): void {
   if (!settings.isSingle || isPresent(layout.pendingToken)) return;
   const { id, lostDatabase } = readAgentData(layout, host);

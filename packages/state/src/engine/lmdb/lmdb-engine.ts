@@ -16,6 +16,7 @@ import {
   isFull,
   isInPlace,
   openLmdb,
+  unreadable,
   readLmdbFileBytes,
   type LmdbStorage,
 } from './lmdb-storage.js';
@@ -110,7 +111,7 @@ export class LmdbEngine implements StateEngine {
       this.#diskSampler ??= setInterval(() => this.#sampleDisk(), DISK_SAMPLE_MS).unref();
     } catch (error) {
       await storage.root.close();
-      throw asStorageError(error);
+      throw unreadable(folder, error, this.#options);
     }
   }
 

@@ -85,3 +85,8 @@ test('a first start that was interrupted is repeated', async () => {
   expect(await use({ folder })).toBe(0);
   expect(readdirSync(folder)).toEqual(['state.mdb', 'state.mdb-lock']);
 });
+
+test.each([0, 2])('a file with zeros from page %i on is named with the way back', async (page) => {
+  const folder = folderWith(Buffer.from(whole).fill(0, page * pageSize));
+  await expect(use({ folder, recovery: () => 'Ask for help.' })).rejects.toThrow(/state\.mdb .*\. Ask for help\.$/);
+});

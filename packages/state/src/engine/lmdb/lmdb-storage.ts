@@ -1,6 +1,6 @@
 import type { Database, RootDatabase } from '#lmdb';
 import { makeDirectoryDurably, renameDurably } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { statfsSync } from 'node:fs';
 import { open as openFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -84,7 +84,7 @@ export async function openLmdb(directory: string, expected: Expectation = { must
     return { root, meta, rows, log, inode: (await stat(file, { bigint: true })).ino };
   } catch (error) {
     await root.close();
-    throw error;
+    throw unreadable(directory, error, expected);
   }
 }
 
@@ -105,10 +105,17 @@ function requireUsable(file: string, { mustExist = false, recovery }: Expectatio
   } catch (error) {
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `${file} cannot be opened: ${errorMessage(error)}`, error);
   }
-  if (condition === 'foreign') throw foreign(file, 'no database');
+  if (condition === 'foreign') throw foreign(file, 'no database', recovery);
   if (condition === 'whole' || condition === 'unflushed' || (condition === 'missing' && !mustExist)) return condition;
   const advice = recovery?.() ?? `Restore a copy of it${mustExist ? '' : ', or move it away to start empty'}.`;
   throw stateError({ code: 'STATE_STORAGE_FAILED' }, `the database ${file} is ${condition}. ${advice}`);
+}
+
+/** Adds the file and the way back to an error of LMDB. */
+export function unreadable(directory: string, error: unknown, { recovery }: Expectation): unknown {
+  if (isSteppeError(error)) return error;
+  const message = `state storage: ${join(directory, FILE)} cannot be read: ${errorMessage(error)}`;
+  return stateError({ code: 'STATE_STORAGE_FAILED' }, recovery ? `${message}. ${recovery()}` : message, error);
 }
 
 /** Whether opening the directory again would yield the same file, which may have been moved or deleted since. */
@@ -193,8 +200,8 @@ function unsupported(file: string, found: string) {
   return stateError({ code: 'STATE_FORMAT_UNSUPPORTED', found, place: file }, `${file} holds "${found}"; ${advice}`);
 }
 
-const foreign = (file: string, found: string) =>
+const foreign = (file: string, found: string, recovery?: () => string) =>
   stateError(
     { code: 'STATE_FORMAT_UNSUPPORTED', found, place: file },
-    `${file} is not the state of a Steppe server, it holds ${found}: move it away, or set another data_dir`,
+    `${file} is not the state of a Steppe server, it holds ${found}${recovery ? `. ${recovery()}` : ': move it away, or set another data_dir'}`,
   );
