@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { HealthCheck } from '@steppe/agent/di';
+import { HealthCheck, HttpRouteContribution } from '@steppe/agent/di';
 import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { EvalBroker as Broker } from '@steppe/scheduler';
@@ -64,4 +64,18 @@ test('jobs are placed through a broker of 0.3.0 that the module has created itse
   } finally {
     await agent.stop();
   }
+});
+
+test("a user's own service with the name of a built-in one is replaced, and not completed", async () => {
+  let injected: unknown;
+  const module = new ContainerModule(({ bind, onActivation }) => {
+    bind('Agent').toConstantValue('first');
+    onActivation('Agent', () => 'second');
+    provide(bind(HttpRouteContribution), { own: 'Agent' }, ({ own }) => {
+      injected = own;
+      return { routes: [] };
+    });
+  });
+  await (await startServerAgent({ modules: [module] })).stop();
+  expect(injected).toBe('second');
 });

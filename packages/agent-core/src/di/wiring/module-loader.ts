@@ -169,7 +169,9 @@ export class ModuleLoader implements Wiring {
         this.#mistake(origin, `${what} must return the instance or a replacement`);
         return instance;
       }
-      const completed = completeWrapper(service, result, instance);
+      // A user's own token may have the name of a built-in one. `composeAgent` does not tell them apart.
+      const isBuiltIn = this.builtIn.size === 0 || this.builtIn.has(ownCopy(service, this.builtIn));
+      const completed = isBuiltIn ? completeWrapper(service, result, instance) : result;
       this.#services.created(origin, completed);
       return completed;
     };
