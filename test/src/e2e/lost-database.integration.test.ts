@@ -27,6 +27,12 @@ test('a server refuses an empty database, and names it and the newest snapshot',
   expect(text).toContain(`snapshot restore ${server.dataDir}/server/backups/2031.snap`);
 });
 
+test('a missing database is refused without the record, which earlier releases have not written', async () => {
+  for (const path of [file, record]) rmSync(path);
+  expect((await finished(server.spawn())).text).toContain(`${file} is missing`);
+  writeFileSync(record, '');
+});
+
 test('a server of a bootstrapped region refuses to start without its directory', async () => {
   rmSync(join(server.dataDir, 'server'), { recursive: true });
   const { code, text } = await finished(server.spawn());

@@ -46,8 +46,9 @@ export const noSuchApp = ({ name, scope }: AppIdentity): Error =>
 export function findAppFlag(words: readonly string[]): string | undefined {
   const targets = existsSync('package.json') ? targetsOf(readPackage(process.cwd())) : [];
   const found = words.find((word, at) => {
-    const [flag, value = words[at + 1] ?? ''] = word.split('=');
-    return flag === '-target' || /^-name(?:space)?=/.test(word) || (flag === '--target' && targets.includes(value));
+    const [flag = '', value = words[at + 1] ?? ''] = word.split('=');
+    if (flag === '-target' || /^-name(?:space)?=/.test(word)) return true;
+    return /^--?(?:target|name|namespace)$/.test(flag) && targets.some((target) => `-${value}`.endsWith(`-${target}`));
   });
   return found?.split('=')[0];
 }

@@ -95,6 +95,8 @@ test.each([
   'app run reset --target=staging',
   'app run reset --target staging',
   'app run reset -name=shop-staging',
+  'app run reset --name=shop-staging',
+  'app run reset --namespace staging',
 ])('%s leaves production alone', async (line) => {
   const { requests } = await (await Shop.create(TARGETS)).run(line);
   expect(requests.map(({ path }) => path)).not.toContain('/v1/job/shop');
