@@ -79,7 +79,7 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   const rpc = new Http2RpcClient({}, { ...deps, self: () => self });
   const volumeChanges = new VolumeChanges(deps.clock);
   const allocLink = new RpcAllocLink(rpc, logger, volumeChanges);
-  const region = new RegionGuard({ store: noRegionStore, logger });
+  const region = new RegionGuard({ store: noRegionStore, machine: identity.id, logger });
   const settings = { seeds: () => seeds, introToken: new Secret(introToken) };
   const base = { ...deps, identity, link: new RpcServerLink(rpc) };
   const { servers, caller, discovery, rebalancer } = createServerParts(settings, { ...base, resolve: systemResolver });
@@ -96,6 +96,7 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   const unchanging = async (): Promise<void> => undefined;
   const session = new NodeSession(settings, {
     ...base,
+    machine: identity.id,
     allocLink,
     caller,
     region,

@@ -65,6 +65,14 @@ export class SimulatedAllocations implements Allocations {
     if (isReconnect) this.resync();
   }
 
+  isLive(): boolean {
+    return false;
+  }
+
+  surrender(): void {
+    this.suspend();
+  }
+
   suspend(): void {
     this.#reporter.close();
   }

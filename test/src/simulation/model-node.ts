@@ -179,6 +179,7 @@ export class ModelNode {
 
   #sync(): void {
     const { state, time } = this.#network;
+    this.#network.didSync(this.id);
     for (const [id, task] of this.tasks) {
       if (state.get(ALLOCATIONS, id) !== undefined) continue;
       if (task.hasEnded) this.tasks.delete(id);

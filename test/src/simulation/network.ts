@@ -27,6 +27,8 @@ export interface Network {
   call<T>(call: (server: Server) => Promise<T>): Promise<T | undefined>;
   /** Reports a change of mounts or of the storage system. */
   didUseStorage(event: string): void;
+  /** A node reads its allocations. */
+  didSync(nodeId: string): void;
   didClaim(claim: Claim): void;
   /** An allocation has been told to wait for a restart slot. */
   didQueue(allocId: string, reply: QueuedReply): void;

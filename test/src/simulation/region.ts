@@ -16,6 +16,7 @@ import {
   type StateSnapshot,
 } from '@steppe/state';
 import { DefaultLeadership } from '@steppe/state/di';
+import { REGION_IDENTITY } from '@steppe/state/internal';
 import { StorageSystem } from './csi/storage-system.js';
 import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';
@@ -31,6 +32,7 @@ export interface RegionObserver {
   /** @param basis - the state that the worker has read */
   didPlan(plan: Plan, basis: StateSnapshot): void;
   didProcess(processing: Processing, basis: StateSnapshot): void;
+  didSync(node: ModelNode): void;
   didClaim(claim: Claim): void;
   didQueue(allocId: string, reply: QueuedReply): void;
   didCall(call: CsiCall): void;
@@ -62,19 +64,22 @@ export class Region implements Network {
   failedWriteAtMs = 0;
   tracksRejections = false;
   readonly #random: SeededRandom;
+  readonly #termRandom: SeededRandom;
   readonly #hasThread: boolean;
-  readonly #observer: RegionObserver;
+  readonly #observer: RegionObserver | undefined;
   /** Ends the calls in flight. */
   readonly #calls = new Set<(result: undefined) => void>();
   /** The last states, the newest first. */
   #states: readonly StateSnapshot[] = [];
   #server: Server;
+  #gap: number | undefined;
 
-  constructor(seed: number, observer: RegionObserver) {
+  constructor(seed: number, observer: RegionObserver | undefined, image: StateImage = { index: 1, tables: new Map() }) {
+    this.#termRandom = new SeededRandom(seed);
     this.#random = new SeededRandom(seed);
     this.#observer = observer;
     this.#hasThread = seed % 2 === 1;
-    this.#server = this.#newServer({ index: 1, tables: new Map() });
+    this.#server = this.#newServer(image);
     this.time.clock.setTicker(30 * MINUTE, () => this.#pollDisconnected());
   }
 
@@ -98,15 +103,20 @@ export class Region implements Network {
   }
 
   didUseStorage(event: string): void {
-    this.#observe(() => this.#observer.didUseStorage(event));
+    this.#observe(() => this.#observer?.didUseStorage(event));
+  }
+
+  didSync(nodeId: string): void {
+    const node = this.nodes.get(nodeId);
+    if (node !== undefined) this.#observe(() => this.#observer?.didSync(node));
   }
 
   didClaim(claim: Claim): void {
-    this.#observe(() => this.#observer.didClaim(claim));
+    this.#observe(() => this.#observer?.didClaim(claim));
   }
 
   didQueue(allocId: string, reply: QueuedReply): void {
-    this.#observe(() => this.#observer.didQueue(allocId, reply));
+    this.#observe(() => this.#observer?.didQueue(allocId, reply));
   }
 
   wait(ms: number): Promise<void> {
@@ -173,6 +183,18 @@ export class Region implements Network {
     this.#setLeader(this.#server);
   }
 
+  /** Starts other servers from an earlier state. Their indexes overtake those of this region, as after many writes. */
+  async fork(state: StateSnapshot): Promise<Region> {
+    const { index, tables } = imageOf(state.index, imagePieces(state));
+    const allocations = { rows: [], ...tables.get(ALLOCATIONS.name), index: this.state.index };
+    const image = { index, tables: new Map(tables).set(ALLOCATIONS.name, allocations) };
+    const fork = new Region(2 * this.delayMs(2 ** 30), undefined, image);
+    fork.#gap = this.state.index;
+    await fork.wait(this.time.clock.monotonic());
+    await fork.start();
+    return fork;
+  }
+
   #setLeader(leader: Server | undefined): void {
     this.leader = leader;
     for (const node of this.nodes.values()) node.connectionChanged();
@@ -182,14 +204,15 @@ export class Region implements Network {
     const logger: Logger = {
       ...silentLogger,
       named: () => logger,
-      debug: (...line) => this.#observe(() => this.#observer.didLog('debug', ...line)),
-      info: (...line) => this.#observe(() => this.#observer.didLog('info', ...line)),
-      warn: (...line) => this.#observe(() => this.#observer.didLog('warn', ...line)),
-      error: (...line) => this.#observe(() => this.#observer.didLog('error', ...line)),
+      debug: (...line) => this.#observe(() => this.#observer?.didLog('debug', ...line)),
+      info: (...line) => this.#observe(() => this.#observer?.didLog('info', ...line)),
+      warn: (...line) => this.#observe(() => this.#observer?.didLog('warn', ...line)),
+      error: (...line) => this.#observe(() => this.#observer?.didLog('error', ...line)),
     };
     return new Server(image, {
       time: this.time,
       random: this.#random,
+      termRandom: this.#termRandom,
       logger,
       hasThread: this.#hasThread,
       tracksRejections: this.tracksRejections,
@@ -201,9 +224,11 @@ export class Region implements Network {
 
   #fateOfCommit(mutations: readonly Mutation[]): ReturnType<CommitModel> {
     if (this.deposedAtMs <= this.nowMs) {
-      this.#observe(() => this.#observer.didActDeposed(`a write to ${mutations[0]?.table}`));
+      this.#observe(() => this.#observer?.didActDeposed(`a write to ${mutations[0]?.table}`));
       return { latencyMs: 0, fault: 'not-leader' };
     }
+    if (this.#gap !== undefined) return { latencyMs: 0, fault: undefined, gap: this.#gap };
+    if (mutations.every(({ table }) => table === REGION_IDENTITY.name)) return { latencyMs: 0, fault: undefined };
     const isPlan = mutations.some(
       (each) => each.table === ALLOCATIONS.name && each.op === 'put' && !this.state.get(ALLOCATIONS, each.key),
     );
@@ -224,18 +249,18 @@ export class Region implements Network {
     return watchedBackend(backend, {
       willSubmit: (plan, isRepeated) => {
         // A further attempt rests on the newest state, but still names the first one.
-        this.#observe(() => this.#observer.didPlan(plan, isRepeated ? this.state : stateAt(plan.snapshotIndex)));
+        this.#observe(() => this.#observer?.didPlan(plan, isRepeated ? this.state : stateAt(plan.snapshotIndex)));
         return this.mishaps.delete('delay-plan') ? sleep(clock, DELAY_MS) : undefined;
       },
       didProcess: (processing) =>
-        this.#observe(() => this.#observer.didProcess(processing, stateAt(processing.evaluation.snapshotIndex))),
+        this.#observe(() => this.#observer?.didProcess(processing, stateAt(processing.evaluation.snapshotIndex))),
     });
   }
 
   async #callNode(nodeId: string, call: CsiCall): Promise<CsiResult> {
-    this.#observe(() => this.#observer.didCall(call));
+    this.#observe(() => this.#observer?.didCall(call));
     if (this.deposedAtMs <= this.nowMs && call.method !== 'DeleteVolume')
-      this.#observe(() => this.#observer.didActDeposed(call.method));
+      this.#observe(() => this.#observer?.didActDeposed(call.method));
     const node = this.nodes.get(nodeId);
     const result = node?.isConnected ? await node.mounts.answer(call) : undefined;
     if (result === undefined || !node?.isConnected) throw new Error('no connection');
@@ -246,7 +271,7 @@ export class Region implements Network {
     this.#states = [this.state, ...this.#states.slice(0, KEPT_STATES)];
     this.time.didWrite();
     this.#pollDisconnected();
-    this.#observe(() => this.#observer.didCommit(commit, before));
+    this.#observe(() => this.#observer?.didCommit(commit, before));
     if (commit.mutations.every(({ table }) => table === EVALUATIONS.name)) return;
     for (const node of this.nodes.values()) node.stateChanged();
   }

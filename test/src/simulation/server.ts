@@ -19,6 +19,7 @@ import {
   CsiAttachments,
   CsiPluginCalls,
   loadCsiOperations,
+  RegionLineage,
   RestartSlots,
 } from '@steppe/region/internal';
 import { RpcClient } from '@steppe/rpc/di';
@@ -35,6 +36,8 @@ import { DAY, MINUTE, type RegionTime } from './time.js';
 interface ServerDeps {
   readonly time: RegionTime;
   readonly random: Random;
+  /** For the IDs of terms, which must not change the other choices of a seed. */
+  readonly termRandom: Random;
   readonly logger: Logger;
   readonly hasThread: boolean;
   readonly tracksRejections: boolean;
@@ -64,6 +67,7 @@ const SURROUNDINGS: readonly (readonly [ServiceIdentifier, object])[] = [
 /** In the order of their start. */
 const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSignal }): Promise<void> }>[] = [
   EngineStateStore,
+  RegionLineage,
   SchedulerSettings,
   SchedulingService,
   SchedulerThreads,
@@ -113,14 +117,9 @@ export class Server {
     container
       .rebind(SchedulerThreads)
       .toConstantValue(new SchedulerThreads({ state: this.get(EngineStateStore), spawn, clock, logger }));
-    container.bind(AbandonedDeletions).toConstantValue(
-      new AbandonedDeletions({
-        state: this.get(EngineStateStore),
-        leadership: this.get(DefaultLeadership),
-        clock,
-        logger,
-      }),
-    );
+    const ofDuty = { state: this.get(EngineStateStore), leadership: this.get(DefaultLeadership), clock, logger };
+    container.bind(AbandonedDeletions).toConstantValue(new AbandonedDeletions(ofDuty));
+    container.rebind(RegionLineage).toConstantValue(new RegionLineage({ ...ofDuty, random: deps.termRandom }));
     const sendIfAlive: typeof send = (...call) => (this.isAlive ? send(...call) : new Promise(() => undefined));
     container
       .rebind(CsiPluginCalls)

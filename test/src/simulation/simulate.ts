@@ -8,6 +8,7 @@ import { branchesOf, CLAIM_JUDGED, OUTCOME_JUDGED, PLAN_JUDGED, PLAN_REJECTED } 
 import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
+import type { ModelNode } from './model-node.js';
 import type { Claim, QueuedReply } from './network.js';
 import { Operator } from './operator.js';
 import { checkCall, checkClaim } from './promises/claims.js';
@@ -15,6 +16,7 @@ import { checkCollected, checkForcedCollection } from './promises/collection.js'
 import { checkCommit } from './promises/commits.js';
 import { checkVolumeSafety } from './promises/csi-volumes.js';
 import { checkPromoted, checkRefusedPromotion } from './promises/deployments.js';
+import { Forks } from './promises/forks.js';
 import { expectThat, Ledger, LULL_MS, PLAN_AGE_MS, Violation, type View } from './promises/ledger.js';
 import { checkLog, type LogLevel } from './promises/logs.js';
 import { recordRejection } from './promises/nodes.js';
@@ -53,11 +55,14 @@ const MAX_COMMITS_PER_HOUR = 3_000;
 /** Runs a history, leaves the region alone for a day, and then stops all jobs. Ends at the first broken promise. */
 export async function simulate({ seed, steps }: History, options: RunOptions = {}): Promise<Outcome> {
   const run = new Run(seed, options);
-  const violation = await run.perform(steps).then(
-    () => undefined,
-    (error: unknown) =>
-      error instanceof Violation ? error : new Violation('nothing throws', (error as Error).stack ?? ''),
-  );
+  const violation = await run
+    .perform(steps)
+    .then(() => run.forks.check(run.region))
+    .then(
+      () => undefined,
+      (error: unknown) =>
+        error instanceof Violation ? error : new Violation('nothing throws', (error as Error).stack ?? ''),
+    );
   return { violation, simulatedMs: run.region.time.clock.monotonic(), reached: run.reached, trace: run.trace };
 }
 
@@ -65,6 +70,7 @@ class Run implements RegionObserver {
   readonly region: Region;
   readonly reached = new Set<string>();
   readonly trace: string[] = [];
+  readonly forks: Forks;
   readonly #ledger = new Ledger();
   readonly #operator: Operator;
   readonly #options: RunOptions;
@@ -73,6 +79,7 @@ class Run implements RegionObserver {
 
   constructor(seed: number, options: RunOptions) {
     this.region = new Region(seed, this);
+    this.forks = new Forks(seed);
     this.#operator = new Operator(this.region);
     this.#options = options;
   }
@@ -118,6 +125,7 @@ class Run implements RegionObserver {
       throw new Violation('evaluations come to rest', 'the servers write in a loop');
     checkCommit(view, commit, before);
     checkVolumeSafety(view);
+    this.forks.didCommit(view.state);
     this.#options.onCommit?.(commit);
     this.#awaitLull(LULL_MS);
   }
@@ -130,6 +138,10 @@ class Run implements RegionObserver {
   didProcess(processing: Processing, state: StateSnapshot): void {
     this.reached.add(`branch: ${OUTCOME_JUDGED}`);
     checkProcessing({ ...this.#view, state }, processing);
+  }
+
+  didSync(node: ModelNode): void {
+    this.forks.didSync(node, this.region.state);
   }
 
   didQueue(allocId: string, reply: QueuedReply): void {

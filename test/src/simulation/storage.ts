@@ -5,6 +5,8 @@ import { MemoryEngine, type EngineSink, type Mutation, type StateImage } from '@
 /** Decides how long a commit takes, and whether it fails: before it is stored, or only its reply. */
 export type CommitModel = (mutations: readonly Mutation[]) => {
   readonly latencyMs: number;
+  /** Indexes that the commit skips. */
+  readonly gap?: number;
   readonly fault: 'fail-commit' | 'lose-commit-reply' | 'not-leader' | undefined;
 };
 
@@ -33,12 +35,12 @@ export class SimulatedEngine extends MemoryEngine {
   }
 
   override async append(mutations: readonly Mutation[]): Promise<number> {
-    const { latencyMs, fault } = this.#model(mutations);
+    const { latencyMs, fault, gap = latencyMs % 2 } = this.#model(mutations);
     if (fault === 'not-leader') throw new SteppeError({ code: 'STATE_NOT_LEADER' }, STORAGE_FAULT);
     await sleep(this.#clock, latencyMs);
     if (fault === 'fail-commit') throw new SteppeError({ code: 'STATE_STORAGE_FAILED' }, STORAGE_FAULT);
     // As on etcd, a transaction cannot predict its index.
-    this.#index += 1 + (latencyMs % 2);
+    this.#index += 1 + gap;
     this.#sink?.commit({ index: this.#index, mutations });
     if (fault === 'lose-commit-reply') throw new SteppeError({ code: 'STATE_OUTCOME_UNKNOWN' }, STORAGE_FAULT);
     return this.#index;

@@ -1,6 +1,6 @@
 import type { ServerLink } from '@steppe/client';
 import type { HeartbeatReply, NodeRegistration, NodeStatus } from '@steppe/domain';
-import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
+import type { HeldIdentity, MachineClaim, NodeIntroduction } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Secret } from '@steppe/values';
 import { NodeRegister, NodeUpdateStatus, StatusPing } from '../rpc/cluster-methods.js';
@@ -12,6 +12,7 @@ interface CallOptions {
 
 interface ContactOptions extends CallOptions {
   readonly heldIdentity?: HeldIdentity;
+  readonly claim?: MachineClaim;
 }
 
 /** Sends a client node's registration and heartbeats to servers by RPC, even if the server runs in the same process. */
@@ -29,9 +30,20 @@ export class RpcServerLink implements ServerLink {
     server: string,
     node: NodeRegistration,
     secret: Secret,
-    { introduction = {}, heldIdentity, ...options }: ContactOptions & { readonly introduction?: NodeIntroduction },
+    {
+      introduction = {},
+      heldIdentity,
+      claim,
+      ...options
+    }: ContactOptions & { readonly introduction?: NodeIntroduction },
   ): Promise<HeartbeatReply> {
-    const request = { node, secretId: secret.reveal(), introduction, isOfServer: this.#isOfServer };
+    const request = {
+      node,
+      secretId: secret.reveal(),
+      introduction,
+      isOfServer: this.#isOfServer,
+      ...(claim && { claim }),
+    };
     return this.#rpc.call(server, NodeRegister, { ...request, ...(heldIdentity && { heldIdentity }) }, options);
   }
 
@@ -39,12 +51,19 @@ export class RpcServerLink implements ServerLink {
     server: string,
     { id, secret }: { readonly id: string; readonly secret: Secret },
     status: NodeStatus,
-    { description = '', heldIdentity, ...options }: ContactOptions & { readonly description?: string },
+    { description = '', heldIdentity, claim, ...options }: ContactOptions & { readonly description?: string },
   ): Promise<HeartbeatReply> {
     return this.#rpc.call(
       server,
       NodeUpdateStatus,
-      { nodeId: id, secretId: secret.reveal(), status, description, ...(heldIdentity && { heldIdentity }) },
+      {
+        nodeId: id,
+        secretId: secret.reveal(),
+        status,
+        description,
+        ...(claim && { machine: claim.id }),
+        ...(heldIdentity && { heldIdentity }),
+      },
       options,
     );
   }

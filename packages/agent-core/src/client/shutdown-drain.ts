@@ -16,7 +16,7 @@ export interface ShutdownDrainOptions extends DrainSettings {
 }
 
 export interface ShutdownDrainDeps {
-  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers'>;
+  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers' | 'heldBack'>;
   readonly rpc: Pick<RpcClient, 'call'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -101,6 +101,9 @@ export async function callServers<Request, Reply>(
 ): Promise<Reply> {
   const giveUpAtMs = clock.monotonic() + UNREACHABLE_MS;
   for (;;) {
+    // A copy would drain the original.
+    const heldBack = client.heldBack?.();
+    if (heldBack !== undefined) throw new Error(heldBack);
     const errors: unknown[] = [];
     for (const server of client.servers()) {
       try {

@@ -70,14 +70,14 @@ export class TaskApiCalls implements TaskApi {
     return this.#deps.region()?.onDidRestore(listener) ?? ((): void => undefined);
   }
 
-  /** Fences a read with the node's epoch, because servers with an empty state would report that there is no data. */
+  /** Fences a read with the node's epoch, because empty or rolled-back servers would report that there is no data. */
   #fenced(url: string): string {
-    const { mismatch, epoch = '' } = this.#deps.region() ?? {};
+    const { mismatch, epoch = '', position = '' } = this.#deps.region() ?? {};
     if (mismatch !== undefined) throw new Error(mismatch);
     const [path, query = ''] = url.split('?', 2);
     const parameters = new URLSearchParams(query);
     if (epoch === '' || (parameters.get('region') ?? this.#deps.regionName) !== this.#deps.regionName) return url;
-    return `${path}?${query}&epoch=${encodeURIComponent(epoch)}`;
+    return `${path}?${query}&epoch=${encodeURIComponent(epoch)}${position && `&epoch_position=${encodeURIComponent(position)}`}`;
   }
 
   /** Requires a valid token, also for routes that are open to everyone. Without ACLs, only tasks have tokens. */

@@ -55,8 +55,11 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
     ({ identity: { region }, client }) =>
       () => {
         // Servers refuse a node that they do not know. One that has had a region can be called even without a leader.
-        const isNew = client.pendingRegistration?.() !== undefined && (client.region?.epoch ?? '') === '';
-        if (isNew) return undefined;
+        const pending = client.pendingRegistration?.();
+        if (pending !== undefined && (client.region?.epoch ?? '') === '') return undefined;
+        // A copy of a machine would take the calls for the original, so the servers get the chance to say so.
+        if (pending !== undefined && (pending.failure === undefined || client.heldBack?.() !== undefined))
+          return undefined;
         return { identity: { role: 'client' as const, region, id: client.nodeId }, secret: client.nodeSecret };
       },
   );

@@ -18,6 +18,7 @@ import {
   HELD_IDENTITY,
   IDENTITY_QUERY,
   list,
+  MACHINE_CLAIM,
   MAX_NODE_ITEMS,
   name,
   NODE_INTRODUCTION,
@@ -64,6 +65,7 @@ const REGISTER_REQUEST = request(
     secretId: name,
     introduction: v.exactOptional(NODE_INTRODUCTION),
     heldIdentity,
+    claim: v.exactOptional(MACHINE_CLAIM),
     /** Whether the node's agent is also a server. Ignored unless the caller is one. */
     isOfServer: option,
     certificateKey,
@@ -72,6 +74,7 @@ const REGISTER_REQUEST = request(
 const STATUS_REQUEST = nodeRequest({
   status: name,
   description: v.exactOptional(truncatedText(MAX_DESCRIPTION_LENGTH)),
+  machine: v.exactOptional(name),
   heldIdentity,
   certificateKey,
 });

@@ -36,8 +36,9 @@ export interface AllocReconcilerDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   readonly node: () => NodeRegistration;
   readonly createRunner: (assigned: AssignedAllocation, record?: AllocRecord) => AllocRunner;
-  /** Whether a restore has orphaned an allocation, so that only an operator may remove it. */
+  /** Whether only an operator may remove an allocation. */
   readonly isRetained: (id: string) => boolean;
+  readonly retain: (id: string) => void;
   /** Whether nothing may be removed at the moment. */
   readonly isSuspended: () => boolean;
   readonly logger: Logger;
@@ -47,9 +48,11 @@ export interface AllocReconcilerDeps {
 export class AllocReconciler {
   readonly #deps: AllocReconcilerDeps;
   readonly #cores: SharedCores;
-  /** Allocations whose records could not be restored. Their data is never removed. */
+  /** Allocations whose records could not be restored. Only an operator removes their data. */
   readonly #unreadable = new Set<string>();
   readonly #superseded = new Set<AllocRunner>();
+  /** The orders to remove an allocation that have not been carried out. The servers send each one once. */
+  #deleted = new Set<string>();
 
   constructor(deps: AllocReconcilerDeps) {
     this.#deps = deps;
@@ -86,9 +89,17 @@ export class AllocReconciler {
     for (const runner of table.runners()) if (mayHaveAbandonedTasks(runner)) void leftovers.stopTasks(runner.id);
   }
 
-  /** @param listed - all allocations of the node @param changed - the current version of those that were outdated */
-  apply(listed: AllocIndexes, changed: readonly AssignedAllocation[]): void {
-    const { table } = this.#deps;
+  /**
+   * @param listed - all allocations of the node
+   * @param changed - the current version of those that were outdated
+   * @param deleted - those that the servers order the node to remove
+   */
+  apply(listed: AllocIndexes, changed: readonly AssignedAllocation[], deleted: readonly string[]): void {
+    const { table, leftovers, retain } = this.#deps;
+    const unlisted = [...table.ids(), ...leftovers.ids].filter((id) => !Object.hasOwn(listed, id));
+    const orders = new Set([...this.#deleted, ...deleted]);
+    this.#deleted = new Set(unlisted.filter((id) => orders.has(id)));
+    for (const id of unlisted) if (!this.#mayRemove(id)) retain(id);
     table.pruneTombstones(listed);
     for (const runner of table.runners()) if (!Object.hasOwn(listed, runner.id)) this.#stopUnlisted(runner);
     const added = changed.map((assigned) => this.#upsert(assigned)).filter((runner) => runner !== undefined);
@@ -102,7 +113,26 @@ export class AllocReconciler {
   /** Decides about an allocation that has a directory but no runner. */
   leftoverAction(id: string, listed: AllocIndexes): LeftoverAction {
     if (Object.hasOwn(listed, id)) return this.#deps.table.hasTombstone(id) ? 'stop' : 'keep';
-    return this.#deps.isRetained(id) || this.#unreadable.has(id) ? 'stop' : 'remove';
+    return this.#mayRemove(id) ? 'remove' : 'stop';
+  }
+
+  /** Stops all tasks, because another machine runs as this node. */
+  surrender(): void {
+    for (const runner of this.#deps.table.runners()) {
+      if (!runner.isTerminal) this.#stopAndKeep(runner, 'that another machine has taken over');
+    }
+  }
+
+  /** Whether the servers have released an allocation that they do not list. Its absence alone says nothing. */
+  #mayRemove(id: string): boolean {
+    const { isRetained, reporter, table } = this.#deps;
+    if (isRetained(id)) return false;
+    const runner = table.get(id);
+    if (runner === undefined) return this.#deleted.has(id) && !this.#unreadable.has(id);
+    const { allocation } = runner.assigned;
+    if (allocation.desiredDescription === ORPHANED) return false;
+    if (this.#deleted.has(id) || isTerminalAllocation(allocation)) return true;
+    return runner.isTerminal && reporter.isAcknowledged(runner.report);
   }
 
   /** Applies the servers' version of an allocation. @returns its runner if that has to be started */
@@ -114,6 +144,8 @@ export class AllocReconciler {
     if (existing !== undefined) {
       table.markFetched(id);
       if (isRevived(existing, allocation)) return this.#revive(existing, assigned);
+      // The node's disk is older than its last report, so the work would run again.
+      if (isFinished(allocation) && !existing.isTerminal) void existing.stop({ withoutPoststop: true });
       existing.update(assigned);
       // A restored state may lack a final status that was acknowledged before the restore.
       if (existing.isTerminal && !hasEnded(allocation)) reporter.repeat([existing.report]);
@@ -179,11 +211,15 @@ export class AllocReconciler {
 
   /** Stops an allocation that the servers do not list. Its data is removed only if they have deleted it. */
   #stopUnlisted(runner: AllocRunner): void {
-    const { directories, isRetained, logger } = this.#deps;
-    if (!isRetained(runner.id)) void this.#stopAndRemove(runner);
-    else if (!isServerTerminal(runner.assigned.allocation)) {
+    if (this.#mayRemove(runner.id)) void this.#stopAndRemove(runner);
+    else this.#stopAndKeep(runner, 'that the servers do not know');
+  }
+
+  #stopAndKeep(runner: AllocRunner, which: string): void {
+    const { directories, logger } = this.#deps;
+    if (!isServerTerminal(runner.assigned.allocation)) {
       const fields = { alloc_id: runner.id, directory: directories.root(runner.id) };
-      logger.warn('stopping an allocation that the restored state does not have; its data is kept', fields);
+      logger.warn(`stopping an allocation ${which}; its data is kept`, fields);
       runner.update(asOrphan(runner.assigned));
     } else if (!runner.isTerminal) {
       // The stop was stored before the agent restarted, and no server will repeat it.
@@ -207,6 +243,9 @@ const hasEnded = (allocation: Allocation): boolean =>
   isClientTerminal(allocation) &&
   (allocation.clientStatus !== 'failed' || Object.values(allocation.taskStates).every(({ state }) => state === 'dead'));
 
+/** Whether the node itself has reported the end. */
+const isFinished = (allocation: Allocation): boolean => hasEnded(allocation) && allocation.clientStatus !== 'lost';
+
 /** The final report of an allocation for which the node has no task state. */
 function finalReport({ id, clientStatus, clientDescription, taskStates }: Allocation): AllocReport {
   if (clientStatus !== 'failed') {
@@ -216,9 +255,11 @@ function finalReport({ id, clientStatus, clientDescription, taskStates }: Alloca
   return { id, clientStatus, clientDescription, taskStates: Object.fromEntries(dead) };
 }
 
-/** A stop request for an allocation that a restored state does not have. It is stored like one from the servers. */
+const ORPHANED = 'alloc is not in the restored state';
+
+/** A stop request that the node gives itself. It is stored like one from the servers. */
 const asOrphan = ({ allocation, job }: AssignedAllocation): AssignedAllocation => ({
-  allocation: { ...allocation, desiredStatus: 'stop', desiredDescription: 'alloc is not in the restored state' },
+  allocation: { ...allocation, desiredStatus: 'stop', desiredDescription: ORPHANED },
   job,
   identities: [],
 });

@@ -14,8 +14,13 @@ export interface WatchedAllocations {
   outdated(allocs: Readonly<Record<string, number>>): readonly string[];
   /**
    * Makes `allocs` the full set of the node's allocations; `changed` holds the current version of those that changed.
+   * @param deleted - those that the servers order the node to remove
    */
-  apply(allocs: Readonly<Record<string, number>>, changed: readonly AssignedAllocation[]): void;
+  apply(
+    allocs: Readonly<Record<string, number>>,
+    changed: readonly AssignedAllocation[],
+    deleted?: readonly string[],
+  ): void;
 }
 
 export interface AllocWatchDeps {
@@ -27,6 +32,8 @@ export interface AllocWatchDeps {
   readonly onlyDeclaredTokens?: boolean;
   /** Without it, the node follows any servers. */
   readonly region?: Pick<RegionGuard, 'admits' | 'advance' | 'seenEpoch'>;
+  /** Whether another machine has the node, so that its lists are not for this one. */
+  readonly isHeldBack?: () => boolean;
   /** Called when a server does not know the node, which only a heartbeat can confirm. */
   readonly onUnknownNode?: () => void;
   /** Called when {@link AllocWatch.stall} has changed, or when a heartbeat should decide on it. */
@@ -138,7 +145,7 @@ export class AllocWatch {
       signal: round,
     });
     round.throwIfAborted();
-    if (region?.admits(reply) === false) return this.#refuse(reply, lifetime);
+    if (this.#deps.isHeldBack?.() === true || region?.admits(reply) === false) return this.#refuse(reply, lifetime);
     if (query.minIndex === 0 || reply.index > query.minIndex) return this.#apply(reply, round);
     // No change, or a stale response from a lagging server, which an immediate retry would repeat.
     return MIN_POLL_INTERVAL_MS - (clock.monotonic() - askedMs);
@@ -150,8 +157,8 @@ export class AllocWatch {
     const changed = await this.#fetchChanged(ids, reply, round);
     // The state may have been replaced in the meantime.
     round.throwIfAborted();
-    region?.advance(reply.allocs);
-    allocations.apply(reply.allocs, changed);
+    region?.advance(reply);
+    allocations.apply(reply.allocs, changed, reply.deleted);
     // The server may not have some of them yet, or may have deleted them.
     const isIncomplete = changed.length < ids.length;
     this.#knownIndex = reply.index;

@@ -34,8 +34,8 @@ export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'>
   readonly csi?: Pick<CsiService, 'release'> | undefined;
   /** Without them, only predecessors on this node are waited for and hand over their disks. */
   readonly diskServers?: DiskServers | undefined;
-  /** Knows the allocations whose data outlasts a restore; default: none. */
-  readonly region?: Pick<RegionGuard, 'isRetained' | 'release'>;
+  /** Knows the allocations whose data only an operator may remove; default: none. */
+  readonly region?: Pick<RegionGuard, 'isRetained' | 'retain' | 'release'>;
   /** Sends reports to the servers; rejects when they are not accepted. */
   readonly send: (reports: readonly AllocReport[]) => Promise<void>;
 }
@@ -128,6 +128,7 @@ export class Allocations implements WatchedAllocations {
       ...shared,
       table,
       reporter,
+      retain: (id) => deps.region?.retain(id),
       createRunner: (assigned, record) => this.#createRunner(assigned, record),
     });
   }
@@ -142,6 +143,10 @@ export class Allocations implements WatchedAllocations {
   /** Ids of all allocations that have data on the node. */
   ids(): readonly string[] {
     return [...this.#table.ids(), ...this.#leftovers.ids];
+  }
+
+  isLive(id: string): boolean {
+    return this.#table.get(id) !== undefined && this.phaseOf(id) === 'active';
   }
 
   phaseOf(id: string): ReturnType<CsiHost['allocationPhase']> {
@@ -163,12 +168,20 @@ export class Allocations implements WatchedAllocations {
     this.#leftovers.invalidate();
   }
 
+  /** Leaves the allocations to another machine that runs as this node. Their data stays. */
+  surrender({ stopsTasks }: { readonly stopsTasks: boolean }): void {
+    this.suspend();
+    // On a copy, `stop_on_client_after` would start the poststop tasks of the original.
+    this.#disconnect.stop();
+    if (stopsTasks) this.#reconciler.surrender();
+  }
+
   outdated(allocs: AllocIndexes): readonly string[] {
     return this.#table.outdated(allocs);
   }
 
-  apply(allocs: AllocIndexes, changed: readonly AssignedAllocation[]): void {
-    this.#reconciler.apply(allocs, this.#deferredStops?.intercept(allocs, changed) ?? changed);
+  apply(allocs: AllocIndexes, changed: readonly AssignedAllocation[], deleted: readonly string[] = []): void {
+    this.#reconciler.apply(allocs, this.#deferredStops?.intercept(allocs, changed) ?? changed, deleted);
     this.#deferredStops?.reconcile(allocs);
     if (this.#isSuspended) {
       this.#isSuspended = false;

@@ -17,7 +17,7 @@ export interface AllocCollectorDeps<Runner> {
   readonly isAcknowledged: (runner: Runner) => boolean;
   /** Resolves when the condition holds after an acknowledgement, or after the timeout. */
   readonly waitUntil: (isMet: () => boolean, timeoutMs: number) => Promise<void>;
-  /** Whether a restore has orphaned an allocation, so that only an operator may remove it. */
+  /** Whether only an operator may remove an allocation. */
   readonly isRetained: (id: string) => boolean;
   /** Called when the data of a retained allocation without a runner has been removed. */
   readonly release: (id: string) => void;
@@ -66,7 +66,7 @@ export class AllocCollector<Runner extends Collectable> {
 
   /**
    * Removes all terminal allocations whose disks no replacement needs, one at a time to leave disk bandwidth for running
-   * tasks. Unlike automatic collection, this includes those that a restore has orphaned.
+   * tasks. Unlike automatic collection, this includes those that the servers do not know.
    */
   async collectAll(): Promise<void> {
     const { runners, handovers, leftovers, isRetained, isSuspended, release, remove } = this.#deps;

@@ -3,6 +3,7 @@ import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { IntroductionToken } from '../identity/introduction-token.js';
+import type { NodeClaim } from '../identity/node-claim.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { SignedIdentity } from '../identity/signed-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
@@ -10,6 +11,7 @@ import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 import type { ServerDiscovery } from '../servers/server-discovery.js';
 import {
+  isHeldBack,
   isNodeNotFound,
   isNoLeader,
   isNotAdmitted,
@@ -23,6 +25,7 @@ export interface HeartbeatLoopDeps {
   readonly identity: NodeIdentity;
   readonly signedIdentity: Pick<SignedIdentity, 'held' | 'jwt'>;
   readonly introToken: Pick<IntroductionToken, 'read' | 'remedy' | 'watch'>;
+  readonly claim?: NodeClaim;
   readonly link: Pick<ServerLink, 'register' | 'updateStatus'>;
   readonly caller: ServerCaller;
   readonly delays: HeartbeatDelays;
@@ -34,8 +37,8 @@ export interface HeartbeatLoopDeps {
   readonly warning?: () => string | undefined;
   /** Is told which servers work, and finds others when none does. */
   readonly discovery?: Pick<ServerDiscovery, 'observe' | 'search'>;
-  /** Called before a registration is sent. */
-  readonly onRegister?: () => void;
+  /** Called before a registration or heartbeat is sent. */
+  readonly onRequest?: () => void;
   /** Called with every valid reply. */
   readonly onReply: (reply: HeartbeatReply, contact: ContactKind) => void;
   readonly clock: Clock;
@@ -105,7 +108,7 @@ export class HeartbeatLoop {
 
   /** Why the last call failed; `undefined` if it succeeded. */
   get lastFailure(): string | undefined {
-    return this.#lastFailure;
+    return this.#deps.claim?.refusal ?? this.#lastFailure;
   }
 
   /** Ends the current wait, so that the next attempt follows at once. */
@@ -168,13 +171,17 @@ export class HeartbeatLoop {
   }
 
   async #register(registration: NodeRegistration, signal: AbortSignal): Promise<number> {
-    const { delays, identity, introToken, link, logger, metrics, signedIdentity } = this.#deps;
+    const { claim, delays, identity, introToken, link, logger, metrics, signedIdentity } = this.#deps;
     const token = introToken.read();
     const { held: heldIdentity, jwt } = signedIdentity;
     const introduction = { ...(token !== undefined && { token }), ...(jwt !== undefined && { identity: jwt }) };
     const register = (server: string) =>
-      link.register(server, registration, identity.secret, { signal, introduction, heldIdentity });
-    this.#deps.onRegister?.();
+      link.register(server, registration, identity.secret, {
+        signal,
+        introduction,
+        heldIdentity,
+        ...(claim && { claim: claim.request }),
+      });
     const { firstHeartbeatWithinMs: withinMs } = await this.#call(register, { isHeartbeat: false, signal });
     this.#accepted = registration;
     this.#denial = undefined;
@@ -201,10 +208,11 @@ export class HeartbeatLoop {
   }
 
   async #beat(signal: AbortSignal): Promise<number> {
-    const { identity, link, logger, metrics, signedIdentity } = this.#deps;
+    const { claim, identity, link, logger, metrics, signedIdentity } = this.#deps;
     const options = {
       signal,
       heldIdentity: signedIdentity.held,
+      ...(claim && { claim: claim.request }),
       ...(this.#failures === 0 && { timeoutMs: FIRST_TRY_MS }),
     };
     const status = this.#deps.whyNotReady?.() === undefined ? 'ready' : 'initializing';
@@ -223,8 +231,10 @@ export class HeartbeatLoop {
     perform: (server: string) => Promise<HeartbeatReply>,
     { isHeartbeat, signal }: { readonly isHeartbeat: boolean; readonly signal: AbortSignal },
   ): Promise<HeartbeatReply> {
-    const { caller, clock, onReply } = this.#deps;
+    const { caller, claim, clock, onReply, onRequest } = this.#deps;
+    onRequest?.();
     const reply = await caller.call((server) => this.#ask(server, perform), { signal });
+    claim?.granted();
     this.#failures = 0;
     this.#lastFailure = undefined;
     // If the heartbeat was late by less than that, only the node's status shows that the servers have missed it.
@@ -245,14 +255,20 @@ export class HeartbeatLoop {
       return reply;
     } catch (error) {
       // A server that refuses this node does its job.
-      const isWorking = isNodeNotFound(error) || isNotAdmitted(error) || isPermanentlyRejected(error);
+      const isWorking = [isNodeNotFound, isNotAdmitted, isHeldBack, isPermanentlyRejected].some((is) => is(error));
       discovery?.observe(server, { isWorking });
       throw error;
     }
   }
 
   #handleFailure(error: unknown): number {
-    const { delays, logger, metrics } = this.#deps;
+    const { claim, delays, logger, metrics } = this.#deps;
+    if (claim !== undefined && isHeldBack(error)) {
+      this.#accepted = undefined;
+      this.#refused = undefined;
+      this.#isDisconnected = true;
+      return claim.refused(error);
+    }
     this.#failures += 1;
     this.#lastFailure = errorMessage(error);
     const wasRegistered = this.#registrationState === 'registered';

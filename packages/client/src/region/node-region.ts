@@ -4,6 +4,8 @@ export interface NodeRegion {
   readonly mismatch: string | undefined;
   /** Epoch of the state that the node follows; empty if unknown. */
   readonly epoch: string;
+  /** The last commit of that state that the node has seen; empty if unknown. */
+  readonly position?: string;
   /** Follows the current servers although they do not match. @returns whether there was a mismatch */
   accept(): Promise<boolean>;
   /** Calls `listener` when the node follows a state that has been replaced. Returns a function that removes it. */

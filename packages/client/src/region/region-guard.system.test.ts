@@ -2,8 +2,9 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { isTerminalAllocation } from '@steppe/domain';
 import { Deferred, noMetrics } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import fc from 'fast-check';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
 import { allocId, exampleAlloc } from '../testing/example-alloc.js';
@@ -172,6 +173,102 @@ test('refuses servers that were rolled back, also once their index has caught up
   await node.restart(() => (node.servers.state = { ...copy, index: 1_000 }));
   await node.suspended(/lost changes/);
   expect(node.running).toEqual([1, 2]);
+});
+
+test.each([
+  ['restart from an older disk', true],
+  ['resume from a snapshot with memory', false],
+])('refuses servers that %s, however much they have written since', async (_, restarts) => {
+  const node = await new Node().start();
+  node.servers.elect();
+  await node.place(1);
+  const copy = node.servers.state;
+  await node.place(2);
+  const fork = () => {
+    node.servers.state = copy;
+    if (restarts) node.servers.elect();
+    node.servers.state = { ...node.servers.state, index: 1_000 };
+  };
+  if (restarts) await node.restart(fork);
+  else fork();
+  await node.suspended(/lost changes/);
+  expect(node.running).toEqual([1, 2]);
+  await node.client.region.accept();
+  await node.converged();
+  expect([node.running, existsSync(node.file(2))]).toEqual([[1], true]);
+});
+
+test('refuses servers that have lost only a stop', async () => {
+  const node = await new Node().start();
+  node.servers.elect();
+  await node.place(1);
+  const copy = node.servers.state;
+  node.servers.stop(allocId(1));
+  await node.converged();
+  node.servers.state = { ...copy, index: 1_000 };
+  await node.suspended(/lost changes/);
+  expect(node.running).toEqual([]);
+});
+
+test('follows servers that have had more leaders than they remember', async () => {
+  const node = await new Node().start();
+  node.servers.elect();
+  await node.place(1);
+  await node.restart(() => {
+    for (let n = 0; n < 1_000; n += 1) node.servers.elect();
+    node.servers.state = { ...node.servers.state, terms: node.servers.state.terms?.slice(1) ?? [] };
+  });
+  await node.place(2);
+  expect(node.running).toEqual([1, 2]);
+});
+
+test('removes what has a tombstone or has ended, and keeps what a leader of an earlier release has deleted', async () => {
+  const node = await new Node().start();
+  node.servers.elect();
+  for (const n of [1, 2, 3]) await node.place(n, 'batch');
+  node.driver.tasks.get('main')?.end(GOOD_END);
+  await node.until(() => expect(node.servers.state.allocs.get(allocId(3))?.allocation.clientStatus).toBe('complete'));
+  for (const n of [1, 2, 3]) node.servers.delete(allocId(n), { hasTombstone: n === 2 });
+  node.servers.elect();
+  await node.converged();
+  await node.until(() => expect([1, 2, 3].map((n) => existsSync(node.file(n)))).toEqual([true, false, false]));
+  // A power cut may lose the list of what is kept.
+  await node.restart(() => rmSync(join(node.directory, 'region.json')));
+  await node.place(4);
+  expect([existsSync(node.file(1)), node.servers.heartbeat?.description]).toEqual([
+    true,
+    expect.stringMatching(/keeps the data/),
+  ]);
+  await node.client.collectAll();
+  await node.until(() => expect([existsSync(node.file(1)), node.servers.heartbeat?.description]).toEqual([false, '']));
+});
+
+test('does not repeat finished work when its own disk has been rolled back', async () => {
+  const node = await new Node().start();
+  await node.place(1, 'batch');
+  const copy = new Node();
+  await node.restart(() => cpSync(node.directory, copy.directory, { recursive: true }));
+  await node.converged();
+  node.driver.tasks.get('main')?.end(GOOD_END);
+  await node.converged();
+  copy.servers.state = node.servers.state;
+  await copy.start();
+  await copy.until(() => expect(copy.client.allocations()).toMatchObject([{ clientStatus: 'complete' }]));
+  expect(copy.driver.history.filter((line) => line.startsWith('start'))).toEqual([]);
+});
+
+test('leaves its tasks to a machine that has taken its node, and resumes them when it gets the node back', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  node.servers.refusal = new SteppeError({ code: 'NODE_COPIED' }, 'another machine');
+  await node.until(() => expect(node.client.heldBack()).toMatch(/^another machine.*join -new-machine/));
+  node.servers.put(exampleAlloc({ id: allocId(2) }));
+  await node.clock.advance(60_000);
+  await node.until(() => expect(node.running).toEqual([]));
+  expect(node.client.allocations()).toHaveLength(1);
+  node.servers.refusal = undefined;
+  await node.converged();
+  expect([node.running, readFileSync(node.file(1), 'utf8')]).toEqual([[1, 2], '1']);
 });
 
 test('keeps following when a new allocation overtakes the reply to a registration', async () => {

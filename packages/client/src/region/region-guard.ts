@@ -1,15 +1,17 @@
 import type { Allocation, AllocationIndexes, HeartbeatReply } from '@steppe/domain';
-import type { RegionStamp } from '@steppe/domain/internal';
+import { continuesFrom, type RegionStamp } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { CoalescingRunner, withSignals } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { once } from 'node:events';
-import { compareRegion } from './compare-region.js';
+import { compareRegion, hasCommit, lacksChanges, positionOf } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';
 import { NO_REGION, type RegionRecord, type RegionRecordStore } from './region-record.js';
 
 export interface RegionGuardDeps {
   readonly store: RegionRecordStore;
+  /** Identifies this machine among those that have the node's secret. */
+  readonly machine?: string;
   readonly logger: Logger;
 }
 
@@ -17,6 +19,10 @@ export interface RegionGuardDeps {
 export interface GuardedNode {
   /** Ids of all allocations that have data on the node. */
   readonly allocationIds: () => readonly string[];
+  /** Whether an allocation has neither ended nor begun to. */
+  readonly isLive: (id: string) => boolean;
+  /** Called when the node keeps more allocations for an operator, or fewer. */
+  readonly onKeptChange?: () => void;
   /** Registers the node again. */
   readonly register: () => void;
   /** Called when the node must stop following the servers. */
@@ -49,8 +55,14 @@ export class RegionGuard implements NodeRegion {
   #record = NO_REGION;
   /** Stamp of the latest registration. */
   #seen: RegionStamp | undefined;
-  /** The index of the record when the latest registration was sent. */
-  #indexAtRequest = Number.POSITIVE_INFINITY;
+  /** Stamp of the leader's latest reply. What it lacks, the leader is too old to keep up to date. */
+  #ofLeader: RegionStamp | undefined;
+  /** What the node knew when its latest request to the leader was sent. */
+  #asked: { readonly record: RegionRecord; readonly lossTerm?: string | undefined } = { record: NO_REGION };
+  /** The last list that the node has acted on. */
+  #listed: Pick<AllocationIndexes, 'index' | 'allocs'> | undefined;
+  /** The term of a newer list that has lacked changes of that one. */
+  #lossTerm: string | undefined;
   #mismatch: string | undefined;
   #isMismatchSuspected = false;
   /** Whether the next list says nothing about the stored allocations: the record is unreadable, or the node has a new id. */
@@ -73,6 +85,17 @@ export class RegionGuard implements NodeRegion {
     return this.#record.epoch;
   }
 
+  get position(): string {
+    const { position } = this.#record;
+    const isLegacy = this.#seen !== undefined && this.#ofLeader?.history === undefined;
+    return position === undefined || isLegacy ? '' : `${position.term}.${position.index}`;
+  }
+
+  /** The allocations that only an operator can remove. Until a list has come, the servers may know any of them. */
+  get kept(): readonly string[] {
+    return this.#listed === undefined ? [] : this.#record.retained;
+  }
+
   get record(): RegionRecord {
     return this.#record;
   }
@@ -91,17 +114,20 @@ export class RegionGuard implements NodeRegion {
     this.#isHistoryBroken = stored === 'unreadable' || hasNewId;
   }
 
-  /** Call it when a registration is sent. Allocations that arrive afterwards may be newer than its reply. */
-  registering(): void {
-    this.#indexAtRequest = this.#record.index;
+  /** Call it when a registration or heartbeat is sent. Lists that arrive afterwards may be newer than its reply. */
+  asking(): void {
+    this.#asked = { record: this.#record, lossTerm: this.#lossTerm };
   }
 
   /** Decides whether the node follows the servers that have accepted its registration. */
   registered({ region, index }: HeartbeatReply): void {
     const stamp = region ?? { id: '', epoch: '', index };
     this.#seen = stamp;
-    const expected = { ...this.#record, index: Math.min(this.#record.index, this.#indexAtRequest) };
-    const verdict = compareRegion(expected, stamp);
+    this.#ofLeader = stamp;
+    this.#lossTerm = undefined;
+    if (this.#record.machine !== this.#deps.machine) this.#update({ machine: this.#deps.machine });
+    const { index: knownIndex, position } = this.#asked.record;
+    const verdict = compareRegion({ ...this.#record, index: knownIndex, position }, stamp, this.#asked.lossTerm);
     if ('reason' in verdict && this.#node.allocationIds().length > 0) {
       if (verdict.kind === 'rolled-back') this.#update({ outdated: appended(this.#record.outdated, stamp.epoch) });
       this.#suspend(`${verdict.reason}; ${ADVICE}`);
@@ -109,6 +135,7 @@ export class RegionGuard implements NodeRegion {
       this.#converge(stamp);
     } else {
       if (stamp.epoch !== '' && this.#record.epoch === '') this.#update({ id: stamp.id, epoch: stamp.epoch });
+      this.#follow(stamp);
       if (this.#isMismatchSuspected) this.#node.onResume(false);
     }
     this.#isMismatchSuspected = false;
@@ -116,24 +143,49 @@ export class RegionGuard implements NodeRegion {
 
   /** Checks the reply to a heartbeat, which comes from the leader. */
   checkHeartbeat({ region }: HeartbeatReply): void {
-    if (region !== undefined) this.#compare(region, region.index);
+    this.#ofLeader = region;
+    if (region === undefined) return;
+    const [{ history }, { position }] = [region, this.#asked.record];
+    this.#compare(
+      region,
+      region.index,
+      history !== undefined && position !== undefined && !hasCommit(history, position),
+    );
+    if (this.#isFollowing) this.#follow(region);
   }
 
   /** Whether the node may act on a list of allocations. */
-  admits({ region, index }: Pick<AllocationIndexes, 'region' | 'index'>): boolean {
+  admits(list: AllocationIndexes): boolean {
+    const { region, index } = list;
+    const { machine } = this.#deps;
+    const isTaken = this.#ofLeader?.machine === machine && (region?.machine ?? machine) !== machine;
     // While a server of an earlier version leads, the stamps of its followers cannot be confirmed.
-    this.#compare(this.seenEpoch === '' ? undefined : region, index);
-    return !this.#isMismatchSuspected && this.#mismatch === undefined;
+    this.#compare(this.seenEpoch === '' ? undefined : region, index, isTaken || this.#suggestsFork(list));
+    return this.#isFollowing;
+  }
+
+  /** Records a list of allocations that the node acts on. */
+  advance({ allocs, region, index: listIndex }: AllocationIndexes): void {
+    const isFirst = this.#listed === undefined;
+    this.#listed = { index: listIndex, allocs };
+    const index = Object.values(allocs).reduce((highest, each) => Math.max(highest, each), this.#record.index);
+    const retained = this.#record.retained.filter((id) => !Object.hasOwn(allocs, id));
+    if (index > this.#record.index) this.#update({ index });
+    if (retained.length < this.#record.retained.length || (isFirst && retained.length > 0)) this.#keep(retained);
+    this.#follow(region);
   }
 
   /**
-   * Records a list of allocations that the node acts on.
-   * @param allocs - `allocModifyIndex` by id
+   * Call it when another machine has the node. If this one gets it back, it starts over.
+   * @returns whether this machine has had it, so that the stored tasks are its own
    */
-  advance(allocs: AllocationIndexes['allocs']): void {
-    const index = Object.values(allocs).reduce((highest, each) => Math.max(highest, each), this.#record.index);
-    const retained = this.#record.retained.filter((id) => !Object.hasOwn(allocs, id));
-    if (index > this.#record.index || retained.length < this.#record.retained.length) this.#update({ index, retained });
+  surrender(): boolean {
+    this.#isHistoryBroken = true;
+    return this.#record.machine === this.#deps.machine;
+  }
+
+  retain(id: string): void {
+    if (!this.isRetained(id)) this.#keep([...this.#record.retained, id]);
   }
 
   /** Whether the data of an allocation is kept until an operator removes it. */
@@ -143,7 +195,7 @@ export class RegionGuard implements NodeRegion {
 
   /** Forgets an allocation whose data has been removed. */
   release(id: string): void {
-    if (this.isRetained(id)) this.#update({ retained: this.#record.retained.filter((each) => each !== id) });
+    if (this.isRetained(id)) this.#keep(this.#record.retained.filter((each) => each !== id));
   }
 
   async accept(): Promise<boolean> {
@@ -178,9 +230,37 @@ export class RegionGuard implements NodeRegion {
     return this.#guarded;
   }
 
+  get #isFollowing(): boolean {
+    return !this.#isMismatchSuspected && this.#mismatch === undefined;
+  }
+
+  #suggestsFork(list: AllocationIndexes): boolean {
+    const history = this.#ofLeader?.history && list.region?.history;
+    const { position } = this.#record;
+    if (history === undefined || position === undefined || !this.#isFollowing) return false;
+    if (!continuesFrom(history.terms, position)) return true;
+    if (this.#listed === undefined || !lacksChanges(list, this.#listed.allocs, this.#node.isLive)) return false;
+    // An older list may come from a server that lags.
+    if (history.index >= this.#listed.index) this.#lossTerm = positionOf(history)?.term;
+    return true;
+  }
+
+  /** Records the last commit of a state that goes on from the node's. */
+  #follow(stamp: RegionStamp | undefined): void {
+    const { epoch, position } = this.#record;
+    const history = stamp?.epoch === epoch ? stamp.history : undefined;
+    if (history === undefined || history.index === position?.index) return;
+    if (position === undefined || hasCommit(history, position)) this.#update({ position: positionOf(history) });
+  }
+
+  #keep(retained: readonly string[]): void {
+    this.#update({ retained });
+    this.#guarded?.onKeptChange?.();
+  }
+
   /** Registers the node again if a reply suggests a new verdict. */
-  #compare(region: RegionStamp | undefined, index: number): void {
-    const isBehind = index < this.#record.index;
+  #compare(region: RegionStamp | undefined, index: number, isDoubtful: boolean): void {
+    const isBehind = isDoubtful || index < this.#record.index;
     const isSuspended = this.#mismatch !== undefined;
     // Servers of earlier versions show a restore only by their index.
     const isChanged =
@@ -201,11 +281,22 @@ export class RegionGuard implements NodeRegion {
     this.#node.onMismatch();
   }
 
-  #converge({ id, epoch }: RegionStamp): void {
+  #converge({ id, epoch, history }: RegionStamp): void {
     const { allocationIds, onResume } = this.#node;
     const outdated = appended(this.#record.outdated, this.#record.epoch).filter((each) => each !== epoch);
     const formerIds = appended(this.#record.formerIds, this.#record.id).filter((each) => each !== id);
-    this.#update({ id, epoch, index: 0, outdated, formerIds, retained: allocationIds() });
+    this.#update({
+      id,
+      epoch,
+      index: 0,
+      outdated,
+      formerIds,
+      retained: allocationIds(),
+      position: positionOf(history),
+    });
+    this.#listed = undefined;
+    this.#lossTerm = undefined;
+    this.asking();
     this.#mismatch = undefined;
     this.#isHistoryBroken = false;
     this.#deps.logger.info('the state of the servers has been replaced; converging on it', { region_id: id });

@@ -17,8 +17,12 @@ const REGION_RECORD = v.object({
   outdated: IDS,
   /** Ids that the node has given up. A restore of one of them is a decision to go back. */
   formerIds: IDS,
-  /** Allocations that the node had when the state was replaced, and that the new state does not list. */
+  /** Allocations that the servers do not list, and that nobody has ordered the node to remove. */
   retained: IDS,
+  /** The last commit that the node has seen in this epoch. */
+  position: v.optional(v.object({ term: v.string(), index: v.number() })),
+  /** The machine that the servers have last accepted with this record. */
+  machine: v.optional(v.string()),
 });
 /** A node's stored record of its region. */
 export type RegionRecord = Readonly<v.InferOutput<typeof REGION_RECORD>>;

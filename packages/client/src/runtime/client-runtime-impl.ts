@@ -165,6 +165,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#parts.session.isRefused;
   }
 
+  heldBack(): string | undefined {
+    return this.#parts.session.heldBack;
+  }
+
   hostUsage(): Promise<HostUsage> {
     const { hostMeter, localNode } = this.#parts;
     return hostMeter.read({ cpuShares: localNode.registration?.resources.cpuShares ?? 0 });
@@ -206,8 +210,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   }
 
   pendingRegistration(): { readonly failure: string | undefined } | undefined {
-    const { lastContact, lastFailure } = this.#parts.session;
-    return lastContact === undefined ? { failure: lastFailure } : undefined;
+    const { heldBack, lastContact, lastFailure } = this.#parts.session;
+    return lastContact === undefined || heldBack !== undefined ? { failure: lastFailure } : undefined;
   }
 
   heartbeatProblem(): string | undefined {

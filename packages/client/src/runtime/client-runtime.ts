@@ -87,6 +87,8 @@ export interface ClientRuntime {
   renewIdentity?(): void;
   /** Whether the servers demand a valid introduction token, which the node lacks. */
   isRefused?(): boolean;
+  /** Why this machine must not act as its node: another one with the same identity may still run. */
+  heldBack?(): string | undefined;
   /** Resource usage of the machine. Rejects with system errors. */
   hostUsage(): Promise<HostUsage>;
   /** Removes an allocation that has ended. Rejects with CLIENT_ALLOC_UNKNOWN, CLIENT_ALLOC_NOT_ENDED. */

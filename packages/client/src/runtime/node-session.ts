@@ -1,4 +1,5 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
+import { KEPT_DATA_NOTICE } from '@steppe/domain/internal';
 import { Deferred, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import { ProgressProbe, withSignals } from '@steppe/runtime/internal';
 import { AllocWatch } from '../alloc/alloc-watch.js';
@@ -8,6 +9,7 @@ import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
 import { HeartbeatLoop, type Contact, type ContactKind } from '../heartbeat/heartbeat-loop.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import { IntroductionToken, type IntroductionTokenOptions } from '../identity/introduction-token.js';
+import { NodeClaim } from '../identity/node-claim.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import { SignedIdentity, type IdentityClaims } from '../identity/signed-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
@@ -23,6 +25,8 @@ import type { NodeStorage } from './node-storage.js';
 
 export interface NodeSessionDeps {
   readonly identity: NodeIdentity;
+  /** Tells this machine from its copies. */
+  readonly machine: string;
   /** Without it, the node's signed identity is kept in memory. */
   readonly storage?: Pick<NodeStorage, 'statePath' | 'allocRoot'>;
   readonly link: ServerLink;
@@ -33,7 +37,10 @@ export interface NodeSessionDeps {
   readonly region: RegionGuard;
   readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints' | 'whyNotReady'>;
   readonly diskPressure?: Pick<DiskPressure, 'description'>;
-  readonly allocations: Pick<Allocations, 'apply' | 'contact' | 'ids' | 'outdated' | 'resync' | 'suspend'>;
+  readonly allocations: Pick<
+    Allocations,
+    'apply' | 'contact' | 'ids' | 'outdated' | 'isLive' | 'resync' | 'surrender' | 'suspend'
+  >;
   readonly hooks: readonly Pick<AllocationHook, 'onlyDeclaredTokens'>[];
   readonly volumes: HostVolumeManager | undefined;
   readonly clock: Clock;
@@ -54,6 +61,7 @@ const IDENTITY_WAIT_MS = 3_000;
 export class NodeSession {
   readonly #deps: NodeSessionDeps;
   readonly #heartbeats: HeartbeatLoop;
+  readonly #claim: NodeClaim;
   readonly #allocWatch: AllocWatch | undefined;
   readonly #progress: ProgressProbe;
   readonly #signedIdentity: SignedIdentity;
@@ -72,15 +80,20 @@ export class NodeSession {
     this.#signedIdentity = new SignedIdentity({ nodeId: deps.identity.id, file }, deps);
     const directories = [deps.storage?.statePath(''), deps.storage?.allocRoot].filter((path) => path !== undefined);
     this.#progress = new ProgressProbe({ directories, onChange: () => this.#heartbeats.wake() }, deps);
+    const onCopy = (): void => allocations.surrender({ stopsTasks: region.surrender() });
+    this.#claim = new NodeClaim(deps.machine, { ...deps, onCopy });
     this.#heartbeats = new HeartbeatLoop({
       ...deps,
+      claim: this.#claim,
       signedIdentity: this.#signedIdentity,
       introToken: new IntroductionToken(options, deps),
       delays: new HeartbeatDelays({ devMode }, deps),
       prepare: (lifetime) => discovery.seed(lifetime),
       whyNotReady: () => region.mismatch ?? this.stall?.message ?? localNode.whyNotReady,
-      warning: () => deps.diskPressure?.description,
-      onRegister: () => region.registering(),
+      warning: () =>
+        [deps.diskPressure?.description, region.kept.length > 0 && KEPT_DATA_NOTICE].filter(Boolean).join('; ') ||
+        undefined,
+      onRequest: () => region.asking(),
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
     this.#allocWatch =
@@ -89,11 +102,14 @@ export class NodeSession {
         ...deps,
         link: allocLink,
         onlyDeclaredTokens: deps.hooks.every((hook) => hook.onlyDeclaredTokens === true),
+        isHeldBack: () => this.heldBack !== undefined,
         onUnknownNode: () => this.#heartbeats.wake(),
         onStallChange: () => this.#heartbeats.wake(),
       });
     region.attach({
       allocationIds: () => allocations.ids(),
+      isLive: (id) => allocations.isLive(id),
+      onKeptChange: () => this.#heartbeats.wake(),
       register: () => this.#heartbeats.registerAgain(),
       onMismatch: () => {
         allocations.suspend();
@@ -137,6 +153,11 @@ export class NodeSession {
   /** See {@link ClientRuntime.isRefused}. */
   get isRefused(): boolean {
     return this.#heartbeats.isRefused;
+  }
+
+  /** See {@link ClientRuntime.heldBack}. */
+  get heldBack(): string | undefined {
+    return this.#claim.refusal;
   }
 
   /** Reads what an earlier agent has stored. Call it before `run`. */

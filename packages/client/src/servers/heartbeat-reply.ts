@@ -8,6 +8,7 @@ const MAX_TTL_MS = 2 ** 31 - 1;
 
 const delay = (minMs: number): v.GenericSchema<number> => v.pipe(v.number(), v.minValue(minMs), v.maxValue(MAX_TTL_MS));
 const INTEGER = v.pipe(v.number(), v.safeInteger());
+const HISTORY = v.object({ index: INTEGER, terms: v.array(v.object({ id: v.string(), start: INTEGER })) });
 
 /** The fields that the node relies on. */
 const CHECKED = v.object({
@@ -15,7 +16,7 @@ const CHECKED = v.object({
   firstHeartbeatWithinMs: v.nullish(delay(0)),
   nodeCount: v.pipe(INTEGER, v.minValue(0)),
   servers: v.array(v.unknown()),
-  region: v.optional(v.object({ id: v.string(), epoch: v.string(), index: INTEGER })),
+  region: v.optional(v.object({ id: v.string(), epoch: v.string(), index: INTEGER, history: v.optional(HISTORY) })),
 });
 
 /**

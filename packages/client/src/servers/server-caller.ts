@@ -1,7 +1,7 @@
 import { sleep, type Clock, type Random, type Timer } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
-import { isNodeNotFound, isNoLeader, isUnsent } from './server-failure.js';
+import { isHeldBack, isNodeNotFound, isNoLeader, isUnsent } from './server-failure.js';
 import type { ServerList } from './server-list.js';
 
 export interface ServerCallerDeps {
@@ -48,8 +48,8 @@ export class ServerCaller {
         return await perform(server);
       } catch (error) {
         signal.throwIfAborted();
-        // The server works, it just does not know the node.
-        if (isNodeNotFound(error)) throw error;
+        // The server works, it just does not accept the node.
+        if (isNodeNotFound(error) || isHeldBack(error)) throw error;
         servers.failed(server);
         if (isUnsent(error)) {
           unreachable.add(server);

@@ -6,6 +6,10 @@ export const isNodeNotFound = (error: unknown): boolean => errorMessage(error).i
 /** Whether the servers demand a valid introduction token from this node. */
 export const isNotAdmitted = (error: unknown): boolean => isSteppeError(error, 'NODE_INTRODUCTION_REFUSED');
 
+/** Whether the servers refuse this machine, because another one may run as its node. */
+export const isHeldBack = (error: unknown): boolean =>
+  isSteppeError(error, 'NODE_IN_USE') || isSteppeError(error, 'NODE_COPIED');
+
 /** Whether the region has no leader at the moment. */
 export const isNoLeader = (error: unknown): boolean => errorMessage(error).includes('No cluster leader');
 

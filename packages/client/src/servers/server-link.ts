@@ -1,5 +1,5 @@
 import type { HeartbeatReply, NodeCredentials, NodeRegistration, NodeStatus } from '@steppe/domain';
-import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
+import type { HeldIdentity, MachineClaim, NodeIntroduction } from '@steppe/domain/internal';
 import type { Secret } from '@steppe/values';
 
 export interface ServerCallOptions {
@@ -20,7 +20,11 @@ export interface ServerLink {
     server: string,
     registration: NodeRegistration,
     secret: Secret,
-    options: ServerCallOptions & { readonly introduction?: NodeIntroduction; readonly heldIdentity?: HeldIdentity },
+    options: ServerCallOptions & {
+      readonly introduction?: NodeIntroduction;
+      readonly heldIdentity?: HeldIdentity;
+      readonly claim?: MachineClaim;
+    },
   ): Promise<HeartbeatReply>;
   /**
    * Sends a heartbeat.
@@ -31,7 +35,11 @@ export interface ServerLink {
     server: string,
     node: NodeCredentials,
     status: NodeStatus,
-    options: ServerCallOptions & { readonly description?: string; readonly heldIdentity?: HeldIdentity },
+    options: ServerCallOptions & {
+      readonly description?: string;
+      readonly heldIdentity?: HeldIdentity;
+      readonly claim?: MachineClaim;
+    },
   ): Promise<HeartbeatReply>;
   /** Resolves if a server answers at the address. @param address - `ip:port`, IPv6 in brackets */
   ping(address: string, options: ServerCallOptions): Promise<void>;

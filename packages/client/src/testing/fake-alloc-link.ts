@@ -1,4 +1,10 @@
-import type { AllocationsQuery, AllocReport, AssignedAllocation, SignedIdentity } from '@steppe/domain';
+import type {
+  AllocationIndexes,
+  AllocationsQuery,
+  AllocReport,
+  AssignedAllocation,
+  SignedIdentity,
+} from '@steppe/domain';
 import { sleep, type Clock } from '@steppe/runtime';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCallOptions } from '../servers/server-link.js';
@@ -16,6 +22,7 @@ export class FakeAllocLink implements AllocLink {
   readonly #allocs = new Map<string, AssignedAllocation>();
   /** Ids that are listed but whose allocations are not returned. */
   readonly hidden = new Set<string>();
+  readonly #deleted: string[] = [];
   index = 1;
   #signed = 0;
   #changed = new AbortController();
@@ -35,6 +42,7 @@ export class FakeAllocLink implements AllocLink {
   remove(id: string): void {
     this.index += 1;
     this.#allocs.delete(id);
+    this.#deleted.push(id);
     this.#wake();
   }
 
@@ -43,7 +51,7 @@ export class FakeAllocLink implements AllocLink {
     _node: object,
     query: AllocationsQuery,
     { signal }: ServerCallOptions,
-  ): Promise<{ readonly index: number; readonly allocs: Readonly<Record<string, number>> }> {
+  ): Promise<AllocationIndexes> {
     const { minIndex, maxWaitMs } = query;
     this.#record(`list ${minIndex}`);
     this.onQuery(query);
@@ -53,7 +61,7 @@ export class FakeAllocLink implements AllocLink {
       signal.throwIfAborted();
     }
     const allocs = [...this.#allocs.values()].map(({ allocation }) => [allocation.id, allocation.allocModifyIndex]);
-    return { index: this.index, allocs: Object.fromEntries(allocs) as Record<string, number> };
+    return { index: this.index, allocs: Object.fromEntries(allocs) as Record<string, number>, deleted: this.#deleted };
   }
 
   async allocations(

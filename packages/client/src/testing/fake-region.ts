@@ -7,7 +7,7 @@ import type {
   NodeStatus,
   SignedIdentity,
 } from '@steppe/domain';
-import type { RegionStamp } from '@steppe/domain/internal';
+import type { RegionHistory, RegionStamp } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCallOptions, ServerLink } from '../servers/server-link.js';
@@ -15,12 +15,17 @@ import type { ServerCallOptions, ServerLink } from '../servers/server-link.js';
 /** The state of a {@link FakeRegion}; a value, so that tests can keep it as a snapshot. */
 export interface FakeRegionState extends RegionStamp {
   readonly allocs: ReadonlyMap<string, AssignedAllocation>;
+  /** Absent until a server that records its term has led. */
+  readonly terms?: RegionHistory['terms'];
+  readonly deleted?: readonly string[];
 }
 
 /** In-memory servers for one node, whose state can be wiped, restored and rolled back. */
 export class FakeRegion implements ServerLink, AllocLink {
   /** Whether replies lack the stamp, like those of earlier versions. */
   isLegacy = false;
+  /** The answer to registrations and heartbeats. */
+  refusal: Error | undefined;
   /** The node's latest heartbeat. */
   heartbeat: { readonly status: NodeStatus; readonly description: string } | undefined;
   readonly #clock: Clock;
@@ -52,6 +57,17 @@ export class FakeRegion implements ServerLink, AllocLink {
     this.state = { ...snapshot, epoch: this.#name('epoch'), index: Math.max(this.#state.index, snapshot.index) + 1 };
   }
 
+  elect(): void {
+    const { index, terms = [] } = this.#state;
+    this.state = { ...this.#state, index: index + 1, terms: [...terms, { id: this.#name('term'), start: index + 1 }] };
+  }
+
+  delete(id: string, { hasTombstone }: { readonly hasTombstone: boolean }): void {
+    const { index, deleted = [] } = this.#state;
+    const allocs = new Map([...this.#state.allocs].filter(([each]) => each !== id));
+    this.state = { ...this.#state, index: index + 1, allocs, deleted: hasTombstone ? [...deleted, id] : deleted };
+  }
+
   /** Places or changes an allocation. */
   put(assigned: AssignedAllocation): void {
     this.#write({ ...assigned, allocation: { ...assigned.allocation, allocModifyIndex: this.#state.index + 1 } });
@@ -63,6 +79,7 @@ export class FakeRegion implements ServerLink, AllocLink {
   }
 
   async register(): Promise<HeartbeatReply> {
+    if (this.refusal !== undefined) throw this.refusal;
     return { heartbeatTtlMs: 10_000, index: this.#state.index, servers: [], nodeCount: 1, ...this.#stamp };
   }
 
@@ -92,7 +109,12 @@ export class FakeRegion implements ServerLink, AllocLink {
       signal.throwIfAborted();
     }
     const allocs = [...this.#state.allocs].map(([id, { allocation }]) => [id, allocation.allocModifyIndex] as const);
-    return { index: this.#state.index, allocs: Object.fromEntries(allocs), ...this.#stamp };
+    return {
+      index: this.#state.index,
+      allocs: Object.fromEntries(allocs),
+      deleted: this.#state.deleted ?? [],
+      ...this.#stamp,
+    };
   }
 
   async allocations(
@@ -121,8 +143,9 @@ export class FakeRegion implements ServerLink, AllocLink {
   }
 
   get #stamp(): { readonly region?: RegionStamp } {
-    const { id, epoch, index } = this.#state;
-    return this.isLegacy ? {} : { region: { id, epoch, index } };
+    const { id, epoch, index, terms } = this.#state;
+    const history = terms && { index, terms, tombstonesSince: terms.at(-1)?.start ?? 0 };
+    return this.isLegacy ? {} : { region: { id, epoch, index, ...(history && { history }) } };
   }
 
   #write(assigned: AssignedAllocation): void {

@@ -6,6 +6,7 @@ import type { SignedIdentity } from '../job/task-identities.js';
 import { count, fields, list, name, truncatedText, type Infer, type Schema } from '../schema/schema-parts.js';
 import type { StoredVolume } from '../volume/stored-volume.js';
 import type { NodeStatus, SchedulingEligibility } from './node-status.js';
+import type { RegionHistory } from './region-history.js';
 
 /** Far above the number of allocations or volumes of a node. */
 export const MAX_NODE_ITEMS = 65_536;
@@ -31,7 +32,22 @@ export interface RegionStamp {
   readonly index: number;
   /** Whether the node was restored from a snapshot that is too old to contain an `id`. */
   readonly isLegacyMember?: boolean;
+  /** Missing in replies of earlier versions. */
+  readonly history?: RegionHistory;
+  /** The machine that has the node, if its agent has named one. */
+  readonly machine?: string;
 }
+
+export const MACHINE_CLAIM = fields({
+  /** Changes with each boot, and with each copy of the state directory. */
+  id: name,
+  /** For how long the servers have been holding the machine back. */
+  waitedMs: waitMs,
+  /** Whether they have heard another machine as the same node meanwhile. */
+  isCopy: v.boolean(),
+});
+/** Comes with a registration, so that the servers can tell the machines that have a node's secret apart. */
+export interface MachineClaim extends Infer<typeof MACHINE_CLAIM> {}
 
 /** Reply to a registration or heartbeat. */
 export interface HeartbeatReply {
@@ -100,6 +116,8 @@ export interface AllocationIndexes {
   readonly allocs: Readonly<Record<string, number>>;
   /** Missing in replies of earlier versions. */
   readonly region?: RegionStamp;
+  /** Allocations that were deleted after the query's `minIndex`, and whose end the node had not reported. */
+  readonly deleted?: readonly string[];
   /** Allocations that are newer than the query's `minIndex`; any of them may be missing. */
   readonly changed?: readonly AssignedAllocation[];
   /** Changes with the node's host volumes. Only if the query has one; missing in replies of earlier versions. */

@@ -27,6 +27,10 @@ class RequestReadOptions implements BlockingReadOptions {
     return this.#request.query.get('epoch');
   }
 
+  get position(): string {
+    return this.epoch && this.#request.query.get('epoch_position');
+  }
+
   get signal(): AbortSignal {
     return this.#request.signal;
   }

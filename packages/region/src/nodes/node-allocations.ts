@@ -21,6 +21,7 @@ import { knownSize, requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
+import { tombstonesOf } from './alloc-tombstones.js';
 import { isLive } from './live-allocations.js';
 import { requireNodeSecret } from './node-secrets.js';
 
@@ -100,7 +101,9 @@ export class NodeAllocations {
         leftMs <= 0 ||
         signal.aborted
       ) {
-        return { index: now.index, allocs: now.allocs(), ...volumes, ...stampFor(this.#state.snapshot(), node.id) };
+        const deleted = tombstonesOf(this.#state.snapshot(), node.id, minIndex);
+        const stamp = stampFor(this.#state.snapshot(), node.id);
+        return { index: now.index, allocs: now.allocs(), ...(deleted.length > 0 && { deleted }), ...volumes, ...stamp };
       }
       // A different count becomes news as soon as any write takes the table beyond `minIndex`.
       const target = now.count === known ? own : { table: ALLOCATIONS };
@@ -221,7 +224,7 @@ interface NodeRead {
 
 function readNode(reader: StateReader, nodeId: string): NodeRead {
   const rows = [...reader.find(ALLOCATIONS, 'node', nodeId)];
-  // Their node is unknown, and would destroy an allocation that is missing from its list.
+  // Their node is unknown, and would stop an allocation that is missing from its list.
   const unreadable = unreadableIn(reader, ALLOCATIONS);
   return {
     index: reader.tableIndex(ALLOCATIONS),

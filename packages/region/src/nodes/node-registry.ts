@@ -7,7 +7,7 @@ import {
   type NodeRegistration,
   type NodeStatus,
 } from '@steppe/domain';
-import { hasDiskPressure, isUnheard } from '@steppe/domain/internal';
+import { hasDiskPressure, isUnheard, MAX_TERMS, type MachineClaim } from '@steppe/domain/internal';
 import {
   TimeSlicer,
   type Clock,
@@ -18,12 +18,12 @@ import {
   type Timer,
 } from '@steppe/runtime';
 import { ListeningTimers } from '@steppe/runtime/internal';
-import { hasOpenWindow } from '@steppe/scheduler';
 import {
   ALLOCATIONS,
   EVALUATIONS,
   jobKey,
   NODE_POOLS,
+  NODE_SECRETS,
   NODES,
   type Leadership,
   type StateReader,
@@ -32,15 +32,17 @@ import {
 } from '@steppe/state';
 import { errorMessage, isSteppeError, SteppeError, type Secret } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
+import type { RegionLineage } from '../backups/region-lineage.js';
 import { hasNodePool } from '../jobs/node-pools.js';
-import { jobVersion } from '../scheduling/job-rows.js';
 import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
 import { touchServicesOfNode } from '../services/node-services.js';
 import { HeartbeatStagger } from './heartbeat-stagger.js';
 import { evaluationFor, evaluationsOfNode, type NodeEvaluationContext } from './node-evaluations.js';
 import { putNode, type NodeEventInput } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
+import { NodeHolders, storeMachine } from './node-holders.js';
 import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
+import { mayReconnect, needsEvaluations, nextStatus } from './node-status.js';
 import { registeredNode } from './registered-node.js';
 import { UnheardNodes } from './unheard-nodes.js';
 
@@ -60,6 +62,8 @@ export interface NodeRegistryOptions {
 export interface NodeRegistryDeps {
   readonly state: StateStore;
   readonly leadership: Leadership;
+  /** @internal */
+  readonly lineage?: RegionLineage;
   /** RPC addresses of the region's servers, as reachable by clients. */
   readonly servers: () => readonly string[];
   readonly clock: Clock;
@@ -70,6 +74,8 @@ export interface NodeRegistryDeps {
 interface RegisterOptions {
   /** Runs in the transaction, before it writes. Throws to refuse the node; returns what is stored about its admission. */
   readonly admit?: (reader: StateReader) => Pick<Node, 'identitySigningKeyId' | 'introducedAs' | 'admission'>;
+  /** Without it, no other machine with the same secret is noticed. */
+  readonly claim?: MachineClaim | undefined;
 }
 
 const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disconnected'];
@@ -90,6 +96,7 @@ export class NodeRegistry implements Startable {
   readonly #listening: ListeningTimers;
   readonly #stagger: HeartbeatStagger;
   readonly #unheard: UnheardNodes;
+  readonly #holders: NodeHolders;
   readonly #unlisten: (() => void)[] = [];
   /** Changes whenever leadership is gained or lost. */
   #term = 0;
@@ -100,11 +107,14 @@ export class NodeRegistry implements Startable {
     this.#listening = new ListeningTimers(deps.clock, { maxRecoveryMs: MAX_RETRY_MS });
     this.#stagger = new HeartbeatStagger(options);
     this.#unheard = new UnheardNodes(deps);
+    this.#holders = new NodeHolders(deps.clock, () => this.#longestSilenceMs() - options.heartbeatGraceMs);
   }
 
   async start(): Promise<void> {
     const { leadership, state } = this.#deps;
+    this.#holders.reset();
     this.#unlisten.push(
+      leadership.onDidChange(() => this.#holders.reset()),
       leadership.onDidChange((leads) => (leads ? void this.#startFailoverTimers() : this.#cancelTimers())),
       // A restore can bring back nodes that will never send a heartbeat.
       state.onDidCommit((commit) => void (commit === undefined && leadership.isLeader && this.#startFailoverTimers())),
@@ -117,21 +127,24 @@ export class NodeRegistry implements Startable {
     this.#cancelTimers();
   }
 
-  /** @throws NODE_REGISTRATION_INVALID, NODE_SECRET_MISMATCH, NO_LEADER, HEARTBEAT_NOT_RESET, and what a transaction throws */
+  /** @throws NODE_REGISTRATION_INVALID, NODE_SECRET_MISMATCH, NODE_IN_USE, NODE_COPIED, NO_LEADER, HEARTBEAT_NOT_RESET, and what a transaction throws */
   async register(
     registration: NodeRegistration,
     secret: Secret,
-    { admit }: RegisterOptions = {},
+    { admit, claim }: RegisterOptions = {},
   ): Promise<HeartbeatReply> {
     this.#requireLeader();
     validate(registration, secret);
     const { state, clock } = this.#deps;
-    if (hasNodeSecret(state.snapshot(), registration.id, secret)) this.#keepAliveDuringWrite(registration.id);
+    if (hasNodeSecret(state.snapshot(), registration.id, secret)) {
+      this.#holders.refuseCopy(state.snapshot(), registration, claim);
+      this.#keepAliveDuringWrite(registration.id);
+    }
     let isNew = false;
     const { index } = await this.#writeStatus(registration.id, (tx) => {
       const admitted = admit?.(tx);
       bindSecret(tx, registration.id, secret);
-      ensureRegionIdentity(tx, this.#deps.random);
+      this.#holders.claim(tx, registration, claim);
       const known = tx.get(NODES, registration.id);
       isNew = known === undefined;
       const nowMs = clock.now();
@@ -152,17 +165,25 @@ export class NodeRegistry implements Startable {
     if (isNew) this.#deps.logger.info('node registered', { node_id: registration.id, name: registration.name });
     return {
       ...this.#resetHeartbeat(registration.id, index),
+      ...stampFor(state.snapshot(), registration.id, MAX_TERMS),
       firstHeartbeatWithinMs: this.#stagger.record(clock.monotonic()),
     };
   }
 
   /**
    * Processes a heartbeat.
-   * @param description - why the node gets no allocations; stored as the description of its status
-   * @throws NODE_STATUS_INVALID, NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NO_LEADER, HEARTBEAT_NOT_RESET, and what a
+   * @param told - why the node gets no allocations; stored as the description of its status
+   * @param machine - the `id` of the claim with which it has registered
+   * @throws NODE_STATUS_INVALID, NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NODE_IN_USE, NO_LEADER, HEARTBEAT_NOT_RESET, and what a
    *   transaction throws
    */
-  async updateStatus(nodeId: string, secret: Secret, status: string, description = ''): Promise<HeartbeatReply> {
+  async updateStatus(
+    nodeId: string,
+    secret: Secret,
+    status: string,
+    told = '',
+    machine?: string,
+  ): Promise<HeartbeatReply> {
     this.#requireLeader();
     if (nodeId === '') throw invalid('NODE_STATUS_INVALID', 'missing node ID for client status update');
     if (!isNodeStatus(status)) throw invalid('NODE_STATUS_INVALID', 'invalid status for node');
@@ -171,12 +192,14 @@ export class NodeRegistry implements Startable {
     if (node === undefined) throw invalid('NODE_NOT_FOUND', 'node not found');
     // Differs from Nomad: the node's id alone is not enough to send its heartbeat.
     requireNodeSecret(state.snapshot(), nodeId, secret);
+    this.#holders.renew(state.snapshot(), node, machine);
+    const description = this.#holders.describe(nodeId, told);
     // Most heartbeats change nothing and need no write.
     const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
-    if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#resetHeartbeat(nodeId, 0);
+    if (isSame && this.#isRecorded(state.snapshot(), nodeId, machine)) return this.#resetHeartbeat(nodeId, 0);
     this.#keepAliveDuringWrite(nodeId);
     const { index } = await this.#writeStatus(nodeId, (tx) => {
-      ensureRegionIdentity(tx, this.#deps.random);
+      if (machine !== undefined) storeMachine(tx, nodeId, machine);
       const before = tx.get(NODES, nodeId);
       if (before === undefined) return [];
       const next = nextStatus(tx, before, status);
@@ -187,6 +210,12 @@ export class NodeRegistry implements Startable {
     });
     this.#announceServices(node);
     return this.#resetHeartbeat(nodeId, index);
+  }
+
+  /** Whether the state has all that a node checks in a reply. */
+  #isRecorded(reader: StateReader, nodeId: string, machine: string | undefined): boolean {
+    if (machine !== undefined && machine !== reader.get(NODE_SECRETS, nodeId)?.machine) return false;
+    return this.#deps.lineage?.isRecorded(reader) ?? regionIdentity(reader) !== undefined;
   }
 
   /** A node has been heard when its call arrives, even if the write for it is slow or fails. */
@@ -201,7 +230,11 @@ export class NodeRegistry implements Startable {
     change: (tx: StateTransaction) => readonly Evaluation[],
   ): Promise<{ readonly index: number }> {
     try {
-      return await transactWithEvaluations(this.#deps.state, change);
+      return await transactWithEvaluations(this.#deps.state, (tx) => {
+        ensureRegionIdentity(tx, this.#deps.random);
+        this.#deps.lineage?.record(tx);
+        return change(tx);
+      });
     } catch (error) {
       // The node may be up in the state now, and would stay so for ever if it did not call again.
       const mayBeWritten =
@@ -235,6 +268,7 @@ export class NodeRegistry implements Startable {
     const heartbeatTtlMs = Math.round(base + this.#deps.random.next() * base);
     this.#timers.get(nodeId)?.cancel();
     this.#timers.delete(nodeId);
+    this.#holders.expect(nodeId, heartbeatTtlMs);
     const { servers, state } = this.#deps;
     const snapshot = state.snapshot();
     const node = snapshot.get(NODES, nodeId);
@@ -322,6 +356,7 @@ export class NodeRegistry implements Startable {
 
   async #expireHeartbeat(nodeId: string): Promise<void> {
     this.#timers.delete(nodeId);
+    this.#holders.forget(nodeId);
     const { state, leadership, logger, clock } = this.#deps;
     const node = state.snapshot().get(NODES, nodeId);
     if (node === undefined || node.status === 'down' || !leadership.isLeader) return;
@@ -389,34 +424,6 @@ export class NodeRegistry implements Startable {
     if (!this.#deps.leadership.isLeader) throw invalid('NO_LEADER', 'No cluster leader');
   }
 }
-
-/** The next status of a node that reports its own status. */
-function nextStatus(reader: StateReader, node: Node, told: NodeStatus): NodeStatus {
-  if (told !== 'ready') return told;
-  if (node.status === 'disconnected') return 'initializing';
-  if (node.status !== 'initializing') return 'ready';
-  if (!hasNodePool(reader, node.nodePool)) return 'initializing';
-  // A node that missed heartbeats must report its allocations before it gets new ones.
-  const { lastMissedHeartbeatIndex = 0, lastAllocUpdateIndex = 0 } = node;
-  const isInformed = lastMissedHeartbeatIndex === 0 || lastAllocUpdateIndex > lastMissedHeartbeatIndex;
-  return isInformed || allTerminal(reader, node.id) ? 'ready' : 'initializing';
-}
-
-const allTerminal = (reader: StateReader, nodeId: string): boolean =>
-  [...reader.find(ALLOCATIONS, 'node', nodeId)].every(isTerminalAllocation);
-
-/** Whether an allocation of the node may still reconnect. */
-function mayReconnect(reader: StateReader, nodeId: string, nowMs: number): boolean {
-  return [...reader.find(ALLOCATIONS, 'node', nodeId)].some((allocation) => {
-    const { namespace, jobId, jobModifyIndex, taskGroup } = allocation;
-    const job = jobVersion(reader, { namespace, id: jobId }, jobModifyIndex);
-    const group = job?.taskGroups.find(({ name }) => name === taskGroup);
-    return hasOpenWindow(allocation, group, nowMs);
-  });
-}
-
-const needsEvaluations = (before: NodeStatus, after: NodeStatus): boolean =>
-  before !== after && (after === 'down' || after === 'ready' || before === 'disconnected' || after === 'disconnected');
 
 function validate(node: NodeRegistration, secret: Secret): void {
   const missing = (what: string) => invalid('NODE_REGISTRATION_INVALID', `missing ${what} for client registration`);

@@ -23,6 +23,8 @@ export interface BlockingReadOptions extends ReadOptions {
   readonly waitMs: number;
   /** Fails the read unless the state is of this epoch; empty or absent for any. */
   readonly epoch?: string;
+  /** Fails the read on a fork of the state that lacks this commit; empty or absent for any. */
+  readonly position?: string;
 }
 
 /** How long a request may wait for a leader, milliseconds ("RPC hold"). */

@@ -113,7 +113,7 @@ export class StateReads {
   ): Promise<StateRead<T>> {
     await this.requireLeader(options);
     if (options.index > 0) {
-      requireEpoch(this.#deps.state.snapshot(), options.epoch);
+      requireEpoch(this.#deps.state.snapshot(), options.epoch, options.position);
       await this.#wait(targetsIn, options);
       await this.#woken.next();
     }
@@ -141,9 +141,9 @@ export class StateReads {
     return this.#deps.state.snapshot().revision(REGION_IDENTITY);
   }
 
-  #readNow<T>({ epoch }: BlockingReadOptions, read: (snapshot: StateSnapshot) => Indexed<T>): StateRead<T> {
+  #readNow<T>({ epoch, position }: BlockingReadOptions, read: (snapshot: StateSnapshot) => Indexed<T>): StateRead<T> {
     const { state, leadership } = this.#deps;
-    requireEpoch(state.snapshot(), epoch);
+    requireEpoch(state.snapshot(), epoch, position);
     const { index, value } = read(state.snapshot());
     return { index, value, knownLeader: leadership.leader() !== undefined, lastContactMs: state.ageMs };
   }

@@ -42,7 +42,7 @@ import { collectJobs } from './collect-jobs.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
 import { deletePurgedVersions, readJob } from './job-rows.js';
-import { deleteServices } from '../services/service-writes.js';
+import { deleteAllocations } from './allocation-deletes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
 
@@ -183,9 +183,8 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
               if (holdsSlot(allocation, readJob(tx, job))) continue;
               if (!jobs.has(jobKey(job))) nameClaims(tx, job, keys);
               jobs.set(jobKey(job), job);
-              deleteServices(tx, key);
-            }
-            tx.delete(table, key);
+              deleteAllocations(tx, [allocation]);
+            } else tx.delete(table, key);
           }
           for (const job of jobs.values()) deletePurgedVersions(tx, job);
         }, options);

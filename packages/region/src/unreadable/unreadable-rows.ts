@@ -1,5 +1,6 @@
 import type { JobKey } from '@steppe/domain';
 import {
+  ALLOCATIONS,
   JOB_VERSIONS,
   jobKey,
   JOBS,
@@ -13,6 +14,7 @@ import {
 } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError, type RegionError } from '../errors.js';
+import { putTombstone } from '../nodes/alloc-tombstones.js';
 
 export const isUnreadable = (reader: StateReader, table: Table, key: string): boolean =>
   reader.unreadable?.(table).has(key) === true;
@@ -57,5 +59,6 @@ export function discardUnreadableRow(state: StateStore, name: string, key: strin
       );
     }
     tx.delete(table, key);
+    if (name === ALLOCATIONS.name) putTombstone(tx, key, '');
   });
 }

@@ -42,7 +42,7 @@ export interface ReverseNode {
 }
 
 export interface ReverseLinkDeps {
-  /** This agent's node; `undefined` until it has one. */
+  /** This agent's node; `undefined` while it has none. */
   readonly self: () => ReverseNode | undefined;
   /** RPC addresses of the servers, the preferred one first. Read again for each round. */
   readonly servers: () => readonly string[];
@@ -169,6 +169,7 @@ export class ReverseLink implements Startable {
   async #follow(): Promise<void> {
     for (const session of this.#former) if (session.isIdle) session.close();
     const current = this.#current;
+    if (this.#deps.self() === undefined) return current?.session.close();
     // A server closes the older session of a node, so returning to it would interrupt the calls that still run there.
     if (current === undefined || this.#former.size > 0 || this.#isRenewing) return;
     const [preferred = current.address] = this.#deps.servers();

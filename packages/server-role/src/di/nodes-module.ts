@@ -14,6 +14,7 @@ import {
   NodeAdmission,
   NodeIdentities,
   NodeJwts,
+  RegionLineage,
   RegionUsage,
   RestartSlots,
 } from '@steppe/region/internal';
@@ -28,8 +29,15 @@ import { usagePointsFetcher } from '../rpc/usage-endpoints.js';
 /** What client nodes report and fetch. */
 export const nodesModule = new ContainerModule(({ bind }) => {
   provide(
+    bind(RegionLineage),
+    { state: StateStore, leadership: Leadership, clock: Clock, random: Random, logger: namedLogger('nomad') },
+    (deps) => new RegionLineage(deps),
+  );
+  bind(Startable).toService(RegionLineage);
+  provide(
     bind(NodeRegistry),
     {
+      lineage: RegionLineage,
       config: AgentConfig,
       identity: AgentIdentity,
       addresses: AgentAddresses,
@@ -40,7 +48,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
       random: Random,
       logger: namedLogger('nomad'),
     },
-    ({ config, identity, addresses, peers, state, leadership, clock, random, logger }) => {
+    ({ config, identity, addresses, peers, state, leadership, lineage, clock, random, logger }) => {
       const { minHeartbeatTtlMs, maxHeartbeatsPerSecond, heartbeatGraceMs, failoverHeartbeatTtlMs } = config.server;
       return new NodeRegistry(
         {
@@ -53,6 +61,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
         {
           state,
           leadership,
+          lineage,
           servers: () => [
             addresses.rpc,
             ...peers.sharingState(identity.region, leadership).map(({ clientAddress }) => clientAddress),

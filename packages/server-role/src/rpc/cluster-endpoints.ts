@@ -114,8 +114,8 @@ export class ClusterEndpoints implements RpcContribution {
     );
     const updateStatus = onLeader(
       NodeUpdateStatus,
-      async ({ nodeId, secretId, status, description, heldIdentity, certificateKey }) => {
-        const reply = await nodes.updateStatus(nodeId, new Secret(secretId), status, description);
+      async ({ nodeId, secretId, status, description, machine, heldIdentity, certificateKey }) => {
+        const reply = await nodes.updateStatus(nodeId, new Secret(secretId), status, description, machine);
         if (certificateKey) await admission.noteCertificate(nodeId, certificateKey);
         return stamp(heldIdentity === undefined ? reply : await admission.withIdentity(reply, nodeId, heldIdentity));
       },

@@ -52,6 +52,10 @@ export const JOIN_COMMAND = {
     ...MACHINE_FLAGS,
     server: { kind: 'bool', usage: 'fail unless the token is for a server' },
     client: { kind: 'bool', usage: 'fail unless the token is for a client' },
+    'new-machine': {
+      kind: 'bool',
+      usage: 'for a copy of another machine: stop its agents, move their files aside, and join with a new identity',
+    },
     'trust-region': {
       kind: 'bool',
       usage: 'let a client that has joined before join a region that it does not recognize',

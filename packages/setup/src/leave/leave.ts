@@ -154,7 +154,7 @@ function requireConsent(agent: Installation, outcome: LeaveOutcome, flags: Leave
   }
 }
 
-async function stopTasks({ layout }: Installation, { force }: LeaveFlags, host: SetupHost): Promise<void> {
+export async function stopTasks({ layout }: Installation, { force }: LeaveFlags, host: SetupHost): Promise<void> {
   if (isPresent(layout.config) && readAgentData(layout, host).id !== undefined) {
     const { isOk, output } = await host.run(...host.agent, `-config=${layout.config}`, '-stop-tasks');
     const problem = `Some tasks may still be running: ${printable(output.split('\n').slice(-3).join(' '))}`;

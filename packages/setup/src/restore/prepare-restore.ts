@@ -1,20 +1,19 @@
-import { errorMessage } from '@steppe/values';
-import { readdirSync } from 'node:fs';
 import { callAgent } from '../cluster/agent-api.js';
 import type { InitFlags } from '../commands/flags.js';
 import { updateConnection } from '../connection/save-connection.js';
-import { failure, refusal, refuseIfAny, type Problem } from '../errors.js';
-import { isPresent, moveAside, readIfPresent } from '../machine/files.js';
+import { refusal, refuseIfAny, type Problem } from '../errors.js';
+import { isPresent, readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Layout } from '../plan/layout.js';
 import type { Settings } from '../plan/settings.js';
 import { readAgentData } from '../steps/agent-data.js';
 import { founderSettings } from '../steps/found-region.js';
 import { ownApi, readInstallation, readTrustedCas, type Installation } from '../steps/installation.js';
-import { findRunner, stopAgent } from '../steps/local-agents.js';
+import { findRunner } from '../steps/local-agents.js';
 import { checkLocalClient } from '../steps/local-client.js';
 import { otherRoleProblems } from '../steps/membership.js';
 import { urlOf } from '../steps/reconcile.js';
+import { retireAgent } from '../steps/retire.js';
 import { checkReplacement } from '../steps/survey.js';
 import { settingsFrom, type Backup } from './backup.js';
 
@@ -58,7 +57,7 @@ export async function prepareRestore(
     ...(flags.client === true ? await checkLocalClient(flags, wanted, host) : []),
   ]);
   redirectConnection({ earlier, wanted, backup }, host);
-  await retireServer(earlier, host);
+  await retireAgent(earlier, host);
   return true;
 }
 
@@ -101,20 +100,4 @@ async function hasLeader(server: Installation, host: SetupHost): Promise<boolean
   if ((await findRunner(server, host)) === undefined) return false;
   const reply = await callAgent(ownApi(server), '/v1/status/leader').catch(() => undefined);
   return reply?.status === 200 && reply.body.trim() !== '""';
-}
-
-/** The keys are last, because a repeated run recognizes the server by them. */
-async function retireServer(server: Installation, host: SetupHost): Promise<void> {
-  const { dataDir, config, keysDir } = server.layout;
-  await stopAgent(server, host);
-  // An empty data directory stays, because it may be a mount point.
-  const hasData = isPresent(dataDir) && readdirSync(dataDir).some((name) => name !== 'lost+found');
-  const nowMs = host.clock.now();
-  for (const path of [...(hasData ? [dataDir] : []), config, keysDir].filter(isPresent)) {
-    try {
-      host.print(`Moved ${path} to ${moveAside(path, nowMs)}.`);
-    } catch (error) {
-      throw failure(`${path} cannot be moved: ${errorMessage(error)}\nMove its content away, and repeat this command.`);
-    }
-  }
 }

@@ -1,6 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { EVICTION_REFUSAL, isEvictionRefusal } from '@steppe/domain/internal';
+import { COPY_REFUSAL, EVICTION_REFUSAL, isEvictionRefusal } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { createReadStream, statSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { readBackgroundPid, reloadBackground, startBackground, stopBackground } 
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { installUnits, isUnitActive, reloadUnit, startUnit, readUnitLog, unitOf } from '../machine/systemd.js';
-import { commandLine, evictionRemedy, invocationOf } from '../plan/advice.js';
+import { commandLine, copyRemedy, evictionRemedy, invocationOf } from '../plan/advice.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan/start-plan.js';
@@ -134,6 +134,8 @@ async function untilReady(
     const problem = await findAgentProblem(installation, witness, host);
     if (problem === undefined) return;
     if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
+    if (problem.includes(COPY_REFUSAL))
+      throw failure(`The servers hold this client back, because ${COPY_REFUSAL}.\n${copyRemedy(invocation)}`);
     const waitedMs = host.clock.monotonic() - startedMs;
     const isSlow = waitedMs > NOTICE_AFTER_MS;
     const pathProblem = isSlow && layout.role === 'client' ? await findPathProblem(installation) : undefined;

@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { UNREADABLE_POLICY } from '../tables/acl.js';
+export { ALLOC_TOMBSTONES, tombstoneOrder } from '../tables/alloc-tombstones.js';
 export { FORMER_NODES } from '../tables/former-nodes.js';
 export type { Exposure, NodeEviction } from '../tables/node-evictions.js';
 export { NODE_EVICTIONS } from '../tables/node-evictions.js';

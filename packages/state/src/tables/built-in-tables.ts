@@ -1,5 +1,6 @@
 import type { Table } from '../table/table.js';
 import { ACL_BOOTSTRAP, ACL_POLICIES, ACL_ROLES, ACL_TOKENS, ONE_TIME_TOKENS } from './acl.js';
+import { ALLOC_TOMBSTONES } from './alloc-tombstones.js';
 import { ALLOCATIONS } from './allocations.js';
 import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
@@ -63,4 +64,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   UPLOADS,
   CSI_VOLUMES,
   CSI_ATTACHMENTS,
+  ALLOC_TOMBSTONES,
 ];

@@ -11,6 +11,8 @@ const NODE_SECRET_ROW = fields({
   digest: v.string(),
   /** Digests of the keys of the certificates that the node has connected with, the latest last. */
   certificateKeys: v.exactOptional(list<string>(v.string())),
+  /** The machine that has last registered with the secret. */
+  machine: v.exactOptional(v.string()),
 });
 /** Proves that a node is the one that first registered under its ID. */
 export interface NodeSecret extends Infer<typeof NODE_SECRET_ROW>, RowIndexes {}

@@ -1,4 +1,4 @@
-import { fields, type Infer } from '@steppe/domain/schema/internal';
+import { fields, list, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable, type RowIndexes } from '../table/table.js';
@@ -9,6 +9,8 @@ const REGION_IDENTITY_ROW = fields({
   epoch: v.string(),
   /** Index of the restored snapshot if that had no identity; otherwise 0. */
   legacyIndex: v.number(),
+  /** The leaderships of this epoch, the newest last. Those of earlier releases are missing. */
+  terms: v.exactOptional(list(fields({ id: v.string(), start: v.number() }))),
 });
 /** Distinguishes the state of a region from every other one, and from itself before a restore. */
 export interface RegionIdentity extends Infer<typeof REGION_IDENTITY_ROW>, RowIndexes {}

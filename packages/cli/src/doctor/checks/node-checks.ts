@@ -1,6 +1,6 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
+import { COPY_NOTICE, DISK_PRESSURE_PREFIX, KEPT_DATA_NOTICE } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
 import { hasLeft, nodeSubject } from '../facts/region-facts.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
@@ -28,6 +28,10 @@ const RESOURCES = {
     '`steppe node status -verbose NODE_ID` and the log of its agent show what it waits for. Restart the agent if you change its configuration.',
   exhausted:
     'Enable the fingerprinter in client.options, lower client.reserved or free space. Then restart its agent, which measures the machine again.',
+};
+const DISKS = {
+  copied: 'Turn the copy off, or run `steppe-worker join -new-machine ADDRESS TOKEN` on it.',
+  kept: "The log of its agent names the directories. Copy what you need, and remove them with `steppe operator api -X PUT '/v1/client/gc?node_id='NODE_ID`.",
 };
 const DRIVERS = {
   unhealthy: 'Repair what the driver needs, such as its container engine. The node notices that by itself.',
@@ -123,6 +127,12 @@ function resourceProblems({
   return [{ kind: 'exhausted', severity: 'warning', cause: `It offers no ${lacking.join(' and no ')}` }];
 }
 
+const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<keyof typeof DISKS>[] =>
+  StatusDescription.split('; ').flatMap((cause): readonly Problem<keyof typeof DISKS>[] => {
+    if (cause.startsWith(COPY_NOTICE)) return [{ kind: 'copied', severity: 'warning', cause }];
+    return cause === KEPT_DATA_NOTICE ? [{ kind: 'kept', severity: 'info', cause }] : [];
+  });
+
 const driverProblems = ({ Drivers }: NodeListStub): readonly Problem<keyof typeof DRIVERS>[] =>
   Object.entries(Drivers ?? {})
     .filter(([, { Detected, Healthy }]) => Detected && !Healthy)
@@ -137,5 +147,6 @@ export const NODE_CHECKS: readonly Check[] = [
   withRemedies('nodes.down', DOWN, ({ region }) => given(region.nodes, downFindings)),
   ofConnected('nodes.draining', ELIGIBILITY, eligibilityProblems),
   ofConnected('nodes.resources', RESOURCES, resourceProblems),
+  ofConnected('nodes.disks', DISKS, diskProblems),
   ofConnected('nodes.drivers', DRIVERS, driverProblems),
 ];

@@ -11,6 +11,7 @@ import { GarbageCollector, type GarbageCollectorOptions } from '../../gc/garbage
 import type { AllocationHook } from '../../hooks/allocation-hook.js';
 import { HostMeterImpl, type HostMeter } from '../../host/host-meter.js';
 import { runProgram } from '../../host/run-program.js';
+import { machineId } from '../../identity/node-claim.js';
 import { loadNodeIdentity, type NodeIdentity } from '../../identity/node-identity.js';
 import { NamespaceNetworks } from '../../networks/namespace-networks.js';
 import { DEFAULT_FINGERPRINT_TIMEOUT_MS, type ClientRuntimeOptions } from '../../options.js';
@@ -96,7 +97,8 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     groupNetworks = createGroupNetworks({ logger }),
   } = deps;
   const shutdown = new AbortController();
-  const region = createRegionGuard(storage, logger);
+  const machine = machineId(storage.statePath(''), clock);
+  const region = createRegionGuard(storage, machine, logger);
   const { servers, caller, discovery, rebalancer } = createServerParts(options, { ...deps, storage });
   const shared = { ...deps, allocLink, hooks, identity, storage, region, caller };
 
@@ -139,6 +141,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
   const collector = new GarbageCollector({ ...DEFAULT_GC, ...options.garbage }, disk);
   const session = new NodeSession(options, {
     ...shared,
+    machine,
     discovery,
     rebalancer,
     localNode,
@@ -180,9 +183,13 @@ export const createHostMeter = ({ storage, clock }: Pick<RuntimeParts, 'storage'
 export const createGroupNetworks = ({ logger }: { readonly logger: Logger }): GroupNetworks =>
   new NamespaceNetworks({ run: runProgram, logger: logger.named('network') });
 
-function createRegionGuard(storage: NodeStorage, logger: Logger): RegionGuard {
+function createRegionGuard(storage: NodeStorage, machine: string, logger: Logger): RegionGuard {
   const file = storage.statePath('region.json');
-  return new RegionGuard({ store: file === undefined ? noRegionStore : new FileRegionStore(file, { logger }), logger });
+  return new RegionGuard({
+    store: file === undefined ? noRegionStore : new FileRegionStore(file, { logger }),
+    machine,
+    logger,
+  });
 }
 
 function selectDrivers(

@@ -1,5 +1,5 @@
 import { secretDigest, type HeartbeatReply, type Node, type NodeRegistration } from '@steppe/domain';
-import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
+import type { HeldIdentity, MachineClaim, NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
@@ -40,6 +40,7 @@ export interface NodeAdmissionDeps {
 export interface AdmissionRequest {
   readonly introduction?: NodeIntroduction;
   readonly heldIdentity?: HeldIdentity;
+  readonly claim?: MachineClaim;
   /** Whether the node is part of a server's agent. The caller must have authenticated that. */
   readonly isOfServer?: boolean;
   /** From the server that the node is connected to; see `certificateKey`. */
@@ -86,7 +87,7 @@ export class NodeAdmission {
         ...(admission && { admission }),
       };
     };
-    const reply = await nodes.register(node, secret, { admit });
+    const reply = await nodes.register(node, secret, { admit, claim: request.claim });
     await this.noteCertificate(node.id, isOfServer ? SERVER_CERTIFICATE : request.certificateKey);
     return heldIdentity === undefined ? reply : this.withIdentity(reply, node.id, undefined);
   }

@@ -1,0 +1,6 @@
+/** Begin parts of a node's status description. */
+export const KEPT_DATA_NOTICE = 'It keeps the data of allocations that the servers do not know';
+export const COPY_NOTICE = 'A copy of this node is held back';
+
+/** Begins the refusal of a machine whose node is in use. */
+export const COPY_REFUSAL = 'another machine runs as this node';

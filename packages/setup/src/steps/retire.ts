@@ -1,0 +1,54 @@
+import { errorMessage } from '@steppe/values';
+import { readdirSync } from 'node:fs';
+import type { JoinFlags } from '../commands/flags.js';
+import { failure, refusal } from '../errors.js';
+import { stopTasks } from '../leave/leave.js';
+import { isPresent, moveAside } from '../machine/files.js';
+import type { SetupHost } from '../machine/setup-host.js';
+import { disableUnits, hasUnit } from '../machine/systemd.js';
+import type { Installation } from './installation.js';
+import { findInstallations, findRunner, stopAgent } from './local-agents.js';
+import { findAgentProblem } from './start-agent.js';
+
+/** Stops an agent, and moves its files aside. The keys are last, because a repeated run recognizes the agent by them. */
+export async function retireAgent(agent: Installation, host: SetupHost): Promise<void> {
+  const { role, dataDir, config, keysDir } = agent.layout;
+  await stopAgent(agent, host);
+  if (role === 'client') await stopTasks(agent, { force: true }, host);
+  // An empty data directory stays, because it may be a mount point.
+  const hasData = isPresent(dataDir) && readdirSync(dataDir).some((name) => name !== 'lost+found');
+  const nowMs = host.clock.now();
+  for (const path of [...(hasData ? [dataDir] : []), config, keysDir].filter(isPresent)) {
+    try {
+      host.print(`Moved ${path} to ${moveAside(path, nowMs)}.`);
+    } catch (error) {
+      throw failure(`${path} cannot be moved: ${errorMessage(error)}\nMove its content away, and repeat this command.`);
+    }
+  }
+}
+
+/**
+ * `join -new-machine`: retires the agents that a copy has inherited. It tells the region nothing, because that would
+ * affect the original.
+ * @returns the flags for the new agent
+ * @throws SETUP_REFUSED, SETUP_FAILED
+ */
+export async function retireCopy(flags: JoinFlags, host: SetupHost): Promise<JoinFlags> {
+  const agents = findInstallations(flags.dir, host).toReversed();
+  // An unfinished join is this command's own.
+  const inherited = agents.filter(({ layout }) => !isPresent(layout.pendingJoin));
+  for (const agent of inherited) {
+    if ((await findRunner(agent, host)) === undefined) continue;
+    if ((await findAgentProblem(agent, undefined, host)) !== undefined) continue;
+    throw refusal({
+      cause: `This machine works as the ${agent.layout.role} ${agent.settings.name}, so its region does not take it for a copy.`,
+      remedy: 'Leave out -new-machine. If it is a copy all the same, stop its agent first.',
+    });
+  }
+  const hasUnits = inherited.some(({ layout }) => hasUnit(layout));
+  for (const agent of inherited) {
+    await disableUnits(agent.layout, host);
+    await retireAgent(agent, host);
+  }
+  return hasUnits ? { systemd: true, ...flags } : flags;
+}

@@ -1,0 +1,30 @@
+import { fields, type Infer } from '@steppe/domain/schema/internal';
+import { reservedName } from '@steppe/values/internal';
+import * as v from 'valibot';
+import { checkedJsonCodec } from '../table/checked-json-codec.js';
+import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
+
+const ALLOC_TOMBSTONE_ROW = fields({
+  id: v.string(),
+  /** Empty if the allocation's row was unreadable. */
+  nodeId: v.string(),
+  /** Of the transaction that has deleted the allocation. */
+  index: v.number(),
+});
+/** Orders a node to remove an allocation that was deleted before the node had reported its end. */
+export interface AllocTombstone extends Infer<typeof ALLOC_TOMBSTONE_ROW>, RowIndexes {}
+
+/** The value of the index `node`. */
+export const tombstoneOrder = (nodeId: string, index: number): string => `${nodeId}/${orderedNumber(index)}`;
+
+/** By the ID of the allocation. */
+export const ALLOC_TOMBSTONES = defineTable<AllocTombstone>({
+  name: reservedName('alloc_tombstones'),
+  isBuiltIn: true,
+  key: ({ id }) => id,
+  codec: checkedJsonCodec(ALLOC_TOMBSTONE_ROW, ['id', 'nodeId', 'index']),
+  indexes: {
+    node: { values: ({ nodeId, index }) => tombstoneOrder(nodeId, index) },
+    age: { values: ({ index }) => orderedNumber(index) },
+  },
+});
