@@ -65,10 +65,6 @@ export class SimulatedAllocations implements Allocations {
     if (isReconnect) this.resync();
   }
 
-  isLive(): boolean {
-    return false;
-  }
-
   surrender(): void {
     this.suspend();
   }

@@ -211,6 +211,7 @@ test.each<[string, string, string, Script]>([
   ['nodes.resources', 'warning', N1, nodes(node('n1', { ReservedResources: resources(1_000) }))],
   ['nodes.resources', 'warning', N1, nodes(node('n1', { Status: 'initializing', StatusDescription: 'no CPU' }))],
   ['nodes.resources', 'warning', N1, nodes(node('n1', { StatusDescription: 'Disk pressure: low on space' }))],
+  ['nodes.disks', 'warning', N1, nodes(node('n1', { StatusDescription: 'A copy of this node is held back on n2' }))],
   ['nodes.drivers', 'warning', N1, nodes(node('n1', { Drivers: { docker: { Detected: true, Healthy: false } } }))],
   ['nodes.vault', 'warning', 'the region', withVault(...SERVERS)],
   ['nodes.vault', 'warning', N1, withVault(...SERVERS, 'n1', 'n2')],

@@ -99,7 +99,7 @@ export class AllocReconciler {
     const unlisted = [...table.ids(), ...leftovers.ids].filter((id) => !Object.hasOwn(listed, id));
     const orders = new Set([...this.#deleted, ...deleted]);
     this.#deleted = new Set(unlisted.filter((id) => orders.has(id)));
-    for (const id of unlisted) if (!this.#mayRemove(id)) retain(id);
+    for (const id of unlisted) if (!this.#mayRemove(id) && !this.#isSettled(id)) retain(id);
     table.pruneTombstones(listed);
     for (const runner of table.runners()) if (!Object.hasOwn(listed, runner.id)) this.#stopUnlisted(runner);
     const added = changed.map((assigned) => this.#upsert(assigned)).filter((runner) => runner !== undefined);
@@ -123,16 +123,19 @@ export class AllocReconciler {
     }
   }
 
-  /** Whether the servers have released an allocation that they do not list. Its absence alone says nothing. */
+  /** The absence of an allocation from a list is no order to remove it. */
   #mayRemove(id: string): boolean {
-    const { isRetained, reporter, table } = this.#deps;
-    if (isRetained(id)) return false;
+    return this.#deleted.has(id) && !this.#deps.isRetained(id) && !this.#unreadable.has(id);
+  }
+
+  /** Whether the servers have stopped an allocation or know of its end, so that garbage collection may take it as usual. */
+  #isSettled(id: string): boolean {
+    const { reporter, table } = this.#deps;
     const runner = table.get(id);
-    if (runner === undefined) return this.#deleted.has(id) && !this.#unreadable.has(id);
-    const { allocation } = runner.assigned;
-    if (allocation.desiredDescription === ORPHANED) return false;
-    if (this.#deleted.has(id) || isTerminalAllocation(allocation)) return true;
-    return runner.isTerminal && reporter.isAcknowledged(runner.report);
+    if (runner === undefined || runner.assigned.allocation.desiredDescription === ORPHANED) return false;
+    return (
+      isTerminalAllocation(runner.assigned.allocation) || (runner.isTerminal && reporter.isAcknowledged(runner.report))
+    );
   }
 
   /** Applies the servers' version of an allocation. @returns its runner if that has to be started */
@@ -212,7 +215,8 @@ export class AllocReconciler {
   /** Stops an allocation that the servers do not list. Its data is removed only if they have deleted it. */
   #stopUnlisted(runner: AllocRunner): void {
     if (this.#mayRemove(runner.id)) void this.#stopAndRemove(runner);
-    else this.#stopAndKeep(runner, 'that the servers do not know');
+    else if (!runner.isTerminal || this.#deps.isRetained(runner.id))
+      this.#stopAndKeep(runner, 'that the servers do not know');
   }
 
   #stopAndKeep(runner: AllocRunner, which: string): void {

@@ -51,6 +51,7 @@ const create = ({
     allocations.apply(
       allocs,
       assigned.filter(({ allocation }) => wanted.includes(allocation.id)),
+      allocations.ids().filter((id) => !(id in allocs)),
     );
     await clock.advance(0);
     return wanted;

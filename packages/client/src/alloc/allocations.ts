@@ -145,10 +145,6 @@ export class Allocations implements WatchedAllocations {
     return [...this.#table.ids(), ...this.#leftovers.ids];
   }
 
-  isLive(id: string): boolean {
-    return this.#table.get(id) !== undefined && this.phaseOf(id) === 'active';
-  }
-
   phaseOf(id: string): ReturnType<CsiHost['allocationPhase']> {
     const runner = this.#table.get(id);
     if (runner === undefined) return this.#isRestored && !this.#leftovers.mayHaveTasks(id) ? 'ended' : 'active';

@@ -82,6 +82,7 @@ async function startAgent({ machine = newMachine(), prefetchImages = true, hooks
     allocations.apply(
       indexes,
       sent.filter(({ allocation }) => wanted.includes(allocation.id) || !Object.hasOwn(indexes, allocation.id)),
+      allocations.ids().filter((id) => !(id in indexes)),
     );
     await clock.advance(0);
   };

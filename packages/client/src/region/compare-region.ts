@@ -63,14 +63,13 @@ export function positionOf(history: RegionHistory | undefined): HistoryPosition 
 export function lacksChanges(
   { allocs, deleted = [], region }: AllocationIndexes,
   before: AllocationIndexes['allocs'],
-  isLive: (id: string) => boolean,
 ): boolean {
   const since = region?.history?.tombstonesSince ?? Number.POSITIVE_INFINITY;
   const ordered = new Set(deleted);
   return Object.entries(before).some(([id, index]) => {
     const now = allocs[id];
     // The index of an unreadable row is negative.
-    return now === undefined ? index >= since && !ordered.has(id) && isLive(id) : now >= 0 && now < index;
+    return now === undefined ? index >= since && !ordered.has(id) : now >= 0 && now < index;
   });
 }
 

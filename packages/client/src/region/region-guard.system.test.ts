@@ -184,13 +184,11 @@ test.each([
   await node.place(1);
   const copy = node.servers.state;
   await node.place(2);
-  const fork = () => {
+  await node.restart(() => {
     node.servers.state = copy;
     if (restarts) node.servers.elect();
     node.servers.state = { ...node.servers.state, index: 1_000 };
-  };
-  if (restarts) await node.restart(fork);
-  else fork();
+  });
   await node.suspended(/lost changes/);
   expect(node.running).toEqual([1, 2]);
   await node.client.region.accept();
@@ -222,7 +220,7 @@ test('follows servers that have had more leaders than they remember', async () =
   expect(node.running).toEqual([1, 2]);
 });
 
-test('removes what has a tombstone or has ended, and keeps what a leader of an earlier release has deleted', async () => {
+test('removes only what has a tombstone, and keeps what a leader of an earlier release has deleted', async () => {
   const node = await new Node().start();
   node.servers.elect();
   for (const n of [1, 2, 3]) await node.place(n, 'batch');
@@ -231,7 +229,8 @@ test('removes what has a tombstone or has ended, and keeps what a leader of an e
   for (const n of [1, 2, 3]) node.servers.delete(allocId(n), { hasTombstone: n === 2 });
   node.servers.elect();
   await node.converged();
-  await node.until(() => expect([1, 2, 3].map((n) => existsSync(node.file(n)))).toEqual([true, false, false]));
+  await node.until(() => expect([1, 2, 3].map((n) => existsSync(node.file(n)))).toEqual([true, false, true]));
+  expect(node.client.stats()['retained_allocations']).toBe(allocId(1));
   // A power cut may lose the list of what is kept.
   await node.restart(() => rmSync(join(node.directory, 'region.json')));
   await node.place(4);

@@ -19,8 +19,6 @@ export interface RegionGuardDeps {
 export interface GuardedNode {
   /** Ids of all allocations that have data on the node. */
   readonly allocationIds: () => readonly string[];
-  /** Whether an allocation has neither ended nor begun to. */
-  readonly isLive: (id: string) => boolean;
   /** Called when the node keeps more allocations for an operator, or fewer. */
   readonly onKeptChange?: () => void;
   /** Registers the node again. */
@@ -38,6 +36,7 @@ interface Lifetime {
   readonly signal: AbortSignal;
 }
 
+const NO_LIST = { index: 0, allocs: {} };
 const MAX_REMEMBERED = 32;
 const ADVICE = 'restore a snapshot, or run "steppe node accept-region"';
 
@@ -59,8 +58,9 @@ export class RegionGuard implements NodeRegion {
   #ofLeader: RegionStamp | undefined;
   /** What the node knew when its latest request to the leader was sent. */
   #asked: { readonly record: RegionRecord; readonly lossTerm?: string | undefined } = { record: NO_REGION };
-  /** The last list that the node has acted on. */
-  #listed: Pick<AllocationIndexes, 'index' | 'allocs'> | undefined;
+  /** The last list that the node has acted on; at first, what it has stored. */
+  #listed: Pick<AllocationIndexes, 'index' | 'allocs'> = NO_LIST;
+  #hasList = false;
   /** The term of a newer list that has lacked changes of that one. */
   #lossTerm: string | undefined;
   #mismatch: string | undefined;
@@ -93,7 +93,7 @@ export class RegionGuard implements NodeRegion {
 
   /** The allocations that only an operator can remove. Until a list has come, the servers may know any of them. */
   get kept(): readonly string[] {
-    return this.#listed === undefined ? [] : this.#record.retained;
+    return this.#hasList && this.#mismatch === undefined ? this.#record.retained : [];
   }
 
   get record(): RegionRecord {
@@ -110,7 +110,12 @@ export class RegionGuard implements NodeRegion {
     const stored = await this.#deps.store.load();
     const index = allocations.reduce((highest, { allocModifyIndex }) => Math.max(highest, allocModifyIndex), 0);
     this.#record = typeof stored === 'object' ? stored : { ...NO_REGION, index };
-    const hasNewId = allocations.some((each) => ![nodeId, ''].includes(each.nodeId) && !this.isRetained(each.id));
+    const followed = allocations.filter(({ id }) => !this.isRetained(id));
+    this.#listed = {
+      index: this.#record.index,
+      allocs: Object.fromEntries(followed.map((each) => [each.id, each.allocModifyIndex])),
+    };
+    const hasNewId = followed.some((each) => ![nodeId, ''].includes(each.nodeId));
     this.#isHistoryBroken = stored === 'unreadable' || hasNewId;
   }
 
@@ -166,7 +171,8 @@ export class RegionGuard implements NodeRegion {
 
   /** Records a list of allocations that the node acts on. */
   advance({ allocs, region, index: listIndex }: AllocationIndexes): void {
-    const isFirst = this.#listed === undefined;
+    const isFirst = !this.#hasList;
+    this.#hasList = true;
     this.#listed = { index: listIndex, allocs };
     const index = Object.values(allocs).reduce((highest, each) => Math.max(highest, each), this.#record.index);
     const retained = this.#record.retained.filter((id) => !Object.hasOwn(allocs, id));
@@ -239,7 +245,7 @@ export class RegionGuard implements NodeRegion {
     const { position } = this.#record;
     if (history === undefined || position === undefined || !this.#isFollowing) return false;
     if (!continuesFrom(history.terms, position)) return true;
-    if (this.#listed === undefined || !lacksChanges(list, this.#listed.allocs, this.#node.isLive)) return false;
+    if (!lacksChanges(list, this.#listed.allocs)) return false;
     // An older list may come from a server that lags.
     if (history.index >= this.#listed.index) this.#lossTerm = positionOf(history)?.term;
     return true;
@@ -294,7 +300,8 @@ export class RegionGuard implements NodeRegion {
       retained: allocationIds(),
       position: positionOf(history),
     });
-    this.#listed = undefined;
+    this.#listed = NO_LIST;
+    this.#hasList = false;
     this.#lossTerm = undefined;
     this.asking();
     this.#mismatch = undefined;

@@ -39,7 +39,7 @@ export interface NodeSessionDeps {
   readonly diskPressure?: Pick<DiskPressure, 'description'>;
   readonly allocations: Pick<
     Allocations,
-    'apply' | 'contact' | 'ids' | 'outdated' | 'isLive' | 'resync' | 'surrender' | 'suspend'
+    'apply' | 'contact' | 'ids' | 'outdated' | 'resync' | 'surrender' | 'suspend'
   >;
   readonly hooks: readonly Pick<AllocationHook, 'onlyDeclaredTokens'>[];
   readonly volumes: HostVolumeManager | undefined;
@@ -108,7 +108,6 @@ export class NodeSession {
       });
     region.attach({
       allocationIds: () => allocations.ids(),
-      isLive: (id) => allocations.isLive(id),
       onKeptChange: () => this.#heartbeats.wake(),
       register: () => this.#heartbeats.registerAgain(),
       onMismatch: () => {

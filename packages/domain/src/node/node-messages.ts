@@ -116,7 +116,7 @@ export interface AllocationIndexes {
   readonly allocs: Readonly<Record<string, number>>;
   /** Missing in replies of earlier versions. */
   readonly region?: RegionStamp;
-  /** Allocations that were deleted after the query's `minIndex`, and whose end the node had not reported. */
+  /** Allocations that were deleted after the query's `minIndex`. Only these lose their data; missing in replies of earlier versions. */
   readonly deleted?: readonly string[];
   /** Allocations that are newer than the query's `minIndex`; any of them may be missing. */
   readonly changed?: readonly AssignedAllocation[];

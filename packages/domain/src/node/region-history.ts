@@ -18,7 +18,7 @@ export interface RegionHistory {
   readonly index: number;
   /** The newest last. Only the reply to a registration has all that the state keeps. */
   readonly terms: readonly Term[];
-  /** An allocation that has existed at this index or later cannot have been deleted without a tombstone while it ran. */
+  /** An allocation that has existed at this index or later cannot have been deleted without a tombstone. */
   readonly tombstonesSince: number;
 }
 

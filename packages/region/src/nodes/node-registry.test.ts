@@ -351,3 +351,73 @@ describe('a leader that cannot listen', () => {
     expect(status()).toBe('down');
   });
 });
+
+describe('machines with the same secret', () => {
+  const ELSEWHERE = { httpAddress: '127.0.0.2:4646' };
+  const ask = (registry: NodeRegistry, id: string, place = {}, { waitedMs = 0, isCopy = false } = {}) =>
+    registry.register(registration(place), secret, { claim: { id, waitedMs, isCopy } }).then(
+      () => 'granted',
+      ({ code }) => code,
+    );
+  async function withOriginal() {
+    const region = await setUp();
+    await region.registry.start();
+    await ask(region.registry, 'original');
+    const beat = () => region.registry.updateStatus(ID, secret, 'ready', '', 'original');
+    return { ...region, beat, ttlMs: (await beat()).heartbeatTtlMs };
+  }
+
+  test('a restarted agent is accepted at once', async () => {
+    expect(await ask((await withOriginal()).registry, 'original', ELSEWHERE)).toBe('granted');
+  });
+
+  test('a moved machine waits for one heartbeat, keeps the node up, and then shuts the old one out', async () => {
+    const { registry, clock, node, beat, ttlMs } = await withOriginal();
+    await clock.advance(ttlMs);
+    expect(await ask(registry, 'moved', ELSEWHERE, { waitedMs: ttlMs })).toBe('NODE_IN_USE');
+    await clock.advance(2_000);
+    expect([await ask(registry, 'moved', ELSEWHERE), node(ID)?.status]).toEqual(['granted', 'ready']);
+    await expect(beat()).rejects.toMatchObject({ code: 'NODE_IN_USE' });
+  });
+
+  test.each([ELSEWHERE, {}])(
+    'a copy at %j is held back until the node is down, and does not delay that',
+    async (place) => {
+      const { registry, clock, node, beat } = await withOriginal();
+      expect(await ask(registry, 'copy', place)).toBe('NODE_IN_USE');
+      await clock.advance(1_000);
+      await beat();
+      expect(await ask(registry, 'copy', place, { waitedMs: 1_000 })).toBe('NODE_COPIED');
+      const { heartbeatTtlMs } = await beat();
+      expect(node(ID)).toMatchObject({
+        httpAddress: '127.0.0.1:4646',
+        statusDescription: expect.stringMatching(/^A copy/),
+      });
+      await clock.advance(heartbeatTtlMs + 9_000);
+      expect(await ask(registry, 'copy', place, { isCopy: true })).toBe('NODE_COPIED');
+      await clock.advance(2_000);
+      const both = ['copy', 'another'].map((id) => ask(registry, id, place, { isCopy: true }));
+      expect(await Promise.all(both)).toEqual(['granted', 'NODE_IN_USE']);
+    },
+  );
+
+  test('a new leader lets no copy in, but a machine that has rebooted in its place', async () => {
+    const { lead, server } = await withOriginal();
+    lead(false);
+    const { registry } = server(true);
+    await registry.start();
+    expect(await ask(registry, 'copy', {}, { isCopy: true })).toBe('NODE_COPIED');
+    expect(await ask(registry, 'copy', ELSEWHERE)).toBe('NODE_IN_USE');
+    expect(await ask(registry, 'rebooted')).toBe('granted');
+  });
+
+  test('an agent of an earlier release is never held back, nor is its upgrade', async () => {
+    const { registry } = await withOriginal();
+    await registry.register(registration(), secret);
+    await registry.updateStatus(ID, secret, 'ready');
+    expect([await ask(registry, 'copy', ELSEWHERE), await ask(registry, 'upgraded')]).toEqual([
+      'NODE_IN_USE',
+      'granted',
+    ]);
+  });
+});

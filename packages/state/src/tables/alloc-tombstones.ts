@@ -11,7 +11,7 @@ const ALLOC_TOMBSTONE_ROW = fields({
   /** Of the transaction that has deleted the allocation. */
   index: v.number(),
 });
-/** Orders a node to remove an allocation that was deleted before the node had reported its end. */
+/** Orders a node to remove a deleted allocation with its data. */
 export interface AllocTombstone extends Infer<typeof ALLOC_TOMBSTONE_ROW>, RowIndexes {}
 
 /** The value of the index `node`. */

@@ -29,7 +29,6 @@ class Witness {
     this.guard.attach({
       // A node without data would follow any servers.
       allocationIds: () => ['any'],
-      isLive: (id) => node.tasks.get(id)?.hasEnded === false,
       register: ignore,
       onMismatch: ignore,
       onResume: ignore,
@@ -56,8 +55,8 @@ class Witness {
     this.guard.advance(list);
     [this.seenIndex, this.#listIndex] = [state.index, list.index];
     for (const each of list.deleted ?? []) this.#deleted.add(each);
-    for (const [allocId, { hasEnded, allocation }] of tasks) {
-      const isExplained = hasEnded || allocId in list.allocs || this.#deleted.has(allocId);
+    for (const [allocId, { allocation }] of tasks) {
+      const isExplained = allocId in list.allocs || this.#deleted.has(allocId);
       expectThat(isExplained, 'no allocation vanishes without an order', label(allocation));
     }
   }
