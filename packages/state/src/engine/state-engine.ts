@@ -53,6 +53,11 @@ export interface StateEngine {
   /** Absent or `undefined` unless the engine knows of a fault. */
   readonly trouble?: EngineFault | undefined;
   /**
+   * Set while the storage has only its reserve left. The store then refuses growth with this message. `isSevere` means
+   * that half of the reserve is gone too.
+   */
+  readonly shortage?: { readonly message: string; readonly isSevere: boolean } | undefined;
+  /**
    * Opens the storage and passes its contents to the sink's `reset`: before this resolves, or later if the storage is
    * on other machines that cannot be reached yet. Until then the engine is not writable, and `catchUp` waits.
    * @throws STATE_FORMAT_UNSUPPORTED, STATE_STORAGE_FAILED

@@ -1,5 +1,5 @@
 import { Backoff, type Clock, type Logger, type Metrics, type Phase, type Startable } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { abortable, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import { NEWEST_FORMAT } from '../engine/etcd/etcd-format.js';
@@ -21,6 +21,8 @@ export interface EtcdLeadershipOptions {
    * Lease TTL, and thus the longest time until a failed leader is replaced, in whole seconds; at least 1, default 10.
    */
   readonly leaseSeconds?: number;
+  /** Returns a promise while this server must stay out of its region, which resolves when it may take part. */
+  readonly heldBack?: () => Promise<void> | undefined;
 }
 
 export interface EtcdLeadershipDeps {
@@ -186,6 +188,8 @@ export class EtcdLeadership implements Leadership, Startable {
   async #run(): Promise<void> {
     const { signal } = this.#stopping;
     const { logger } = this.#deps;
+    const held = this.#options.heldBack?.();
+    if (held !== undefined) await abortable(held, signal).catch(() => undefined);
     while (!signal.aborted) {
       let waitMs = RETRY.baseMs;
       try {
@@ -213,14 +217,27 @@ export class EtcdLeadership implements Leadership, Startable {
         await this.#lease.renew(lease);
         this.#backoff.reset();
         renewAt = clock.monotonic() + lease.ttlMs / 4;
+        void this.#failBack();
       }
-      if (!this.#cluster.isFollowed) await this.#observe();
+      if (!this.#cluster.isFollowed) {
+        // A read can take seconds after a lost connection, which must not cost the lease.
+        const renewals = clock.setTicker(lease.ttlMs / 4, () => void this.#lease.renew(lease).catch(() => undefined));
+        await this.#observe().finally(() => renewals.cancel());
+      }
       if (!this.#isTransferring) {
         if (this.#known === undefined && isStateRead() && this.#transfer.isOpen) await this.#campaign(lease);
         else if (this.#known?.lease === lease.id && this.#fence === undefined) await this.#lead(lease);
       }
       await this.#pause.wait(Math.max(0, renewAt - clock.monotonic()));
     }
+  }
+
+  /** On another server's member, this server's lease depends on that machine too. */
+  async #failBack(): Promise<void> {
+    const { client, keys } = this.#deps;
+    if (!(await client.failBack(keys.leader))) return;
+    this.#cluster.stop();
+    this.#pause.wake();
   }
 
   /**

@@ -68,7 +68,7 @@ export class ServerLease {
     });
     const { ttl } = await Promise.race([client.keepLeaseAlive(lease.id, { timeoutMs }), ended]);
     if (ttl === 0) {
-      this.end();
+      if (this.#current === lease) this.end();
       throw new Error('the lease has expired');
     }
     if (this.#current !== lease) return;

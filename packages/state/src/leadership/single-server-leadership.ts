@@ -11,6 +11,8 @@ export interface SingleServerOptions {
    * leader.
    */
   readonly bootstrapExpect: number;
+  /** Returns a promise while this server must stay out of its region, which resolves when it may take part. */
+  readonly heldBack?: () => Promise<void> | undefined;
 }
 
 /** Leadership for state that is stored on one server, which leads from start to stop. */
@@ -21,6 +23,7 @@ export class SingleServerLeadership implements Leadership, Startable {
   readonly #logger: Logger;
   readonly #listeners = new Set<(isLeader: boolean) => void>();
   #leads = false;
+  #isStopped = false;
 
   constructor(options: SingleServerOptions, { logger }: { readonly logger: Logger }) {
     this.#options = options;
@@ -57,12 +60,21 @@ export class SingleServerLeadership implements Leadership, Startable {
       });
       return;
     }
-    this.#set(true);
-    this.#logger.info('cluster leadership acquired');
+    this.#isStopped = false;
+    const held = this.#options.heldBack?.();
+    if (held === undefined) this.#lead();
+    else void held.then(() => this.#lead());
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     if (this.#leads) this.#set(false);
+  }
+
+  #lead(): void {
+    if (this.#isStopped) return;
+    this.#set(true);
+    this.#logger.info('cluster leadership acquired');
   }
 
   #set(leads: boolean): void {

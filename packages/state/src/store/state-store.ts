@@ -10,6 +10,7 @@ import { STATE_METRICS } from '../metrics.js';
 import type { Table } from '../table/table.js';
 import { ChangeIndexes } from './change-indexes.js';
 import { GroupDraft, assertWithin } from './group-draft.js';
+import { refuseGrowth } from './growth.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
@@ -351,7 +352,7 @@ export class EngineStateStore implements StateStore, Startable {
    */
   #evaluate({ draft: group, evaluated }: Group): boolean {
     const { clock, engine } = this.#deps;
-    const { limits } = engine;
+    const { limits, shortage } = engine;
     const begunMs = clock.monotonic();
     for (let [waiting] = this.#queue; waiting !== undefined; [waiting] = this.#queue) {
       if (evaluated.length > 0 && clock.monotonic() - begunMs >= MAX_EVALUATION_MS) return true;
@@ -360,6 +361,7 @@ export class EngineStateStore implements StateStore, Startable {
         const value = waiting.work(draft);
         if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
         assertWithin(draft, waiting.canSplit ? limits : (limits.ceiling ?? limits));
+        if (shortage !== undefined) refuseGrowth(draft, group, shortage);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });
       } catch (error) {

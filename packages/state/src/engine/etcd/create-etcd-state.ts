@@ -28,9 +28,10 @@ export interface EtcdState {
 /** Creates the state and the leadership of a server whose region's state is in etcd. They depend on each other. */
 export function createEtcdState(options: EtcdStateOptions, deps: EtcdStateDeps): EtcdState {
   const keys = etcdKeys(options.prefix);
-  const client = new EtcdClient(options, deps);
+  const clientDeps = { ...deps, reached: (): number => engine.clusterRevision };
+  const client = new EtcdClient(options, clientDeps);
   // A separate client keeps lease renewals on time during large reads and writes.
-  const leadershipClient = new EtcdClient(options, deps);
+  const leadershipClient = new EtcdClient(options, clientDeps);
   const engine: EtcdEngine = new EtcdEngine({
     ...deps,
     client,

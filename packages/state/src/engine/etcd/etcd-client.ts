@@ -54,6 +54,8 @@ export interface EtcdClientDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** A revision that the cluster is known to have reached. Watches leave a member that stays behind it. */
+  readonly reached?: () => number;
 }
 
 /** Status codes after which another attempt may succeed. */
@@ -169,6 +171,7 @@ export class EtcdClient {
     const address = this.#address();
     const watch = new EtcdWatch(request, {
       clock: this.#deps.clock,
+      reached: this.#deps.reached,
       connect: async () => {
         const connection = await this.#connect(address, this.#attemptMs);
         return { connection, headers: await this.#buildHeaders(connection, this.#attemptMs) };

@@ -1,7 +1,7 @@
 import { Backoff, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
-import { FIRST_INDEX, type Commit, type Mutation, type StateImage } from '../../change/commit.js';
+import { FIRST_INDEX, mutationBytes, type Commit, type Mutation, type StateImage } from '../../change/commit.js';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
@@ -114,6 +114,15 @@ export class EtcdEngine implements StateEngine {
     return this.#housekeeping.trouble;
   }
 
+  get shortage(): StateEngine['shortage'] {
+    return this.#housekeeping.shortage;
+  }
+
+  /** etcd's revision at the last linearizable read. */
+  get clusterRevision(): number {
+    return this.#header.revision;
+  }
+
   /** Whether the state has been read; false from the start until the first contact with etcd. */
   get isLoaded(): boolean {
     return this.#isLoaded;
@@ -153,6 +162,7 @@ export class EtcdEngine implements StateEngine {
       const head = await this.#commit(old, { id, format, tables: { ...old.tables, ...touched } }, plan);
       const index = head.revision + head.offset;
       this.#apply({ index, mutations }, head, plan);
+      this.#housekeeping.didWrite(mutations.reduce((sum, each) => sum + mutationBytes(each), 0));
       return index;
     } finally {
       this.#appending = undefined;
@@ -189,6 +199,7 @@ export class EtcdEngine implements StateEngine {
   async replace(image: StateImage): Promise<number> {
     for (let conflicts = 1; ; conflicts += 1) {
       this.#assertOpen();
+      this.#housekeeping.requireRoomFor(image);
       try {
         return await this.#replace(image);
       } catch (error) {

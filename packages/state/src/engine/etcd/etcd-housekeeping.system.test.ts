@@ -46,6 +46,20 @@ suite('disk space of etcd', () => {
     await engine.close();
   });
 
+  test('keeps a reserve, and is there again after a single deletion', async () => {
+    const space = { quotaBytes: 2 ** 20, reserveBytes: QUOTA_BYTES - 2 ** 20, historyMs: 50, checkMs: 20 };
+    const { engine } = await engines.leaderAt(engines.newPrefix(), { space });
+    const keys = ['a', 'b', 'c'];
+    for (const key of keys) await engine.append([put(key, 'x'.repeat(500_000))]);
+    await until(() => engine.shortage !== undefined);
+    expect(engine.trouble).toMatchObject({ code: 'ETCD_FULL', isWritable: true });
+    const rows = [{ key: 'a', value: 'x'.repeat(QUOTA_BYTES), createIndex: 1, modifyIndex: 1 }];
+    await expect(engine.replace({ index: 1, tables: new Map([['t', { index: 1, rows }]]) })).rejects.toThrow('no room');
+    await engine.append(keys.map((key) => ({ op: 'delete', table: 't', key })));
+    await until(() => engine.shortage === undefined);
+    await engine.close();
+  });
+
   test('is freed when it has run out, by a server that starts meanwhile', async () => {
     const prefix = engines.newPrefix();
     const space = { quotaBytes: QUOTA_BYTES, checkMs: 20 };

@@ -2,8 +2,10 @@ import type { Clock, LogFields, Logger, Metrics } from '@steppe/runtime';
 import { GrpcStatus } from '@steppe/runtime/grpc/internal';
 import { Duty } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
+import type { StateImage } from '../../change/commit.js';
+import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
-import type { EngineFault } from '../state-engine.js';
+import type { EngineFault, StateEngine } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
 import { grpcCodeOf, isPermissionDenied, type EtcdClient } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
@@ -24,6 +26,8 @@ export interface EtcdSpaceOptions {
   readonly historyMs?: number;
   /** etcd's `--quota-backend-bytes`, which its API does not report; default 2 GiB, as in etcd. */
   readonly quotaBytes?: number;
+  /** By how much etcd's own limit exceeds `quotaBytes`; default 0, with which the reserve is a part of the quota. */
+  readonly reserveBytes?: number;
   /** How often etcd's space is checked, in milliseconds; default 10 000. */
   readonly checkMs?: number;
 }
@@ -42,6 +46,14 @@ export interface EtcdHousekeepingDeps {
 
 /** Fraction of the quota above which etcd counts as nearly full. History is then kept only as long as necessary. */
 const LOW_SPACE = 0.8;
+/** Fraction of etcd's limit above which growth is refused. At the limit, etcd would refuse even the lease of a leader. */
+const NO_GROWTH = 0.85;
+/** Fraction of etcd's limit that still leaves room to elect a leader and to delete. */
+const WORKABLE = 0.97;
+/** The leader measures etcd again whenever it has written this fraction of the reserve. */
+const MEASURE_AFTER = 1 / 16;
+/** What a commit stores beside its rows, roughly. */
+const HEAD_BYTES = 1_024;
 /** Timeout for compaction and defragmentation, during which a member does not respond, in milliseconds. */
 const WORK_MS = 300_000;
 /** A fault that lasts is logged again after this time, in milliseconds. */
@@ -49,14 +61,22 @@ const REPEAT_MS = 3_600_000;
 const REMEDY = 'raise its quota and server.state.etcd.quota, or purge jobs';
 
 /**
- * Manages etcd's disk space. The leader compacts old history. If etcd exceeds its quota anyway, the leader defragments
+ * Manages etcd's disk space. The leader compacts old history, and keeps a reserve. If etcd exceeds its quota anyway, the leader defragments
  * the members and disarms the alarm.
  */
 export class EtcdHousekeeping {
   readonly #deps: EtcdHousekeepingDeps;
   readonly #historyMs: number;
   readonly #quotaBytes: number;
+  /** The size at which etcd raises its alarm. */
+  readonly #limitBytes: number;
+  /** The size at which the reserve begins. */
+  readonly #growthBytes: number;
   readonly #checkMs: number;
+  /** 0 while it is unknown, or cannot be compared with the limit. */
+  #usedBytes = 0;
+  #unmeasuredBytes = Number.POSITIVE_INFINITY;
+  #alarms: readonly AlarmMember[] = [];
   /** Revisions and when they were current, oldest first, in monotonic milliseconds. */
   #revisions: readonly { readonly revision: number; readonly atMs: number }[] = [];
   #compacted = 0;
@@ -72,17 +92,50 @@ export class EtcdHousekeeping {
   #stop: () => void = () => undefined;
 
   constructor(
-    { historyMs = 60_000, quotaBytes = 2 ** 31, checkMs = 10_000 }: EtcdSpaceOptions,
+    { historyMs = 60_000, quotaBytes = 2 ** 31, reserveBytes = 0, checkMs = 10_000 }: EtcdSpaceOptions,
     deps: EtcdHousekeepingDeps,
   ) {
     this.#historyMs = historyMs;
     this.#quotaBytes = quotaBytes;
+    this.#limitBytes = quotaBytes + reserveBytes;
+    this.#growthBytes = Math.min(quotaBytes, NO_GROWTH * this.#limitBytes);
     this.#checkMs = checkMs;
     this.#deps = deps;
   }
 
   get trouble(): EngineFault | undefined {
     return this.#fault ?? (this.#deps.isLeader() ? this.#refusal : undefined);
+  }
+
+  get shortage(): StateEngine['shortage'] {
+    if (this.#usedBytes <= this.#growthBytes) return undefined;
+    return {
+      message: `etcd is full and accepts no new data: ${this.#usage(this.#usedBytes)}; ${REMEDY}`,
+      isSevere: 2 * this.#usedBytes > this.#growthBytes + this.#limitBytes,
+    };
+  }
+
+  /** A burst of writes could use up the reserve between two checks. */
+  didWrite(bytes: number): void {
+    this.#unmeasuredBytes += bytes + HEAD_BYTES;
+    const isDue = this.#unmeasuredBytes >= MEASURE_AFTER * (this.#limitBytes - this.#growthBytes);
+    if (!isDue || this.#denied.has('Status')) return;
+    this.#unmeasuredBytes = 0;
+    this.#deps.client.ask(STATUS, {}).then(
+      (status) => this.#assess(status, this.#alarms),
+      () => undefined,
+    );
+  }
+
+  /** A replacement is written beside the current state. @throws STATE_STORAGE_FAILED */
+  requireRoomFor({ tables }: StateImage): void {
+    let bytes = 0;
+    for (const { rows } of tables.values()) for (const { key, value } of rows) bytes += key.length + value.length;
+    if (this.#usedBytes === 0 || this.#usedBytes + bytes <= WORKABLE * this.#limitBytes) return;
+    throw stateError(
+      { code: 'STATE_STORAGE_FAILED' },
+      `etcd has no room for another ${mebibytes(bytes)}, because it holds ${this.#usage(this.#usedBytes)}; ${REMEDY}`,
+    );
   }
 
   start(): void {
@@ -112,6 +165,9 @@ export class EtcdHousekeeping {
       if (isLeader() || (full.length > 0 && !hasLeader())) await this.#compact(status);
       const isOurs = isLeader() || !hasLeader();
       if (full.length > 0 && isOurs && this.#compacted > 0) await this.#defragment(full);
+      // Compaction spares the newest revisions, so the last deletion would free nothing until the next write.
+      if (isLeader() && this.#isLow(status))
+        await client.txn({ compare: [], success: [{ put: { key: keys.nudge, value: '' } }], failure: [] });
     } catch (error) {
       logger.debug('etcd maintenance failed', { error: errorMessage(error) });
     }
@@ -192,7 +248,7 @@ export class EtcdHousekeeping {
       this.#defragmented = this.#compacted;
       const members = await client.askEach(STATUS, {}, limits);
       const sizes = { bytes: Math.max(...members.map(({ dbSize }) => dbSize)), quota_bytes: this.#quotaBytes };
-      if (sizes.bytes > LOW_SPACE * this.#quotaBytes) {
+      if (sizes.bytes > WORKABLE * this.#limitBytes) {
         this.#logOnce('etcd is full of live data: raise its quota and server.state.etcd.quota', sizes);
         return;
       }
@@ -211,23 +267,35 @@ export class EtcdHousekeeping {
     this.#lastLogged = message;
   }
 
+  #usage(bytes: number): string {
+    return `${mebibytes(bytes)} of ${mebibytes(this.#quotaBytes)}`;
+  }
+
   #assess(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
     const { clock, logger } = this.#deps;
     const before = this.#fault;
-    const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
+    const wasShort = this.shortage !== undefined;
+    // An etcd that works beyond the limit has a higher quota than the configuration says.
+    this.#usedBytes = status === undefined || status.dbSize > this.#limitBytes ? 0 : status.dbSizeInUse;
+    this.#alarms = alarms;
+    const { shortage } = this;
     if (alarms.some(({ alarm }) => alarm === ALARM_NO_SPACE)) {
       this.#fault = { code: 'ETCD_FULL', message: 'etcd is full and rejects writes', isWritable: false };
     } else if (alarms.length > 0) {
       this.#fault = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
+    } else if (shortage !== undefined) {
+      this.#fault = { code: 'ETCD_FULL', message: shortage.message, isWritable: true };
     } else if (this.#isLow(status)) {
-      const message = `etcd is nearly full: ${mebibytes(status.dbSizeInUse)} of ${mebibytes(this.#quotaBytes)}`;
+      const message = `etcd is nearly full: ${this.#usage(status.dbSizeInUse)}`;
       this.#fault = { code: 'ETCD_FULL', message: `${message}; ${REMEDY}`, isWritable: true };
     } else this.#fault = undefined;
     const isDue = this.#fault !== undefined && clock.monotonic() - this.#faultLoggedAt >= REPEAT_MS;
-    if (this.#fault?.isWritable === before?.isWritable && !isDue) return;
+    if (this.#fault?.isWritable === before?.isWritable && wasShort === (shortage !== undefined) && !isDue) return;
     this.#faultLoggedAt = clock.monotonic();
     this.#lastLogged = '';
     if (this.#fault === undefined) logger.info('etcd has recovered');
     else logger[this.#fault.isWritable ? 'warn' : 'error'](this.#fault.message);
   }
 }
+
+const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;

@@ -17,6 +17,8 @@ export interface EtcdKeys {
   readonly blobs: string;
   /** Prefix of the compaction holds: each lagging server stores the oldest revision that it still needs. */
   readonly holds: string;
+  /** Written only to advance etcd's revision. */
+  readonly nudge: string;
   /** Prefix of the leader and the servers, whose keys are kept alive by leases. */
   readonly cluster: string;
   readonly leader: string;
@@ -36,6 +38,7 @@ export function etcdKeys(prefix: string): EtcdKeys {
     rows: (generation) => `${base}/state/row/${generation}/`,
     blobs: `${base}/state/blob/`,
     holds: `${base}/hold/`,
+    nudge: `${base}/nudge`,
     cluster: `${base}/cluster/`,
     leader: `${base}/cluster/leader`,
     successor: `${base}/cluster/successor`,

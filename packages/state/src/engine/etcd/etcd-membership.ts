@@ -7,6 +7,7 @@ import {
   MEMBER_PROMOTE,
   MEMBER_REMOVE,
   MOVE_LEADER,
+  RANGE,
   STATUS,
 } from './etcd-calls.js';
 import { EtcdClient, grpcCodeOf, type EtcdClientOptions } from './etcd-client.js';
@@ -81,6 +82,14 @@ export class EtcdMembership {
   async status(address: string): Promise<EtcdMemberStatus> {
     const { leader, raftIndex, dbSize, dbSizeInUse, version } = await this.#client.askAt(address, STATUS, {});
     return { leader, raftIndex, dbSize, dbSizeInUse, version };
+  }
+
+  /** Whether a member answers a linearizable read, which proves that it is up to date and has a quorum. Learners never do. */
+  isInQuorum(address: string): Promise<boolean> {
+    return this.#client.askAt(address, RANGE, { key: '/', keysOnly: true }).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Defragments one member, which serves no requests meanwhile. */

@@ -17,6 +17,8 @@ export interface EtcdWatchDeps {
     readonly headers: Readonly<Record<string, string>>;
   }>;
   readonly handlers: WatchHandlers;
+  /** A revision that the cluster is known to have reached. */
+  readonly reached?: (() => number) | undefined;
 }
 
 /** How often a member is asked for progress, in milliseconds. */
@@ -35,10 +37,17 @@ export class EtcdWatch {
   readonly #startRevision: number;
   #call: GrpcCall | undefined;
   #isOver = false;
+  /** The member's revision in its last response. */
+  #revision = 0;
+  /** What the cluster had reached at the last two progress requests. */
+  #reached = { earlier: 0, later: 0 };
 
   constructor(request: Partial<WatchCreateRequest>, deps: EtcdWatchDeps) {
     this.#deps = deps;
-    const ticker = deps.clock.setTicker(PROGRESS_MS, () => this.#call?.send(WATCH.request.encode({ progress: {} })));
+    const ticker = deps.clock.setTicker(PROGRESS_MS, () => {
+      this.#reached = { earlier: this.#reached.later, later: deps.reached?.() ?? 0 };
+      this.#call?.send(WATCH.request.encode({ progress: {} }));
+    });
     this.#stopPolling = () => ticker.cancel();
     this.#startRevision = request.startRevision ?? 0;
     // 0 means the current revision.
@@ -71,6 +80,11 @@ export class EtcdWatch {
     const events = response.events.filter(({ kv }) => kv === undefined || kv.modRevision >= this.#startRevision);
     this.#deps.handlers.onResponse({ ...response, events });
     if (response.canceled) this.#end(new Error(response.cancelReason || 'etcd cancelled the watch'));
+    // A member whose disk hangs keeps answering, and believes that it has a leader.
+    const { revision = 0 } = response.header ?? {};
+    const isIdle = response.events.length === 0 && revision === this.#revision;
+    this.#revision = revision;
+    if (isIdle && revision < this.#reached.earlier) this.#end(new Error('the member has stopped applying changes'));
   }
 
   #end(error: unknown): void {
