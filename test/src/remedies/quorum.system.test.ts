@@ -16,6 +16,8 @@ const stabilize = (time: string): Promise<string> =>
   s1(`steppe operator autopilot set-config -server-stabilization-time=${time}`);
 /** Unlike `steppe start`, this does not wait for a healthy server. */
 const SPAWN = 'setsid steppe agent -config=/etc/steppe/server.hcl >agent.log 2>&1 & echo $! >/var/lib/steppe/agent.pid';
+const PASSPHRASE = "export STEPPE_BACKUP_PASSPHRASE='a long enough passphrase'";
+const DAMAGE = 'rm -r /var/lib/steppe/server/etcd/data/member/wal';
 const ETCD_RULES = ['sport', 'dport'].map((side) => `ipproto tcp ${side} 4649 prohibit`);
 const CLOSE_ETCD_PORT = ETCD_RULES.map((rule) => `ip rule add ${rule}`).join('; ');
 const OPEN_ETCD_PORT = ETCD_RULES.map((rule) => `ip rule del ${rule}`).join('; ');
@@ -38,6 +40,18 @@ cluster.describe('the remedies for servers that run etcd', () => {
       follow: async ({ run }) => {
         await s1(`${edit('s/256KiB/1GiB/')}; ${RESTART}`);
         await run('s1', 'system gc');
+      },
+    }));
+
+  test('damaged etcd data on the only server', () =>
+    cluster.cure('region.leader/damaged', {
+      stage: async () => {
+        await s1(`${PASSPHRASE}; steppe backup all.backup`);
+        await cluster.cutPower('s1');
+        await s1(`${PASSPHRASE}; ${DAMAGE}; ${SPAWN}`);
+      },
+      follow: async ({ run }) => {
+        await run('s1', '-restore', { FILE: 'all.backup' });
       },
     }));
 
@@ -66,6 +80,16 @@ cluster.describe('the remedies for servers that run etcd', () => {
     cluster.cure('servers.health/stopped', {
       stage: () => cluster.cutPower('s3'),
       follow: ({ run }) => run('s3', 'steppe start'),
+    }));
+
+  test('a server that has replaced its damaged etcd data', () =>
+    cluster.cure('servers.storage/replaced', {
+      stage: async () => {
+        await awaitThreeVoters();
+        await cluster.cutPower('s3');
+        await cluster.on('s3', `${DAMAGE}; steppe start`);
+      },
+      follow: () => cluster.on('s3', 'rm -r /var/lib/steppe/server/etcd/data.damaged'),
     }));
 
   test('a server that was off during a rotation of the CA', () =>

@@ -67,6 +67,8 @@ export class ClusterDiscovery {
     }
     const proposal = this.#proposal;
     if (proposal !== undefined && others.some(({ report }) => report?.cluster?.id === proposal.id)) {
+      // A later member of this server joins the cluster as any other does.
+      this.#proposal = undefined;
       return {
         cluster: { id: proposal.id, epoch: 0 },
         first: { members: proposal.members, state: 'new' },

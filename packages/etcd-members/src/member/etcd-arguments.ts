@@ -2,7 +2,7 @@ import { socketName } from '../supervisor/supervisor-messages.js';
 import { DATA_DIR, type MemberRecord } from './member-state-file.js';
 
 export interface EtcdOptions {
-  /** etcd's backend quota, in bytes. */
+  /** The size up to which the state may grow, in bytes. */
   readonly quotaBytes: number;
   /** Scales the heartbeat interval and the election timeout; 1 is the fastest. */
   readonly raftMultiplier: number;
@@ -12,6 +12,9 @@ const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1_000;
 /** Raft log entries between two snapshots. etcd keeps them in memory. */
 const SNAPSHOT_COUNT = 10_000;
+
+/** The bytes that etcd accepts beyond the quota, so that a full region can still elect a leader and delete. */
+export const reserveFor = (quotaBytes: number): number => Math.max(64 * 2 ** 20, Math.ceil(quotaBytes / 4));
 
 /** A member's peer URL. Its host is the server id, and it names a socket in the member's directory. */
 export const peerUrl = (serverId: string): string => `unix://${socketName(serverId, 'peer')}`;
@@ -39,7 +42,7 @@ export function etcdArguments(
     'heartbeat-interval': HEARTBEAT_MS * raftMultiplier,
     'election-timeout': ELECTION_MS * raftMultiplier,
     'pre-vote': true,
-    'quota-backend-bytes': quotaBytes,
+    'quota-backend-bytes': quotaBytes + reserveFor(quotaBytes),
     'snapshot-count': SNAPSHOT_COUNT,
     logger: 'zap',
   };

@@ -12,13 +12,20 @@ const LEAF_PAGE = 2;
 const MAX_PAGE_BYTES = 2 ** 20;
 const MAX_DEPTH = 16;
 
+/** `undefined` if there is no database, or it has no version yet. @throws as {@link readValue} */
+export const readClusterVersion = (path: string): string | undefined =>
+  readValue(path, 'cluster', 'clusterVersion')?.toString('utf8');
+
+/** The index of the last log entry that the database contains; 0 if there is none. @throws as {@link readValue} */
+export const readAppliedIndex = (path: string): number =>
+  Number(readValue(path, 'meta', 'consistent_index')?.readBigUInt64BE() ?? 0);
+
 /**
- * Reads the cluster version from etcd's database without locking or changing it. etcd has no command for this that
+ * Reads a value from etcd's database without locking or changing it. etcd has no command for this that
  * works on all versions, and a search for the key could find the same string in a job.
- * @returns `undefined` if there is no database, or it has no version yet
  * @throws an `Error` if the file cannot be read or is corrupt
  */
-export function readClusterVersion(path: string): string | undefined {
+function readValue(path: string, bucketName: string, key: string): Buffer | undefined {
   let fd: number;
   try {
     fd = openSync(path, 'r');
@@ -29,8 +36,8 @@ export function readClusterVersion(path: string): string | undefined {
   try {
     if (fstatSync(fd).size === 0) return undefined;
     const file = new BoltFile(fd);
-    const bucket = file.find(file.root, 'cluster');
-    return bucket && file.find(file.bucket(bucket), 'clusterVersion')?.toString('utf8');
+    const bucket = file.find(file.root, bucketName);
+    return bucket && file.find(file.bucket(bucket), key);
   } finally {
     closeSync(fd);
   }

@@ -1,73 +1,23 @@
-import { Deferred, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
+import { Deferred } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
 import { EtcdMembership, type EngineFault, type EtcdMemberStatus } from '@steppe/state';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
+import { MemberRepair } from '../damage/member-repair.js';
 import { SupervisorClient } from '../supervisor/supervisor-client.js';
-import {
-  socketName,
-  type EtcdCommand,
-  type EtcdExit,
-  type PeerRequest,
-  type TunnelTls,
-} from '../supervisor/supervisor-messages.js';
+import { socketName, type EtcdCommand, type EtcdExit, type PeerRequest } from '../supervisor/supervisor-messages.js';
 import { VersionGuard, VersionRefused } from '../versions/version-guard.js';
 import { ClusterDiscovery, type BootstrapProposal } from './cluster-discovery.js';
-import { etcdArguments, type EtcdOptions } from './etcd-arguments.js';
+import { etcdArguments } from './etcd-arguments.js';
 import { findEtcd } from './etcd-program.js';
-import type { Holdings, MemberReport, Peer } from './bootstrap.js';
+import type { MemberReport, Peer } from './bootstrap.js';
 import { describeForeign, isForeign, nameOf } from './foreign-servers.js';
 import { MemberStateFile, type Cluster, type MemberRecord, type SeenServer } from './member-state-file.js';
 import { forceNewCluster } from './force-new-cluster.js';
 import { RecoveryRequest } from './recovery-request.js';
-import type { KnownServer } from './known-server.js';
+import type { LocalMemberDeps, LocalMemberOptions } from './member-options.js';
 import { Peers } from './peers.js';
 import { DegradedStatus } from './degraded-status.js';
-
-export interface LocalMemberOptions extends EtcdOptions {
-  /** The member's directory, accessible only to this user. */
-  readonly folder: string;
-  readonly serverId: string;
-  readonly region: string;
-  /** `server.bootstrap_expect` */
-  readonly expect: number;
-  /** Listen address for the tunnels of other servers. */
-  readonly host: string;
-  readonly port: number;
-  /** Name or path of the etcd binary. */
-  readonly program: string;
-  /** An etcd version that is started even if the upgrade or downgrade to it is unsafe or unknown. */
-  readonly forceVersion?: string;
-  /** Directories to search for the binary, in the format of `PATH`. */
-  readonly searchPath: string;
-  /** How long etcd keeps running without its agent, in milliseconds. */
-  readonly lingerMs: number;
-  /** Path of the supervisor's script. Default: the one in this package. */
-  readonly supervisorProgram?: string;
-}
-
-/** The server's state from before it used etcd. */
-interface EarlierState {
-  exists(): Promise<boolean>;
-  /** Copies it to the cluster, whose only member is this server. Idempotent. */
-  copy(): Promise<void>;
-}
-
-export interface LocalMemberDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  /** The other servers of the region. */
-  readonly servers: () => readonly KnownServer[];
-  /** `undefined` if servers cannot authenticate each other. */
-  readonly tls: () => TunnelTls | undefined;
-  readonly earlier: EarlierState;
-  /** Whether this server is leaving the region. */
-  readonly isLeaving: () => boolean;
-  /** `undefined` while the state is not open. */
-  readonly holdings?: (() => Holdings | undefined) | undefined;
-}
 
 /** Check interval in milliseconds: until the member is healthy, and afterwards. */
 const CHECK_MS = { soon: 200, later: 2_000 };
@@ -76,7 +26,7 @@ const NOT_RUNNING = { isWorking: false, logIndex: 0 };
 
 /**
  * This server's etcd member. Joins or bootstraps the region's cluster, keeps the member connected, and rejoins with
- * empty data if the cluster has moved on without it.
+ * empty data if the cluster has moved on without it, or its data is damaged.
  */
 export class LocalMember {
   readonly #options: LocalMemberOptions;
@@ -88,6 +38,7 @@ export class LocalMember {
   readonly #discovery: ClusterDiscovery;
   readonly #recovery: RecoveryRequest;
   readonly #guard: VersionGuard;
+  readonly #repair: MemberRepair;
   readonly #degraded: DegradedStatus;
   readonly #duty: Duty;
   readonly #joined = new Deferred<void>();
@@ -113,9 +64,17 @@ export class LocalMember {
     this.#supervisor = new SupervisorClient(options.folder, options, {
       ...deps,
       onPeerRequest: (question) => this.#answer(question),
+      onLine: (line) => this.#repair.crashes.noteLine(line),
       onExit: (exit) => this.#onExit(exit),
     });
     this.#membership = new EtcdMembership({ addresses: () => this.clientAddresses }, deps);
+    this.#repair = new MemberRepair(options.folder, {
+      ...deps,
+      stateFile: this.#stateFile,
+      membership: this.#membership,
+      addressOf: (id) => this.addressOf(id),
+      halt: () => this.#supervisor.halt(),
+    });
     this.#peers = new Peers({ servers: deps.servers, report: (id) => this.report(id) });
     this.#guard = new VersionGuard(options, {
       stateFile: this.#stateFile,
@@ -156,8 +115,9 @@ export class LocalMember {
   /** Why the member is not healthy; `undefined` if it is. */
   get trouble(): EngineFault | undefined {
     const { reason, code, isRefusal } = this.#degraded;
-    if (reason === undefined) return this.#foreignWarning;
-    return { message: reason, isWritable: false, needsOperator: isRefusal, ...(code !== undefined && { code }) };
+    if (reason === undefined) return this.#foreignWarning ?? this.#repair.warning;
+    const needsOperator = isRefusal || code === 'ETCD_DATA_DAMAGED';
+    return { message: reason, isWritable: false, needsOperator, ...(code !== undefined && { code }) };
   }
 
   /** Whether a report is that of a server with another state. */
@@ -187,10 +147,10 @@ export class LocalMember {
     this.#duty.start();
   }
 
-  /** Leaves etcd running for the next agent. */
-  async stop(): Promise<void> {
+  /** @param options - `keepsEtcd`: whether etcd keeps running for the next agent */
+  async stop(options: { readonly keepsEtcd: boolean }): Promise<void> {
     await this.#end();
-    this.#supervisor.close();
+    await this.#supervisor.close(options);
   }
 
   /** Stops the member permanently. Its data is kept in `data.old`. */
@@ -227,7 +187,9 @@ export class LocalMember {
         code: isSteppeError(error) ? error.code : undefined,
       });
     }
-    return this.#status.isWorking || this.#degraded.isRefusal ? CHECK_MS.later : CHECK_MS.soon;
+    const { needsOperator = false, message = '' } = this.trouble ?? {};
+    if (needsOperator && this.#recovery.accept(this.#deps.clock.now())) this.#recovery.reply({ refusal: message });
+    return this.#status.isWorking || needsOperator ? CHECK_MS.later : CHECK_MS.soon;
   }
 
   /** @throws an `Error` that says what is missing */
@@ -237,19 +199,23 @@ export class LocalMember {
     const program = await this.#findProgram();
     await this.#connectServers();
     if (this.#wasRemoved) await this.#rejoin('its member was removed from the cluster');
+    const others = await this.#peers.ask(this.#stateFile.record?.servers ?? {});
+    await this.#repair.checkFiles(others);
     const { record } = this.#stateFile;
-    const others = await this.#peers.ask(record?.servers ?? {});
-    if (record !== undefined) {
+    if (record !== undefined && !this.#repair.isReplacing) {
       await this.#keepRunning(program, record, others);
       return;
     }
+    this.#status = NOT_RUNNING;
+    const sources = await this.#repair.requireSources(others);
     if (this.#recovery.accept(this.#deps.clock.now())) {
       this.#recovery.reply({ refusal: 'this server has no region state' });
     }
     if (others.every(({ report }) => report?.cluster === undefined))
       this.#guard.checkBootstrap(program.version, others);
-    const initial = await this.#discovery.next(others);
-    this.#stateFile.write({ ...initial, version: 1, hasWorked: false, servers: {} });
+    const initial = await this.#discovery.next(sources);
+    if (initial.first.state === 'existing') await this.#repair.makeRoom();
+    this.#stateFile.write({ ...initial, version: 1, hasWorked: false, servers: record?.servers ?? {} });
     this.#target = undefined;
     this.#duty.wake();
   }
@@ -272,7 +238,7 @@ export class LocalMember {
       );
     }
     const servers = this.#peers.addresses(record?.servers ?? {});
-    const cluster = nameOf(record?.cluster ?? this.#target);
+    const cluster = nameOf(this.#target ?? record?.cluster);
     await this.#supervisor.update({ self: serverId, region, host, port, tls, cluster, servers });
     const seen = this.#peers.seen(this.seenServers);
     if (record !== undefined && !isDeepStrictEqual([servers, seen], [record.servers, this.seenServers])) {
@@ -298,7 +264,8 @@ export class LocalMember {
       this.#program = undefined;
       throw error;
     });
-    await this.#readStatus();
+    if (!(await this.#readStatus())) await this.#repair.checkCrashes(program.version, others);
+    else if (this.#status.isWorking) await this.#repair.checkSplit(others);
     if (this.#status.isWorking && (!record.hasWorked || record.isEmpty)) {
       if (record.isEmpty) await this.#deps.earlier.copy();
       this.#stateFile.update({ hasWorked: true, isEmpty: false });
@@ -336,7 +303,6 @@ export class LocalMember {
       this.#isApproved = true;
     } catch (error) {
       await this.#readStatus();
-      if (this.#recovery.accept(this.#deps.clock.now())) this.#recovery.reply({ refusal: errorMessage(error) });
       throw error;
     }
   }
@@ -369,15 +335,18 @@ export class LocalMember {
     this.#deps.logger.warn('discarding local data and rejoining the cluster', { reason });
     await this.#supervisor.halt();
     this.#stateFile.forget();
+    this.#repair.crashes.forget();
     this.#noteForeign([]);
     this.#wasRemoved = false;
     this.#isApproved = false;
     this.#status = NOT_RUNNING;
   }
 
-  async #readStatus(): Promise<void> {
+  /** @returns whether etcd answers */
+  async #readStatus(): Promise<boolean> {
     const status = await this.#fetchStatus(this.serverId);
     this.#status = { isWorking: hasLeader(status), logIndex: status?.raftIndex ?? 0 };
+    return status !== undefined;
   }
 
   #fetchStatus(serverId: string): Promise<EtcdMemberStatus | undefined> {
@@ -385,6 +354,7 @@ export class LocalMember {
   }
 
   #onExit({ wasRemoved, reason }: EtcdExit): void {
+    this.#repair.crashes.noteExit();
     this.#wasRemoved = wasRemoved;
     if (wasRemoved) this.#duty.wake();
     else if (this.#degraded.isRefusal) {
@@ -395,13 +365,14 @@ export class LocalMember {
   }
 
   #answer({ name, body }: PeerRequest): unknown {
-    const { record } = this.#stateFile;
-    if (name === 'pledge') return record === undefined && this.#discovery.acceptProposal(body as BootstrapProposal);
+    const { record, damage } = this.#stateFile;
+    if (name === 'pledge')
+      return (record ?? damage) === undefined && this.#discovery.acceptProposal(body as BootstrapProposal);
     if (name !== 'report') throw new Error(`unknown peer request "${name}"`);
     const leftServers = this.#deps.servers().flatMap(({ id, status }) => (status === 'left' ? id : []));
     const local = { expect: this.#options.expect, etcdVersion: this.#program?.version, leftServers };
     const report: MemberReport =
-      record === undefined || record.isEmpty
+      record === undefined || record.isEmpty || this.#repair.isReplacing
         ? { ...local, isHeldBack: !this.#isApproved }
         : { ...local, cluster: { ...record.cluster, ...this.#status, holdings: this.#deps.holdings?.() } };
     return report;

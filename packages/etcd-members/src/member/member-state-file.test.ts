@@ -18,9 +18,9 @@ test('adds absent fields, and keeps unknown ones', () => {
 });
 
 test.each(['', '{"version":1,', 'null', '{"version":1}', JSON.stringify({ ...RECORD_SCHEMA, cluster: {} })])(
-  'names the file and the way out for %j',
+  'names the file for %j',
   (stored) => {
-    expect(() => decodeMemberRecord(stored, 'f')).toThrow(/^f cannot be read \(.*\): restore it/);
+    expect(() => decodeMemberRecord(stored, 'f')).toThrow('its member.json is corrupt');
   },
 );
 

@@ -1,7 +1,7 @@
 import { decodeStored, fields, list, record, type Infer } from '@steppe/domain/schema/internal';
 import { renameDurablySync, replaceFileSync, syncDirectorySync } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
-import { readFileSync, rmSync } from 'node:fs';
+import { isSteppeError, SteppeError } from '@steppe/values';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import { VERSION_RECORD } from '../versions/upgrade-rules.js';
@@ -38,16 +38,34 @@ export interface MemberRecord extends Infer<typeof MEMBER_RECORD> {}
 const FILE = 'member.json';
 /** etcd's data directory, relative to the member's directory. */
 export const DATA_DIR = 'data';
+export const DAMAGED_DIR = 'data.damaged';
 
 /** Reads and atomically writes `member.json`. */
 export class MemberStateFile {
   readonly #directory: string;
   #record: MemberRecord | undefined;
+  #damage: string | undefined;
 
   /** @throws an `Error` if the file cannot be read, or was written by a newer version */
   constructor(directory: string) {
     this.#directory = directory;
-    this.#record = readRecord(join(directory, FILE));
+    this.read();
+  }
+
+  /** Set if the file is corrupt. The server must not bootstrap a cluster then, which would be a second one. */
+  get damage(): string | undefined {
+    return this.#damage;
+  }
+
+  /** @throws as the constructor */
+  read(): void {
+    try {
+      this.#record = readRecord(join(this.#directory, FILE));
+      this.#damage = undefined;
+    } catch (error) {
+      if (!isSteppeError(error, 'ETCD_DATA_DAMAGED')) throw error;
+      this.#damage = error.message;
+    }
   }
 
   /** `undefined` while the server has no member. */
@@ -60,6 +78,7 @@ export class MemberStateFile {
     // The directory may be new as well.
     if (this.#record === undefined) syncDirectorySync(dirname(this.#directory));
     this.#record = record;
+    this.#damage = undefined;
   }
 
   /** Does nothing while the server has no member. */
@@ -67,19 +86,26 @@ export class MemberStateFile {
     if (this.#record !== undefined) this.write({ ...this.#record, ...changes });
   }
 
+  /** Moves etcd's data to {@link DAMAGED_DIR}, replacing any earlier copy. @returns whether there was any to keep */
+  setAside(): boolean {
+    return this.#moveData(DAMAGED_DIR);
+  }
+
   /** Deletes the file, and moves etcd's data to `data.old`, replacing any earlier copy. */
   forget(): void {
-    const [data, old] = [join(this.#directory, DATA_DIR), join(this.#directory, `${DATA_DIR}.old`)];
     rmSync(join(this.#directory, FILE), { force: true });
     // A record that outlived its data would start a member that has forgotten its votes.
     if (this.#record !== undefined) syncDirectorySync(this.#directory);
     this.#record = undefined;
-    rmSync(old, { recursive: true, force: true });
-    try {
-      renameDurablySync(data, old);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    }
+    this.#moveData(`${DATA_DIR}.old`);
+  }
+
+  #moveData(name: string): boolean {
+    const [data, aside] = [join(this.#directory, DATA_DIR), join(this.#directory, name)];
+    if (!existsSync(data)) return false;
+    rmSync(aside, { recursive: true, force: true });
+    renameDurablySync(data, aside);
+    return true;
   }
 }
 
@@ -94,10 +120,7 @@ function readRecord(path: string): MemberRecord | undefined {
   return decodeMemberRecord(stored, path);
 }
 
-/**
- * Decodes `member.json`. A server must not start without it, because it would bootstrap a second cluster.
- * @throws an `Error` that names the file and how to recover
- */
+/** Decodes `member.json`. @throws ETCD_DATA_DAMAGED, or an `Error` if a newer version wrote it */
 export function decodeMemberRecord(stored: string, path: string): MemberRecord {
   let version: unknown;
   try {
@@ -110,9 +133,7 @@ export function decodeMemberRecord(stored: string, path: string): MemberRecord {
       return record;
     }
   } catch (error) {
-    const advice =
-      "restore it, or replace this server by one with an empty data_dir while the region's other servers run";
-    throw new Error(`${path} cannot be read (${errorMessage(error)}): ${advice}`, { cause: error });
+    throw new SteppeError({ code: 'ETCD_DATA_DAMAGED' }, `its ${FILE} is corrupt`, { cause: error });
   }
   throw new Error(`${path} was written by a newer version of Steppe: upgrade`);
 }

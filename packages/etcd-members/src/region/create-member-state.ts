@@ -12,7 +12,9 @@ import {
   type StoragePeers,
 } from '@steppe/state';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
-import { LocalMember, type LocalMemberOptions } from '../member/local-member.js';
+import { reserveFor } from '../member/etcd-arguments.js';
+import { LocalMember } from '../member/local-member.js';
+import type { LocalMemberOptions } from '../member/member-options.js';
 import type { KnownServer } from '../member/known-server.js';
 import { DeferredState } from './deferred-state.js';
 import { MembershipReconciler } from './membership-reconciler.js';
@@ -76,7 +78,7 @@ export function createMemberState(
     prefix,
     leaseSeconds: LEASE_SECONDS * raftMultiplier,
     attemptTimeoutMs: ATTEMPT_MS * raftMultiplier,
-    space: { historyMs, quotaBytes },
+    space: { historyMs, quotaBytes, reserveBytes: reserveFor(quotaBytes) },
   };
   const member: LocalMember = new LocalMember(
     {
@@ -95,7 +97,10 @@ export function createMemberState(
       tls: sources.tls,
       earlier: {
         exists: () => (hasEarlierState ??= single.exists()),
-        copy: () => single.moveTo(createEtcdState(etcdOptions, deps), clock),
+        copy: async () => {
+          await single.moveTo(createEtcdState(etcdOptions, deps), clock);
+          hasEarlierState = undefined;
+        },
       },
     },
   );
@@ -114,7 +119,8 @@ export function createMemberState(
   const closed = new AbortController();
   const retry = new WakeableSleep(deps);
   const prepare = async (): Promise<ServerState> => {
-    member.start();
+    await server.heldBack?.();
+    if (!closed.signal.aborted) member.start();
     await member.joined;
     if (bootstrapExpect <= 1 && !staysInEtcd && (await isAlone())) {
       await single.takeFrom(createEtcdState(etcdOptions, deps), clock);
@@ -161,7 +167,7 @@ export function createMemberState(
         closed.abort();
         retry.wake();
         await changes.close();
-        await member.stop();
+        await member.stop({ keepsEtcd: server.heldBack?.() === undefined });
       },
     },
   );

@@ -77,6 +77,10 @@ class DeferredEngine implements StateEngine {
     return ofMember?.isWritable === false ? ofMember : (this.#state?.engine.trouble ?? ofMember);
   }
 
+  get shortage(): StateEngine['shortage'] {
+    return this.#state?.engine.shortage;
+  }
+
   async open(sink: EngineSink): Promise<void> {
     const opening = this.#open(sink);
     // Once `open` has returned, no caller would see the error.

@@ -79,7 +79,7 @@ export class MembershipReconciler implements StoragePeers {
   }
 
   async remove(serverId: string): Promise<void> {
-    const members = await this.#inspectMembers();
+    const members = await this.#verifyHealth(await this.#inspectMembers());
     const member = members.find((each) => each.serverId === serverId);
     if (member === undefined) return;
     if (!member.isLearner && !hasQuorumWithout(members, member)) {
@@ -103,8 +103,11 @@ export class MembershipReconciler implements StoragePeers {
 
   async #reconcile(): Promise<number> {
     try {
-      const members = await this.#inspectMembers();
-      const change = nextChange(members, await this.#listServers(members), this.#deps.rules());
+      const reported = await this.#inspectMembers();
+      const servers = await this.#listServers(reported);
+      if (nextChange(reported, servers, this.#deps.rules()) === undefined) return CHECK_MS;
+      const members = await this.#verifyHealth(reported);
+      const change = nextChange(members, servers, this.#deps.rules());
       if (change !== undefined) await this.#make(change, members);
       return CHECK_MS;
     } catch (error) {
@@ -154,6 +157,17 @@ export class MembershipReconciler implements StoragePeers {
 
   async #inspectMembers(): Promise<readonly MemberView[]> {
     return Promise.all((await this.#membership.list()).map((member) => this.#inspectMember(member)));
+  }
+
+  /** A member whose disk hangs still reports its last leader, and handing it the leadership would block all writes. */
+  #verifyHealth(members: readonly MemberView[]): Promise<readonly MemberView[]> {
+    return Promise.all(
+      members.map(async (member): Promise<MemberView> => {
+        if (!member.isHealthy || member.isLearner) return member;
+        const isInQuorum = await this.#membership.isInQuorum(this.#deps.member.addressOf(member.serverId ?? ''));
+        return isInQuorum ? member : { ...member, isHealthy: false, isLeading: false, fragmentation: 0 };
+      }),
+    );
   }
 
   async #inspectMember({ id, name, peerUrls, isLearner }: EtcdMember): Promise<MemberView> {

@@ -6,9 +6,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { OutboundRequest, SupervisorWarning } from './etcd-supervisor.js';
 import { JsonCalls } from './json-calls.js';
 import {
+  OUTDATED_SUPERVISOR_PROTOCOLS,
   SUPERVISOR_PROTOCOL,
   SUPERVISOR_SOCKET,
-  UNCHECKED_SUPERVISOR_PROTOCOL,
   type EtcdCommand,
   type EtcdExit,
   type PeerRequest,
@@ -22,6 +22,8 @@ export interface SupervisorClientDeps {
   readonly logger: Logger;
   /** Handles a request from another server's agent. */
   onPeerRequest(question: PeerRequest): unknown;
+  /** Receives etcd's output, after it has been logged. */
+  onLine(line: string): void;
   onExit(exit: EtcdExit): void;
 }
 
@@ -94,8 +96,9 @@ export class SupervisorClient {
     return (await this.#ensureConnected()).call<T>('ask', question, { timeoutMs: timeoutMs + 1_000 });
   }
 
-  /** Leaves the supervisor and etcd running. */
-  close(): void {
+  /** Disconnects from the supervisor, which ends at once unless it `keepsEtcd`. */
+  async close({ keepsEtcd }: { readonly keepsEtcd: boolean }): Promise<void> {
+    if (!keepsEtcd && this.#supervisor?.isOpen === true) await this.end();
     this.#supervisor?.close();
   }
 
@@ -126,7 +129,7 @@ export class SupervisorClient {
       const protocol = await supervisor.call<number>('options', {
         lingerMs: this.#options.lingerMs,
       } satisfies SupervisorOptions);
-      this.#isOutdated = protocol === UNCHECKED_SUPERVISOR_PROTOCOL;
+      this.#isOutdated = OUTDATED_SUPERVISOR_PROTOCOLS.includes(protocol);
       if (protocol === SUPERVISOR_PROTOCOL || this.#isOutdated) {
         this.#supervisor = supervisor;
         return supervisor;
@@ -140,8 +143,10 @@ export class SupervisorClient {
 
   #take(name: string, body: unknown): unknown {
     if (name === 'question') return this.#deps.onPeerRequest(body as PeerRequest);
-    if (name === 'line') logEtcdLine(body as string, this.#etcdLogger);
-    else if (name === 'ended') this.#deps.onExit(body as EtcdExit);
+    if (name === 'line') {
+      logEtcdLine(body as string, this.#etcdLogger);
+      this.#deps.onLine(body as string);
+    } else if (name === 'ended') this.#deps.onExit(body as EtcdExit);
     else {
       const { message, fields, isDebug = false } = body as SupervisorWarning;
       this.#tunnelLogger[isDebug ? 'debug' : 'warn'](message, fields);

@@ -1,11 +1,11 @@
 /** Incremented on every incompatible change to the protocol between agent and supervisor. */
-export const SUPERVISOR_PROTOCOL = 2;
+export const SUPERVISOR_PROTOCOL = 3;
 
 /**
- * Supervisors of this protocol understand every call, but restart etcd without checking that it is still the same
- * version.
+ * Supervisors of these protocols understand every call, but are replaced: 1 restarts etcd without checking that it is
+ * still the same version, and 2 cuts all tunnels at once when a CA is removed.
  */
-export const UNCHECKED_SUPERVISOR_PROTOCOL = 1;
+export const OUTDATED_SUPERVISOR_PROTOCOLS: readonly number[] = [1, 2];
 
 /**
  * The socket on which the supervisor listens for its agent. Running supervisors of earlier releases use the same name.

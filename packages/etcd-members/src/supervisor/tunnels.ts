@@ -1,6 +1,7 @@
 import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
 import { PeerTrust } from '@steppe/rpc/internal';
 import { jsonLine, sleep, type Clock, type LogFields } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
 import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { rmSync } from 'node:fs';
@@ -48,6 +49,8 @@ type Welcome = v.InferOutput<typeof WELCOME>;
 const STEP_MS = 3_000;
 /** Delay before a connection to an unreachable member is closed, in milliseconds. */
 const REFUSED_MS = 500;
+/** Another supervisor gets its new certificate within a few seconds of its agent. */
+const RECHECK = { backoff: { baseMs: 1_000, maxMs: 1_000 }, maxAttempts: 3 };
 const MAX_CONNECTIONS = 4_096;
 const REJECTED = 'rejected a connection from another server';
 const CHANNELS = ['peer', 'client'] as const;
@@ -82,14 +85,14 @@ export class Tunnels {
     this.#settings = settings;
     this.#context = undefined;
     if (before?.tls.ca !== settings.tls.ca) this.#formerCas = before?.tls.ca ?? '';
+    // Without certificates from a CA, connections outlast a rotation of the cluster key.
+    if (settings.tls.isNameNeeded && before?.tls.ca !== settings.tls.ca) void this.#closeUntrusted(settings.tls.ca);
     if (before?.host !== settings.host || before.port !== settings.port || this.#listener === undefined) {
       await this.#listen(settings);
     } else {
       this.#listener.setSecureContext(contextOptions(settings.tls));
       allowPartialChains(this.#listener);
     }
-    // Without certificates from a CA, connections outlast a rotation of the cluster key.
-    if (settings.tls.isNameNeeded) await this.#trust.update(settings.tls.ca);
     if (before?.cluster !== settings.cluster) {
       for (const [socket, cluster] of this.#open) if (cluster !== settings.cluster) socket.destroy();
     }
@@ -117,6 +120,26 @@ export class Tunnels {
     this.#listener?.close();
     for (const id of this.#locals.keys()) this.#closeLocal(id);
     for (const socket of this.#open.keys()) socket.destroy();
+  }
+
+  /**
+   * etcd loses messages with each connection that is cut, and the region may lose its leader. A rotation of the CA does
+   * not change the servers' keys, so a new handshake with each server vouches for its open connections.
+   */
+  async #closeUntrusted(cas: string): Promise<void> {
+    // New CAs count at once.
+    await this.#trust.update(this.#formerCas + cas);
+    const ids = this.#open.size === 0 ? [] : Object.keys(this.#settings?.servers ?? {});
+    const keys = await Promise.all(
+      ids.map(async (id): Promise<readonly Buffer[]> => {
+        const dial = (): Promise<TLSSocket> => this.#dial(id, 'questions');
+        const socket = await retry({ ...RECHECK, clock: this.#deps.clock }, dial).catch(() => undefined);
+        const key = socket?.getPeerCertificate()?.pubkey;
+        socket?.destroy();
+        return key === undefined ? [] : [key];
+      }),
+    );
+    if (cas === this.#settings?.tls.ca) await this.#trust.update(cas, keys.flat());
   }
 
   #closeRpcChannel(id: string): void {
@@ -228,7 +251,7 @@ export class Tunnels {
   }
 
   /** @throws an `Error` */
-  async #dial(id: string, channel: Channel): Promise<Socket> {
+  async #dial(id: string, channel: Channel): Promise<TLSSocket> {
     const { clock } = this.#deps;
     const settings = this.#settings;
     const address = settings?.servers[id];

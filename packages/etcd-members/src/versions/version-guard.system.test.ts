@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { findEtcd } from '../member/etcd-program.js';
 import type { MemberRecord } from '../member/member-state-file.js';
 import { Region, type Server } from '../testing/member-region.js';
-import { readClusterVersion } from './cluster-version.js';
+import { readClusterVersion } from '../member/etcd-database.js';
 
 const suite = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
 const FUTURE = '3.99.0';

@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/values';
 import { join } from 'node:path';
 import type { Peer } from '../member/bootstrap.js';
 import { DATA_DIR, type MemberStateFile } from '../member/member-state-file.js';
-import { readClusterVersion } from './cluster-version.js';
+import { readClusterVersion } from '../member/etcd-database.js';
 import {
   dataRefusal,
   isSameMinor,

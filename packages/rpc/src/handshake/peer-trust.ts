@@ -13,6 +13,7 @@ export class PeerTrust {
   /** The CAs that were trusted when each peer was last checked. */
   readonly #bundles = new Map<TLSSocket, string>();
   #current: string | undefined;
+  #certifiedKeys: readonly Buffer[] = [];
 
   /** @param bundle - the CAs of its handshake, which may have begun before the last update */
   add(socket: Socket, bundle: string): void {
@@ -22,8 +23,13 @@ export class PeerTrust {
     this.#check(socket);
   }
 
-  /** Closes the connections whose peers none of these CAs has certified. @returns whether there were any */
-  async update(bundle: string): Promise<boolean> {
+  /**
+   * Closes the connections whose peers none of these CAs has certified.
+   * @param certifiedKeys - public keys that they are known to have certified since. Their holders stay connected
+   * @returns whether there were any
+   */
+  async update(bundle: string, certifiedKeys: readonly Buffer[] = []): Promise<boolean> {
+    this.#certifiedKeys = certifiedKeys;
     this.#current = bundle;
     let hasClosed = false;
     // A server has thousands of connections, and verifying them at once would stall it.
@@ -39,7 +45,8 @@ export class PeerTrust {
   #check(socket: TLSSocket): boolean {
     const [before = '', current] = [this.#bundles.get(socket), this.#current];
     if (current === undefined || splitBundle(before).every((ca) => current.includes(ca))) return false;
-    if (isCertified(socket, current)) this.#bundles.set(socket, current);
+    const hasCertifiedKey = this.#certifiedKeys.some((key) => socket.getPeerCertificate()?.pubkey?.equals(key));
+    if (hasCertifiedKey || isCertified(socket, current)) this.#bundles.set(socket, current);
     else socket.destroy();
     return true;
   }

@@ -18,8 +18,11 @@ export const healthFinding = (
   values: { AGENT: flag.replace(/^.*?=/, '') },
 });
 
+const isDamage = (result: CheckResult): boolean => hasCode(result, 'ETCD_DATA_DAMAGED');
+
 /** Whether a result only repeats that the region has no leader, or that no server is reached. */
-export const repeatsOutage = ({ leader }: RegionFacts, result: CheckResult): boolean =>
+export const repeatsOutage = ({ leader, health }: RegionFacts, result: CheckResult): boolean =>
+  (valueOf(leader)?.address === '' && isDamage(result) && valueOf(health)?.some(isDamage) === true) ||
   (valueOf(leader)?.address === '' && (saysNoLeader(result) || explainsOutage(result))) ||
   (!valueOf(leader)?.address && hasCode(result, 'HEARTBEAT_OVERDUE'));
 

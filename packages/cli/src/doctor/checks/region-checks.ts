@@ -28,6 +28,8 @@ const LEADER_REMEDIES = {
     'Start the others. If they run, check retry_join, server.encrypt, and that port 4648 is open for TCP and UDP.',
   'lost-quorum':
     'Run `steppe start` on the missing servers. Only if they are off and gone for good, run `steppe operator raft recover DATA_DIR` on a surviving server.',
+  damaged:
+    'If the region has other servers, start them: once they have a quorum, this one copies their data by itself. If too few are left, run doctor on one of them. If it was the only server, restore a backup with `steppe init -replace -restore=FILE`, and any other flags of its setup; but if just its data_dir/server/etcd/member.json is corrupt, delete that file.',
   'no-storage':
     'Follow the remedy of servers.storage, if there is one, or run this command again in a minute. If nothing changes, check that the servers reach etcd (their own members use port 4649), and read their logs.',
 };
@@ -89,6 +91,10 @@ function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
   if (leader.value.address !== '') return [];
   const reports = (code: HealthCode): boolean => health.value.some((result) => hasCode(result, code));
   if (reports('UNJOINED')) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
+  const damage = health.value.find((result) => hasCode(result, 'ETCD_DATA_DAMAGED'));
+  if (damage !== undefined) return ofAgent('damaged', damage.message);
+  // Its health has the cause and the remedy.
+  if (reports('SERVER_COPIED')) return [{ subject: '', reason: 'the server that was asked is held back' }];
   if (reports('ETCD_MEMBER_FAILING')) return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
   const { kind, cause } = outageOf(region, reports);
   const dataDir = machine.agents.find(({ role }) => role === 'server')?.dataDir;

@@ -18,7 +18,8 @@ import {
   type Facts,
   type Gap,
 } from './check.js';
-import { expectedOf, explainsOutage, isAlive, needQuorum, REGION } from './quorum.js';
+import { repeatsOutage } from './health-findings.js';
+import { expectedOf, isAlive, needQuorum, REGION } from './quorum.js';
 
 type Outcomes<Remedies> = readonly (Diagnosis<keyof Remedies & string> | Gap)[];
 
@@ -133,12 +134,15 @@ const countFindings = ({ region: { leader, servers, autopilot } }: Facts): Outco
 const STORAGE_REMEDIES = {
   disk: 'Free space on that disk, or enlarge it, but delete nothing in data_dir/server. The server resumes by itself.',
   quota:
-    'Raise server.state.etcd.quota, and that of an external etcd, and restart the servers one at a time. `steppe system gc` then deletes what has ended.',
+    'Purge jobs and variables, and delete what has ended with `steppe system gc`. If that fails or is not enough, raise server.state.etcd.quota, and that of an external etcd, and restart the servers one at a time.',
+  replaced:
+    'The server works again. Check its disk, and delete data_dir/server/etcd/data.damaged, which nothing needs.',
   etcd: 'Check that it reaches etcd (the members of the servers use port 4649). Its log has the details: `steppe monitor -tail=100 -follow=false SERVER_FLAG`.',
 };
 
 function storageKind(result: CheckResult): keyof typeof STORAGE_REMEDIES {
   if (hasCode(result, 'ETCD_FULL')) return 'quota';
+  if (hasCode(result, 'ETCD_DATA_REPLACED')) return 'replaced';
   return hasCode(result, 'DISK_FULL') ? 'disk' : 'etcd';
 }
 
@@ -148,7 +152,7 @@ const storageFindings = ({ region }: Facts): Outcomes<typeof STORAGE_REMEDIES> =
       .filter(({ name }) => name === 'storage')
       .flatMap(
         (result): Outcomes<typeof STORAGE_REMEDIES> =>
-          valueOf(region.leader)?.address === '' && explainsOutage(result)
+          repeatsOutage(region, result)
             ? [{ subject: '', reason: 'the region has no leader' }]
             : [
                 {

@@ -9,7 +9,11 @@ const CODES_BY_TEXT = [
   [/\bdisk\b/, 'DISK_FULL'],
 ] as const;
 
-export type HealthCode = (typeof CODES_BY_TEXT)[number][1];
+export type HealthCode =
+  | (typeof CODES_BY_TEXT)[number][1]
+  | 'ETCD_DATA_DAMAGED'
+  | 'ETCD_DATA_REPLACED'
+  | 'SERVER_COPIED';
 
 interface Coded {
   readonly message: string;
