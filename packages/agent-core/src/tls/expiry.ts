@@ -56,9 +56,11 @@ export const warnsFrom = ({ startMs, endMs, isRenewed }: Expiry): number =>
   isRenewed ? startMs + OVERDUE * (endMs - startMs) : endMs - WARNING_MS;
 
 /** A short sentence without the path, because the health endpoint needs no token. */
-export function expirySummary({ file, kind, endMs, isRenewed }: Expiry, nowMs: number): string {
+export function expirySummary({ file, kind, startMs, endMs, isRenewed }: Expiry, nowMs: number): string {
+  const subject = `${kind === 'CA' ? 'a' : 'the'} ${kind} in ${file.setting}`;
+  if (nowMs < startMs) return `${subject} is not valid before ${timestamp(startMs)}`;
   const when = `${nowMs > endMs ? 'expired' : 'expires'} on ${timestamp(endMs)}`;
-  return `${kind === 'CA' ? 'a' : 'the'} ${kind} in ${file.setting} ${when}${isRenewed ? ', and its renewal is overdue' : ''}`;
+  return `${subject} ${when}${isRenewed ? ', and its renewal is overdue' : ''}`;
 }
 
 export function expiryWarning(expiry: Expiry, nowMs: number): string {

@@ -75,3 +75,11 @@ test('a client agent does not reload from a certificate of its CA to that of ano
   await expect(from('client')).rejects.toThrow('is not signed by a CA');
   await expect(from('stranger')).resolves.toBeUndefined();
 });
+
+test.each([
+  ['is not valid before', START_MS - DAY_MS],
+  ['expired on', END_MS + DAY_MS],
+])('health fails with a certificate that %s its date', (words, nowMs) => {
+  const { health } = monitorAt(nowMs, configOf({ autoRenew: true })).monitor;
+  expect(health).toEqual({ ok: false, code: 'CERTIFICATE_INVALID', message: expect.stringContaining(words) });
+});

@@ -72,10 +72,15 @@ export class TlsMonitor implements Startable, Reloadable {
     this.#announce();
   }
 
-  /** Never a failure: open connections keep working, and a restart would not help. */
+  /** Fails while peers refuse the agent's own certificate, although open connections keep working. */
   get health(): HealthResult {
     if (this.#watched.length === 0) return HEALTHY;
     const nowMs = this.#deps.clock.now();
+    const { certificate, ca } = this.#own;
+    for (const each of this.#config.tls.rpc ? [certificate, ca] : [certificate]) {
+      if (each !== undefined && (nowMs < each.startMs || nowMs > each.endMs))
+        return { ok: false, message: expirySummary(each, nowMs), code: 'CERTIFICATE_INVALID' };
+    }
     const due = this.#due(nowMs).map((each) => expirySummary(each, nowMs));
     return due.length === 0 ? HEALTHY : { ok: true, message: due.join('; ') };
   }

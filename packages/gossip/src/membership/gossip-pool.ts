@@ -39,6 +39,8 @@ export interface GossipPoolOptions {
   readonly snapshotFile?: string;
   /** Rejoins the pool of the snapshot even after a deliberate departure. Default: no. */
   readonly rejoinAfterLeave?: boolean;
+  /** While this returns a reason, the member exchanges its state with nobody, and so cannot join a pool. */
+  readonly isolation?: () => string | undefined;
 }
 
 export interface GossipPoolDeps {
@@ -85,7 +87,7 @@ export class GossipPool implements Membership, Startable {
 
   /** @throws GOSSIP_LISTEN_FAILED, GOSSIP_TAGS_TOO_LARGE */
   async start(): Promise<void> {
-    const { name, host, port, advertiseHost, tags, timing, encryptKey, snapshotFile } = this.#options;
+    const { name, host, port, advertiseHost, tags, timing, encryptKey, snapshotFile, isolation } = this.#options;
     const { clock, random, logger, metrics, memberGuard } = this.#deps;
     if (encryptKey !== undefined && this.#localKeyring?.toBase64()[0] !== encryptKey.reveal()) {
       logger.warn('WARNING: keyring exists but -encrypt given, using keyring', {
@@ -93,7 +95,10 @@ export class GossipPool implements Membership, Startable {
         fix: 'after a key rotation, put the new key into the configuration; otherwise delete the file to use the configured key',
       });
     }
-    const transport = new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, { clock, logger, metrics });
+    const transport = new NetTransport(
+      { host, port, streamIdleMs: timing.tcpTimeoutMs },
+      { clock, logger, metrics, isolation },
+    );
     const serf = new Serf(
       {
         ...NOMAD_SERF_TIMING,

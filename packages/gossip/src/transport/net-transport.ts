@@ -27,6 +27,8 @@ export interface NetTransportDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** While this returns a reason, no stream is opened or accepted. */
+  readonly isolation?: (() => string | undefined) | undefined;
 }
 
 /** A free TCP port may be in use for UDP, so several are tried. */
@@ -141,6 +143,8 @@ export class NetTransport implements Transport {
     try {
       // Resolving a host name would not respect the timeout, and a peer could choose the name.
       if (isIP(to.host) === 0) throw new Error('not an IP address');
+      const isolation = this.#deps.isolation?.();
+      if (isolation !== undefined) throw new Error(isolation);
       socket = connect({ host: to.host, port: to.port, noDelay: true });
     } catch (error) {
       queueMicrotask(() => fail(error));
@@ -159,7 +163,10 @@ export class NetTransport implements Transport {
 
   #listenTcp(handlers: TransportHandlers): Promise<Server> {
     const { host, port } = this.#options;
-    const server = createServer({ noDelay: true }, (socket) => this.#accept(this.#track(socket), handlers));
+    const server = createServer({ noDelay: true }, (socket) => {
+      if (this.#deps.isolation?.() === undefined) this.#accept(this.#track(socket), handlers);
+      else socket.destroy();
+    });
     return new Promise((resolve, reject) => {
       server.once('error', (error) => reject(listenFailure('tcp', { host, port }, error)));
       server.listen(port, host, () => {

@@ -9,10 +9,10 @@ test('a stale check names the fault of the storage that explains a missing leade
     trouble: { message: 'the etcd cluster has no quorum', isWritable: false },
   });
   expect(check.check({ stale: true })).toEqual({ ok: false, message: 'no leader: the etcd cluster has no quorum' });
-  expect(check.check({ stale: false }).message).toBe('No cluster leader');
+  expect(check.check({ stale: false })).toMatchObject({ message: 'No cluster leader' });
 });
 
 test('a warning of the storage is no cause', () => {
   const check = new LeaderCheck(leadership, { trouble: { message: 'etcd will fill up', isWritable: true } });
-  expect(check.check({ stale: true }).message).toBe('no leader');
+  expect(check.check({ stale: true })).toMatchObject({ message: 'no leader' });
 });

@@ -1,28 +1,36 @@
 import { HEALTHY, type HealthCheck, type HealthResult } from '@steppe/agent-core';
 import type { EngineFault, Leadership, StateEngine } from '@steppe/state';
 import type { ServerStartup } from '../state/server-startup.js';
+import type { LeaderContact } from './leader-contact.js';
 
-/** A server is healthy while it has the state and knows a leader. */
+/** A server is healthy while it has the state and reaches its leader. */
 export class LeaderCheck implements HealthCheck {
   readonly name = 'leader';
   readonly role = 'server';
   readonly #leadership: Leadership;
   readonly #engine: Pick<StateEngine, 'trouble'> | undefined;
-  readonly #startup: Pick<ServerStartup, 'isStarting' | 'message'> | undefined;
+  readonly #startup: Pick<ServerStartup, 'isStarting' | 'message' | 'heldBack'> | undefined;
+  readonly #contact: Pick<LeaderContact, 'check'> | undefined;
 
   constructor(
     leadership: Leadership,
     engine?: Pick<StateEngine, 'trouble'>,
-    startup?: Pick<ServerStartup, 'isStarting' | 'message'>,
+    startup?: Pick<ServerStartup, 'isStarting' | 'message' | 'heldBack'>,
+    contact?: Pick<LeaderContact, 'check'>,
   ) {
+    this.#contact = contact;
     this.#startup = startup;
     this.#leadership = leadership;
     this.#engine = engine;
   }
 
-  check({ stale }: { readonly stale: boolean }): HealthResult {
+  check({ stale }: { readonly stale: boolean }): HealthResult | Promise<HealthResult> {
+    const heldBack = this.#startup?.heldBack;
+    if (heldBack !== undefined) return { ok: false, message: heldBack, code: 'SERVER_COPIED' };
     const isStarting = this.#startup?.isStarting === true;
-    if (!isStarting && this.#leadership.leader() !== undefined) return HEALTHY;
+    const leader = this.#leadership.leader();
+    if (!isStarting && leader !== undefined)
+      return this.#leadership.isLeader ? HEALTHY : (this.#contact?.check(leader.rpcAddress) ?? HEALTHY);
     const trouble = this.#engine?.trouble;
     // The report shows one failed check, and the cause is more useful than its effect.
     if (trouble?.needsOperator === true) return resultOf(trouble, false);

@@ -8,9 +8,10 @@ import { Authenticator } from '@steppe/extension';
 import { AclEndpoints, FreshTokenResolver, StateAclSource, WorkloadTokens } from '@steppe/region';
 import { RpcContribution } from '@steppe/rpc/di';
 import { Clock, many, namedLogger, provide, Random } from '@steppe/runtime/di';
-import { Leadership, StateStore } from '@steppe/state/di';
+import { Leadership, StateEngine, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ForeignTokens } from '../authentication/foreign-tokens.js';
+import { StaleStateGuard } from '../authentication/stale-state-guard.js';
 
 /** Resolves tokens from the region's state, for this server and for client agents. */
 export const authenticationModule = new ContainerModule(({ bind, rebind }) => {
@@ -19,19 +20,21 @@ export const authenticationModule = new ContainerModule(({ bind, rebind }) => {
     {
       options: TokenResolverOptions,
       state: StateStore,
+      engine: StateEngine,
       leadership: Leadership,
       workloads: WorkloadTokens,
       foreign: ForeignTokens,
       clock: Clock,
     },
-    ({ options, state, leadership, workloads, foreign, clock }) => {
+    ({ options, state, engine, leadership, workloads, foreign, clock }) => {
       const resolver = new ServerTokenResolver(options, {
         clock,
         source: new StateAclSource(state),
         workloads,
         foreignToken: (secret) => foreign.tokenOf(secret),
       });
-      return new FreshTokenResolver({ resolver, state, leadership });
+      const fresh = new FreshTokenResolver({ resolver, state, leadership });
+      return options.aclEnabled ? new StaleStateGuard({ resolver: fresh, state, engine, leadership }) : fresh;
     },
   );
   provide(

@@ -12,6 +12,7 @@ import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, many, MetricSource, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, ServerState, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { LeaderContact } from '../cluster/leader-contact.js';
 import { RegionServers } from '../cluster/region-servers.js';
 import { ServerDeparture } from '../cluster/server-departure.js';
 import { ServerStats, StateStats } from '../cluster/server-stats.js';
@@ -46,7 +47,14 @@ export const clusterModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(ServerReports),
-    { state: StateStore, leadership: Leadership, ownClock: AgentClock, extensions: ExtensionComparison, clock: Clock },
+    {
+      state: StateStore,
+      leadership: Leadership,
+      ownClock: AgentClock,
+      contact: LeaderContact,
+      extensions: ExtensionComparison,
+      clock: Clock,
+    },
     ({ extensions, ...deps }) => new ServerReports({ ...deps, extensions: extensions.own }),
   );
   bind(RpcContribution).toService(ServerReports);

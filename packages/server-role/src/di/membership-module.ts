@@ -5,11 +5,14 @@ import { AgentConfig } from '@steppe/config/di';
 import { INSTALLED_VERSION } from '@steppe/domain/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
+import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
 import { ServerPeers } from '../cluster/server-peers.js';
 import { GossipStats } from '../cluster/server-stats.js';
+import { CopyCheck } from '../identity/copy-check.js';
+import { IdentityHold } from '../identity/identity-hold.js';
 import { gossipTiming, joinSettings } from '../membership/gossip-settings.js';
 import { memberGuard } from '../membership/member-guard.js';
 import { resolvingMembership } from '../membership/resolving-membership.js';
@@ -19,8 +22,8 @@ import { isEmbedded, runsMember } from '../state/member-settings.js';
 export const membershipModule = new ContainerModule(({ bind }) => {
   provide(
     bind(GossipPoolOptions),
-    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses },
-    ({ config, identity, addresses }) => {
+    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, hold: IdentityHold },
+    ({ config, identity, addresses, hold }) => {
       const { server, ports } = config;
       const directory = serverDir(config);
       return {
@@ -42,6 +45,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
           }),
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,
+        isolation: () => hold.reason && 'this server is held back',
         ...(server.encrypt.isEmpty ? {} : { encryptKey: server.encrypt }),
         ...(directory === undefined
           ? {}
@@ -49,6 +53,32 @@ export const membershipModule = new ContainerModule(({ bind }) => {
       };
     },
   );
+  provide(bind(IdentityHold), {}, () => new IdentityHold());
+  provide(
+    bind(CopyCheck),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      addresses: AgentAddresses,
+      hold: IdentityHold,
+      peers: ServerPeers,
+      membership: Membership,
+      rpc: RpcClient,
+      fatal: FatalErrors,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad'),
+    },
+    ({ config, identity: { serverId = '', region }, addresses, peers, fatal, ...deps }) => {
+      const directory = config.ports.rpc === 0 ? undefined : serverDir(config);
+      return new CopyCheck(
+        { serverId, address: addresses.peer, file: directory && join(directory, 'addresses.json') },
+        { ...deps, servers: () => peers.alive(region), onFatal: (error) => fatal.report(error) },
+      );
+    },
+  );
+  bind(Startable).toService(CopyCheck);
+  bind(RpcContribution).toService(CopyCheck);
   provide(bind(MemberGuard), { config: AgentConfig, identity: AgentIdentity }, ({ config, identity }) =>
     memberGuard({
       ownName: memberName(identity),

@@ -1,14 +1,17 @@
 import { AgentAddresses, AgentIdentity, HealthCheck } from '@steppe/agent-core/di';
-import { progressCheck, RequestAdmission, RpcCertificates, serverDir } from '@steppe/agent-core/internal';
+import { progressCheck, RequestAdmission, RpcCertificates, serverDir, StatusPing } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
+import { RpcClient } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ProgressProbe } from '@steppe/runtime/internal';
 import { Leadership, SingleServerOptions, StateEngine, StateOptions, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { LeaderContact } from '../cluster/leader-contact.js';
 import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
+import { IdentityHold } from '../identity/identity-hold.js';
 import { memberSettings, runsMember } from '../state/member-settings.js';
 import { StoredMembershipRules } from '../state/membership-rules.js';
 import { ServerStartup } from '../state/server-startup.js';
@@ -18,11 +21,12 @@ import { stateSettings } from '../state/state-settings.js';
 export const storageModule = new ContainerModule(({ bind }) => {
   provide(
     bind(SingleServerOptions),
-    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses },
-    ({ config, identity, addresses }) => ({
+    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, hold: IdentityHold },
+    ({ config, identity, addresses, hold }) => ({
       serverId: identity.serverId ?? '',
       rpcAddress: () => addresses.peer,
       bootstrapExpect: config.server.bootstrapExpect,
+      heldBack: () => hold.pending,
     }),
   );
   provide(
@@ -60,15 +64,21 @@ export const storageModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(ServerStartup),
-    { state: StateStore, engine: StateEngine, clock: Clock, logger: namedLogger('nomad') },
+    { state: StateStore, engine: StateEngine, hold: IdentityHold, clock: Clock, logger: namedLogger('nomad') },
     (deps) => new ServerStartup(deps),
   );
   bind(Startable).toService(ServerStartup);
   bind(RequestAdmission).toService(ServerStartup);
   provide(
+    bind(LeaderContact),
+    { rpc: RpcClient, clock: Clock },
+    ({ rpc, clock }) =>
+      new LeaderContact({ clock, ping: (address, options) => rpc.call(address, StatusPing, null, options) }),
+  );
+  provide(
     bind(LeaderCheck),
-    { leadership: Leadership, engine: StateEngine, startup: ServerStartup },
-    ({ leadership, engine, startup }) => new LeaderCheck(leadership, engine, startup),
+    { leadership: Leadership, engine: StateEngine, startup: ServerStartup, contact: LeaderContact },
+    ({ leadership, engine, startup, contact }) => new LeaderCheck(leadership, engine, startup, contact),
   );
   bind(HealthCheck).toService(LeaderCheck);
   provide(bind(StorageCheck), { engine: StateEngine }, ({ engine }) => new StorageCheck(engine));

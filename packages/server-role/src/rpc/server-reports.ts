@@ -4,6 +4,7 @@ import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, typ
 import type { Clock } from '@steppe/runtime';
 import type { ClockOffset } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
+import type { LeaderContact } from '../cluster/leader-contact.js';
 
 /**
  * How up to date the state of a server is. The request is the offset of that server's clock from the majority, if the
@@ -20,6 +21,7 @@ export interface ServerReportsDeps {
   readonly state: StateStore;
   readonly leadership: Leadership;
   readonly ownClock: Pick<AgentClock, 'update'>;
+  readonly contact: Pick<LeaderContact, 'didHear'>;
   readonly extensions?: readonly string[];
   readonly clock: Clock;
 }
@@ -28,8 +30,9 @@ export interface ServerReportsDeps {
 export class ServerReports implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
-  constructor({ state, leadership, ownClock, extensions = [], clock }: ServerReportsDeps) {
+  constructor({ state, leadership, ownClock, contact, extensions = [], clock }: ServerReportsDeps) {
     const report = async (offset: ClockOffset | null): Promise<ServerReport> => {
+      contact.didHear();
       ownClock.update(isOffset(offset) ? offset : undefined);
       const begunAt = clock.monotonic();
       // The state's freshness is only confirmed periodically, so its age is meaningful only after catching up.

@@ -4,10 +4,12 @@ import type { RpcServerOptions } from '@steppe/rpc';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import type { StateEngine, StateStore } from '@steppe/state';
 import { isSteppeError, SteppeError } from '@steppe/values';
+import type { IdentityHold } from '../identity/identity-hold.js';
 
 export interface ServerStartupDeps {
   readonly state: Pick<StateStore, 'isLoaded' | 'onDidCommit'>;
   readonly engine: Pick<StateEngine, 'trouble'>;
+  readonly hold?: Pick<IdentityHold, 'reason'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -39,11 +41,17 @@ export class ServerStartup implements Startable, RequestAdmission {
   }
 
   get isStarting(): boolean {
-    return this.#deps.state.isLoaded === false;
+    return this.#deps.state.isLoaded === false || this.heldBack !== undefined;
+  }
+
+  /** Set on a copy of another server, whose state is as wrong as none. */
+  get heldBack(): string | undefined {
+    return this.#deps.hold?.reason;
   }
 
   /** Says that the server is starting, and what it waits for. */
   get message(): string {
+    if (this.heldBack !== undefined) return this.heldBack;
     return `the server is starting: ${this.#deps.engine.trouble?.message ?? 'it has not loaded the state yet'}`;
   }
 
@@ -91,7 +99,7 @@ export class ServerStartup implements Startable, RequestAdmission {
       const timer = this.#deps.clock.setTimer(timeoutMs, finish);
       this.#waiting.add(finish);
     });
-    if (this.#deps.state.isLoaded === false) throw this.#error();
+    if (this.#deps.state.isLoaded === false || this.heldBack !== undefined) throw this.#error();
   }
 
   /** Clients of all releases retry on this code and on the first three words, and know that nothing was written. */

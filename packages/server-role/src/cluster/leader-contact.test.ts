@@ -1,0 +1,24 @@
+import { expect, jest, test } from '@jest/globals';
+import { SimClock } from '@steppe/testing';
+import { LeaderContact } from './leader-contact.js';
+
+test('callers share a ping, and see its failure until the leader answers or changes', async () => {
+  const clock = new SimClock();
+  const ping = jest.fn<() => Promise<void>>().mockResolvedValue();
+  const contact = new LeaderContact({ clock, ping });
+  expect([await contact.check('a'), await contact.check('a')]).toMatchObject([{ ok: true }, { ok: true }]);
+  await clock.advance(1_000);
+  expect(ping).toHaveBeenCalledTimes(1);
+  ping.mockRejectedValueOnce(new Error('connection refused'));
+  expect(await contact.check('a')).toMatchObject({ ok: false, code: 'LEADER_UNREACHABLE' });
+  expect(await contact.check('b')).toMatchObject({ ok: true });
+});
+
+test.each([true, false])('a slow leader counts as reached if it has called lately: %s', async (hasCalled) => {
+  const clock = new SimClock();
+  const contact = new LeaderContact({ clock, ping: () => new Promise(() => undefined) });
+  if (hasCalled) contact.didHear();
+  const result = contact.check('a');
+  await clock.advance(200);
+  expect((await result).ok).toBe(hasCalled);
+});

@@ -1,0 +1,82 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import type { RpcClient } from '@steppe/rpc';
+import { silentLogger, SystemRandom } from '@steppe/runtime';
+import { createTempDirectory, eventually, SimClock } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CopyCheck } from './copy-check.js';
+import { IdentityHold } from './identity-hold.js';
+
+let clock: SimClock;
+const machines = new Map<string, { readonly check: CopyCheck; readonly id: string }>();
+beforeEach(() => void (clock = new SimClock()));
+afterEach(() => Promise.all([...machines.keys()].map(powerOff)));
+
+async function powerOff(address: string): Promise<void> {
+  await machines.get(address)?.check.stop();
+  machines.delete(address);
+}
+
+const call = async (address: string, _: unknown, request: unknown): Promise<unknown> => {
+  const endpoint = machines.get(address)?.check.endpoints[0];
+  if (endpoint === undefined || !('handle' in endpoint)) throw new Error('connection refused');
+  return endpoint.handle(request as never, {} as never);
+};
+
+/** Boots from a disk that last ran at `a`, beside a server at `peer`. */
+async function boot(address: string, id = 'one') {
+  const file = join(createTempDirectory(), 'addresses.json');
+  writeFileSync(file, JSON.stringify({ own: ['a'], others: ['peer'] }));
+  const hold = new IdentityHold();
+  const fatal: Error[] = [];
+  const check = new CopyCheck(
+    { serverId: id, address, file },
+    {
+      hold,
+      servers: () => Array.from(machines, ([peerAddress, machine]) => ({ peerAddress, id: machine.id })),
+      membership: { onDidChange: () => () => undefined },
+      rpc: { call } as Pick<RpcClient, 'call'>,
+      onFatal: (error) => fatal.push(error),
+      clock,
+      random: new SystemRandom(),
+      logger: silentLogger,
+    },
+  );
+  machines.set(address, { check, id });
+  await check.start();
+  return { hold, fatal };
+}
+
+test('a copy is held back, also while the original restarts, and takes over once that is gone', async () => {
+  await boot('a');
+  const { hold } = await boot('b');
+  expect(hold.reason).toMatch(/runs at a.*join -new-machine/);
+  await powerOff('a');
+  await clock.advance(30_000);
+  await boot('peer', 'other');
+  expect((await boot('a')).hold.pending).toBeUndefined();
+  expect(hold.pending).toBeDefined();
+  await powerOff('a');
+  await clock.advance(62_000);
+  expect(hold.pending).toBeUndefined();
+});
+
+test('a server moves at once, even if another one has its old address', async () => {
+  await boot('a', 'other');
+  expect((await boot('b')).hold.pending).toBeUndefined();
+});
+
+test('the old machine of a server that has moved is held back', async () => {
+  await boot('peer', 'other');
+  await boot('b');
+  expect((await boot('a')).hold.reason).toMatch(/runs at b/);
+});
+
+test('a copy that has booted just before the original ends', async () => {
+  const { fatal } = await boot('b');
+  expect((await boot('a')).hold.pending).toBeUndefined();
+  await eventually(async () => {
+    await clock.advance(200);
+    expect(fatal).toMatchObject([{ code: 'SERVER_COPIED' }]);
+  });
+});

@@ -1,0 +1,176 @@
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import type { Membership, ServerMember } from '@steppe/gossip';
+import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
+import { newerMethod } from '@steppe/rpc/internal';
+import type { Clock, Logger, Phase, Random, Startable } from '@steppe/runtime';
+import { Duty, replaceFile } from '@steppe/runtime/internal';
+import { SteppeError } from '@steppe/values';
+import { readFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import * as v from 'valibot';
+import type { IdentityHold } from './identity-hold.js';
+
+const LOCATION = v.object({
+  /** Set if the asked server runs with the ID itself. Behind NAT, it tells the caller that it has reached itself. */
+  run: v.optional(v.string()),
+  /** Where gossip has a live server with the ID. */
+  addresses: v.array(v.string()),
+});
+const StatusLocateServer = newerMethod(
+  defineRpcMethod<string, v.InferOutput<typeof LOCATION>>('Status.LocateServer', {
+    callers: ['server'],
+    schema: v.string(),
+  }),
+);
+
+/** RPC addresses: where this data directory has run lately, and where the other servers were. */
+const ADDRESSES = v.object({ own: v.array(v.string()), others: v.array(v.string()) });
+type Addresses = v.InferOutput<typeof ADDRESSES>;
+
+const MAX_ADDRESSES = 8;
+/** Only a machine that is off makes a start wait this long. */
+const ASK_MS = { restarted: 1_000, moved: 3_000 };
+const REPEAT_MS = 2_000;
+/** A copy does not take over while the original merely restarts. */
+const SILENCE_MS = 60_000;
+/** A server at a new address keeps asking its old one, because an original and its copy often boot together. */
+const PROBATION_MS = 120_000;
+
+interface CopyCheckOptions {
+  readonly serverId: string;
+  readonly address: string;
+  /** `undefined` for a server without a lasting identity or address. */
+  readonly file: string | undefined;
+}
+
+interface CopyCheckDeps {
+  readonly hold: IdentityHold;
+  /** The other live servers of the region. */
+  readonly servers: () => readonly Pick<ServerMember, 'id' | 'peerAddress'>[];
+  readonly membership: Pick<Membership, 'onDidChange'>;
+  readonly rpc: Pick<RpcClient, 'call'>;
+  /** Ends the agent. */
+  readonly onFatal: (error: Error) => void;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Holds a server back while another machine runs with its ID. Only the answer of that machine itself counts as proof. */
+export class CopyCheck implements Startable, RpcContribution {
+  readonly name = 'copy-check';
+  readonly phase: Phase = 'storage';
+  readonly endpoints: readonly RpcEndpoint[];
+  readonly #options: CopyCheckOptions;
+  readonly #deps: CopyCheckDeps;
+  readonly #run: string;
+  readonly #duty: Duty;
+  #saved: Addresses = { own: [], others: [] };
+  /** When the original last answered, or when this server was released. */
+  #sinceMs = 0;
+  #unlisten: (() => void) | undefined;
+
+  constructor(options: CopyCheckOptions, deps: CopyCheckDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#run = options.file === undefined ? '' : deps.random.uuid();
+    // A full disk is reported elsewhere.
+    this.#duty = new Duty(
+      { task: 'look for copies of this server', round: () => this.#round() },
+      { clock: deps.clock },
+    );
+    this.endpoints = [
+      rpcEndpoint(StatusLocateServer, async (id) => ({
+        ...(id === options.serverId && deps.hold.pending === undefined && { run: this.#run }),
+        addresses: deps.servers().flatMap((server) => (server.id === id ? server.peerAddress : [])),
+      })),
+    ];
+  }
+
+  async start(): Promise<void> {
+    const { file } = this.#options;
+    if (file === undefined) {
+      this.#deps.hold.release();
+      return;
+    }
+    this.#saved = tryDecodeJson(ADDRESSES, await readFile(file, 'utf8').catch(() => '')) ?? this.#saved;
+    await this.#decide();
+    this.#unlisten = this.#deps.membership.onDidChange(() => this.#duty.wake());
+    this.#duty.start();
+  }
+
+  async stop(): Promise<void> {
+    this.#unlisten?.();
+    await this.#duty.stop();
+  }
+
+  get #formerAddresses(): readonly string[] {
+    return this.#saved.own.filter((each) => each !== this.#options.address);
+  }
+
+  async #round(): Promise<number | undefined> {
+    const { hold, clock, onFatal } = this.#deps;
+    if (hold.reason !== undefined) {
+      await this.#decide();
+      return REPEAT_MS;
+    }
+    const former = clock.monotonic() - this.#sinceMs < PROBATION_MS ? this.#formerAddresses : [];
+    await this.#save(former);
+    if (former.length === 0) return undefined;
+    const original = await this.#findOriginal(former);
+    if (original === undefined) return REPEAT_MS;
+    // Gossip and elections cannot be suspended once they run. The next start is held back.
+    onFatal(new SteppeError({ code: 'SERVER_COPIED' }, this.#holdFor(original)));
+    return undefined;
+  }
+
+  async #decide(): Promise<void> {
+    const { hold, clock, logger } = this.#deps;
+    const original = await this.#findOriginal([...this.#saved.own, ...this.#saved.others]);
+    if (original !== undefined) this.#holdFor(original);
+    else if (hold.reason === undefined || clock.monotonic() - this.#sinceMs >= SILENCE_MS) {
+      if (hold.reason !== undefined)
+        logger.warn('the other machine with the identity of this server is gone, so this one takes over');
+      this.#sinceMs = clock.monotonic();
+      hold.release();
+    }
+  }
+
+  #holdFor(original: string): string {
+    const { hold, clock, logger } = this.#deps;
+    const reason = `this server is a copy of the one that runs at ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off`;
+    if (hold.reason !== reason) logger.error(reason);
+    this.#sinceMs = clock.monotonic();
+    hold.hold(reason);
+    return reason;
+  }
+
+  /** Asks these servers, and those that they point to. @returns the address of another run with this server's ID */
+  async #findOriginal(addresses: readonly string[]): Promise<string | undefined> {
+    const { serverId, address: own } = this.#options;
+    const timeoutMs = this.#formerAddresses.length > 0 ? ASK_MS.moved : ASK_MS.restarted;
+    const asked = new Set([own]);
+    const ask = async (address: string): Promise<string> => {
+      const reply = v.parse(LOCATION, await this.#deps.rpc.call(address, StatusLocateServer, serverId, { timeoutMs }));
+      return reply.run === undefined || reply.run === this.#run ? askAll(reply.addresses) : address;
+    };
+    const askAll = (all: readonly string[]): Promise<string> => {
+      const unasked = all.filter((address) => !asked.has(address));
+      for (const address of unasked) asked.add(address);
+      return Promise.any(unasked.map(ask));
+    };
+    return askAll(addresses).catch(() => undefined);
+  }
+
+  async #save(former: readonly string[]): Promise<void> {
+    const { file, address } = this.#options;
+    const alive = this.#deps.servers().map(({ peerAddress }) => peerAddress);
+    const next: Addresses = {
+      own: [address, ...former].slice(0, MAX_ADDRESSES),
+      others: alive.length > 0 ? alive.toSorted().slice(0, MAX_ADDRESSES) : this.#saved.others,
+    };
+    if (file === undefined || isDeepStrictEqual(next, this.#saved)) return;
+    await replaceFile(file, JSON.stringify(next));
+    this.#saved = next;
+  }
+}
