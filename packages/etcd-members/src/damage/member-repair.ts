@@ -3,7 +3,7 @@ import type { EngineFault, EtcdMembership } from '@steppe/state';
 import { SteppeError } from '@steppe/values';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Peer } from '../member/bootstrap.js';
+import type { MemberReport, Peer } from '../member/bootstrap.js';
 import { DAMAGED_DIR, DATA_DIR, type MemberStateFile } from '../member/member-state-file.js';
 import { isSameMinor } from '../versions/upgrade-rules.js';
 import { EtcdCrashes, ROLLED_BACK } from './etcd-crashes.js';
@@ -11,7 +11,7 @@ import { findLostLog } from './lost-log.js';
 
 interface MemberRepairDeps {
   readonly stateFile: MemberStateFile;
-  readonly membership: Pick<EtcdMembership, 'isInQuorum' | 'list'>;
+  readonly membership: Pick<EtcdMembership, 'isInQuorum'>;
   readonly addressOf: (serverId: string) => string;
   /** Stops etcd. */
   readonly halt: () => Promise<void>;
@@ -29,13 +29,19 @@ export class MemberRepair {
   readonly #deps: MemberRepairDeps;
   #replaces: string | undefined;
   #hasWholeLog = false;
-  #knowsOthers = false;
+  /** Whether this server started as the only member, and has met no server that wanted to join. */
+  #isSole: boolean;
+  /** The servers that its disk knew at the start. */
+  readonly #seenIds: ReadonlySet<string>;
   #hasCopy: boolean;
 
   constructor(folder: string, deps: MemberRepairDeps) {
     this.#folder = folder;
     this.#deps = deps;
     this.#hasCopy = existsSync(join(folder, DAMAGED_DIR));
+    const { record } = deps.stateFile;
+    this.#isSole = record?.hasWorked === true && Object.keys(record.servers).length === 0;
+    this.#seenIds = new Set(record?.seen?.map(({ id }) => id));
     this.crashes = new EtcdCrashes(deps.clock);
   }
 
@@ -61,7 +67,7 @@ export class MemberRepair {
     if (this.#hasWholeLog || record?.hasWorked !== true) return;
     const directory = join(this.#folder, DATA_DIR, 'member');
     // This is how an operator empties the only server.
-    const isEmptied = Object.keys(record.servers).length === 0 && !existsSync(directory);
+    const isEmptied = this.#isSole && !existsSync(directory);
     const damage = isEmptied ? undefined : await findLostLog(directory);
     if (damage !== undefined) await this.#giveUp(damage, others);
     this.#hasWholeLog = true;
@@ -75,11 +81,18 @@ export class MemberRepair {
     if (damage !== undefined && isSameMinor(version, last)) await this.#giveUp(damage, others);
   }
 
-  /** A disk from the time when this was the only server has a quorum of its own. @throws as {@link checkFiles} */
+  noteReport({ cluster }: MemberReport): void {
+    if (cluster === undefined) this.#isSole = false;
+  }
+
+  /**
+   * A disk from the time when this was the only server has a quorum of its own, and etcd may never notice the fork.
+   * Members that this server has not admitted prove it. It takes two, so that never both sides give up.
+   * @throws as {@link checkFiles}
+   */
   async checkSplit(others: readonly Peer[]): Promise<void> {
-    if (this.#knowsOthers || others.length < 2 || (await this.#countInQuorum(others)) < 2) return;
-    if ((await this.#deps.membership.list()).length === 1) await this.#giveUp(ROLLED_BACK, others);
-    this.#knowsOthers = true;
+    const strangers = others.filter(({ id }) => !this.#seenIds.has(id));
+    if (this.#isSole && (await this.#countInQuorum(strangers)) >= 2) await this.#giveUp(ROLLED_BACK, others);
   }
 
   /** The servers whose cluster this one may join. @throws ETCD_DATA_DAMAGED, so that it never founds a new one */
@@ -100,6 +113,7 @@ export class MemberRepair {
       });
     }
     this.crashes.forget();
+    this.#isSole = false;
     this.#hasWholeLog = false;
     this.#replaces = undefined;
   }

@@ -166,8 +166,10 @@ export class LocalMember {
   }
 
   /** Requests the report of another server. */
-  report(serverId: string): Promise<MemberReport> {
-    return this.#supervisor.ask<MemberReport>(serverId, 'report');
+  async report(serverId: string): Promise<MemberReport> {
+    const report = await this.#supervisor.ask<MemberReport>(serverId, 'report');
+    this.#repair.noteReport(report);
+    return report;
   }
 
   async #end(): Promise<void> {
@@ -257,6 +259,7 @@ export class LocalMember {
     }
     this.#noteForeign(all.filter(({ report }) => isForeign(report, record.cluster)));
     const others = all.filter(({ id }) => !this.#foreignIds.includes(id));
+    await this.#repair.checkSplit(others);
     await this.#approve(program, others);
     const command = { ...program, args: etcdArguments(this.serverId, record, this.#options) };
     await this.#supervisor.run(command).catch((error: unknown) => {
@@ -265,7 +268,6 @@ export class LocalMember {
       throw error;
     });
     if (!(await this.#readStatus())) await this.#repair.checkCrashes(program.version, others);
-    else if (this.#status.isWorking) await this.#repair.checkSplit(others);
     if (this.#status.isWorking && (!record.hasWorked || record.isEmpty)) {
       if (record.isEmpty) await this.#deps.earlier.copy();
       this.#stateFile.update({ hasWorked: true, isEmpty: false });

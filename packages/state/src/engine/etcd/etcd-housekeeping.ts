@@ -50,7 +50,7 @@ const LOW_SPACE = 0.8;
 const NO_GROWTH = 0.85;
 /** Fraction of etcd's limit that still leaves room to elect a leader and to delete. */
 const WORKABLE = 0.97;
-/** The leader measures etcd again whenever it has written this fraction of the reserve. */
+/** The leader measures etcd again whenever it has written this fraction of the reserve, or of the quota. */
 const MEASURE_AFTER = 1 / 16;
 /** What a commit stores beside its rows, roughly. */
 const HEAD_BYTES = 1_024;
@@ -118,7 +118,8 @@ export class EtcdHousekeeping {
   /** A burst of writes could use up the reserve between two checks. */
   didWrite(bytes: number): void {
     this.#unmeasuredBytes += bytes + HEAD_BYTES;
-    const isDue = this.#unmeasuredBytes >= MEASURE_AFTER * (this.#limitBytes - this.#growthBytes);
+    const isDue =
+      this.#unmeasuredBytes >= MEASURE_AFTER * Math.min(this.#limitBytes - this.#growthBytes, this.#quotaBytes);
     if (!isDue || this.#denied.has('Status')) return;
     this.#unmeasuredBytes = 0;
     this.#deps.client.ask(STATUS, {}).then(
