@@ -15,7 +15,8 @@ const awaitThreeVoters = (): Promise<void> =>
 const stabilize = (time: string): Promise<string> =>
   s1(`steppe operator autopilot set-config -server-stabilization-time=${time}`);
 /** Unlike `steppe start`, this does not wait for a healthy server. */
-const SPAWN = 'setsid steppe agent -config=/etc/steppe/server.hcl >agent.log 2>&1 & echo $! >/var/lib/steppe/agent.pid';
+const SPAWN =
+  'setsid steppe agent -config=/etc/steppe/server.hcl >>/var/lib/steppe/agent.log 2>&1 & echo $! >/var/lib/steppe/agent.pid';
 const PASSPHRASE = "export STEPPE_BACKUP_PASSPHRASE='a long enough passphrase'";
 const DAMAGE = 'rm -r /var/lib/steppe/server/etcd/data/member/wal';
 const ETCD_RULES = ['sport', 'dport'].map((side) => `ipproto tcp ${side} 4649 prohibit`);
@@ -50,9 +51,7 @@ cluster.describe('the remedies for servers that run etcd', () => {
         await cluster.cutPower('s1');
         await s1(`${PASSPHRASE}; ${DAMAGE}; ${SPAWN}`);
       },
-      follow: async ({ run }) => {
-        await run('s1', '-restore', { FILE: 'all.backup' });
-      },
+      follow: ({ run }) => run('s1', '-restore', { FILE: 'all.backup' }),
     }));
 
   test('one server, then two, then a third without a vote', async () => {
