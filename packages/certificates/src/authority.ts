@@ -6,6 +6,8 @@ import { loadX509 } from './load-x509.js';
 import { validityOf, type Lifetime } from './validity.js';
 
 const SERIAL_BYTES = 16;
+/** A CA is not renewed, so it must be valid even if the clock that has created it was far ahead. */
+const LATEST_START_MS = Date.UTC(2026, 0);
 
 /** A certificate authority, in PEM. */
 export interface CertificateAuthority {
@@ -21,10 +23,12 @@ export async function createCa(options: Lifetime & { readonly name: string }): P
   const key = createKey();
   const serialNumber = newSerialNumber();
   const { signCa } = await loadX509();
+  const { validFrom, validTo } = validityOf(options);
   const certificate = await signCa({
     serialNumber,
     subject: { commonName: `${options.name} ${serialNumber.toString('hex', 0, 8)}` },
-    ...validityOf(options),
+    validFrom: new Date(Math.min(validFrom.getTime(), LATEST_START_MS)),
+    validTo,
     key: createPrivateKey(key),
     permittedDomains: [],
   });

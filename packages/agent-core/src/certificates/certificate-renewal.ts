@@ -3,17 +3,19 @@ import { createCertificateRequest } from '@steppe/certificates';
 import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp } from '@steppe/domain';
-import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
-import { Duty, SerialQueue } from '@steppe/runtime/internal';
+import type { Clock, Logger, Metrics, Phase, Random, Startable, Timer } from '@steppe/runtime';
+import { Duty, onClockJump, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { Reloadable, Reloader } from '../reload/reloader.js';
 import type { IssuedCertificate } from '../rpc/certificate-methods.js';
 import { checkReplaceable, readPem, replacePem } from './pem-files.js';
-import { dueAtMs, pauseMs, retryMs, validityOf, type Validity } from './renewal-schedule.js';
+import { dueAtMs, isValidAt, pauseMs, retryMs, validityOf, type Validity } from './renewal-schedule.js';
 
-/** Timers notice neither a suspended machine nor a corrected clock. */
+/** Small steps of the clock add up. */
 const MAX_SLEEP_MS = 600_000;
+/** Without a valid certificate. Nothing tells this agent when the clock of a server has been corrected. */
+const MAX_INVALID_PAUSE_MS = 30_000;
 
 /** Where an agent gets its certificates. */
 export interface CertificateSource {
@@ -21,7 +23,7 @@ export interface CertificateSource {
   isOutdated?(certificate: string): boolean;
   obtain(
     request: string,
-    options: { readonly isExpired: boolean; readonly signal: AbortSignal },
+    options: { readonly isInvalid: boolean; readonly signal: AbortSignal },
   ): Promise<IssuedCertificate>;
 }
 
@@ -45,6 +47,7 @@ export class CertificateRenewal implements Startable, Reloadable {
   readonly #duty: Duty;
   readonly #stopping = new AbortController();
   #jitter: number | undefined;
+  #jumps: Timer | undefined;
   #failures = 0;
   /** On the monotonic clock. */
   #notBeforeMs = 0;
@@ -73,25 +76,31 @@ export class CertificateRenewal implements Startable, Reloadable {
       });
     }
     this.#duty.start();
+    this.#jumps = onClockJump(this.#deps.clock, () => void this.#reconsider(this.#deps.reloader.config));
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the agent is stopping'));
+    this.#jumps?.cancel();
     await this.#duty.stop();
     await this.#renewals.waitUntilDrained();
   }
 
   /** The operator may have removed the cause of a failure, or installed another certificate. */
   async reload(config: AgentConfig): Promise<void> {
-    this.#deps.logger.faults?.set(this, undefined);
-    await this.#warnIfReadOnly(config);
-    this.#notBeforeMs = 0;
-    this.#duty.wake();
+    await this.#reconsider(config);
   }
 
   /** Renews the certificate now, after any renewal in progress. @returns when the new one expires */
   renew(): Promise<number> {
     return this.#renewals.run(() => this.#attempt().finally(() => this.#duty.wake()));
+  }
+
+  async #reconsider(config: AgentConfig): Promise<void> {
+    this.#deps.logger.faults?.set(this, undefined);
+    await this.#warnIfReadOnly(config);
+    this.#notBeforeMs = 0;
+    this.#duty.wake();
   }
 
   /** @returns the time until the next look */
@@ -110,11 +119,11 @@ export class CertificateRenewal implements Startable, Reloadable {
     const { source, certificate, clock, random } = this.#deps;
     this.#jitter ??= random.next();
     const isOutdated = source.isOutdated?.(certificate()) === true;
-    return isOutdated ? 0 : dueAtMs(this.#validity(), this.#jitter) - clock.now();
+    return isOutdated || !this.#isValid() ? 0 : dueAtMs(this.#validity(), this.#jitter) - clock.now();
   }
 
   async #attempt(): Promise<number> {
-    const { clock, random, logger, metrics } = this.#deps;
+    const { random, logger, metrics } = this.#deps;
     const before = this.#validity();
     try {
       await this.#replace();
@@ -123,7 +132,7 @@ export class CertificateRenewal implements Startable, Reloadable {
       this.#failures += 1;
       // After an early renewal by hand, no further attempt follows that would clear the fault.
       if (this.isEnabled && this.#untilDueMs() <= 0) logger.faults?.set(this, 'the certificate cannot be renewed');
-      this.#notBeforeMs = clock.monotonic() + retryMs(before, this.#failures, random.next());
+      this.#pause(retryMs(before, this.#failures, random.next()));
       metrics.incrCounter(AGENT_METRICS.certificateRenewalFailures);
       const fields = { error: errorMessage(error), expires: encodeTimestamp(before.toMs) };
       logger[this.#isExpired() ? 'error' : 'warn']('failed to renew the certificate', fields);
@@ -132,10 +141,14 @@ export class CertificateRenewal implements Startable, Reloadable {
     const validity = this.#validity();
     this.#failures = 0;
     logger.faults?.set(this, undefined);
-    this.#notBeforeMs = clock.monotonic() + pauseMs(validity);
+    this.#pause(pauseMs(validity));
     metrics.incrCounter(AGENT_METRICS.certificateRenewals);
     logger.info('certificate renewed', { expires: encodeTimestamp(validity.toMs) });
     return validity.toMs;
+  }
+
+  #pause(ms: number): void {
+    this.#notBeforeMs = this.#deps.clock.monotonic() + (this.#isValid() ? ms : Math.min(ms, MAX_INVALID_PAUSE_MS));
   }
 
   async #replace(): Promise<void> {
@@ -143,7 +156,7 @@ export class CertificateRenewal implements Startable, Reloadable {
     const { signal } = this.#stopping;
     signal.throwIfAborted();
     const request = await createCertificateRequest(await readPem('tls.key_file', reloader.config.tls.keyFile));
-    const issued = await source.obtain(request, { isExpired: this.#isExpired(), signal });
+    const issued = await source.obtain(request, { isInvalid: !this.#isValid(), signal });
     await reloader.replaceTlsFiles((config) => installCertificate(issued, config, clock.now()));
   }
 
@@ -163,6 +176,10 @@ export class CertificateRenewal implements Startable, Reloadable {
     return validityOf(this.#deps.certificate());
   }
 
+  #isValid(): boolean {
+    return isValidAt(this.#validity(), this.#deps.clock.now());
+  }
+
   #isExpired(): boolean {
     return this.#validity().toMs <= this.#deps.clock.now();
   }
@@ -180,6 +197,9 @@ async function installCertificate(
   if (issuerIn(ca, certificate) === undefined) throw new Error("none of the server's CAs has signed the certificate");
   if (Date.parse(leaf.validTo) <= nowMs) {
     throw new Error(`the new certificate has expired by this machine's clock, which shows ${encodeTimestamp(nowMs)}`);
+  }
+  if (certificatesIn(ca).every(({ validFrom }) => Date.parse(validFrom) > Date.parse(leaf.validTo))) {
+    throw new Error("the new certificate ends before its CA begins; check the server's clock");
   }
   await checkReplaceable('tls.cert_file', tls.certFile);
   const bundle = certificatesIn(ca).join('');

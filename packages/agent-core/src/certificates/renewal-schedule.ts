@@ -16,6 +16,8 @@ export function validityOf(pem: string | Buffer): Validity {
   return { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) };
 }
 
+export const isValidAt = ({ fromMs, toMs }: Validity, nowMs: number): boolean => fromMs <= nowMs && nowMs < toMs;
+
 /** When a certificate is due for renewal. @param jitter - from 0 to 1 */
 export const dueAtMs = ({ fromMs, toMs }: Validity, jitter: number): number =>
   fromMs + (toMs - fromMs) * (0.5 + SPREAD * jitter);

@@ -37,12 +37,12 @@ export class ServerSource implements CertificateSource {
 
   async obtain(
     request: string,
-    { isExpired, signal }: { readonly isExpired: boolean; readonly signal: AbortSignal },
+    { isInvalid, signal }: { readonly isInvalid: boolean; readonly signal: AbortSignal },
   ): Promise<IssuedCertificate> {
     const { client } = this.#deps;
     const renewal = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal(), request };
     const problems: string[] = [];
-    for (const [address, host, ask] of isExpired
+    for (const [address, host, ask] of isInvalid
       ? await this.#renewByHttps(renewal, signal)
       : this.#byRpc(renewal, signal)) {
       try {
@@ -55,7 +55,11 @@ export class ServerSource implements CertificateSource {
       }
     }
     const cause = problems.join('; ') || 'no servers are known';
-    throw new Error(isExpired ? `it has expired; if this persists, run "steppe join" again (${cause})` : cause);
+    throw new Error(
+      isInvalid
+        ? `it is not valid yet, or it has expired; if this persists, run "steppe join" again (${cause})`
+        : cause,
+    );
   }
 
   /**
@@ -92,7 +96,7 @@ export class ServerSource implements CertificateSource {
       .map((server) => [server, hostOf(server), () => rpc.call(server, NodeRenewCertificate, renewal, options)]);
   }
 
-  /** RPC refuses an expired certificate. */
+  /** RPC refuses a certificate outside of its period. */
   async #renewByHttps(renewal: RenewalRequest, signal: AbortSignal): Promise<readonly Attempt[]> {
     const { client, region, ports, tls } = this.#deps.config();
     const { renewByHttps } = await import('./https-renewal.js');

@@ -75,7 +75,9 @@ function* checkAgent(block: LoadedBlock, context: CheckContext): Findings {
   const invalid = validityProblem(leaf, context.nowMs);
   const isExpired = context.nowMs > endOf(leaf);
   if (invalid !== undefined && !(isExpired && context.willRenew)) {
-    const remedy = isExpired ? 'renew it, or correct the clock' : 'correct the clock';
+    const remedy = isExpired
+      ? 'renew it, or correct the clock'
+      : 'correct the clock, or renew it if the clock is right';
     // A renewed certificate is valid for the other agents, even if this machine's clock is behind.
     yield { isError: isExpired || !tls.autoRenew, message: problemWith(certFile, `${invalid}; ${remedy}`) };
   }

@@ -1,7 +1,6 @@
 import { formatSpan } from '../../format/time.js';
 import type { Expiring } from '../facts/tls-files.js';
 import type { Finding } from './check.js';
-import { SYNCHRONIZE } from './region-clock.js';
 
 const DAY_MS = 86_400_000;
 const WARNING_MS = 30 * DAY_MS;
@@ -13,6 +12,8 @@ const REMEDIES = {
   certificate:
     'Create a new one with `steppe tls cert create`, replace the certificate and its key, and reload the agent with SIGHUP.',
   CA: 'Run `steppe tls ca rotate`. With hand-made certificates, create a new CA with `steppe tls ca create`, add it to ca_file on all agents, and then replace their certificates.',
+  earlyCa:
+    'Wait until it is valid, or replace it and all certificates with `steppe tls ca create` and `steppe tls cert create`.',
   renewal:
     'Its renewal is overdue. Run `steppe tls cert renew` with the -node-id or -server-id of that agent: it says what fails.',
   restart:
@@ -28,8 +29,10 @@ export function expiryFindings(subject: string, certificate: Expiring, nowMs: nu
     return [{ severity: 'critical', subject, cause: `${named} expired at ${timeOf(expiresMs)}`, remedy }];
   }
   if (startsMs !== undefined && startsMs > nowMs) {
-    const cause = `${named} is not valid before ${timeOf(startsMs)}, so this clock is probably behind`;
-    return [{ severity: 'critical', subject, cause, remedy: SYNCHRONIZE }];
+    const cause = `${named} is not valid before ${timeOf(startsMs)}, and this machine's time is ${timeOf(nowMs)}`;
+    const replacement = kind === 'CA' ? REMEDIES.earlyCa : REMEDIES[renewsItself ? 'restart' : kind];
+    const remedy = `If that time is wrong, correct it. Otherwise a clock that was ahead has issued the ${kind}. ${replacement}`;
+    return [{ severity: 'critical', subject, cause, remedy }];
   }
   const cause = `${named} expires in ${formatSpan(leftMs)}, at ${timeOf(expiresMs)}`;
   if (renewsItself) {
