@@ -1,8 +1,16 @@
-import { isTerminalAllocation, type Allocation, type Deployment, type Evaluation, type JobKey } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  type Allocation,
+  type Deployment,
+  type Evaluation,
+  type Job,
+  type JobKey,
+} from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, type JobRow, type StateReader } from '@steppe/state';
 
 /** Number of a job's evaluations that {@link jobEvalIndex} reads. */
 const MAX_COMPARED = 32;
+const FOLLOW_UPS: ReadonlySet<string> = new Set(['max-disconnect-timeout', 'alloc-reschedule', 'alloc-failure']);
 
 /**
  * The id at which the last search found a live allocation of a job. The next one starts there, so that a job whose
@@ -53,11 +61,36 @@ export function* waitingEvaluations(
   yield* reader.find(EVALUATIONS, 'openOfJob', `${jobKey(job)} ${status}`);
 }
 
-/** Yields one evaluation of the job, if there is any: one that is not terminal, if possible. */
-export function* mostOpenEvaluation(reader: StateReader, job: JobKey): Generator<Evaluation, undefined> {
-  const [open] = reader.ordered(EVALUATIONS, 'openOfJob', { prefix: `${jobKey(job)} ` });
-  const [found] = open === undefined ? reader.find(EVALUATIONS, 'job', jobKey(job)) : [open];
-  if (found !== undefined) yield found;
+/**
+ * For a job without live allocations: yields one evaluation, if there is any, and one that still has work if possible.
+ * A follow-up that nothing waits for counts as complete. It is not canceled, because a stopped job may start again.
+ */
+export function* mostOpenEvaluation(reader: StateReader, job: Job): Generator<Pick<Evaluation, 'status'>, undefined> {
+  let awaited: ReadonlySet<string> | undefined;
+  for (const open of reader.ordered(EVALUATIONS, 'openOfJob', { prefix: `${jobKey(job)} ` })) {
+    const { id, status, waitUntilMs, triggeredBy } = open;
+    const isFollowUp = status === 'pending' && waitUntilMs > 0 && FOLLOW_UPS.has(triggeredBy);
+    if (isFollowUp && !(awaited ??= awaitedFollowUps(reader, job)).has(`${triggeredBy} ${id}`)) continue;
+    yield open;
+    return;
+  }
+  const [any] = reader.find(EVALUATIONS, 'job', jobKey(job));
+  if (any !== undefined) yield { status: 'complete' };
+}
+
+/** The triggers and ids of the follow-ups that will replace an ended allocation. */
+function awaitedFollowUps(reader: StateReader, job: Job): ReadonlySet<string> {
+  const awaited = new Set<string>();
+  const groups = new Set(job.taskGroups.filter(({ count }) => count !== 0).map(({ name }) => name));
+  for (const each of job.stop ? [] : reader.find(ALLOCATIONS, 'job', jobKey(job))) {
+    const { followupEvalId: id, nextAllocation, clientStatus, desiredStatus } = each;
+    if (id === '' || nextAllocation !== '' || clientStatus === 'complete' || !groups.has(each.taskGroup)) continue;
+    awaited.add(`alloc-failure ${id}`);
+    // A new version of a batch job runs from the start.
+    const isOutdated = job.type === 'batch' && each.jobModifyIndex < job.jobModifyIndex;
+    if (desiredStatus === 'run' && !isOutdated) awaited.add(`alloc-reschedule ${id}`);
+  }
+  return awaited;
 }
 
 /**

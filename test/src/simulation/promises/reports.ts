@@ -35,9 +35,24 @@ export function checkSummary({ state }: View, job: Job): void {
     job.type === 'system' ||
     allocationsOf(state, job.id).some(isLive) ||
     (deployment !== undefined && isActive(deployment));
-  const status = isRunningJob ? 'running' : open.length > 0 ? 'pending' : 'dead';
+  const mayPlace = ({ id, waitUntilMs, triggeredBy }: (typeof open)[number]): boolean =>
+    waitUntilMs === 0 ||
+    (!job.stop &&
+      triggeredBy !== 'max-disconnect-timeout' &&
+      allocationsOf(state, job.id).some(
+        (each) =>
+          each.followupEvalId === id &&
+          each.nextAllocation === '' &&
+          job.taskGroups.some(({ name, count }) => name === each.taskGroup && count !== 0) &&
+          (triggeredBy === 'alloc-failure'
+            ? each.clientStatus !== 'complete'
+            : each.clientStatus === 'failed' &&
+              each.desiredStatus === 'run' &&
+              (job.type !== 'batch' || each.jobModifyIndex === job.jobModifyIndex)),
+      ));
+  const status = isRunningJob ? 'running' : open.some(mayPlace) ? 'pending' : 'dead';
   expectThat(
-    job.status === status || (job.status === 'pending' && status === 'dead'),
+    job.status === status || (job.status === 'pending' && open.length === 0 && status === 'dead'),
     'the status of a job is true',
     `${job.id} is ${status}, not ${job.status}`,
   );
