@@ -69,7 +69,16 @@ test('streams events of jobs and their evaluations in the order of the writes', 
     token: 'reader',
   });
   expect(await again.readUntil('"JobRegistered"')).not.toContain('"Evaluation"');
+  expect(again.response.headers.has('X-Steppe-Event-Gap')).toBe(false);
   again.leave();
+});
+
+test.each([true, false])('a gap has a header, and a line only on request: %s', async (gaps) => {
+  await agent.put('/v1/jobs', { Job: sampleJob(`gaps-${gaps}`) }, 'root');
+  const stream = await openStream(agent, `${PATH}?index=1000000&gaps=${gaps}`, { token: 'root' });
+  expect(stream.response.headers.get('X-Steppe-Event-Gap')).toBe('true');
+  expect((await stream.readUntil('"Events"')).startsWith('{}\n{"Gap":true}\n')).toBe(gaps);
+  stream.leave();
 });
 
 test.each([

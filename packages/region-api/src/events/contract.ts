@@ -74,6 +74,10 @@ const BY_TOPIC: AclRule = withChecks(
 );
 
 const QUERY = {
+  gaps: {
+    type: 'boolean',
+    description: 'Whether to send `{"Gap":true}` first if events since `index` may be missing.',
+  },
   index: { type: 'integer', minimum: 0, description: 'Starts with the write that has this index.' },
   topic: { ...listOf(TEXT), description: 'Such as `Job`, or `Job:web` for one object. Default: all.' },
 } as const;

@@ -1,5 +1,5 @@
 import type { VariableKey } from '@steppe/domain';
-import { JSON_HEADERS, type StreamSlots } from '@steppe/http/internal';
+import { flagParameter, JSON_HEADERS, type StreamSlots } from '@steppe/http/internal';
 import { namespaceOf, type ApiRequest, type Reply, type StreamWriter } from '@steppe/http';
 import { namespacesOf, type StateEvents } from '@steppe/region';
 import { EventFeed, FeedStream } from '@steppe/region/internal';
@@ -58,7 +58,7 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     }
     // An index above 2^53 cannot be represented exactly, but no state reaches it.
     const events = new FeedStream(
-      { filter, namespace, fromIndex: Number(common.index) },
+      { filter, namespace, fromIndex: Number(common.index), reportsGap: flagParameter(query, 'gaps') },
       {
         state,
         feed: this.#feed,
@@ -72,6 +72,7 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     );
     const release = await this.#deps.slots.take(request);
     const run: StreamWriter = (sink, options) => events.run(sink, options).finally(release);
-    return { kind: 'stream', headers: JSON_HEADERS, run, isShared: true };
+    const headers = events.checkGap() ? { ...JSON_HEADERS, 'X-Steppe-Event-Gap': 'true' } : JSON_HEADERS;
+    return { kind: 'stream', headers, run, isShared: true };
   }
 }

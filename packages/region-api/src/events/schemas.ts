@@ -68,4 +68,4 @@ const EVENT = named(
 );
 
 /** The changes of one write. An empty object tells that the stream is still open. */
-export const EVENTS = named('Events', objectOf({}, { Events: listOf(EVENT), Index: INTEGER }));
+export const EVENTS = named('Events', objectOf({}, { Events: listOf(EVENT), Gap: FLAG, Index: INTEGER }));

@@ -51,9 +51,12 @@ class Fixture {
     await this.clock.advance(0);
   }
 
-  run(topics: readonly string[] = [], { namespace = 'default', fromIndex = 0 } = {}): Promise<void> {
+  run(
+    topics: readonly string[] = [],
+    { namespace = 'default', fromIndex = 0, reportsGap = false } = {},
+  ): Promise<void> {
     const stream = new EventStream(
-      { filter: new EventFilter(topics), namespace, fromIndex },
+      { filter: new EventFilter(topics), namespace, fromIndex, reportsGap },
       { state: this.state, events: this.events, clock: this.clock, mayRead: async (name) => this.readable.has(name) },
     );
     const sink = {
@@ -80,6 +83,23 @@ class Fixture {
 }
 
 describe('an event stream', () => {
+  test.each([
+    [0, false],
+    [3, true],
+    [4, false],
+    [5, false],
+    [6, true],
+  ])('from the index %d reports a gap: %s', async (fromIndex, hasGap) => {
+    const fixture = new Fixture();
+    fixture.base = 3;
+    await fixture.write(evaluationCommit(4));
+    const running = fixture.run([], { fromIndex, reportsGap: true });
+    await fixture.clock.advance(0);
+    expect(fixture.lines[1] === '{"Gap":true}').toBe(hasGap);
+    fixture.leaving.abort();
+    await running;
+  });
+
   test('sends all events in memory and new ones, and heartbeats while there are none', async () => {
     const fixture = new Fixture();
     fixture.base = 3;

@@ -26,6 +26,8 @@ export interface EventStreamOptions {
    * stream starts with the closest one.
    */
   readonly fromIndex: number;
+  /** Whether to send `{"Gap": true}` before the events if the stream cannot start there; default false. */
+  readonly reportsGap?: boolean;
 }
 
 export interface EventStreamDeps {
@@ -44,6 +46,7 @@ export interface EventStreamDeps {
 
 const HEARTBEAT_MS = 10_000;
 const HEARTBEAT: Line = [Buffer.from('{}\n')];
+const GAP: Line = [Buffer.from('{"Gap":true}\n')];
 /** A reader that accepts nothing for this long is disconnected. */
 const MAX_STALL_MS = 60_000;
 
@@ -88,16 +91,30 @@ export class FeedStream {
   readonly #options: EventStreamOptions;
   readonly #deps: Omit<EventStreamDeps, 'events'> & Sharing;
   #lane: SliceLane = 'live';
+  #wasComplete = false;
 
   constructor(options: EventStreamOptions, deps: Omit<EventStreamDeps, 'events'> & Sharing) {
     this.#options = options;
     this.#deps = deps;
   }
 
+  /** Whether the reader may miss events, because its index is too old or from a history that this server lacks. */
+  checkGap(): boolean {
+    const { state, feed } = this.#deps;
+    const { fromIndex } = this.#options;
+    // An empty state has the index 1.
+    const hasGap = fromIndex > state.index + 1 || (fromIndex > 0 && Math.max(1, fromIndex - 1) < feed.oldestInLog());
+    this.#wasComplete ||= !hasGap;
+    return hasGap;
+  }
+
   /** See {@link EventStream.run}. */
   async run(sink: ByteSink, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { state, feed, clock } = this.#deps;
-    const { fromIndex } = this.#options;
+    const { fromIndex, reportsGap = false } = this.#options;
+    const hasGap = this.checkGap();
+    // The reader has been told that there is none, and learns better when it reconnects.
+    if (hasGap && this.#wasComplete) return;
     const pause = new WakeableSleep({ clock });
     const log = { isReset: false };
     const isAhead = fromIndex > state.index;
@@ -117,6 +134,7 @@ export class FeedStream {
       let lastWrittenMs = clock.monotonic();
       // Nomad: the first line tells the reader that the stream is open.
       await this.#writeLine(sink, HEARTBEAT, signal);
+      if (hasGap && reportsGap) await this.#writeLine(sink, GAP, signal);
       while (!signal.aborted && !log.isReset && feed.reaches(reader.position)) {
         const commit = feed.after(reader.position);
         this.#lane = feed.isFarBehind(reader.position) ? 'late' : 'live';

@@ -46,7 +46,8 @@ export async function exportLog(session: DebugSession, target: DebugTarget, opti
 
 /** Captures cluster events until the capture ends. If the agent has no event stream, the file contains the error. */
 export async function captureEvents(session: DebugSession, index: number, topics: readonly string[]): Promise<void> {
-  const query = { ...session.query, index: `${index}`, ...(topics.length === 0 ? {} : { topic: topics }) };
+  const start = { index: `${index}`, ...(index > 0 && { gaps: 'true' }) };
+  const query = { ...session.query, ...start, ...(topics.length === 0 ? {} : { topic: topics }) };
   const file = await session.bundle.openText('cluster/eventstream.json');
   try {
     const { body } = await session.client.download('/v1/event/stream', query, { signal: session.signal });
