@@ -1,9 +1,12 @@
-import type { ApiClient, Job, JobListStub, JobSummary } from '@steppe/api';
+import type { ApiClient, Job, JobHealth, JobListStub, JobSummary } from '@steppe/api';
 import { encodeLaunch, nextLaunch, PERIODIC_WIRE, type JobDocument } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatUpcoming } from '../format/time.js';
+
+/** A launch takes a moment, and clocks differ. */
+const OVERDUE_MS = 5_000;
 
 /** Whether a job runs only when it is dispatched. */
 export const isParameterized = ({
@@ -30,10 +33,14 @@ export function withNextLaunch(message: string, job: JobDocument | Job): string 
 }
 
 /** The next launch time for display; `undefined` unless the job is periodic. */
-export function nextLaunchText(job: Job, nowMs: number): string | undefined {
+export function nextLaunchText(job: Job, nowMs: number, health: JobHealth | undefined): string | undefined {
   const { Periodic, Stop } = job;
   if (!Periodic || isParameterized(job)) return undefined;
-  return Stop ? 'none (job stopped)' : (nextLaunchOf(Periodic, nowMs) ?? 'none');
+  if (Stop) return 'none (job stopped)';
+  // Only the servers know which launches have been made.
+  const { NextLaunch: next, Status } = health ?? {};
+  if (next === undefined) return Status === 'stopped' ? 'none' : (nextLaunchOf(Periodic, nowMs) ?? 'none');
+  return nowMs - Date.parse(next) > OVERDUE_MS ? `${next} (overdue)` : formatUpcoming(next, nowMs);
 }
 
 /** The direct children of a periodic or parameterized job. */

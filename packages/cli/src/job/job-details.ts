@@ -6,7 +6,7 @@ import { allocTable } from '../alloc/alloc-table.js';
 import { deploymentDetails } from '../deployment/deployment-table.js';
 import { systemFailures } from '../eval/current-failures.js';
 import { jobEvalTable } from '../eval/eval-table.js';
-import { isParameterized, nextLaunchText } from './child-jobs.js';
+import { isParameterized } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
 import { placementFailures, type PlacementFailures } from '../eval/placement-failure.js';
 
@@ -29,8 +29,7 @@ interface DisplayOptions {
 }
 
 /** The fields of a job. */
-export function jobBasics(job: Job, nowMs: number, health?: string): string {
-  const launch = nextLaunchText(job, nowMs);
+export function jobBasics(job: Job, launch: string | undefined, health?: string): string {
   const token = job.DispatchIdempotencyToken ?? '';
   return formatKeyValues([
     ['ID', job.ID],

@@ -7,7 +7,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
-import { isParent, parentJobDetails, fetchChildJobs } from './child-jobs.js';
+import { fetchChildJobs, isParent, nextLaunchText, parentJobDetails } from './child-jobs.js';
 import { buildChildFailureSection, buildJobFailureSections } from './job-failures.js';
 import { findJob } from './job-lookup.js';
 import { jobTable } from './job-table.js';
@@ -61,7 +61,8 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
   const job = await read(client.get('/v1/job/{id}', found));
   const nowMs = Date.now();
   if (flags.short === true && flags.json !== true && flags.t === undefined) {
-    io.writeOut(`${jobBasics(job, nowMs)}\n`);
+    const health = job.Periodic ? await fetchHealth(client, found) : undefined;
+    io.writeOut(`${jobBasics(job, nextLaunchText(job, nowMs, health))}\n`);
     return;
   }
   const [summary, allocs, evals, deployment, launched] = await Promise.all([
@@ -87,20 +88,22 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
   const details = isParent(job)
     ? parentJobDetails(job, summary, launched, await buildChildFailureSection(client, job, launched, shown))
     : jobDetails({ ...state, failures: await buildJobFailureSections(client, state, shown) }, shown);
-  io.writeOut(`${jobBasics(job, nowMs, await fetchHealthText(client, found))}\n\n${details}\n`);
+  const health = await fetchHealth(client, found);
+  io.writeOut(`${jobBasics(job, nextLaunchText(job, nowMs, health), health && healthText(health))}\n\n${details}\n`);
 }
 
-/** The health of a job with its reason; `undefined` if the agent cannot tell, as Nomad and earlier releases cannot. */
-async function fetchHealthText(
+/** The health of a job; `undefined` if the agent cannot tell, as Nomad and earlier releases cannot. */
+async function fetchHealth(
   client: ApiClient,
   job: { readonly id: string; readonly namespace?: string },
-): Promise<string | undefined> {
-  const health: Partial<JobHealth> = await client.get('/v1/job/{id}/health', job).catch(() => ({}));
-  const { Status, Reason } = health;
+): Promise<JobHealth | undefined> {
+  const health = await client.get('/v1/job/{id}/health', job).catch(() => undefined);
   // Those agents take the path for the ID of a job, which may exist.
-  if (Status === undefined || Reason === undefined) return undefined;
-  return oneLine(Status === 'deploying' || NEEDS_ATTENTION.includes(Status) ? `${Status}: ${Reason}` : Status);
+  return health?.Reason === undefined ? undefined : health;
 }
+
+const healthText = ({ Status, Reason }: JobHealth): string =>
+  oneLine(Status === 'deploying' || NEEDS_ATTENTION.includes(Status) ? `${Status}: ${Reason}` : Status);
 
 /** A section to follow the list of jobs; empty if no job needs attention, or if the agent cannot tell. */
 async function buildAttentionSection(

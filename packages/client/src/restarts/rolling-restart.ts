@@ -1,5 +1,5 @@
 import type { Task } from '@steppe/domain';
-import { restartLimit, SLOT_LEASE_MS, type SlotHolder } from '@steppe/domain/internal';
+import { restartLimit, SLOT_LEASE_MS, slotHoldMs, type SlotHolder } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { AllocInput } from '../alloc/alloc-phase.js';
@@ -64,6 +64,8 @@ export class RollingRestart implements AttachedHook {
   /** The tasks that have been stopped under the current slot. */
   readonly #restarted = new Set<string>();
   #isActive = false;
+  /** The wall clock minus the monotonic one, when the current waits began. */
+  #originMs = 0;
 
   constructor(allocation: AllocHookContext, deps: RollingRestartDeps) {
     this.#allocation = allocation;
@@ -82,7 +84,7 @@ export class RollingRestart implements AttachedHook {
 
   /** Resolves when the restart is stored. */
   add(task: string, cause: UntimedEvent, { keepsServices = false, maxWaitMs }: RollingRestartOptions): Promise<void> {
-    const latestAtMs = maxWaitMs === undefined ? undefined : this.#deps.clock.now() + maxWaitMs;
+    const latestAtMs = maxWaitMs === undefined ? undefined : this.#now() + maxWaitMs;
     const stored = this.#pending.add({ task, reason: cause.displayMessage, keepsServices, latestAtMs });
     void this.#run();
     return stored;
@@ -114,6 +116,7 @@ export class RollingRestart implements AttachedHook {
   async #run(): Promise<void> {
     if (this.#isActive) return;
     this.#isActive = true;
+    this.#originMs = this.#deps.clock.now() - this.#deps.clock.monotonic();
     try {
       while (this.#pending.all.length > 0 || this.#pending.slotUntilMs !== undefined) {
         // A stored slot may have expired while the agent was down, so a restart always asks first.
@@ -142,7 +145,7 @@ export class RollingRestart implements AttachedHook {
       }
       const answer = await this.#slot.acquire(signal);
       signal.throwIfAborted();
-      if (answer.status === 'granted') return this.#pending.setSlot(clock.now() + answer.remainingMs);
+      if (answer.status === 'granted') return this.#pending.setSlot(this.#now() + answer.remainingMs);
       if (answer.status === 'unsupported') return this.#restartOutOfTurn(undefined);
       if (answer.status === 'unreachable') {
         return this.#restartOutOfTurn(RESTART_EVENTS.outOfTurn('the servers do not answer'));
@@ -153,7 +156,7 @@ export class RollingRestart implements AttachedHook {
         const { holder } = answer;
         this.#events.tell(tasks, holder?.hasFailed === true ? 'failed' : 'restarting', RESTART_EVENTS.queued(holder));
       } else this.#events.tell(tasks, 'servers', RESTART_EVENTS.unanswered(unreachableTimeoutMs));
-      const latestMs = Math.max(0, this.#latestAtMs() - clock.now());
+      const latestMs = Math.max(0, this.#latestAtMs() - this.#now());
       await sleep(clock, Math.min(answer.retryMs, latestMs), { signal });
     }
     if (isQueued && this.#pending.slotUntilMs === undefined) await this.#slot.release(signal);
@@ -162,7 +165,13 @@ export class RollingRestart implements AttachedHook {
 
   #reasonNotToWait(): string | undefined {
     if (this.#health.isDown) return 'the allocation is not healthy';
-    return this.#deps.clock.now() >= this.#latestAtMs() ? 'its token is about to expire' : undefined;
+    return this.#now() >= this.#latestAtMs() ? 'its token is about to expire' : undefined;
+  }
+
+  /** Unix milliseconds that do not jump while restarts are pending. */
+  #now(): number {
+    const { clock } = this.#deps;
+    return this.#isActive ? this.#originMs + clock.monotonic() : clock.now();
   }
 
   #latestAtMs(): number {
@@ -185,7 +194,9 @@ export class RollingRestart implements AttachedHook {
   async #hold(untilMs: number): Promise<void> {
     const { clock } = this.#deps;
     const { signal } = this.#end;
-    const deadlineMs = clock.monotonic() + untilMs - clock.now();
+    // Limited, because the clock may have been set back.
+    const deadlineMs =
+      clock.monotonic() + Math.min(untilMs - this.#now(), slotHoldMs(this.#allocation.current().group));
     this.#restarted.clear();
     this.#health.reset();
     const renewal = clock.setTicker(RENEW_MS, () => void this.#slot.renew(signal));

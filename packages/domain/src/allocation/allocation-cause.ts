@@ -182,7 +182,11 @@ function hasRecovered(state: TaskState, { deploymentStatus }: CauseSource, nowMs
     // Its restarts are why the allocation missed its deadline, unless a check has failed since.
     return state.events.some((event) => event.timeMs >= state.startedAtMs && checkOf(event) !== undefined);
   }
-  return (state.state === 'dead' ? state.finishedAtMs : nowMs) - state.startedAtMs >= RECOVERY_MS;
+  // A start that is dated far in the future would otherwise stay recent until then.
+  return (
+    (state.state === 'dead' ? state.finishedAtMs - state.startedAtMs : Math.abs(nowMs - state.startedAtMs)) >=
+    RECOVERY_MS
+  );
 }
 
 /** A plugin that misses its `health_timeout` is stopped after a `Restarting` event. */

@@ -1,4 +1,4 @@
-import { makeDirectoryDurablySync, requireMounts } from '@steppe/runtime/internal';
+import { ClockWatch, makeDirectoryDurablySync, requireMounts } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { noMetrics, TimeSlicer, type Clock, type LogLevel, type Metrics, type Timer } from '@steppe/runtime';
 import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
@@ -61,6 +61,7 @@ export class LogRing implements RecordSink, LogHistory {
   readonly firstSequence: number;
   readonly #options: LogRingOptions;
   readonly #clock: Clock;
+  readonly #watch: ClockWatch;
   readonly #metrics: Metrics;
   readonly #onStatus: LogRingDeps['onStatus'];
   readonly #segmentBytes: number;
@@ -85,6 +86,7 @@ export class LogRing implements RecordSink, LogHistory {
   constructor(options: LogRingOptions, { clock, metrics = noMetrics, onStatus }: LogRingDeps) {
     this.#options = options;
     this.#clock = clock;
+    this.#watch = new ClockWatch(clock);
     this.#metrics = metrics;
     this.#onStatus = onStatus;
     if (options.level !== undefined) this.level = options.level;
@@ -325,7 +327,7 @@ export class LogRing implements RecordSink, LogHistory {
 
   #oldestTime(): number {
     const { maxAgeMs } = this.#options;
-    return maxAgeMs > 0 ? this.#clock.now() - maxAgeMs : -Infinity;
+    return maxAgeMs > 0 ? this.#watch.cautiousNow() - maxAgeMs : -Infinity;
   }
 
   /** Deletes whole files, oldest first, but never the current one. */

@@ -1,7 +1,7 @@
-import { unixNanoseconds, type Job } from '@steppe/domain';
+import { encodeLaunch, unixNanoseconds, type Job } from '@steppe/domain';
 import { json, namespaceOf, type RouteHandlers } from '@steppe/http';
 import { jobOfRow, regionError } from '@steppe/region';
-import { encodeNextLaunch, nodeSuffix, type JobHealth } from '@steppe/region/internal';
+import { nodeSuffix, pendingLaunchMs, type JobHealth } from '@steppe/region/internal';
 import { JOBS, type JobRow } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { EncodedLists } from '../shared/encoded-lists.js';
@@ -62,7 +62,8 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
       const health = cache.healthOf(key);
       if (health === undefined) throw regionError('JOB_NOT_FOUND');
       const job = jobIn(found.value, request);
-      const NextLaunch = job.stop ? null : encodeNextLaunch(job, deps.clock.now());
+      const launchMs = pendingLaunchMs(found.value, job, deps.clock.now());
+      const NextLaunch = job.periodic && launchMs !== undefined ? encodeLaunch(job.periodic, launchMs) : null;
       const mayReadNodes = READ_NODES.predicate(request, await request.permissions())();
       return json(
         { ...encodeHealth(job, health, mayReadNodes), ...(NextLaunch !== null && { NextLaunch }) },

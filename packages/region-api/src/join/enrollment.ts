@@ -15,8 +15,8 @@ import type { ApiRequest } from '@steppe/http';
 import {
   admittedPool,
   certificateKey,
+  followsPurges,
   isEvicted,
-  lastPurgeMs,
   type IntroductionTokens,
   type JoinTokens,
 } from '@steppe/region/internal';
@@ -122,8 +122,9 @@ export class Enrollment {
     if (status === 'revoked') return joinError('JOIN_TOKEN_REVOKED', inSeconds(token.revokedAtMs));
     if (status === 'expired') return joinError('JOIN_TOKEN_EXPIRED', inSeconds(token.expiresAtMs), role);
     if (token.role !== role) return joinError('JOIN_TOKEN_WRONG_ROLE', token.role, role);
+    const issue = { issuedAtMs: token.createdAtMs, index: token.createIndex };
     if (role === 'client')
-      return token.createdAtMs > lastPurgeMs(state, { id: nodeId, name })
+      return followsPurges(state, { id: nodeId, name }, issue, this.#deps.clock.now())
         ? nodeNameRefusal(state, name, nodeId)
         : joinError('JOIN_TOKEN_BEFORE_PURGE');
     // Without ACLs, anybody could have restored a snapshot with a token of their own.

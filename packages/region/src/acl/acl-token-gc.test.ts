@@ -84,7 +84,7 @@ describe('AclTokenGc', () => {
     const now = clock.now();
     await add('expired', { CreateTime: iso(now - 2 * HOUR_MS), ExpirationTime: iso(now - 1) });
     await state.transact((tx) => tx.put(ONE_TIME_TOKENS, { accessorId: 'a', digest: 'd', expiresAtMs: now - 1 }));
-    const service = gc();
+    const service = gc({ thresholdMs: 60_000 });
     await service.start();
     leadership.isLeader = false;
     await clock.advance(11 * 60_000);

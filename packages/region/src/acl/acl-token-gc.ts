@@ -1,9 +1,9 @@
-import { isExpired } from '@steppe/acl';
+import type { AclToken } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
+import { CLOCK_DOUBT_MS, ClockWatch, Duty } from '@steppe/runtime/internal';
 import { ACL_TOKENS, ONE_TIME_TOKENS, type Leadership, type StateStore } from '@steppe/state';
-import { msToNanoseconds } from '@steppe/values';
-import { nowNs } from './acl-clock.js';
+import { JOIN_TOKENS } from '@steppe/state/internal';
+import { nanosecondsToMs } from '@steppe/values';
 
 export interface AclTokenGcOptions {
   /** `server.acl_token_gc_threshold`, milliseconds: younger tokens are kept, even if expired. */
@@ -21,6 +21,7 @@ export interface AclTokenGcDeps {
 
 const TOKENS_INTERVAL_MS = 5 * 60_000;
 const ONE_TIME_INTERVAL_MS = 10 * 60_000;
+const ONE_TIME_LIFETIME_MS = 10 * 60_000;
 const MAX_PER_PASS = 4_096;
 
 /** Removes expired ACL tokens. Runs on the leader. */
@@ -29,11 +30,15 @@ export class AclTokenGc implements Startable {
   readonly phase: Phase = 'work';
   readonly #options: AclTokenGcOptions;
   readonly #deps: AclTokenGcDeps;
+  readonly #watch: ClockWatch;
+  /** Monotonic. The server may have started with a clock that is ahead. */
+  #doubtsUntilMs = Number.NEGATIVE_INFINITY;
   readonly #duties: readonly Duty[];
 
   constructor(options: AclTokenGcOptions, deps: AclTokenGcDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
     const duty = (what: string, intervalMs: number, collect: () => Promise<number>): Duty => {
       const round = async (): Promise<void> => {
         const count = deps.leadership.isLeader ? await collect() : 0;
@@ -44,10 +49,12 @@ export class AclTokenGc implements Startable {
     this.#duties = [
       duty('expired tokens', TOKENS_INTERVAL_MS, () => this.collectTokens()),
       duty('one-time tokens', ONE_TIME_INTERVAL_MS, () => this.collectOneTime()),
+      duty('outlived join tokens', TOKENS_INTERVAL_MS, () => this.#endJoinTokens()),
     ];
   }
 
   async start(): Promise<void> {
+    this.#doubtsUntilMs = this.#deps.clock.monotonic() + Math.min(this.#options.thresholdMs, CLOCK_DOUBT_MS);
     for (const duty of this.#duties) duty.start();
   }
 
@@ -57,14 +64,12 @@ export class AclTokenGc implements Startable {
 
   /** @returns the number of tokens removed */
   async collectTokens(): Promise<number> {
-    const { state, clock } = this.#deps;
-    const now = nowNs(clock);
-    const youngest = now - msToNanoseconds(this.#options.thresholdMs);
+    const { state } = this.#deps;
     const { value } = await state.transact((tx) => {
       let removed = 0;
       for (const token of tx.find(ACL_TOKENS, 'expiring', 'true')) {
         if (removed === MAX_PER_PASS) break;
-        if (!isExpired(token, now) || token.createTimeNs > youngest) continue;
+        if (!this.#isGarbage(token)) continue;
         if (token.isGlobal && !this.#options.isAuthoritative) continue;
         if (tx.delete(ACL_TOKENS, token.accessorId)) removed += 1;
       }
@@ -75,13 +80,42 @@ export class AclTokenGc implements Startable {
 
   /** @returns the number of tokens removed */
   async collectOneTime(): Promise<number> {
-    const { state, clock } = this.#deps;
-    const now = clock.now();
+    const { state } = this.#deps;
     const { value } = await state.transact((tx) => {
-      const expired = tx.rows(ONE_TIME_TOKENS).filter(({ expiresAtMs }) => expiresAtMs < now);
+      const expired = tx
+        .rows(ONE_TIME_TOKENS)
+        .filter((row) => this.#watch.ageMs(row, row.expiresAtMs - ONE_TIME_LIFETIME_MS) > ONE_TIME_LIFETIME_MS);
       for (const { accessorId } of expired) tx.delete(ONE_TIME_TOKENS, accessorId);
       return expired.length;
     });
     return value;
+  }
+
+  /** Ends the join tokens from a clock that was ahead, once their lifetime has passed. @returns their number */
+  async #endJoinTokens(): Promise<number> {
+    const { state, clock } = this.#deps;
+    const outlived = state
+      .snapshot()
+      .rows(JOIN_TOKENS)
+      .filter((row) => this.#watch.ageMs(row, row.createdAtMs) > row.expiresAtMs - row.createdAtMs)
+      .filter(({ expiresAtMs }) => expiresAtMs > clock.now());
+    for (const { id } of outlived) {
+      await state.transact((tx) => {
+        const token = tx.get(JOIN_TOKENS, id);
+        if (token !== undefined) tx.put(JOIN_TOKENS, { ...token, expiresAtMs: clock.now() });
+      });
+    }
+    return outlived.length;
+  }
+
+  #isGarbage(token: AclToken): boolean {
+    const { clock } = this.#deps;
+    const createdMs = nanosecondsToMs(token.createTimeNs);
+    const expiresMs = token.expirationTimeNs === undefined ? Infinity : nanosecondsToMs(token.expirationTimeNs);
+    const ageMs = this.#watch.ageMs(token, createdMs);
+    if (ageMs <= expiresMs - createdMs) return false;
+    // A token from a clock that was ahead would keep working after its lifetime.
+    if (expiresMs > clock.now()) return true;
+    return ageMs >= this.#options.thresholdMs && clock.monotonic() >= this.#doubtsUntilMs;
   }
 }

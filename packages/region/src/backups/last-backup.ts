@@ -1,5 +1,6 @@
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import type { Clock, Metrics, MetricSource } from '@steppe/runtime';
+import { isAhead } from '@steppe/runtime/internal';
 import type { Leadership, RowIndexes, StateStore } from '@steppe/state';
 import { defineRenamedTable, checkedJsonCodec } from '@steppe/state/internal';
 import * as v from 'valibot';
@@ -41,11 +42,12 @@ export class LastBackup implements MetricSource {
     return (await this.#deps.state.transact((tx) => tx.put(LAST_BACKUP, row))).index;
   }
 
-  /** Without a backup, the age counts from 1970, so that one threshold covers both cases. */
+  /** Without a backup, or with one dated in the future, the age counts from 1970, so that one threshold covers all. */
   collect(metrics: Pick<Metrics, 'setGauge'>): void {
     const { state, leadership, clock } = this.#deps;
     if (!leadership.isLeader) return;
-    const createdMs = state.snapshot().get(LAST_BACKUP, KEY)?.createdMs ?? 0;
+    const storedMs = state.snapshot().get(LAST_BACKUP, KEY)?.createdMs ?? 0;
+    const createdMs = isAhead(storedMs, clock.now()) ? 0 : storedMs;
     metrics.setGauge(BACKUP_METRICS.age, Math.max(0, Math.floor((clock.now() - createdMs) / 1_000)));
   }
 }

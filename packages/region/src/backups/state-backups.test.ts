@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inspectState, MemoryEngine, NAMESPACES, EngineStateStore, SingleServerLeadership } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { createReadStream, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StateBackups } from './state-backups.js';
 
@@ -126,5 +126,19 @@ test('the age in the metrics grows while snapshots fail', async () => {
   expect(Object.fromEntries(gauges)).toEqual({
     'state.backup_age_seconds': 10_800,
     'state.backup_interval_seconds': 3_600,
+  });
+});
+
+test('snapshots from a clock that was ahead do not displace newer ones', async () => {
+  mkdirSync(directory);
+  for (const day of [1, 2]) writeFileSync(join(directory, `2040-01-0${day}T000000.000Z.snap`), `day ${day}`);
+  await write('one');
+  await backups.start();
+  await clock.advance(HOUR);
+  await eventually(async () => {
+    expect(files()).toHaveLength(2);
+    const [older = '', newest = ''] = files().map((name) => join(directory, name));
+    expect(readFileSync(older, 'utf8')).toBe('day 2');
+    expect(await inspectState(createReadStream(newest))).toMatchObject({ index: store.index });
   });
 });

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { Duty, makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
+import { Duty, isAhead, makeDirectoryDurably, renameDurably, replaceFile } from '@steppe/runtime/internal';
 import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
@@ -24,6 +24,7 @@ export interface StateBackupsDeps {
 }
 
 const EXTENSION = '.snap';
+const OWN_NAME = /^\d{4}-\d\d-\d\dT\d{6}\.\d{3}Z\.snap$/;
 const UNFINISHED = '.unfinished';
 /** Minimum delay after startup, and maximum delay before a retry. */
 const MIN_DELAY_MS = 60_000;
@@ -111,7 +112,10 @@ export class StateBackups implements Startable, MetricSource {
     const newest = (await this.#list(EXTENSION)).at(-1);
     if (newest === undefined) return Number.POSITIVE_INFINITY;
     const stats = await stat(join(this.#options.folder, newest)).catch(() => undefined);
-    return stats === undefined ? Number.POSITIVE_INFINITY : Math.max(0, this.#deps.clock.now() - stats.mtimeMs);
+    if (stats === undefined) return Number.POSITIVE_INFINITY;
+    const nowMs = this.#deps.clock.now();
+    // Its age is unknown, so the next one is due.
+    return isAhead(stats.mtimeMs, nowMs) ? this.#options.intervalMs : Math.max(0, nowMs - stats.mtimeMs);
   }
 
   async #save(signal: AbortSignal): Promise<void> {
@@ -123,7 +127,8 @@ export class StateBackups implements Startable, MetricSource {
     // Each crash during a backup leaves one, as large as the state.
     for (const name of await this.#list(`${EXTENSION}${UNFINISHED}`)) await rm(join(folder, name), { force: true });
     const createdMs = Math.floor(clock.now());
-    const file = join(folder, `${new Date(createdMs).toISOString().replaceAll(':', '')}${EXTENSION}`);
+    await this.#backdate(createdMs);
+    const file = join(folder, nameAt(createdMs));
     const options = { signal, made: { term: leadership.term, createdMs } };
     await replaceFile(file, (out) => saveState({ snapshot: () => snapshot }, out, options), {
       temporary: `${file}${UNFINISHED}`,
@@ -134,9 +139,19 @@ export class StateBackups implements Startable, MetricSource {
     for (const old of (await this.#list(EXTENSION)).slice(0, -keep)) await rm(join(folder, old), { force: true });
   }
 
+  /** Names must sort by age. Snapshots that are dated in the future would otherwise displace every new one. */
+  async #backdate(nowMs: number): Promise<void> {
+    const { folder } = this.#options;
+    const ahead = (await this.#list(EXTENSION)).filter((name) => OWN_NAME.test(name) && name > nameAt(nowMs));
+    for (const [position, name] of ahead.entries())
+      await renameDurably(join(folder, name), join(folder, nameAt(nowMs - ahead.length + position)));
+  }
+
   /** Names of the files with a suffix, oldest first. */
   async #list(suffix: string): Promise<readonly string[]> {
     const names = await readdir(this.#options.folder).catch(() => []);
     return names.filter((name) => name.endsWith(suffix)).toSorted();
   }
 }
+
+const nameAt = (ms: number): string => `${new Date(ms).toISOString().replaceAll(':', '')}${EXTENSION}`;

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { DutyService } from '@steppe/runtime/internal';
+import { ClockWatch, DutyService } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
 
@@ -21,17 +21,19 @@ const ABANDONED_AFTER_MS = 10 * 60_000;
 export class AbandonedDeletions extends DutyService {
   readonly name = 'csi-abandoned-deletions';
   readonly #deps: AbandonedDeletionsDeps;
+  readonly #watch: ClockWatch;
 
   constructor(deps: AbandonedDeletionsDeps) {
     super({ task: 'end an abandoned volume deletion', intervalMs: INTERVAL_MS, whileLeading: deps.leadership }, deps);
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
   }
 
   protected async round(): Promise<void> {
-    const { state, clock, logger } = this.#deps;
+    const { state, logger } = this.#deps;
     for (const volume of state.snapshot().find(CSI_VOLUMES, 'deleting', 'true')) {
       const { namespace, id, modifyTimeMs, modifyIndex } = volume;
-      if (clock.now() - modifyTimeMs < ABANDONED_AFTER_MS) continue;
+      if (this.#watch.ageMs(volume, modifyTimeMs) < ABANDONED_AFTER_MS) continue;
       await state.transact((tx) => {
         const isUnchanged = tx.get(CSI_VOLUMES, csiVolumeKey(namespace, id))?.modifyIndex === modifyIndex;
         if (isUnchanged) tx.put(CSI_VOLUMES, { ...volume, isDeleting: false });

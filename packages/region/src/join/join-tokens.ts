@@ -1,5 +1,6 @@
 import { isSameDigest, secretDigest } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { ClockWatch } from '@steppe/runtime/internal';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { JOIN_TOKENS, type JoinToken } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
@@ -28,10 +29,12 @@ interface IssuingCa {
 export class JoinTokens {
   readonly #state: StateStore;
   readonly #clock: Clock;
+  readonly #watch: ClockWatch;
 
   constructor({ state, clock }: { readonly state: StateStore; readonly clock: Clock }) {
     this.#state = state;
     this.#clock = clock;
+    this.#watch = new ClockWatch(clock);
   }
 
   /** @throws what a transaction throws */
@@ -101,12 +104,13 @@ export class JoinTokens {
     return token === undefined || this.#isForgotten(token) ? undefined : token;
   }
 
-  #isForgotten({ expiresAtMs }: JoinToken): boolean {
-    return this.#clock.now() > expiresAtMs + RETENTION_MS;
+  #isForgotten({ expiresAtMs }: JoinToken, nowMs: number = this.#clock.now()): boolean {
+    return nowMs > expiresAtMs + RETENTION_MS;
   }
 
   #collect(tx: StateTransaction): void {
-    const forgotten = tx.rows(JOIN_TOKENS).filter((token) => this.#isForgotten(token));
+    const nowMs = this.#watch.cautiousNow();
+    const forgotten = tx.rows(JOIN_TOKENS).filter((token) => this.#isForgotten(token, nowMs));
     for (const { id } of forgotten.slice(0, MAX_COLLECTED)) tx.delete(JOIN_TOKENS, id);
   }
 }

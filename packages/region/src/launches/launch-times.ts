@@ -9,22 +9,26 @@ import {
   type StateReader,
   type StateTransaction,
 } from '@steppe/state';
+import { beginPeriod, firstOpenLaunch, positionAt, type Position } from './schedule-position.js';
 
 /** Whether a job is launched on a schedule. A parameterized job never is, but its dispatched children can be. */
 export const isScheduled = ({ periodic, parameterized, dispatched }: Job): boolean =>
   periodic !== undefined && (parameterized === undefined || dispatched);
 
-/** A last launch further in the future than this is attributed to a wrong clock, and ignored. */
-const MAX_AHEAD_MS = 3_600_000;
-
 /** Starts the schedule of a periodic job at the submit time of this version. */
 export function beginSchedule(tx: StateTransaction, job: Job): void {
   if (!isScheduled(job)) return;
   const { namespace, id, submitTimeMs } = job;
-  const lastMs = tx.get(PERIODIC_LAUNCHES, jobKey(job))?.launchMs ?? 0;
-  // Avoids repeating launches after the clock was set back.
-  const isAhead = lastMs > submitTimeMs && lastMs - submitTimeMs <= MAX_AHEAD_MS;
-  tx.put(PERIODIC_LAUNCHES, { namespace, id, launchMs: isAhead ? lastMs : submitTimeMs });
+  const row = tx.get(PERIODIC_LAUNCHES, jobKey(job));
+  const last = row === undefined ? { sinceMs: submitTimeMs, launchMs: submitTimeMs } : positionAt(row, submitTimeMs);
+  const position = last.launchMs >= submitTimeMs ? last : beginPeriod(last, submitTimeMs);
+  tx.put(PERIODIC_LAUNCHES, { namespace, id, ...position });
+}
+
+/** The launch that the leader makes next, which is in the past if it is overdue; `undefined` if there is none. */
+export function pendingLaunchMs(reader: StateReader, job: Job, nowMs: number): number | undefined {
+  const row = reader.get(PERIODIC_LAUNCHES, jobKey(job));
+  return row && dueTime(reader, row, positionAt(row, nowMs));
 }
 
 /** The next launch of a job after a given time, as the API shows it; `null` if there is none. */
@@ -36,17 +40,17 @@ export function encodeNextLaunch(job: Job, afterMs: number): string | null {
 }
 
 /** Caches due times as long as their rows exist: every new version of a job replaces the row. */
-const dueTimes = new WeakMap<PeriodicLaunchRow, { readonly dueMs: number | undefined }>();
+const dueTimes = new WeakMap<Position, { readonly dueMs: number | undefined }>();
 
 /** When a periodic job is due, Unix milliseconds; `undefined` if it is stopped or held, or has no further launch. */
-export function dueTime(reader: StateReader, row: PeriodicLaunchRow): number | undefined {
-  const cached = dueTimes.get(row);
+export function dueTime(reader: StateReader, row: PeriodicLaunchRow, position: Position = row): number | undefined {
+  const cached = dueTimes.get(position);
   if (cached !== undefined) return cached.dueMs;
   const current = reader.get(JOBS, jobKey(row));
   if (current?.imported !== undefined) return undefined;
   const job = current && reader.get(JOB_VERSIONS, jobVersionKey(row, current.version));
-  const isTracked = job?.periodic !== undefined && !job.stop && isScheduled(job);
-  const dueMs = isTracked ? nextLaunch(job.periodic, row.launchMs) : undefined;
-  dueTimes.set(row, { dueMs });
+  const periodic = job !== undefined && !job.stop && isScheduled(job) ? job.periodic : undefined;
+  const dueMs = periodic && firstOpenLaunch(position, (afterMs) => nextLaunch(periodic, afterMs));
+  dueTimes.set(position, { dueMs });
   return dueMs;
 }

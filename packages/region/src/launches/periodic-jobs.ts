@@ -20,6 +20,7 @@ import { evaluationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { childPrefix, hasActiveChild } from './job-children.js';
 import { dueTime, isScheduled } from './launch-times.js';
 import { childOf, freeId, launchChild } from './launch-child.js';
+import { beginPeriod, positionAt } from './schedule-position.js';
 
 export interface PeriodicJobsDeps extends WithAdmissions {
   readonly state: StateStore;
@@ -86,12 +87,19 @@ export class PeriodicJobs {
     const { trackedVersions } = this.#settings;
     const { value } = await this.#transact(SERVER_AUTHOR, (tx, review): DueLaunch | undefined => {
       const row = tx.get(PERIODIC_LAUNCHES, jobKey({ namespace, id }));
-      const dueMs = row && dueTime(tx, row);
+      if (row === undefined) return undefined;
+      const position = positionAt(row, nowMs);
+      if (position !== row) tx.put(PERIODIC_LAUNCHES, { namespace, id, ...position });
+      const dueMs = dueTime(tx, row, position);
       const job = readJob(tx, { namespace, id });
       if (job === undefined || dueMs === undefined || dueMs > nowMs) return undefined;
-      const isMissed = dueMs < leaderSinceMs || (nowMs - dueMs > MAX_LATE_MS && isDueAgain(job, { dueMs, nowMs }));
+      const areSeveral = isDueAgain(job, { dueMs, nowMs });
+      const isMissed = dueMs < leaderSinceMs || (nowMs - dueMs > MAX_LATE_MS && areSeveral);
       const launchMs = isMissed ? nowMs : dueMs;
-      tx.put(PERIODIC_LAUNCHES, { namespace, id, launchMs });
+      const made = { ...position, launchMs: dueMs };
+      // One launch for several times is none of them, should the clock turn out to be ahead.
+      const next = isMissed ? beginPeriod(areSeveral ? position : made, nowMs) : made;
+      tx.put(PERIODIC_LAUNCHES, { namespace, id, ...next });
       if (job.periodic?.prohibitOverlap === true && hasActiveChild(tx, job)) return { childId: undefined };
       const refusal = rejectionReason(tx, job);
       if (refusal !== undefined) return { childId: undefined, refusal };

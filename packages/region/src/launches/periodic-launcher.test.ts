@@ -1,8 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE, type Job } from '@steppe/domain';
+import { runSync } from '@steppe/runtime/internal';
 import { JOB_CHILDREN, NAMESPACES, PERIODIC_LAUNCHES } from '@steppe/state';
+import { readHealth } from '../jobs/health/read-health.js';
 import { Launches } from '../testing/launches.js';
 import { childLabels } from './child-labels.js';
+import { pendingLaunchMs } from './launch-times.js';
 
 let region: Launches;
 beforeEach(async () => {
@@ -173,6 +176,55 @@ test('a clock that is set back repeats no launch, and one that is set forward le
   const times = launched().map((id) => Number(id.replace('periodic-', '')));
   expect(times.filter((time) => time > 1_030 && time < 4_600)).toEqual([]);
   expect(times.filter((time) => time >= 4_600).length).toBeLessThanOrEqual(5);
+});
+
+describe('a corrected clock', () => {
+  const DAY = 86_400_000;
+  async function visit(offsetMs: number, forMs: number): Promise<void> {
+    region.shiftClock(offsetMs);
+    await region.settle(forMs);
+    region.shiftClock(-offsetMs);
+  }
+
+  test.each([DAY, 600_000, -600_000])('resumes the launches at once, after it was off by %d ms', async (offsetMs) => {
+    await region.submit({ Periodic: EVERY_TEN });
+    await visit(offsetMs, 22_000);
+    await region.settle(10_000);
+    expect(launched()).toContain('periodic-1030');
+  });
+
+  test('skips the launches that were made early, and says so', async () => {
+    await region.submit({ Periodic: EVERY_TEN });
+    await visit(60_000, 22_000);
+    await region.settle(40_000);
+    expect(pendingLaunchMs(region.state.snapshot(), region.job() as Job, region.clock.now())).toBe(1_090_000);
+    await region.settle(30_000);
+    expect(launched()).toEqual([30, 40, 50, 60, 61, 70, 80, 90].map((second) => `periodic-10${second}`));
+  });
+
+  test.each([DAY / 2, -60 * DAY])('leaves one daily launch, after a leader that was off by %d ms', async (offsetMs) => {
+    region.shiftClock(100 * DAY);
+    await region.submit({ Periodic: { Specs: ['0 3 * * *'] } });
+    region.loseLeader();
+    const visited = visit(offsetMs, 8_000);
+    region.changeLeader();
+    await visited;
+    await region.settle(2_000);
+    await visit(DAY / 8, 2_000);
+    expect(launched()).toHaveLength(1);
+  });
+});
+
+test('the health of a job shows an overdue launch', async () => {
+  const health = () => {
+    const reading = { reader: region.state.snapshot(), nowMs: region.clock.now(), didReadNodes: () => undefined };
+    return runSync(readHealth(region.job() as Job, reading));
+  };
+  await region.submit({ Periodic: EVERY_TEN });
+  region.loseLeader();
+  expect(health()).toMatchObject({ health: { status: 'healthy' }, untilMs: 1_040_000 });
+  await region.settle(40_000);
+  expect(health().health).toMatchObject({ status: 'blocked', reason: expect.stringContaining('overdue') });
 });
 
 test('a launch that is late keeps its time, unless another one was due since', async () => {

@@ -1,6 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
-import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
+import { TimeSlicer, type Clock, type Logger, type Phase, type Startable, type Timer } from '@steppe/runtime';
+import { Duty, onClockJump } from '@steppe/runtime/internal';
 import {
   jobKey,
   JOBS,
@@ -17,6 +17,7 @@ import { jobOfRow, readJob } from '../scheduling/job-rows.js';
 import { beginSchedule, dueTime, isScheduled } from './launch-times.js';
 import type { PeriodicJobs } from './periodic-jobs.js';
 import { putPolicies } from './scaling-policies.js';
+import { positionAt } from './schedule-position.js';
 
 export interface PeriodicLauncherDeps {
   readonly state: StateStore;
@@ -26,7 +27,7 @@ export interface PeriodicLauncherDeps {
   readonly logger: Logger;
 }
 
-/** Longest sleep between checks, because the wall clock can jump. */
+/** Longest sleep between checks, because small steps of the wall clock add up. */
 const MAX_WAIT_MS = 30_000;
 const RETRY_MS = 1_000;
 /** Number of concurrent launches. The launcher yields to the event loop between batches. */
@@ -39,8 +40,11 @@ export class PeriodicLauncher implements Startable {
   readonly #deps: PeriodicLauncherDeps;
   readonly #duty: Duty;
   #unlisten: (() => void) | undefined;
-  /** The current leadership term, and when the launcher first saw it. */
-  #lead: { readonly term: number; readonly sinceMs: number } | undefined;
+  /** Monotonic. Two servers that both believe they lead must not move a schedule to and fro without pause. */
+  #movedAtMs = Number.NEGATIVE_INFINITY;
+  #jumps: Timer | undefined;
+  /** The current leadership term, and when the launcher first saw it, by both clocks. */
+  #lead: { readonly term: number; readonly sinceMs: number; readonly monotonicMs: number } | undefined;
 
   constructor(deps: PeriodicLauncherDeps) {
     this.#deps = deps;
@@ -60,11 +64,13 @@ export class PeriodicLauncher implements Startable {
     this.#unlisten = this.#deps.state.onDidCommit((commit) => {
       if (commit?.mutations.some(({ table }) => table === PERIODIC_LAUNCHES.name) ?? true) this.#duty.wake();
     });
+    this.#jumps = onClockJump(this.#deps.clock, () => this.#duty.wake());
     this.#duty.start();
   }
 
   stop(): Promise<void> {
     this.#unlisten?.();
+    this.#jumps?.cancel();
     return this.#duty.stop();
   }
 
@@ -73,20 +79,24 @@ export class PeriodicLauncher implements Startable {
     const { state, leadership, clock } = this.#deps;
     const { term } = leadership;
     if (this.#lead?.term !== term) {
-      const sinceMs = clock.now();
+      const lead = { term, sinceMs: clock.now(), monotonicMs: clock.monotonic() };
       await backfillJobs(state, clock);
-      this.#lead = { term, sinceMs };
+      this.#lead = lead;
     }
-    const { sinceMs } = this.#lead;
+    const sinceMs = Math.min(this.#lead.sinceMs, clock.now() - (clock.monotonic() - this.#lead.monotonicMs));
     const snapshot = state.snapshot();
     const turns = new TimeSlicer(clock);
     const due: JobKey[] = [];
+    const mayMove = clock.monotonic() - this.#movedAtMs >= RETRY_MS;
     let nextMs = Infinity;
     for (const row of snapshot.rows(PERIODIC_LAUNCHES)) {
       if (turns.isOver) await turns.next();
-      const dueMs = dueTime(snapshot, row);
-      if (dueMs !== undefined && dueMs <= clock.now()) due.push(row);
-      else nextMs = Math.min(nextMs, dueMs ?? Infinity);
+      const nowMs = clock.now();
+      const mustMove = positionAt(row, nowMs) !== row;
+      if (mustMove && mayMove) this.#movedAtMs = clock.monotonic();
+      const dueMs = mustMove ? nowMs + (mayMove ? 0 : RETRY_MS) : (dueTime(snapshot, row) ?? Infinity);
+      if (dueMs <= nowMs) due.push(row);
+      else nextMs = Math.min(nextMs, dueMs);
     }
     let areDone = true;
     for (let at = 0; at < due.length; at += BATCH_SIZE) {

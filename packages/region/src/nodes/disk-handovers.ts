@@ -8,6 +8,7 @@ import {
 } from '@steppe/domain/internal';
 import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { ClockWatch } from '@steppe/runtime/internal';
 import { awaitIndex } from '@steppe/scheduler';
 import { ALLOCATIONS, NODES, type StateReader, type StateStore } from '@steppe/state';
 import { SteppeError } from '@steppe/values';
@@ -33,9 +34,11 @@ interface Cancellable {
 /** Tells nodes about the predecessors of their allocations, and authorizes reads of ephemeral disks. */
 export class DiskHandovers {
   readonly #deps: DiskHandoversDeps;
+  readonly #watch: ClockWatch;
 
   constructor(deps: DiskHandoversDeps) {
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
   }
 
   /**
@@ -92,7 +95,7 @@ export class DiskHandovers {
   demands(node: NodeCredentials, ids: readonly string[]): Readonly<Record<string, DiskDemand>> {
     const snapshot = this.#deps.state.snapshot();
     requireNodeSecret(snapshot, node.id, node.secret);
-    const nowMs = this.#deps.clock.now();
+    const nowMs = this.#watch.cautiousNow();
     const demands = [...new Set(ids)].flatMap((id) => {
       const source = snapshot.get(ALLOCATIONS, id);
       if (source?.nodeId !== node.id) return [];

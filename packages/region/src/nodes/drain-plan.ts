@@ -11,6 +11,7 @@ import {
   type TaskGroup,
 } from '@steppe/domain';
 import { drainDeadlineMs } from '@steppe/domain/internal';
+import { isAhead } from '@steppe/runtime/internal';
 import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
 import type { CsiAttachmentRow } from '@steppe/state/internal';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
@@ -144,8 +145,10 @@ class DrainPlanner {
     const node = reader.get(NODES, nodeId);
     if (node?.drain === undefined || isGone(node)) return false;
     const isForced = isDrainForced(node.drain, nowMs);
+    const forcedMs = forcedSinceMs(node.drain);
     return [...reader.find(ALLOCATIONS, 'node', nodeId)].some((source) => {
-      const untilMs = isForced ? source.modifyTimeMs + DISK_GRACE_MS : Infinity;
+      const endedMs = isAhead(source.modifyTimeMs, nowMs) ? forcedMs : source.modifyTimeMs;
+      const untilMs = isForced ? endedMs + DISK_GRACE_MS : Infinity;
       if (source.nextAllocation === '' || untilMs <= nowMs) return false;
       if (diskDemandOf(reader, source, nowMs) !== 'fetch') return false;
       this.#recheckAt(untilMs);
@@ -161,9 +164,7 @@ class DrainPlanner {
     const workloads = remaining.filter((each) => this.#pluginsOf(each).length === 0);
     const isForced = isDrainForced(drain, this.#nowMs);
     const isFinal = isForced || workloads.every((each) => this.#typeOf(each) === 'system');
-    const graceEndMs = isForced
-      ? (drainDeadlineMs(drain) ?? drain.updatedAtMs ?? drain.startedAtMs) + VOLUME_GRACE_MS
-      : Infinity;
+    const graceEndMs = isForced ? forcedSinceMs(drain) + VOLUME_GRACE_MS : Infinity;
     const awaitsVolumes = status !== 'down' && this.#nowMs < graceEndMs;
     const attachments = awaitsVolumes
       ? leavingAttachments(this.#reader, nodeId, (each) => !this.#mustLeave(each, drain))
@@ -312,3 +313,6 @@ const usefulness = ({ allocation, isAvailable }: Candidate): number =>
   (isAvailable ? 2 : 0) + (allocation.deploymentStatus?.healthy === true ? 1 : 0);
 
 const leastUsefulFirst = (a: Candidate, b: Candidate): number => usefulness(a) - usefulness(b);
+
+const forcedSinceMs = (drain: DrainStrategy): number =>
+  drainDeadlineMs(drain) ?? drain.updatedAtMs ?? drain.startedAtMs;

@@ -1,5 +1,6 @@
 import { isTerminalAllocation, withTransition, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
+import { ClockWatch } from '@steppe/runtime/internal';
 import {
   ALLOCATIONS,
   jobKey,
@@ -32,6 +33,8 @@ export interface NodeDrainerDeps {
 
 /** Changes are debounced for this long, milliseconds. */
 const WINDOW_MS = 100;
+/** The time that the deadlines get to follow a jump of the clock. */
+const JUMP_PAUSE_MS = 5_000;
 
 /**
  * Drains nodes: marks allocations for migration at the pace their groups allow, and completes the drain once the node
@@ -42,6 +45,7 @@ export class NodeDrainer implements Startable {
   readonly phase: Phase = 'work';
   readonly #deps: NodeDrainerDeps;
   readonly #unlisten: (() => void)[] = [];
+  readonly #watch: ClockWatch;
   #timer: Timer | undefined;
   #deadline: Timer | undefined;
   #isChecking = false;
@@ -51,6 +55,7 @@ export class NodeDrainer implements Startable {
 
   constructor(deps: NodeDrainerDeps) {
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
   }
 
   async start(): Promise<void> {
@@ -88,11 +93,12 @@ export class NodeDrainer implements Startable {
     });
   }
 
-  #scheduleCheck(): void {
+  #scheduleCheck(delayMs: number = WINDOW_MS): void {
     if (!this.#deps.leadership.isLeader) return;
-    this.#timer ??= this.#deps.clock.setTimer(WINDOW_MS, () => {
+    this.#timer ??= this.#deps.clock.setTimer(delayMs, () => {
       this.#timer = undefined;
-      void this.#check();
+      if (this.#watch.takeJumpMs() > 0) this.#scheduleCheck(JUMP_PAUSE_MS);
+      else void this.#check();
     });
   }
 

@@ -1,8 +1,9 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { DutyService } from '@steppe/runtime/internal';
+import { CLOCK_DOUBT_MS, ClockWatch, DutyService } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
+import { LEASE_MS } from './upload-registry.js';
 import { isInUse } from './upload-rows.js';
 
 interface UploadCollectorOptions {
@@ -25,12 +26,14 @@ export class UploadCollector extends DutyService {
   readonly name = 'upload-collector';
   readonly #options: UploadCollectorOptions;
   readonly #deps: UploadCollectorDeps;
+  readonly #watch: ClockWatch;
 
   constructor(options: UploadCollectorOptions, deps: UploadCollectorDeps) {
     const intervalMs = Math.max(MIN_INTERVAL_MS, options.intervalMs);
     super({ task: 'collect uploads', intervalMs, whileLeading: deps.leadership }, deps);
     this.#options = options;
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
   }
 
   /** Ignores the threshold, but not the leases. */
@@ -44,7 +47,7 @@ export class UploadCollector extends DutyService {
 
   async #collect(thresholdMs: number): Promise<void> {
     const { state, clock } = this.#deps;
-    const time = { nowMs: Math.floor(clock.now()), thresholdMs };
+    const time = { nowMs: Math.floor(clock.now()), thresholdMs, watch: this.#watch };
     const snapshot = state.snapshot();
     const due = snapshot.rows(UPLOADS).filter((row) => aged(snapshot, row, time) !== row);
     if (due.length === 0) return;
@@ -67,9 +70,15 @@ export class UploadCollector extends DutyService {
 function aged(
   reader: StateReader,
   row: UploadRow,
-  { nowMs, thresholdMs }: { readonly nowMs: number; readonly thresholdMs: number },
+  { nowMs, thresholdMs, watch }: { readonly nowMs: number; readonly thresholdMs: number; readonly watch: ClockWatch },
 ): UploadRow | undefined {
   const unusedSinceMs = isInUse(reader, row) ? 0 : row.unusedSinceMs || nowMs;
-  if (unusedSinceMs !== 0 && nowMs >= Math.max(row.leaseEndMs, unusedSinceMs + thresholdMs)) return undefined;
+  const isGarbage =
+    unusedSinceMs !== 0 &&
+    // The server may have started with a clock that is ahead.
+    watch.seenForMs(row) >= Math.min(thresholdMs / 2, CLOCK_DOUBT_MS) &&
+    watch.ageMs(row, unusedSinceMs) >= thresholdMs &&
+    watch.ageMs(row, row.leaseEndMs - LEASE_MS) >= LEASE_MS;
+  if (isGarbage) return undefined;
   return unusedSinceMs === row.unusedSinceMs ? row : { ...row, unusedSinceMs };
 }

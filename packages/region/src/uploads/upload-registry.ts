@@ -26,7 +26,7 @@ interface UploadRegistryDeps {
 }
 
 /** Time for the caller to send the job's other uploads, and the job. */
-const LEASE_MS = 3_600_000;
+export const LEASE_MS = 3_600_000;
 const MAX_UPLOADS = 50_000;
 
 /** Takes uploads on the leader. One gets its row only when a majority of the servers has its content. */

@@ -38,8 +38,8 @@ interface VariableChange {
   /** `undefined` to keep them. */
   readonly items: VariableItems | undefined;
   readonly lock: VariableLock | undefined;
-  /** The end of the lock delay, Unix milliseconds; default 0. */
-  readonly delayedUntilMs?: number;
+  /** The lock delay that begins now; default none. */
+  readonly delayMs?: number;
 }
 
 /**
@@ -61,7 +61,7 @@ export async function changeVariable(
     const current = tx.get(VARIABLES, variableKey(variable));
     const change = decide(current, tx);
     if ('kind' in change) return change;
-    const { lock, delayedUntilMs = 0 } = change;
+    const { lock, delayMs = 0 } = change;
     const items = change.items ?? (current === undefined ? {} : openItems(tx, current));
     const size = itemsProblem(items);
     if (size !== undefined) throw refused(size);
@@ -74,7 +74,8 @@ export async function changeVariable(
       modifyTimeMs: isNew ? nowMs : current.modifyTimeMs,
       ...(lock === undefined ? {} : { lock }),
     };
-    tx.put(VARIABLES, { ...written, ...sealItems(requireKey(tx), items), delayedUntilMs, valueIndex: 0 });
+    const delay = delayMs > 0 ? { delayedUntilMs: nowMs + delayMs, delayMs } : { delayedUntilMs: 0 };
+    tx.put(VARIABLES, { ...written, ...sealItems(requireKey(tx), items), ...delay, valueIndex: 0 });
     return { ...written, items, createIndex: current?.createIndex ?? 0 };
   });
   if ('kind' in value) return value;

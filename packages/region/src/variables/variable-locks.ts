@@ -148,13 +148,13 @@ export class VariableLocks implements Startable {
   }
 
   async #expire(row: VariableRow): Promise<void> {
-    const { clock, logger } = this.#deps;
+    const { logger } = this.#deps;
     const { namespace, path, lock } = row;
     try {
       await changeVariable(this.#deps, { namespace, path }, (current) => {
         // The holder may have renewed or released it in the meantime.
         if (current?.lock?.id !== lock?.id || !this.#hasExpired(row)) return { kind: 'locked' };
-        return { items: undefined, lock: undefined, delayedUntilMs: clock.now() + (lock?.delayMs ?? 0) };
+        return { items: undefined, lock: undefined, delayMs: lock?.delayMs ?? 0 };
       });
     } catch (error) {
       logger.warn('failed to expire lock', { namespace, path, error: errorMessage(error) });

@@ -1,7 +1,7 @@
 import { identitiesOf, isClientTerminal, type Allocation } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import { TimeSlicer, type Clock, type Logger, type Phase, type Random, type Startable } from '@steppe/runtime';
-import { abortable, Duty } from '@steppe/runtime/internal';
+import { abortable, ClockWatch, Duty } from '@steppe/runtime/internal';
 import {
   ALLOCATIONS,
   SIGNING_KEYS,
@@ -64,6 +64,7 @@ export class SigningKeys implements Startable {
   readonly phase: Phase = 'work';
   readonly #options: SigningKeysOptions;
   readonly #deps: SigningKeysDeps;
+  readonly #watch: ClockWatch;
   #isStopped = false;
   #isRekeying = false;
   readonly #duty: Duty;
@@ -72,6 +73,7 @@ export class SigningKeys implements Startable {
   constructor(options: SigningKeysOptions, deps: SigningKeysDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
     this.#duty = new Duty(
       {
         task: 'maintain the root keys',
@@ -152,7 +154,9 @@ export class SigningKeys implements Startable {
     await this.#publish();
     const active = activeKey(state.snapshot());
     const sinceMs = active?.publishTimeMs ?? active?.createTimeMs ?? 0;
-    if (active === undefined || clock.now() - sinceMs >= this.#options.rotationThresholdMs) await this.rotate();
+    // A key that is dated far in the future would otherwise stay in use until then.
+    if (active === undefined || Math.abs(clock.now() - sinceMs) >= this.#options.rotationThresholdMs)
+      await this.rotate();
     await abortable(this.#rekey(), signal);
     await this.#collect();
   }
@@ -162,14 +166,14 @@ export class SigningKeys implements Startable {
     const { state, clock, logger } = this.#deps;
     const nowMs = clock.now();
     const [due] = [...state.snapshot().find(SIGNING_KEYS, 'state', 'prepublished')]
-      .filter(({ publishTimeMs = 0 }) => publishTimeMs <= nowMs)
+      .filter((key) => this.#watch.ageMs(key, key.createTimeMs) >= (key.publishTimeMs ?? 0) - key.createTimeMs)
       .toSorted((a, b) => (a.publishTimeMs ?? 0) - (b.publishTimeMs ?? 0));
     if (due === undefined) return;
     await state.transact((tx) => {
       const key = tx.get(SIGNING_KEYS, due.id);
       if (key?.state !== 'prepublished') return;
       retireKeys(tx, { full: false, nowMs });
-      tx.put(SIGNING_KEYS, { ...key, state: 'active' });
+      tx.put(SIGNING_KEYS, { ...key, state: 'active', publishTimeMs: Math.min(key.publishTimeMs ?? nowMs, nowMs) });
     });
     logger.info('root key rotated', { key_id: due.id });
   }
@@ -201,9 +205,9 @@ export class SigningKeys implements Startable {
   }
 
   async #collect(): Promise<void> {
-    const { state, clock } = this.#deps;
-    const isOld = ({ retiredAtMs }: SigningKey): boolean =>
-      retiredAtMs > 0 && clock.now() - retiredAtMs >= this.#options.gcThresholdMs;
+    const { state } = this.#deps;
+    const isOld = (key: SigningKey): boolean =>
+      key.retiredAtMs > 0 && this.#watch.ageMs(key, key.retiredAtMs) >= this.#options.gcThresholdMs;
     const snapshot = state.snapshot();
     for (const key of snapshot.rows(SIGNING_KEYS).filter(isOld)) {
       if (encryptsData(snapshot, key) || (await this.#hasLateTokens(snapshot, key))) continue;
@@ -216,16 +220,16 @@ export class SigningKeys implements Startable {
   }
 
   /** Whether valid tokens may exist that a key signed until it retired. The oldest allocations are the likeliest. */
-  #hasTokens(reader: StateReader, { retiredAtMs }: SigningKey): boolean {
-    const signing = { retiredAtMs, ageMs: this.#deps.clock.now() - retiredAtMs };
+  #hasTokens(reader: StateReader, key: SigningKey): boolean {
+    const signing = { key, ageMs: this.#watch.ageMs(key, key.retiredAtMs) };
     for (const each of reader.ordered(ALLOCATIONS, 'created')) if (mayHaveToken(reader, each, signing)) return true;
     return false;
   }
 
   /** The same in slices, and including tokens of servers that learned about the new key late. */
-  async #hasLateTokens(reader: StateReader, { retiredAtMs }: SigningKey): Promise<boolean> {
+  async #hasLateTokens(reader: StateReader, key: SigningKey): Promise<boolean> {
     const { clock } = this.#deps;
-    const signing = { retiredAtMs, ageMs: clock.now() - retiredAtMs - this.#options.gcThresholdMs };
+    const signing = { key, ageMs: this.#watch.ageMs(key, key.retiredAtMs) - this.#options.gcThresholdMs };
     const turns = new TimeSlicer(clock);
     for (const each of reader.ordered(ALLOCATIONS, 'created')) {
       if (turns.isOver) await turns.next();
@@ -255,8 +259,11 @@ function encryptsData(reader: StateReader, { id }: SigningKey): boolean {
 const mayHaveToken = (
   reader: StateReader,
   allocation: Allocation,
-  { retiredAtMs, ageMs }: { readonly retiredAtMs: number; readonly ageMs: number },
-): boolean => allocation.createTimeMs <= retiredAtMs && ageMs < tokenLifetimeMs(reader, allocation);
+  { key, ageMs }: { readonly key: SigningKey; readonly ageMs: number },
+): boolean =>
+  // The indexes keep their order if a clock was wrong.
+  (allocation.createTimeMs <= key.retiredAtMs || (key.retiredAtMs > 0 && allocation.createIndex <= key.modifyIndex)) &&
+  ageMs < tokenLifetimeMs(reader, allocation);
 
 /**
  * How long an allocation's tokens can be valid after signing, milliseconds. Third parties do not know when an

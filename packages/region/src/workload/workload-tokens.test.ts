@@ -115,8 +115,8 @@ test('accepts an expired token for another minute, and renews it before it expir
   expect((await verify(fresh?.token ?? '')).allocationId).toBe(allocation.id);
 });
 
-test('accepts tokens of a server whose clock is up to a minute ahead', async () => {
-  const { allocation } = await running();
+test('accepts expiring tokens of a server whose clock is up to a minute ahead', async () => {
+  const { allocation } = await running({ Identity: { TTL: 60e9 } });
   const { clock, state, random } = region;
   const job = readJob(state.snapshot(), { namespace: 'default', id: allocation.jobId });
   if (job === undefined) throw new Error('the job is gone');

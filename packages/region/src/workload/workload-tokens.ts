@@ -15,7 +15,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import { ALLOCATIONS, NODES, SIGNING_KEYS, type StateReader, type StateStore } from '@steppe/state';
 import { NODE_EVICTIONS } from '@steppe/state/internal';
 import { errorMessage, type Secret } from '@steppe/values';
-import { decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
+import { decodeJwt, decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { requireKey } from './active-key.js';
 import { privateKeyOf, publicKeyOf } from './imported-keys.js';
 
@@ -149,7 +149,9 @@ export class WorkloadTokens implements WorkloadVerifier {
     const key = this.#deps.state.snapshot().get(SIGNING_KEYS, kid ?? '');
     if (key === undefined) throw signedTokenInvalid('invalid signature: unknown signing key');
     try {
-      const currentDate = new Date(this.#deps.clock.now());
+      // A token without an end is never renewed, so it must work even if the clock that has signed it was ahead.
+      const { nbf = 0, exp } = decodeJwt(token);
+      const currentDate = new Date(Math.max(this.#deps.clock.now(), exp === undefined ? nbf * 1_000 : 0));
       // Differs from Nomad: a token with another audience is not accepted.
       const expected = { algorithms: [key.algorithm], audience: API_AUDIENCE };
       const times = { currentDate, clockTolerance: seconds(CLOCK_LEEWAY_MS) };

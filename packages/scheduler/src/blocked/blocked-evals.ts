@@ -43,7 +43,9 @@ export class BlockedEvals {
     this.#enabled = enabled;
     this.#pruning?.cancel();
     this.#pruning = enabled
-      ? this.#deps.clock.setTicker(PRUNE_INTERVAL_MS, () => this.#memory.prune(this.#deps.clock.now() - MAX_AGE_MS))
+      ? this.#deps.clock.setTicker(PRUNE_INTERVAL_MS, () =>
+          this.#memory.prune(this.#deps.clock.monotonic() - MAX_AGE_MS),
+        )
       : undefined;
     this.#blocked.clear();
     this.#memory.clear();
@@ -128,7 +130,7 @@ export class BlockedEvals {
   }
 
   #note(kind: 'class' | 'quota' | 'resource', id: string, index: number): void {
-    if (this.#enabled) this.#memory.note(kind, id, { index, atMs: this.#deps.clock.now() });
+    if (this.#enabled) this.#memory.note(kind, id, { index, atMs: this.#deps.clock.monotonic() });
   }
 
   #release(taken: readonly Blocked[]): void {

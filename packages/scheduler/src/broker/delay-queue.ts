@@ -6,14 +6,13 @@ interface Delayed<T> {
   readonly dueMs: number;
 }
 
-/** Longest timer; items due later are checked again when it fires. */
-const MAX_TIMER_MS = 3_600_000;
-
-/** Items with individual due times that share one timer. */
+/** Items with individual delays that share one timer. Jumps of the wall clock do not affect them. */
 export class DelayQueue<T> {
   readonly #clock: Clock;
   readonly #onDue: (item: T) => void;
   readonly #heap = new PriorityHeap<Delayed<T>>();
+  /** The entries of the heap that have not been replaced. */
+  readonly #current = new Map<T, Delayed<T>>();
   #timer: Timer | undefined;
   #order = 0;
 
@@ -23,18 +22,25 @@ export class DelayQueue<T> {
   }
 
   get size(): number {
-    return this.#heap.size;
+    return this.#current.size;
   }
 
-  /** @param dueMs - Unix milliseconds; an overdue item fires on the next turn of the clock */
-  push(item: T, dueMs: number): void {
+  has(item: T): boolean {
+    return this.#current.has(item);
+  }
+
+  /** Replaces an earlier delay of the item. An overdue item fires on the next turn of the clock. */
+  push(item: T, delayMs: number): void {
+    const entry = { item, dueMs: this.#clock.monotonic() + delayMs };
     this.#order += 1;
-    this.#heap.push({ item, dueMs }, dueMs, this.#order);
+    this.#current.set(item, entry);
+    this.#heap.push(entry, entry.dueMs, this.#order);
     this.#arm();
   }
 
   clear(): void {
     this.#heap.clear();
+    this.#current.clear();
     this.#timer?.cancel();
     this.#timer = undefined;
   }
@@ -46,14 +52,16 @@ export class DelayQueue<T> {
       this.#timer = undefined;
       return;
     }
-    const waitMs = Math.min(Math.max(0, next.dueMs - this.#clock.now()), MAX_TIMER_MS);
+    const waitMs = Math.max(0, Math.ceil(next.dueMs - this.#clock.monotonic()));
     this.#timer = this.#clock.setTimer(waitMs, () => this.#fire());
   }
 
   #fire(): void {
-    const now = this.#clock.now();
+    const now = this.#clock.monotonic();
     for (let next = this.#heap.peek(); next !== undefined && next.dueMs <= now; next = this.#heap.peek()) {
       this.#heap.pop();
+      if (this.#current.get(next.item) !== next) continue;
+      this.#current.delete(next.item);
       this.#onDue(next.item);
     }
     this.#arm();

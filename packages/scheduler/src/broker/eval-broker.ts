@@ -45,7 +45,7 @@ export const FAILED_QUEUE = '_failed';
 
 /** An evaluation in the broker that is not cancelable. */
 interface Known {
-  readonly evaluation: Evaluation;
+  evaluation: Evaluation;
   deliveries: number;
   /** Current delivery; `undefined` while no worker holds the evaluation. */
   delivery: Unacked | undefined;
@@ -94,7 +94,7 @@ export class EvalBroker implements EvalSource {
   #unackedCount = 0;
   /** Evaluations to enqueue again once their current delivery is acked, by delivery token. */
   readonly #requeued = new Map<string, Evaluation>();
-  readonly #waiting: DelayQueue<{ readonly known: Known; readonly queue: string | undefined }>;
+  readonly #waiting: DelayQueue<Known>;
   readonly #waiters = new Set<Waiter>();
   readonly #onDidEnable = new Set<() => void>();
   readonly #onDidOvertake = new Set<() => void>();
@@ -119,10 +119,10 @@ export class EvalBroker implements EvalSource {
     this.#leaderWorkers = new LeaderWorkers(deps.clock);
     this.#waiting = new DelayQueue({
       clock: deps.clock,
-      onDue: ({ known, queue }) => {
+      onDue: (known) => {
         // After a nack, the evaluation still holds its job's slot; a delayed one has yet to request it.
-        if (queue === undefined) this.#admit(known);
-        else this.#makeReady(known, queue);
+        if (known.deliveries === 0) this.#admitWhenDue(known);
+        else this.#makeReady(known, known.evaluation.type);
       },
     });
     this.#deadlines = new Deadlines({
@@ -158,22 +158,25 @@ export class EvalBroker implements EvalSource {
 
   /**
    * Adds an evaluation. One that the broker already has is ignored, unless `token` is its current delivery token: it is
-   * then added again after an ack, and dropped after a nack. Does nothing while disabled.
+   * then added again after an ack, and dropped after a nack. One that waits takes over a new `waitUntilMs`. Does nothing
+   * while disabled.
    */
   enqueue(evaluation: Evaluation, token = ''): void {
     if (!this.#enabled) return;
     const before = this.#known.get(evaluation.id);
     if (before !== undefined) {
       if (token !== '' && before.delivery?.token === token) this.#requeued.set(token, evaluation);
+      if (this.#waiting.has(before) && evaluation.waitUntilMs !== before.evaluation.waitUntilMs) {
+        before.evaluation = evaluation;
+        this.#waiting.push(before, 0);
+      }
       return;
     }
     const enqueuedAt = this.#deps.clock.monotonic();
     const known: Known = { evaluation, deliveries: 0, delivery: undefined, enqueuedAt };
     this.#known.set(evaluation.id, known);
-    const now = this.#deps.clock.now();
-    const dueMs = evaluation.waitMs > 0 ? now + evaluation.waitMs : evaluation.waitUntilMs;
-    if (dueMs > now) this.#waiting.push({ known, queue: undefined }, dueMs);
-    else this.#admit(known);
+    if (evaluation.waitMs > 0) this.#waiting.push(known, evaluation.waitMs);
+    else this.#admitWhenDue(known);
   }
 
   /** @param options.timeoutMs - waits indefinitely unless positive */
@@ -227,14 +230,14 @@ export class EvalBroker implements EvalSource {
   async nack(evalId: string, token: string): Promise<void> {
     const known = this.#release(evalId, token);
     this.#requeued.delete(token);
-    const { deliveries, evaluation } = known;
+    const { deliveries } = known;
     const { deliveryLimit, initialNackDelayMs, subsequentNackDelayMs } = this.#options;
     if (deliveries >= deliveryLimit) {
       this.#makeReady(known, FAILED_QUEUE);
       return;
     }
     const delayMs = deliveries <= 1 ? initialNackDelayMs : (deliveries - 1) * subsequentNackDelayMs;
-    this.#waiting.push({ known, queue: evaluation.type }, this.#deps.clock.now() + delayMs);
+    this.#waiting.push(known, delayMs);
   }
 
   /** Current delivery token of an evaluation; `undefined` when no worker holds it. */
@@ -295,6 +298,14 @@ export class EvalBroker implements EvalSource {
     this.#cancelable = [];
     this.#pendingCount = 0;
     this.#unackedCount = 0;
+  }
+
+  /** Also after its delay, because the scheduler decides by the wall clock whether the time has come. */
+  #admitWhenDue(known: Known): void {
+    const { waitMs, waitUntilMs } = known.evaluation;
+    const leftMs = waitMs > 0 ? 0 : waitUntilMs - this.#deps.clock.now();
+    if (leftMs > 0) this.#waiting.push(known, Math.ceil(leftMs));
+    else this.#admit(known);
   }
 
   /** Gives an evaluation its job's slot, or queues it for the slot. */

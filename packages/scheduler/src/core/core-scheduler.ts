@@ -1,5 +1,6 @@
 import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation, type Evaluation, type Job, type JobKey } from '@steppe/domain';
 import { TimeSlicer, type Clock, type Logger, type Random } from '@steppe/runtime';
+import { ClockWatch } from '@steppe/runtime/internal';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
 import {
   collectableEvaluation,
@@ -73,6 +74,7 @@ export class CoreScheduler implements SchedulerContribution {
   readonly type = '_core';
   readonly #options: Required<CoreSchedulerOptions>;
   readonly #deps: CoreSchedulerDeps;
+  readonly #watch: ClockWatch;
 
   constructor(options: CoreSchedulerOptions, deps: CoreSchedulerDeps) {
     this.#options = {
@@ -84,6 +86,7 @@ export class CoreScheduler implements SchedulerContribution {
       ...options,
     };
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
   }
 
   async process({ jobId }: Pick<Evaluation, 'jobId'>): Promise<void> {
@@ -98,7 +101,8 @@ export class CoreScheduler implements SchedulerContribution {
         return this.#collectDeployments(this.#cutoffs());
       case FORCE_GC: {
         const now = this.#deps.clock.now();
-        const cutoffs = { now, evaluations: now, batchEvaluations: now, jobs: now, nodes: now, deployments: now };
+        const ends = { evaluations: now, batchEvaluations: now, jobs: now, nodes: now, deployments: now };
+        const cutoffs = { ...this.#cutoffs(now), ...ends };
         // Otherwise, each job would have to be deleted in one write with all its deployments.
         await this.#collectDeployments(cutoffs);
         await this.#collectJobs(cutoffs);
@@ -111,12 +115,12 @@ export class CoreScheduler implements SchedulerContribution {
     }
   }
 
-  #cutoffs(): Cutoffs {
-    const now = this.#deps.clock.now();
+  #cutoffs(now: number = this.#watch.cautiousNow()): Cutoffs {
     const { evalThresholdMs, batchEvalThresholdMs, jobThresholdMs, nodeThresholdMs, deploymentThresholdMs } =
       this.#options;
     return {
       now,
+      dated: (row, timeMs) => now - this.#watch.ageMs(row, timeMs, now),
       evaluations: now - evalThresholdMs,
       batchEvaluations: now - batchEvalThresholdMs,
       jobs: now - jobThresholdMs,

@@ -7,6 +7,7 @@ import {
   type Evaluation,
 } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { ClockWatch } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import { failedDeployment } from './deployment-failure.js';
@@ -38,6 +39,8 @@ const BATCH_MS = 250;
 const RETRY_MS = 5_000;
 /** Nodes cannot report health while there is no leader, and need this long to find the new one. */
 const FAILOVER_GRACE_MS = 60_000;
+/** The time that the stored deadlines get to follow a jump of the clock. */
+const JUMP_GRACE_MS = 10_000;
 
 /** In-memory state of an active deployment. The next leader does not need it. */
 interface Watched {
@@ -45,8 +48,8 @@ interface Watched {
   coalescing?: Timer | undefined;
   /** Fires at the next deadline, or to retry a failed write. */
   next?: Timer | undefined;
-  /** Set for a deployment that an earlier leader began, in Unix milliseconds. */
-  readonly graceEndMs?: number;
+  /** Set for a deployment that an earlier leader began, or that has seen a jump; monotonic milliseconds. */
+  graceEndMs?: number;
 }
 
 /**
@@ -55,6 +58,7 @@ interface Watched {
  */
 export class DeploymentWatcher {
   readonly #deps: DeploymentWatcherDeps;
+  readonly #watch: ClockWatch;
   readonly #gapMs: number;
   readonly #watched = new Map<string, Watched>();
   /** Queue of deployments to reconcile. */
@@ -69,13 +73,14 @@ export class DeploymentWatcher {
   constructor({ readsPerSecond = 100 }: DeploymentWatcherOptions, deps: DeploymentWatcherDeps) {
     this.#gapMs = 1_000 / Math.max(1, readsPerSecond);
     this.#deps = deps;
+    this.#watch = new ClockWatch(deps.clock);
   }
 
   /** Starts to watch all active deployments. Does nothing if it is watching already. */
   start(): void {
     if (this.#isWatching) return;
     this.#isWatching = true;
-    const graceEndMs = this.#deps.clock.now() + FAILOVER_GRACE_MS;
+    const graceEndMs = this.#deps.clock.monotonic() + FAILOVER_GRACE_MS;
     for (const id of this.#deps.store.activeDeployments()) {
       this.#watched.set(id, { graceEndMs });
       this.deploymentChanged(id);
@@ -132,7 +137,11 @@ export class DeploymentWatcher {
       return;
     }
     const nowMs = clock.now();
-    const { graceEndMs = 0 } = watched;
+    if (this.#watch.takeJumpMs() !== 0) {
+      for (const each of this.#watched.values())
+        each.graceEndMs = Math.max(each.graceEndMs ?? 0, clock.monotonic() + JUMP_GRACE_MS);
+    }
+    const graceEndMs = watched.graceEndMs === undefined ? 0 : nowMs + watched.graceEndMs - clock.monotonic();
     if (urgentStep(view, nowMs, graceEndMs) !== undefined) {
       void this.#write([id], (newest) => urgentStep(newest, nowMs, graceEndMs));
       return;

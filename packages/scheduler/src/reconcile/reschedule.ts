@@ -1,4 +1,5 @@
 import type { Allocation, Evaluation, ReschedulePolicy, RescheduleEvent, RescheduleTracker } from '@steppe/domain';
+import { isAhead } from '@steppe/runtime/internal';
 import { unknownSinceMs } from './disconnect.js';
 
 /** Whether a failed allocation is replaced, and when. */
@@ -44,7 +45,8 @@ export function rescheduleDecision(
   if (allocation.desiredTransition?.forceReschedule === true) return { kind: 'now' };
   const isDown = allocation.clientStatus === 'failed' || allocation.clientStatus === 'unknown';
   if (!isDown || policy === undefined || !isEligible(allocation, policy)) return { kind: 'never' };
-  const dueMs = endedAtMs(allocation) + rescheduleDelayMs(allocation, policy);
+  const endedMs = endedAtMs(allocation);
+  const dueMs = (isAhead(endedMs, nowMs) ? nowMs : endedMs) + rescheduleDelayMs(allocation, policy);
   const isItsTime = dueMs - nowMs <= NOW_WINDOW_MS || hasCome(allocation.followupEvalId);
   return isItsTime ? { kind: 'now' } : { kind: 'later', dueMs };
 }
@@ -68,7 +70,11 @@ export const SYSTEM_RESCHEDULE: ReschedulePolicy = {
 function isEligible(allocation: Allocation, { unlimited, attempts, intervalMs }: ReschedulePolicy): boolean {
   if (unlimited) return true;
   const endedMs = endedAtMs(allocation);
-  const recent = eventsOf(allocation).filter(({ rescheduleTimeMs }) => endedMs - rescheduleTimeMs < intervalMs);
+  // An attempt that a wrong clock has dated far ahead would otherwise count until then.
+  const latestMs = Math.max(endedMs, allocation.modifyTimeMs) + intervalMs;
+  const recent = eventsOf(allocation).filter(
+    ({ rescheduleTimeMs }) => endedMs - rescheduleTimeMs < intervalMs && rescheduleTimeMs <= latestMs,
+  );
   return recent.length < attempts;
 }
 
@@ -107,7 +113,7 @@ export function trackerOfReplacement(
   const past = eventsOf(previous);
   const kept =
     policy !== undefined && policy.attempts > 0
-      ? past.filter(({ rescheduleTimeMs }) => nowMs - rescheduleTimeMs <= policy.intervalMs)
+      ? past.filter(({ rescheduleTimeMs }) => Math.abs(nowMs - rescheduleTimeMs) <= policy.intervalMs)
       : past.slice(1 - KEPT_EVENTS);
   return { events: [...kept, event], lastReschedule: 'ok' };
 }

@@ -8,6 +8,7 @@ import {
   SchedulingService,
   StateBackedSchedulingStore,
 } from '@steppe/region';
+import { WaitRepair } from '@steppe/region/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { PlanRejectionTracker } from '@steppe/scheduler';
@@ -95,4 +96,10 @@ export const leaderSchedulingModule = new ContainerModule(({ bind }) => {
       new SchedulingService({ leader, state, leadership, logger }),
   );
   bind(Startable).toService(SchedulingService);
+  provide(
+    bind(WaitRepair),
+    { state: StateStore, leadership: Leadership, clock: Clock, logger: namedLogger('nomad') },
+    (deps) => new WaitRepair(deps),
+  );
+  bind(Startable).toService(WaitRepair);
 });

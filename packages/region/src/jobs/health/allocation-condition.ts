@@ -1,5 +1,6 @@
 import type { Allocation, TaskState } from '@steppe/domain';
 import { allocationCause, RECOVERY_MS } from '@steppe/domain/internal';
+import { isAhead } from '@steppe/runtime/internal';
 
 /** How an allocation that should run is doing. */
 export interface Condition {
@@ -147,7 +148,7 @@ function loopOf(
   const [last, before] = [failureTimes.at(-1), failureTimes.at(-2)];
   if (last === undefined || before === undefined || last - before > LOOP_GAP_MS) return undefined;
   const untilMs = last + Math.max(SETTLE_MS, 2 * (last - before));
-  if (nowMs >= untilMs) return undefined;
+  if (nowMs >= untilMs || isAhead(last, nowMs)) return undefined;
   const recoveredMs = last + Math.max(RECOVERY_MS, 2 * (last - before));
   if (isRunning && (isHealthy || nowMs >= recoveredMs)) return { state: 'shaky', sinceMs: before, untilMs };
   return { state: 'down', sinceMs: before, untilMs: isRunning ? recoveredMs : untilMs };

@@ -1,7 +1,7 @@
 import type { JobKey } from '@steppe/domain';
 import { isUnheard } from '@steppe/domain/internal';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
-import { eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
+import { ClockWatch, eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -10,6 +10,7 @@ import {
   JOBS,
   NAMESPACES,
   NODES,
+  PERIODIC_LAUNCHES,
   type Commit,
   type StateSnapshot,
   type StateStore,
@@ -41,6 +42,7 @@ export class JobHealthCache implements Startable {
   readonly phase: Phase = 'work';
   readonly #state: StateStore;
   readonly #clock: Clock;
+  readonly #watch: ClockWatch;
   readonly #entries = new Map<string, Entry>();
   readonly #stale = new Set<string>();
   readonly #computing = new Map<string, SharedSteps<void>>();
@@ -64,6 +66,7 @@ export class JobHealthCache implements Startable {
   constructor({ state, clock }: { readonly state: StateStore; readonly clock: Clock }) {
     this.#state = state;
     this.#clock = clock;
+    this.#watch = new ClockWatch(clock);
   }
 
   async start(): Promise<void> {}
@@ -199,6 +202,7 @@ export class JobHealthCache implements Startable {
   }
 
   #expire(): void {
+    if (this.#watch.takeJumpMs() !== 0) for (const key of this.#entries.keys()) this.#invalidate(key);
     const nowMs = this.#clock.now();
     if (nowMs < this.#nextExpiryMs) return;
     this.#nextExpiryMs = Infinity;
@@ -239,7 +243,7 @@ export class JobHealthCache implements Startable {
       const rows = ROWS_OF_JOBS.get(table);
       const row = rows && (rows(after, key) ?? rows(before, key));
       if (row !== undefined) changed.add(jobKey({ namespace: row.namespace, id: row.jobId }));
-      else if (table === JOBS.name) changed.add(key);
+      else if (table === JOBS.name || table === PERIODIC_LAUNCHES.name) changed.add(key);
       else if (isVolumeTable(table)) hasNodes = true;
       else if (table === NODES.name) {
         hasNodes = true;

@@ -1,12 +1,14 @@
 import { isLaunchedOnly, type Job } from '@steppe/domain';
 import { isUnheard } from '@steppe/domain/internal';
-import type { Steps } from '@steppe/runtime/internal';
+import { isAhead, type Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
 import { NODES, type JobRow, type StateReader } from '@steppe/state';
 import { IMPORT_DESCRIPTIONS, importState } from '../../import/job-holds.js';
 import { childrenOf } from '../../launches/job-children.js';
+import { pendingLaunchMs } from '../../launches/launch-times.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
+import { oneLine, type JobHealth } from './health.js';
 import { jobHealth, parentHealth, type Assessment, type ChildHealth } from './job-health.js';
 import { withVolumeReason } from './volume-health.js';
 
@@ -19,6 +21,8 @@ interface HealthReading {
 
 /** The IDs of children sort by the second of their launch, and randomly within it. */
 const MAX_COMPARED_CHILDREN = 100;
+/** Longer than an election. */
+const OVERDUE_MS = 30_000;
 
 /** Derives the health of a job from the state. */
 export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment> {
@@ -29,9 +33,17 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
     return { health: { status, reason: IMPORT_DESCRIPTIONS[imported] }, untilMs: Infinity };
   }
   if (isLaunchedOnly(job)) {
+    const dueMs = pendingLaunchMs(reader, job, nowMs) ?? Infinity;
+    let untilMs = dueMs + OVERDUE_MS;
+    if (nowMs >= untilMs) {
+      const reason = `Its launch at ${new Date(dueMs).toJSON()} is overdue; check the leader's log and clock`;
+      return { health: { status: 'blocked', reason, sinceMs: dueMs }, untilMs: Infinity };
+    }
+    const last = lastChildren(reader, job, nowMs);
+    const refused = refusedLaunch(reader, job, last[0]);
+    if (refused !== undefined) return { health: refused, untilMs };
     const children: ChildHealth[] = [];
-    let untilMs = Infinity;
-    for (const child of lastChildren(reader, job)) {
+    for (const child of last) {
       const assessed = yield* readHealth(jobOfRow(reader, child), reading);
       children.push({ id: child.id, health: assessed.health });
       untilMs = Math.min(untilMs, assessed.untilMs);
@@ -54,15 +66,26 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
   return { ...own, health: withVolumeReason(own.health, job, reading) };
 }
 
+/** A refusal counts until the job is launched or changed. */
+function refusedLaunch(reader: StateReader, job: Job, last: JobRow | undefined): JobHealth | undefined {
+  for (const { id, triggeredBy, status, statusDescription, createIndex } of evaluationsOfJob(reader, job)) {
+    const isNews = createIndex > Math.max(job.jobModifyIndex, last?.createIndex ?? 0);
+    if (isNews && triggeredBy === 'periodic-job' && status === 'failed')
+      return { status: 'blocked', reason: oneLine(`Last ${statusDescription}`), evaluationId: id };
+  }
+  return undefined;
+}
+
 /** The newest child, and if that is still running, the newest that has ended. */
-function lastChildren(reader: StateReader, parent: Job): readonly JobRow[] {
+function lastChildren(reader: StateReader, parent: Job, nowMs: number): readonly JobRow[] {
   let last: JobRow | undefined;
   let ended: JobRow | undefined;
   let compared = 0;
   for (const child of childrenOf(reader, parent)) {
     last = newer(child, last);
     if (child.status === 'dead') ended = newer(child, ended);
-    compared += 1;
+    // Those of a clock that was ahead come first, but are not the newest.
+    if (!isAhead(jobOfRow(reader, child).submitTimeMs, nowMs)) compared += 1;
     if (compared === MAX_COMPARED_CHILDREN) break;
   }
   return [...new Set([last, ended])].filter((child) => child !== undefined);

@@ -3,7 +3,7 @@ import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import { NODE_SECRETS, NODES, type StateReader } from '@steppe/state';
 import { FORMER_NODES, JOIN_TOKENS, NODE_EVICTIONS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
-import { FORMER_NODE_RETENTION_MS, lastPurgeMs } from './former-nodes.js';
+import { followsPurges, FORMER_NODE_RETENTION_MS, isIssuedAfter } from './former-nodes.js';
 import type { JwtFault, NodeClaims } from './node-jwts.js';
 
 type Placement = Partial<Pick<NodeRegistration, 'nodeClass' | 'datacenter'>>;
@@ -65,7 +65,7 @@ export function idRefusal(
     token.joinTokenId === undefined &&
     token.node === former.name &&
     token.nodePool === former.nodePool &&
-    token.issuedAtMs > former.leftAtMs;
+    isIssuedAfter(token, { atMs: former.leftAtMs, index: former.modifyIndex }, nowMs);
   return isHandedOver
     ? undefined
     : `its ID belongs to a former node with another secret; it needs another ID, or a token from "steppe node intro create" for that node's name and pool`;
@@ -95,7 +95,7 @@ export function violationOf(reader: StateReader, applicant: Applicant, nowMs: nu
   const pool = admittedPool(reader, applicant, nowMs);
   const moved = placementViolation(storedAdmission(reader, node.id), node);
   if (moved === undefined && (pool === node.nodePool || hasNewerIdentity(reader, applicant))) return undefined;
-  const violation = tokenViolation(reader, applicant);
+  const violation = tokenViolation(reader, applicant, nowMs);
   if (violation === undefined) return undefined;
   if (pool === node.nodePool) return moved;
   const isPurged = reader.get(FORMER_NODES, node.id)?.digest === '';
@@ -113,22 +113,27 @@ function hasNewerIdentity(reader: StateReader, { node, identity }: Applicant): b
   return identity.issuedAtMs > Math.max(registeredAtMs, leftAtMs) + CLOCK_LEEWAY_MS;
 }
 
-function tokenViolation(reader: StateReader, { node, token }: Applicant): Violation | undefined {
+function tokenViolation(reader: StateReader, { node, token }: Applicant, nowMs: number): Violation | undefined {
   if (token === undefined) return { kind: 'missing', cause: 'it has no introduction token' };
   if (typeof token === 'string') return FAULTS[token];
   if (token.node !== '' && token.node !== node.name) return mismatch('name', token.node, node.name);
   if (token.nodePool !== node.nodePool) return mismatch('pool', token.nodePool, node.nodePool);
-  const { issuedAtMs, nodePool } = token;
   if (
     token.node === '' &&
-    reader.rows(NODE_EVICTIONS).some((each) => each.nodePool === nodePool && each.evictedAtMs >= issuedAtMs)
+    reader
+      .rows(NODE_EVICTIONS)
+      .some(
+        (each) =>
+          each.nodePool === token.nodePool &&
+          !isIssuedAfter(token, { atMs: each.evictedAtMs, index: each.createIndex }, nowMs),
+      )
   ) {
     return {
       kind: 'invalid',
       cause: 'its introduction token has no name, and is older than an eviction from its pool',
     };
   }
-  if (issuedAtMs > lastPurgeMs(reader, node)) return joinTokenViolation(reader, node, token);
+  if (followsPurges(reader, node, token, nowMs)) return joinTokenViolation(reader, node, token, nowMs);
   return { kind: 'outdated', cause: 'its introduction token is older than the purge of a node with its ID or name' };
 }
 
@@ -136,13 +141,15 @@ function joinTokenViolation(
   reader: StateReader,
   node: Applicant['node'],
   { joinTokenId }: NodeClaims,
+  nowMs: number,
 ): Violation | undefined {
   if (joinTokenId === undefined) return undefined;
   const joinToken = reader.get(JOIN_TOKENS, joinTokenId);
   // A join token is kept for longer than its introductions last, so only a restore loses it. Nobody could revoke it then.
   if (joinToken === undefined) return { kind: 'outdated', cause: `its join token ${joinTokenId} is unknown` };
   if (joinToken.revokedAtMs > 0) return { kind: 'invalid', cause: `its join token ${joinTokenId} was revoked` };
-  if (joinToken.createdAtMs > lastPurgeMs(reader, node)) return placementViolation(joinToken, node);
+  const issue = { issuedAtMs: joinToken.createdAtMs, index: joinToken.createIndex };
+  if (followsPurges(reader, node, issue, nowMs)) return placementViolation(joinToken, node);
   return {
     kind: 'outdated',
     cause: `its join token ${joinTokenId} is older than the purge of a node with its ID or name`,

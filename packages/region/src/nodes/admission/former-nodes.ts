@@ -1,4 +1,5 @@
 import type { Node } from '@steppe/domain';
+import { isAhead } from '@steppe/runtime/internal';
 import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
 import { FORMER_NODES, staticVolumesOf } from '@steppe/state/internal';
 import { returnsEligible } from '../departed-nodes.js';
@@ -48,11 +49,33 @@ export function formerEligibility(reader: StateReader, nodeId: string): Node['sc
   return former?.digest === '' ? undefined : former?.schedulingEligibility || undefined;
 }
 
-/** When a node with this ID or name was last purged, Unix milliseconds; 0 if none was. */
-export function lastPurgeMs(reader: StateReader, { id, name }: Pick<Node, 'id' | 'name'>): number {
-  let latest = reader.get(FORMER_NODES, id)?.purgedAtMs ?? 0;
-  for (const { purgedAtMs } of reader.find(FORMER_NODES, 'purgedName', name)) latest = Math.max(latest, purgedAtMs);
-  return latest;
+/** When a token was issued, by the clock and by the index of the state. */
+interface Issue {
+  readonly issuedAtMs: number;
+  readonly index?: number;
+}
+
+/** Whether a token is newer than an event. Times also hold across a restore, so indexes decide only if one is wrong. */
+export const isIssuedAfter = (
+  { issuedAtMs, index }: Issue,
+  event: { readonly atMs: number; readonly index: number },
+  nowMs: number,
+): boolean =>
+  index !== undefined && isAhead(Math.max(issuedAtMs, event.atMs), nowMs)
+    ? index >= event.index
+    : issuedAtMs > event.atMs;
+
+/** Whether a token is newer than every purge of a node with this ID or name. */
+export function followsPurges(
+  reader: StateReader,
+  { id, name }: Pick<Node, 'id' | 'name'>,
+  token: Issue,
+  nowMs: number,
+): boolean {
+  return [reader.get(FORMER_NODES, id), ...reader.find(FORMER_NODES, 'purgedName', name)].every(
+    (former) =>
+      !former?.purgedAtMs || isIssuedAfter(token, { atMs: former.purgedAtMs, index: former.modifyIndex }, nowMs),
+  );
 }
 
 /** Each new record displaces an expired one, which bounds the table without a sweep. */

@@ -117,6 +117,18 @@ test('without a record of its token, an eviction revokes the older join tokens o
 });
 
 describe('under strict', () => {
+  test('an eviction by a clock that was ahead ends only the tokens from before it', async () => {
+    const { createJoinToken, evict, mint, register, skip } = await startRegion('strict');
+    const older = await mint();
+    await register({ token: older });
+    skip(DAY);
+    await evict('n1');
+    skip(-DAY);
+    await expect(register({ token: older }, { id: 'n2' })).rejects.toThrow('older than an eviction');
+    await register({ token: await mint() }, { id: 'n2' });
+    await register(await (await createJoinToken('j1'))(), { id: 'n3' });
+  });
+
   test.each(['registered', 'collected', 'purged'])(
     'the eviction of a %s node ends all tokens that it has used',
     async (was) => {

@@ -1,5 +1,6 @@
 import { NODE_POOL_WIRE, type Node } from '@steppe/domain';
 import type { HeldIdentity } from '@steppe/domain/internal';
+import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { NODE_POOLS, NODE_SECRETS, NODES, SIGNING_KEYS, type StateReader, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
@@ -68,7 +69,8 @@ export class NodeIdentities {
   #isDue(reader: StateReader, { keyId, issuedAtMs, expiresAtMs }: HeldIdentity, ttlMs: number): boolean {
     // A rotation alone renews nothing: an older snapshot has only the older key.
     if (reader.get(SIGNING_KEYS, keyId) === undefined) return true;
-    return this.#deps.clock.now() - issuedAtMs >= RENEWAL_THRESHOLD * Math.min(ttlMs, expiresAtMs - issuedAtMs);
+    const ageMs = this.#deps.clock.now() - issuedAtMs;
+    return ageMs < -CLOCK_LEEWAY_MS || ageMs >= RENEWAL_THRESHOLD * Math.min(ttlMs, expiresAtMs - issuedAtMs);
   }
 
   #takeTurn(): boolean {

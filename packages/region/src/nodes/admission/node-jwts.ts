@@ -20,6 +20,8 @@ export interface NodeClaims {
   readonly nodePool: string;
   /** Unix milliseconds. */
   readonly issuedAtMs: number;
+  /** Of the state when an introduction token was issued. Earlier releases wrote none. */
+  readonly index?: number;
   /** The join token that an introduction token was issued for, if any. */
   readonly joinTokenId?: string;
 }
@@ -50,7 +52,8 @@ export class NodeJwts {
   signIntroduction(name: string, nodePool: string, ttlMs: number, joinTokenId?: string): Promise<string> {
     const sub = this.#subject('introduction', name, nodePool);
     const origin = joinTokenId !== undefined && { steppe_join_token_id: joinTokenId };
-    return this.#sign({ sub, nomad_node_name: name, nomad_node_pool: nodePool, ...origin }, ttlMs);
+    const { index } = this.#deps.state;
+    return this.#sign({ sub, nomad_node_name: name, nomad_node_pool: nodePool, steppe_index: index, ...origin }, ttlMs);
   }
 
   /** @throws SIGNING_KEY_MISSING */
@@ -73,12 +76,19 @@ export class NodeJwts {
       [KINDS[kind].claim]: node,
       nomad_node_pool: nodePool,
       steppe_join_token_id: joinTokenId,
+      steppe_index: index,
       sub,
       jti = '',
     } = payload;
     if (typeof node !== 'string' || typeof nodePool !== 'string') return 'invalid';
     if (sub !== this.#subject(kind, node, nodePool)) return 'invalid';
-    return { node, nodePool, issuedAtMs: timeOf(jti), ...(typeof joinTokenId === 'string' && { joinTokenId }) };
+    return {
+      node,
+      nodePool,
+      issuedAtMs: timeOf(jti),
+      ...(typeof index === 'number' && { index }),
+      ...(typeof joinTokenId === 'string' && { joinTokenId }),
+    };
   }
 
   #subject(kind: Kind, node: string, nodePool: string): string {
