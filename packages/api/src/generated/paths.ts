@@ -1517,6 +1517,7 @@ export interface EventPayload {
 
 export interface Events {
   Events?: readonly Event[];
+  Gap?: boolean;
   Index?: number;
 }
 
@@ -5671,6 +5672,8 @@ export interface Paths {
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Whether to send `{"Gap":true}` first if events since `index` may be missing. */
+        gaps?: boolean;
         /** Starts with the write that has this index. */
         index?: number;
         /** Such as `Job`, or `Job:web` for one object. Default: all. */
