@@ -21,6 +21,7 @@ import {
   loadCsiOperations,
   RegionLineage,
   RestartSlots,
+  WaitRepair,
 } from '@steppe/region/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { noMetrics } from '@steppe/runtime';
@@ -74,6 +75,7 @@ const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSigna
   DefaultLeadership,
   DefaultWorkerPool,
   NodeRegistry,
+  WaitRepair,
   NodeDrainer,
   DeploymentService,
   PeriodicLauncher,

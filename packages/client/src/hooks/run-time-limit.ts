@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { onClockJump } from '@steppe/runtime/internal';
 import { TASK_EVENTS } from '../task-events.js';
 import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from './allocation-hook.js';
 
@@ -25,6 +26,9 @@ class LimitedAllocation implements AttachedHook {
   readonly #allocation: AllocHookContext;
   readonly #clock: Clock;
   #timer: Timer | undefined;
+  #jumps: Timer | undefined;
+  /** Monotonic milliseconds. */
+  #sinceMs: number | undefined;
   #isOver = false;
 
   constructor(allocation: AllocHookContext, clock: Clock) {
@@ -44,9 +48,13 @@ class LimitedAllocation implements AttachedHook {
   updated(): void {
     const sinceMs = this.#allocation.recall();
     const { maxRunDurationMs } = this.#allocation.current().group;
-    this.#timer?.cancel();
+    this.release();
     if (typeof sinceMs !== 'number' || maxRunDurationMs === undefined) return;
-    this.#timer = this.#clock.setTimer(Math.max(0, sinceMs + maxRunDurationMs - this.#clock.now()), () => {
+    const clock = this.#clock;
+    const startMs = (this.#sinceMs ??= clock.monotonic() - Math.max(0, clock.now() - sinceMs));
+    // The next agent reads the record by the new time.
+    this.#jumps = onClockJump(clock, () => void this.#allocation.remember(clock.now() - (clock.monotonic() - startMs)));
+    this.#timer = clock.setTimer(Math.max(0, startMs + maxRunDurationMs - clock.monotonic()), () => {
       this.#isOver = true;
       this.#allocation.end(TASK_EVENTS.killingBecause(EXCEEDED));
     });
@@ -57,6 +65,7 @@ class LimitedAllocation implements AttachedHook {
   }
 
   release(): void {
+    this.#jumps?.cancel();
     this.#timer?.cancel();
   }
 

@@ -1,6 +1,8 @@
 import { identitiesOf, type SignedIdentity, type Task, type TaskIdentity } from '@steppe/domain';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { Backoff, type Clock, type Logger, type Random, type Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import * as v from 'valibot';
 
 /** Identifies a token of an allocation. */
 export type IdentityName = Omit<SignedIdentity, 'token'>;
@@ -32,6 +34,9 @@ interface Expiring {
 
 /** A token is renewed after half of its lifetime, plus a jitter of up to this fraction of that half. */
 const SPREAD = 0.1;
+/** How often tokens are compared with the clock, and how far they may be from it. */
+const CHECK_MS = 60_000;
+const PERIOD = v.object({ nbf: v.number(), exp: v.number() });
 const RETRY = { baseMs: 1_000, maxMs: 60_000, spread: [1, 1.25] } as const;
 
 /**
@@ -109,7 +114,7 @@ export class TaskTokens {
     const { clock } = this.#deps;
     const nextMs = Math.min(...this.#expiring().map(({ key }) => this.#dueMs.get(key) ?? Number.POSITIVE_INFINITY));
     if (nextMs === Number.POSITIVE_INFINITY) return;
-    const waitMs = Math.max(pauseMs, nextMs - clock.monotonic());
+    const waitMs = Math.max(pauseMs, Math.min(CHECK_MS, nextMs - clock.monotonic()));
     this.#timer = clock.setTimer(waitMs, () => void this.#renew());
   }
 
@@ -135,11 +140,14 @@ export class TaskTokens {
   async #renewDue(): Promise<void> {
     const { clock, sign } = this.#deps;
     const nowMs = clock.monotonic();
-    const due = this.#expiring().filter(({ key }) => (this.#dueMs.get(key) ?? Number.POSITIVE_INFINITY) <= nowMs);
-    if (due.length === 0) return;
-    const signed = await sign(due.map(({ task, identity }) => ({ task: task.name, identity: identity.name })));
+    const isDue = (key: string): boolean => (this.#dueMs.get(key) ?? Number.POSITIVE_INFINITY) <= nowMs;
+    const asked = this.#expiring().filter(({ key }) => isDue(key) || isMisdated(this.#tokens.get(key), clock.now()));
+    if (asked.length === 0) return;
+    const signed = await sign(asked.map(({ task, identity }) => ({ task: task.name, identity: identity.name })));
     if (this.#state === 'stopped') return;
     const fresh = new Map(signed.map((each) => [keyOf(each), each.token]));
+    // While a clock is still wrong, a new token is no better, and must not restart its task.
+    const due = asked.filter(({ key }) => isDue(key) || !isMisdated(fresh.get(key), clock.now()));
     const failures: unknown[] = [];
     for (const task of new Set(due.map((each) => each.task))) {
       const ofTask = due.filter((each) => each.task === task);
@@ -172,6 +180,12 @@ export class TaskTokens {
     const { clock, random } = this.#deps;
     return clock.monotonic() + (ttlMs / 2) * (1 + SPREAD * random.next());
   }
+}
+
+/** Whether a token is far from valid by this machine's clock, as it is if the clock of its server was wrong. */
+function isMisdated(token: string | undefined, nowMs: number): boolean {
+  const period = tryDecodeJson(PERIOD, Buffer.from(token?.split('.')[1] ?? '', 'base64url').toString());
+  return period !== undefined && Math.max(period.nbf * 1_000 - nowMs, nowMs - period.exp * 1_000) > CHECK_MS;
 }
 
 /** Task names contain no slash, so the key is unambiguous. */

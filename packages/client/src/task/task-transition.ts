@@ -245,7 +245,8 @@ function awaitConfirmation(step: Step): void {
   if (step.state.state !== 'pending') step.change({ state: 'pending' });
   const { nowMs, restartPolicy } = step.context;
   // Limited, because the clock may have been set back.
-  const maxMs = restartPolicy.intervalMs + restartPolicy.delayMs;
+  const { attempts, intervalMs, delayMs } = restartPolicy;
+  const maxMs = (step.machine.restarts.count > attempts ? intervalMs : delayMs) + delayMs;
   const ms = Math.min((step.machine.record.restarts?.delayEndMs ?? 0) - nowMs, maxMs);
   step.enter({ kind: ms > 0 ? 'backoff' : 'waiting', isUnconfirmed: true }, { kind: 'release' });
   if (ms > 0) step.effects.push({ kind: 'setTimer', ms });

@@ -86,6 +86,7 @@ function findFault({ layout, settings }: Installation, { clock }: SetupHost, off
   const chain = readFileSync(layout.certificate, 'utf8');
   const [current] = certificatesIn(chain);
   if (current === undefined || Date.parse(current.validTo) <= clock.now()) return 'expired certificate';
+  if (Date.parse(current.validFrom) > clock.now()) return 'certificate that was not valid yet';
   if (issuerIn(readTrustedCas(layout), chain) === undefined) return OF_PREVIOUS_CA;
   const hasAddress = (pem: string): boolean =>
     isIP(settings.address) === 0 || certificatesIn(pem)[0]?.checkIP(settings.address) !== undefined;

@@ -8,6 +8,10 @@ const PERIODIC_LAUNCH_ROW = fields({
   ...JOB_KEY,
   /** Unix milliseconds; initially the job's registration time. */
   launchMs: v.number(),
+  /** Since when the schedule has been followed without a gap. Earlier releases wrote none. */
+  sinceMs: v.exactOptional(v.number()),
+  /** The other periods in which it was followed, to which the clock may return. */
+  served: v.exactOptional(v.array(fields({ sinceMs: v.number(), launchMs: v.number() }))),
 });
 /** The last launch of a periodic job. Another leader continues from there. */
 export interface PeriodicLaunchRow extends Infer<typeof PERIODIC_LAUNCH_ROW>, RowIndexes {}

@@ -20,6 +20,8 @@ const VARIABLE_ROW = fields({
   lock: v.exactOptional(plainSchema(LOCK_WIRE)),
   /** End of the lock delay after an expired lock, in Unix milliseconds; 0 if there is none. */
   delayedUntilMs: v.number(),
+  /** The length of that delay. Earlier releases wrote none. */
+  delayMs: v.exactOptional(v.number()),
 });
 /** A variable with encrypted items. */
 export interface VariableRow extends Infer<typeof VARIABLE_ROW>, RowIndexes {}

@@ -1,3 +1,4 @@
+import { isAhead } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 
 /** How long a response of Vault stays valid. */
@@ -71,6 +72,13 @@ export function afterRefusal(before: Schedule, { nowMs, jitter }: Moment): Sched
   const { expiresMs = nowMs, isRenewed, termMs } = before;
   const laterMs = Math.max(expiresMs - marginOf(termMs, jitter), nowMs + MIN_INTERVAL_MS);
   return { ...before, action: 'replace', dueMs: isRenewed ? nowMs : Math.min(laterMs, expiresMs) };
+}
+
+/** A stored schedule that reaches beyond a full term is from a clock that was ahead, so its next step is due. */
+export function resumed(schedule: Schedule, nowMs: number): Schedule {
+  const { dueMs, expiresMs, termMs } = schedule;
+  if (!isAhead((expiresMs ?? dueMs) - termMs, nowMs)) return schedule;
+  return { ...schedule, dueMs: nowMs, expiresMs: expiresMs && nowMs + termMs };
 }
 
 export const hasExpired = ({ expiresMs }: Schedule, nowMs: number): boolean =>

@@ -16,6 +16,7 @@ import {
   firstSchedule,
   hasExpired,
   nextStep,
+  resumed,
   retryPause,
   type Moment,
 } from './schedule.js';
@@ -249,7 +250,8 @@ export class VaultSecret implements StoredSecret {
 
   async #load(): Promise<void> {
     const text = await this.#deps.record.load();
-    this.#held = text === undefined ? undefined : decodeHeld(text);
+    const held = text === undefined ? undefined : decodeHeld(text);
+    this.#held = held && { ...held, schedule: resumed(held.schedule, this.#now()) };
   }
 
   async #hold(held: HeldSecret | undefined, signal: AbortSignal): Promise<void> {

@@ -14,6 +14,7 @@ import type { Clock } from '@steppe/runtime';
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { isAhead } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 import type { HeldToken } from './token-life.js';
 import { VALID_TOKEN } from './token-requests.js';
@@ -142,7 +143,11 @@ export class DiskTokenFiles implements TokenFiles {
   #decode(text: string): TokenRecord {
     const record = tryDecodeJson(RECORD, text);
     if (record === undefined) throw new Error(`${RECORD_FILE} is not valid`);
-    const { value, lifetimeMs, expiresAtMs, plan, isChangePending } = record;
+    const { value, lifetimeMs, plan, isChangePending } = record;
+    const nowMs = this.#clock.now();
+    // Its end is unknown if the clock was ahead, so it is renewed or replaced at once.
+    const isMisdated = Number.isFinite(record.expiresAtMs) && isAhead(record.expiresAtMs - lifetimeMs, nowMs);
+    const expiresAtMs = isMisdated ? nowMs : record.expiresAtMs;
     return { token: { value, lifetimeMs, expiresAtMs: expiresAtMs - this.#aheadMs, plan }, isChangePending };
   }
 }
