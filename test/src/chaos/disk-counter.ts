@@ -6,7 +6,7 @@ import { smallTask, STAYING_GROUP } from './job-parts.js';
 const SCRIPT = `cd "$NOMAD_ALLOC_DIR/data"
 n=$(cat counter 2>/dev/null || echo 0)
 while sleep 0.2; do
-  echo $((n + 1)) > next && mv next counter && n=$((n + 1)) && echo "$n $NOMAD_ALLOC_ID" >> "$1"
+  echo $((n + 1)) > next && sync next && mv next counter && sync . && n=$((n + 1)) && echo "$n $NOMAD_ALLOC_ID" >> "$1"
 done
 `;
 

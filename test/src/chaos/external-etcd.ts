@@ -9,6 +9,7 @@ const LEASE_SECONDS = 2;
 
 /** Three etcd members that somebody else runs. Each server reaches each of them through a proxy. */
 export class ExternalEtcd implements RegionStorage {
+  readonly servers = 3;
   readonly diskMb = 160;
   readonly #etcd: EtcdCluster;
   readonly #random: SeededRandom;

@@ -42,9 +42,12 @@ export class JobWriter {
   /** Pauses while a snapshot is restored, and from then on expects only the updates that it contains. */
   async rewind(checkpoint: ReadonlyMap<string, number>, restore: () => Promise<void>): Promise<void> {
     await this.stop();
-    await restore();
-    this.#highest = new Map(checkpoint);
-    this.#start();
+    try {
+      await restore();
+    } finally {
+      this.#highest = new Map(checkpoint);
+      this.#start();
+    }
   }
 
   async stop(): Promise<void> {

@@ -1,29 +1,32 @@
-// `npm run chaos [-- [--external-etcd] [--logs DIRECTORY] MINUTES [SEED]]`: injects faults into a region of three servers and three
-// workers, drains its nodes, updates a job with a migrating disk, and restores snapshots. The servers run their own etcd members,
-// or share an external etcd. The logs of the agents are kept in the directory, or after a problem in a temporary one. Exits with 1 if
-// a write, task or disk was lost, a task duplicated, a drain caused an outage, an agent crashed, the region did not recover, or if
-// it takes too long until the next server leads.
+// `npm run chaos`, whose flags CONTRIBUTING.md describes: injects faults into a region with three workers, drains its nodes,
+// updates a job with a migrating disk, and restores snapshots. Exits with 1 if a write, task, file or launch was lost, a task
+// duplicated, a drain caused an outage, an agent crashed, the region did not recover, or if it takes too long until the next
+// server leads.
 import { HAS_ETCD } from '@steppe/state/testing';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { MACHINE_FAULTS, type MachineFault } from './machine-faults.js';
 import { runChaos, seconds } from './run-chaos.js';
 
 /** Limit for the median time without a leader. */
 const SUCCESSION_MS = 5_000;
+/** A single pass should be quick on a small machine, so its writers leave most of the CPU to the agents. */
+const ONCE = { minutes: 0, pauseMs: 1_000 };
 
 const { values, positionals } = parseArgs({
-  options: { 'external-etcd': { type: 'boolean', default: false }, logs: { type: 'string' } },
+  options: { 'external-etcd': { type: 'boolean', default: false }, lmdb: { type: 'boolean', default: false }, fault: { type: 'string', multiple: true }, once: { type: 'boolean', default: false }, logs: { type: 'string' } },
   allowPositionals: true,
 });
-const [minutes = 30, seed = 1] = positionals.map(Number);
-if (!HAS_ETCD) {
-  console.error('This takes the program etcd.');
-  process.exit(1);
-}
+const [minutes = 30, seed = 1] = [...(values.once ? [0] : []), ...positionals.map(Number)];
+if (Number.isNaN(minutes + seed)) refuse('The minutes and the seed must be numbers.');
+if (values.lmdb && values['external-etcd']) refuse('Choose either --lmdb or --external-etcd.');
+if (!HAS_ETCD && !values.lmdb) refuse('This takes the program etcd, or --lmdb.');
+const storage = values.lmdb ? 'lmdb' : values['external-etcd'] ? 'external-etcd' : 'etcd';
+const only = values.fault?.flatMap(findFaults) ?? (values.once ? MACHINE_FAULTS : undefined);
 // The time of day is also in the logs of the agents.
-const report = await runChaos({ minutes, seed, isEtcdExternal: values['external-etcd'] }, (line) =>
+const report = await runChaos({ minutes, seed, storage, ...(only && { only }), ...(values.once && ONCE) }, (line) =>
   console.log(`${new Date().toISOString().slice(11, 19)}  ${line}`),
 );
 const { lostWrites, duplicateTasks, crashes, rivalLeaders, lastingDamage, counterRegressions, outages, logs } = report;
@@ -40,12 +43,13 @@ acknowledged writes  ${report.acknowledgedWrites}
 short tasks started  ${report.startedTasks}
 lost writes          ${lostWrites.length}
 duplicate tasks      ${duplicateTasks.length}
+harm to machines     ${report.harms.length}
 crashes              ${crashes.length}
 next leader          median ${seconds(medianMs)}, longest ${seconds(successions.at(-1))}, of ${successions.length}
 recovery             median ${seconds(recoveries[recoveries.length >> 1])}, longest ${seconds(recoveries.at(-1))}
 longest without a write ${seconds(report.longestGapMs)}`);
 const problems = [...lostWrites, ...duplicateTasks, ...crashes, ...rivalLeaders, ...lastingDamage];
-problems.push(...counterRegressions, ...outages);
+problems.push(...counterRegressions, ...outages, ...report.harms);
 if (medianMs > SUCCESSION_MS) problems.push(`the next leader takes longer than ${seconds(SUCCESSION_MS)}`);
 for (const problem of problems) console.error(problem);
 if (problems.length > 0 || values.logs !== undefined) {
@@ -55,3 +59,13 @@ if (problems.length > 0 || values.logs !== undefined) {
   console.log(`The logs of the agents are in ${directory}.`);
 }
 process.exit(problems.length === 0 ? 0 : 1);
+
+function findFaults(name: string): readonly MachineFault[] {
+  const found = MACHINE_FAULTS.filter((fault) => fault === name || fault.startsWith(`${name}:`));
+  return found.length > 0 ? found : refuse(`There is no fault "${name}". Choose from ${MACHINE_FAULTS.join(', ')}.`);
+}
+
+function refuse(reason: string): never {
+  console.error(reason);
+  process.exit(1);
+}

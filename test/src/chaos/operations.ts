@@ -54,7 +54,7 @@ export class Operations {
   async settled(): Promise<void> {
     const counted = this.counter.entries().length;
     await eventually(async () => {
-      const unready = (await this.#nodes()).filter(({ Status }) => Status !== 'ready');
+      const unready = (await this.#api.nodes()).filter(({ Status }) => Status !== 'ready');
       if (unready.length > 0) throw new Error(unready.map(({ Name, Status }) => `${Name} is ${Status}`).join(', '));
       const [web, answering] = [await this.#api.live(this.service.jobId), await this.service.answering()];
       if (answering !== 2 || web.some(({ ClientStatus }) => ClientStatus !== 'running')) {
@@ -78,7 +78,7 @@ export class Operations {
     const drain = async (): Promise<void> => {
       await this.#api.put(`/v1/node/${NodeID}/drain`, { DrainSpec: { Deadline: DRAIN_DEADLINE_NS } });
       await eventually(async () => {
-        const node = (await this.#nodes()).find(({ ID }) => ID === NodeID);
+        const node = (await this.#api.nodes()).find(({ ID }) => ID === NodeID);
         if (node?.Drain !== false) throw new Error(`${node?.Name} is still draining`);
       });
       await this.settled();
@@ -106,7 +106,7 @@ export class Operations {
     await short.restored(firstJob, lastJob);
     await this.settled();
     // Nodes keep the data of allocations that the snapshot lacks, and their disks are small.
-    for (const { ID } of await this.#nodes()) await this.#api.put(`/v1/client/gc?node_id=${ID}`);
+    for (const { ID } of await this.#api.nodes()) await this.#api.put(`/v1/client/gc?node_id=${ID}`);
   }
 
   /** Replaces all servers by empty ones, and waits until all nodes have met them. */
@@ -116,18 +116,7 @@ export class Operations {
     watch.forgetTerms();
     await Promise.all(region.servers.map((server) => region.launch(server)));
     await eventually(async () => {
-      if ((await this.#nodes()).length < region.workers.length) throw new Error('not all nodes have registered');
+      if ((await this.#api.nodes()).length < region.workers.length) throw new Error('not all nodes have registered');
     });
   }
-
-  #nodes(): Promise<readonly NodeStub[]> {
-    return this.#api.get('/v1/nodes');
-  }
-}
-
-interface NodeStub {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Status: string;
-  readonly Drain: boolean;
 }

@@ -15,6 +15,8 @@ type Part = 'keeper' | 'etcd';
 
 /** etcd members that the servers run themselves. The servers reach each other through proxies. */
 export class OwnMembers implements RegionStorage {
+  readonly servers = 3;
+  readonly database = /\/member\/snap\/db$/;
   /** etcd reserves 64 MB for each file of its log. */
   readonly diskMb = 1_024;
   readonly #random: SeededRandom;
@@ -176,7 +178,7 @@ async function withoutPower(region: ChaosRegion, servers: readonly Member[]): Pr
   signalAll(pids, 'SIGKILL');
   await Promise.all(ended);
   return {
-    name: `${servers.map(({ name }) => name).join(', ')} without power`,
+    name: `${servers.map(({ name }) => name).join(', ')} killed with etcd`,
     hit: servers,
     heal: async () => void (await Promise.all(servers.map((server) => region.launch(server)))),
   };

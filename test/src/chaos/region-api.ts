@@ -15,6 +15,13 @@ export interface AllocStub {
   readonly ClientStatus: string;
 }
 
+interface NodeStub {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Status: string;
+  readonly Drain: boolean;
+}
+
 /** Sends idempotent requests to the servers of a region, and retries them on the next one. */
 export class RegionApi {
   readonly #region: ChaosRegion;
@@ -30,6 +37,14 @@ export class RegionApi {
 
   put(path: string, body: object = {}): Promise<unknown> {
     return this.#json('PUT', path, body);
+  }
+
+  nodes(): Promise<readonly NodeStub[]> {
+    return this.get('/v1/nodes');
+  }
+
+  async purge(jobId: string): Promise<void> {
+    await this.#json('DELETE', `/v1/job/${jobId}?purge=true`);
   }
 
   /** The allocations of a job that should run and have not ended. */
@@ -56,6 +71,7 @@ export class RegionApi {
         withinMs: REQUEST_TIMEOUT_MS,
         ...(body && { body }),
       });
+      if (status === 404 && method === 'DELETE') return undefined as T;
       if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
       return (text === '' ? undefined : JSON.parse(text)) as T;
     });

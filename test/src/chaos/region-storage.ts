@@ -3,6 +3,9 @@ import type { ChaosRegion, Member } from './region.js';
 
 /** Where the servers of a region store their state, and what can happen to it. */
 export interface RegionStorage {
+  readonly servers: number;
+  /** Matches the path of a server's database in its data directory; absent if it has none. */
+  readonly database?: RegExp;
   /** Size of a server's disk. */
   readonly diskMb: number;
   start(): Promise<void>;

@@ -1,12 +1,13 @@
-import { ownLoopbackHost, removeDirectory } from '@steppe/testing';
+import { killProcessesIn, ownLoopbackHost, removeDirectory } from '@steppe/testing';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
-import { mountDisk } from '../kit/sick-mounts.js';
+import { copyDisk, cutDisk, mountDisk, removeDisk, replaceDisk } from '../kit/sick-mounts.js';
+import { Machine, prepareMachines } from './machine.js';
 import type { RegionStorage } from './region-storage.js';
 
-const SIZE = 3;
+const WORKERS = 3;
 /** Short intervals, so that lost nodes are detected within seconds. */
 const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
 const PATIENT_HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "5m"';
@@ -29,13 +30,15 @@ export interface Member {
   readonly kind: 'server' | 'worker';
   readonly host: string;
   readonly dataDirectory: string;
+  /** `undefined` if the agent has the boot ID and the clock of the real machine. */
+  readonly machine: Machine | undefined;
   /** Further HCL for the next start. */
   config: string;
   /** `undefined` while the agent is stopped. */
   agent: BuiltAgent | undefined;
 }
 
-/** Three servers and three workers, all as real processes with their own data directories. */
+/** The servers of a storage and three workers, all as real processes with their own data directories. */
 export class ChaosRegion {
   readonly storage: RegionStorage;
   readonly members: Member[] = [];
@@ -49,6 +52,7 @@ export class ChaosRegion {
   readonly #started: BuiltAgent[] = [];
   /** Members that are starting. */
   readonly #launches = new Map<Member, Promise<void>>();
+  #removeMachines: (() => void) | undefined;
 
   /** @param options - `isPatient`: whether nodes stay up however busy the machine is */
   constructor(storage: RegionStorage, { isPatient = false }: { readonly isPatient?: boolean } = {}) {
@@ -74,25 +78,31 @@ export class ChaosRegion {
     return this.members.filter(({ kind }) => kind === 'worker');
   }
 
-  /** What an agent has logged since the beginning, its restarts included. */
-  logOf({ name }: Member): string {
-    return this.#started
-      .filter((agent) => agent.name === name)
-      .map(({ program }) => program.output)
-      .join('\n');
+  /** Whether machines can lose power, be cloned, and have wrong clocks. */
+  get hasMachines(): boolean {
+    return this.hasOwnDisks && this.#removeMachines !== undefined;
   }
 
-  async start(): Promise<void> {
+  /** What each agent has logged since the beginning, its restarts included, by name. */
+  get logs(): ReadonlyMap<string, string> {
+    const logs = new Map<string, string>();
+    for (const { name, program } of this.#started) logs.set(name, `${logs.get(name) ?? ''}${program.output}\n`);
+    return logs;
+  }
+
+  async start({ withMachines }: { readonly withMachines: boolean }): Promise<void> {
+    if (withMachines) this.#removeMachines = prepareMachines(this.directory);
     await this.storage.start();
     for (const kind of ['server', 'worker'] as const) {
-      const hosts = Array.from({ length: SIZE }, () => ownLoopbackHost());
+      const hosts = Array.from({ length: kind === 'server' ? this.storage.servers : WORKERS }, () => ownLoopbackHost());
       const diskMb = kind === 'server' ? this.storage.diskMb : WORKER_DISK_MB;
       const members = hosts.map((host, i): Member => {
         const name = `${kind}-${i}`;
         const dataDirectory = join(this.directory, name);
         mkdirSync(dataDirectory);
         this.hasOwnDisks &&= mountDisk(dataDirectory, diskMb);
-        return { name, kind, host, dataDirectory, config: '', agent: undefined };
+        const machine = this.hasMachines ? new Machine(dataDirectory) : undefined;
+        return { name, kind, host, dataDirectory, machine, config: '', agent: undefined };
       });
       this.members.push(...members);
       await Promise.all(members.map((member) => this.launch(member)));
@@ -117,28 +127,59 @@ export class ChaosRegion {
     if (agent !== undefined) await agent.stop('SIGKILL');
   }
 
+  /** Ends all processes of these machines, and loses what they have not flushed. */
+  async cutPower(members: readonly Member[]): Promise<void> {
+    // The agents end first, so that none reports a failing disk.
+    const ended = members.map((member) => this.kill(member));
+    for (const { dataDirectory } of members) cutDisk(dataDirectory);
+    for (const { dataDirectory } of members) killProcessesIn(dataDirectory);
+    await Promise.all(ended);
+    for (const { dataDirectory, machine } of members) {
+      replaceDisk(dataDirectory);
+      machine?.reboot();
+    }
+  }
+
+  /** Boots a copy of a running machine at another address, and destroys it after the action. */
+  async withClone(original: Member, action: (copy: BuiltAgent) => Promise<void>): Promise<void> {
+    const name = `copy-${this.#started.length}-of-${original.name}`;
+    const dataDirectory = join(this.directory, name);
+    replaceDisk(dataDirectory, copyDisk(original.dataDirectory));
+    const copy = await this.#add({ ...original, name, dataDirectory, host: ownLoopbackHost() });
+    this.#started.push(copy);
+    try {
+      const runner = new Machine(dataDirectory).cloneRunner(original.dataDirectory);
+      await copy.start({ runner, flags: [`-node=${original.name}`, `-data-dir=${original.dataDirectory}`] });
+      await action(copy);
+    } finally {
+      await copy.powerOff();
+      removeDisk(dataDirectory);
+    }
+  }
+
   async stop(): Promise<void> {
     for (const member of this.members) member.agent = undefined;
     await this.#cluster.stop();
     await this.storage.stop();
+    this.#removeMachines?.();
     removeDirectory(this.directory);
   }
 
   async #launch(member: Member): Promise<void> {
-    const { name, host, kind } = member;
-    const seeds = this.servers.map((server) => server.host);
-    let agent: BuiltAgent;
-    if (kind === 'server') {
-      const { server, config = '' } = await this.storage.settings(member);
-      const settings = { name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, config };
-      agent = await this.#cluster.addServer(settings).start({ config: member.config });
-    } else
-      agent = await this.#cluster
-        .addWorker({ name, host, servers: seeds, config: workerSettings(this.workers.indexOf(member)) })
-        .start();
+    const { config, machine } = member;
+    const agent = await (await this.#add(member)).start({ config, ...(machine && { runner: machine.runner }) });
     member.agent = agent;
     this.#started.push(agent);
     void this.#noteCrash(member, agent);
+  }
+
+  async #add(member: Member): Promise<BuiltAgent> {
+    const { name, host, kind } = member;
+    const seeds = this.servers.map((server) => server.host);
+    if (kind === 'worker')
+      return this.#cluster.addWorker({ name, host, servers: seeds, config: workerSettings(this.workers.indexOf(member)) });
+    const { server, config = '' } = await this.storage.settings(member);
+    return this.#cluster.addServer({ name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, config });
   }
 
   async #noteCrash(member: Member, agent: BuiltAgent): Promise<void> {

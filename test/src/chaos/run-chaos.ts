@@ -6,20 +6,25 @@ import { ExternalEtcd } from './external-etcd.js';
 import { crashAgent, inflict, type Fault } from './faults.js';
 import { JobWriter } from './job-writer.js';
 import { LeaderWatch } from './leader-watch.js';
+import { inflictOnMachine, isWaiting, MACHINE_FAULTS, type MachineFault } from './machine-faults.js';
 import { Operations, OPERATIONS, type Observers, type Operation } from './operations.js';
 import { OwnMembers } from './own-members.js';
 import { RegionApi } from './region-api.js';
 import { ChaosRegion } from './region.js';
 import { isShort, ShortTasks } from './short-tasks.js';
+import { SINGLE_SERVER } from './single-server.js';
 import { duplicates, runningTasks, serviceJobs } from './running-tasks.js';
 
 export interface ChaosSettings {
   readonly minutes: number;
   readonly seed: number;
-  /** Whether the servers share an external etcd instead of running their own members. */
-  readonly isEtcdExternal?: boolean;
-  /** Leaves out the other half. `operations` performs each once, and ignores `minutes`. */
-  readonly only?: 'faults' | 'operations';
+  /** Default: `etcd`, whose members the servers run themselves. */
+  readonly storage?: keyof typeof STORAGES;
+  /**
+   * Leaves out the rest. `faults` are those of processes and networks. `operations` performs each once, and ignores
+   * `minutes`. Faults of machines are each injected once, and then in turn until the time is over.
+   */
+  readonly only?: 'faults' | 'operations' | readonly MachineFault[];
   /** Time between the writes of each writer; by default, the region gets as many as it can take. */
   readonly pauseMs?: number;
 }
@@ -46,6 +51,8 @@ export interface ChaosReport {
   readonly rivalLeaders: readonly string[];
   /** The fault after which the region did not work again, with the reason; the run ends with it. */
   readonly lastingDamage: readonly string[];
+  /** The harm that faults of machines have done. */
+  readonly harms: readonly string[];
   /** Longest time without an acknowledged write, in milliseconds. */
   readonly longestGapMs: number;
   /** Time from each fault that hit the leader until another server led, in milliseconds. */
@@ -57,6 +64,12 @@ export interface ChaosReport {
   readonly logs: ReadonlyMap<string, string>;
 }
 
+const STORAGES = {
+  etcd: (random: SeededRandom) => new OwnMembers(random),
+  'external-etcd': (random: SeededRandom) => new ExternalEtcd(random),
+  lmdb: () => SINGLE_SERVER,
+};
+const NO_MACHINES = 'faults of machines take the program cc, and a root who may mount';
 const SCAN_MS = 500;
 /** Probability that a second fault follows at once. */
 const SECOND_FAULT = 0.25;
@@ -69,19 +82,21 @@ const CRASH_WITHIN_MS = 3_000;
 
 /**
  * Injects faults into a region of real processes, one or two at a time, and undoes them after a few seconds. Between
- * them, it performs the operations in turn.
+ * them, it performs the operations and the faults of whole machines in turn.
  * @param tell - receives a line after each recovery and operation
  */
 export async function runChaos(settings: ChaosSettings, tell: (line: string) => void): Promise<ChaosReport> {
   const random = new SeededRandom(settings.seed);
-  const storage = settings.isEtcdExternal === true ? new ExternalEtcd(random) : new OwnMembers(random);
-  const region = new ChaosRegion(storage, { isPatient: settings.only === 'operations' });
+  const { storage = 'etcd', only, minutes } = settings;
+  const region = new ChaosRegion(STORAGES[storage](random), { isPatient: only === 'operations' || minutes === 0 });
   try {
-    await region.start();
+    await region.start({ withMachines: typeof only !== 'string' });
+    if (!region.hasMachines && typeof only === 'object') throw new Error(NO_MACHINES);
+    if (!region.hasMachines && only === undefined) tell(`left out: ${NO_MACHINES}`);
     for (const Job of serviceJobs()) await new RegionApi(region).put('/v1/jobs', { Job });
     await eventually(() => expectServices(region));
     const operations = new Operations(region, random);
-    if (settings.only !== 'faults') await operations.start();
+    if (only !== 'faults') await operations.start();
     return await new ChaosRun(settings, { region, random, operations, tell }).run();
   } finally {
     await region.stop();
@@ -106,6 +121,7 @@ class ChaosRun {
   readonly #successionsMs: number[] = [];
   readonly #recoveriesMs: number[] = [];
   readonly #lastingDamage: string[] = [];
+  readonly #harms: string[] = [];
   #faults = 0;
 
   constructor(settings: ChaosSettings, { region, random, operations, tell }: ChaosRunDeps) {
@@ -129,11 +145,18 @@ class ChaosRun {
     }
     const end = performance.now() + minutes * 60_000;
     const isOver = (): boolean => performance.now() >= end || this.#lastingDamage.length > 0;
+    if (typeof only === 'object') {
+      for (let n = 0; n < only.length ? this.#lastingDamage.length === 0 : !isOver(); n += 1)
+        await this.#hitMachine(only[n % only.length] as MachineFault);
+      return this.#report();
+    }
     for (let round = 0; !isOver(); round += 1) {
       for (let n = 0; n < FAULTS_PER_OPERATION && !isOver(); n += 1) await this.#injectFaults();
       const operation = possible[round % possible.length] as Operation;
       // Rebuilding restarts the servers itself.
       if (!isOver() && only !== 'faults') await this.#operate(operation, { withCrash: operation !== 'rebuild' });
+      if (!isOver() && this.#region.hasMachines)
+        await this.#hitMachine(MACHINE_FAULTS[round % MACHINE_FAULTS.length] as MachineFault);
     }
     return this.#report();
   }
@@ -192,6 +215,25 @@ class ChaosRun {
     }
   }
 
+  async #hitMachine(fault: MachineFault): Promise<void> {
+    const [region, random, begunAt] = [this.#region, this.#random, performance.now()];
+    this.#faults += 1;
+    try {
+      const api = new RegionApi(region);
+      const [counter] = await api.live(this.#operations.counter.jobId);
+      const counting = (await api.nodes()).find(({ ID }) => ID === counter?.NodeID)?.Name;
+      // An older disk has an older counter, whatever Steppe does.
+      const workers = region.workers.filter(({ name }) => fault !== 'rollback:client' || name !== counting);
+      const harm = await inflictOnMachine(fault, { ...this.#observers, region, random, workers }).catch(errorMessage);
+      if (typeof harm === 'string') this.#harms.push(`${fault}: ${harm}`);
+      this.#tell(`${fault} for ${seconds(performance.now() - begunAt)}: ${harm ?? 'no harm'}`);
+      await this.#whole();
+      await this.#operations.settled();
+    } catch (error) {
+      this.#lastingDamage.push(`${fault}: ${String(error)}`);
+    }
+  }
+
   /** Waits until all agents and their storage work. @returns what was missing last, for the log */
   async #whole(): Promise<string> {
     const region = this.#region;
@@ -204,6 +246,10 @@ class ChaosRun {
         throw error;
       }),
     );
+    await eventually(async () => {
+      for (const worker of region.workers)
+        if (await isWaiting(worker)) throw new Error(`${worker.name} waits for the operator`);
+    });
     return missing;
   }
 
@@ -237,11 +283,12 @@ class ChaosRun {
       crashes: region.crashes,
       rivalLeaders: watch.conflicts,
       lastingDamage: this.#lastingDamage,
+      harms: this.#harms,
       longestGapMs: writer.longestGapMs,
       successionsMs: this.#successionsMs,
       recoveriesMs: this.#recoveriesMs,
       filledDisks: region.hasOwnDisks,
-      logs: new Map(region.members.map((member) => [member.name, region.logOf(member)])),
+      logs: region.logs,
     };
   }
 }

@@ -3,7 +3,7 @@ import { STAYING_GROUP } from './job-parts.js';
 
 /** Number of services that run during the faults. */
 const SERVICES = 6;
-const SLEEP_SECONDS = '86399';
+export const SLEEP_SECONDS = '86399';
 
 /** Jobs with one task each that runs for a day. */
 export const serviceJobs = (): readonly object[] =>

@@ -9,7 +9,7 @@ const PAUSE_MS = 700;
 const REQUEST_TIMEOUT_MS = 3_000;
 /** A service is stopped when so many jobs have come after it. */
 const SERVICE_LASTS = 4;
-const SCRIPT = 'echo "$NOMAD_ALLOC_ID" >> "$0"; sleep "$1"';
+const SCRIPT = 'echo "$NOMAD_ALLOC_DIR" >> "$0"; sleep "$1"';
 
 /**
  * Starts and stops tasks all the time: batch work that ends by itself, and services that are stopped. Each start of a task leaves a line
@@ -22,6 +22,8 @@ export class ShortTasks {
   readonly #loop: Promise<void>;
   /** Services that a restore may have started again. */
   readonly #revived = new Set<string>();
+  /** Directories of the allocations whose machine has rebooted since their start. */
+  readonly #rebooted = new Set<string>();
   #number = 0;
 
   /** @param urls - of the servers that are up */
@@ -51,6 +53,11 @@ export class ShortTasks {
     }
   }
 
+  /** Lets the tasks that a worker has started so far start again, as they may after a reboot. */
+  allowRestarts(dataDirectory: string): void {
+    for (const path of this.#startsByJob().flat()) if (path.startsWith(`${dataDirectory}/`)) this.#rebooted.add(path);
+  }
+
   /** Resolves when nothing new is started. */
   async stop(): Promise<void> {
     this.#over.abort();
@@ -70,7 +77,7 @@ export class ShortTasks {
   /** Allocations whose only task was started more than once, although it has never failed. */
   startedTwice(): readonly string[] {
     return this.#startsByJob().flatMap((starts) =>
-      starts.filter((allocId, i) => starts.indexOf(allocId) !== i).map((allocId) => `started again: ${allocId}`),
+      starts.filter((path, i) => starts.indexOf(path) !== i && !this.#rebooted.has(path)).map((path) => `started again: ${path}`),
     );
   }
 
