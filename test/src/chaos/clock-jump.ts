@@ -52,7 +52,7 @@ const periodicJob = (ID: string, task: object): object => ({
       Name: 'g',
       // A replacement would look like a second launch.
       Disconnect: { LostAfter: 7 * 86_400e9, Replace: false },
-      EphemeralDisk: { SizeMB: 3 },
+      EphemeralDisk: { SizeMB: 10 },
       Tasks: [task],
     },
   ],

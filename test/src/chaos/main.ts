@@ -13,10 +13,16 @@ import { runChaos, seconds } from './run-chaos.js';
 /** Limit for the median time without a leader. */
 const SUCCESSION_MS = 5_000;
 /** A single pass should be quick on a small machine, so its writers leave most of the CPU to the agents. */
-const ONCE = { minutes: 0, pauseMs: 1_000 };
+const ONCE = { minutes: 0, pauseMs: 3_000 };
 
 const { values, positionals } = parseArgs({
-  options: { 'external-etcd': { type: 'boolean', default: false }, lmdb: { type: 'boolean', default: false }, fault: { type: 'string', multiple: true }, once: { type: 'boolean', default: false }, logs: { type: 'string' } },
+  options: {
+    'external-etcd': { type: 'boolean', default: false },
+    lmdb: { type: 'boolean', default: false },
+    fault: { type: 'string', multiple: true },
+    once: { type: 'boolean', default: false },
+    logs: { type: 'string' },
+  },
   allowPositionals: true,
 });
 const [minutes = 30, seed = 1] = [...(values.once ? [0] : []), ...positionals.map(Number)];

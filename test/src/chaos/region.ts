@@ -11,7 +11,7 @@ const WORKERS = 3;
 /** Short intervals, so that lost nodes are detected within seconds. */
 const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
 const PATIENT_HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "5m"';
-const WORKER_DISK_MB = 160;
+const WORKER_DISK_MB = 400;
 
 /** All workers share one machine, so each has its own ports. */
 const workerSettings = (n: number): string => `
@@ -177,9 +177,21 @@ export class ChaosRegion {
     const { name, host, kind } = member;
     const seeds = this.servers.map((server) => server.host);
     if (kind === 'worker')
-      return this.#cluster.addWorker({ name, host, servers: seeds, config: workerSettings(this.workers.indexOf(member)) });
+      return this.#cluster.addWorker({
+        name,
+        host,
+        servers: seeds,
+        config: workerSettings(this.workers.indexOf(member)),
+      });
     const { server, config = '' } = await this.storage.settings(member);
-    return this.#cluster.addServer({ name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, config });
+    return this.#cluster.addServer({
+      name,
+      host,
+      seeds,
+      region: 'one',
+      server: `${this.#heartbeats} ${server}`,
+      config,
+    });
   }
 
   async #noteCrash(member: Member, agent: BuiltAgent): Promise<void> {

@@ -131,7 +131,7 @@ class ChaosRun {
     this.#operations = operations;
     this.#tell = tell;
     const urls = (): readonly string[] => region.urls;
-    const short = new ShortTasks(region.directory, urls);
+    const short = new ShortTasks(region.directory, urls, settings);
     const writer = new JobWriter(urls, settings);
     this.#observers = { watch: new LeaderWatch(region.servers), writer, short };
   }

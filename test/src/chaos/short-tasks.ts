@@ -26,12 +26,12 @@ export class ShortTasks {
   readonly #rebooted = new Set<string>();
   #number = 0;
 
-  /** @param urls - of the servers that are up */
-  constructor(directory: string, urls: () => readonly string[]) {
+  /** @param urls - of the servers that are up @param options - `pauseMs`: the least time between two jobs */
+  constructor(directory: string, urls: () => readonly string[], { pauseMs = 0 }: { readonly pauseMs?: number }) {
     this.#directory = join(directory, 'starts');
     this.#urls = urls;
     mkdirSync(this.#directory);
-    this.#loop = this.#run();
+    this.#loop = this.#run(Math.max(PAUSE_MS, pauseMs));
   }
 
   /** Tasks started. */
@@ -77,17 +77,19 @@ export class ShortTasks {
   /** Allocations whose only task was started more than once, although it has never failed. */
   startedTwice(): readonly string[] {
     return this.#startsByJob().flatMap((starts) =>
-      starts.filter((path, i) => starts.indexOf(path) !== i && !this.#rebooted.has(path)).map((path) => `started again: ${path}`),
+      starts
+        .filter((path, i) => starts.indexOf(path) !== i && !this.#rebooted.has(path))
+        .map((path) => `started again: ${path}`),
     );
   }
 
-  async #run(): Promise<void> {
+  async #run(pauseMs: number): Promise<void> {
     while (!this.#over.signal.aborted) {
       this.#number += 1;
       await this.#send('PUT', '/v1/jobs', { Job: this.#job(this.#number) });
       const old = this.#number - SERVICE_LASTS;
       if (isService(old)) await this.#send('DELETE', `/v1/job/${PREFIX}${old}`);
-      await pause(PAUSE_MS);
+      await pause(pauseMs);
     }
   }
 

@@ -115,7 +115,7 @@ export class Witness {
     return {
       ID: this.#jobId,
       Constraints: [{ LTarget: '${node.unique.name}', Operand: '=', RTarget: this.#worker.name }],
-      TaskGroups: [{ ...STAYING_GROUP, Count: 1, EphemeralDisk: { SizeMB: 3 }, Tasks: [task] }],
+      TaskGroups: [{ ...STAYING_GROUP, Count: 1, EphemeralDisk: { SizeMB: 10 }, Tasks: [task] }],
     };
   }
 }
