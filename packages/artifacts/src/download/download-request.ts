@@ -25,6 +25,8 @@ export interface DownloadRequest {
   readonly headers: Readonly<Record<string, string>>;
   /** Whether the destination is the name of the file. Otherwise it is the directory for the files. */
   readonly isFile: boolean;
+  /** Whether the destination got these files before. Only those that are missing or torn are then replaced. */
+  readonly isRepair?: boolean | undefined;
   /** Whether TLS verification is skipped. */
   readonly insecure: boolean;
   readonly destination: Destination;

@@ -1,13 +1,15 @@
 import { findUser, type TaskHookContext } from '@steppe/client';
 import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
+import { placementsDirectory } from '@steppe/client/internal';
 import type { Allocation } from '@steppe/domain';
 import { uploadDigestOf } from '@steppe/domain/internal';
-import { taskProcessTitle } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, taskProcessTitle } from '@steppe/runtime/internal';
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { DownloadSettings } from './download-settings.js';
-import { findDestination } from './find-destination.js';
-import type { Artifact } from './artifact.js';
+import { findDestination, isInSecrets } from './find-destination.js';
+import { keyOf, type Artifact } from './artifact.js';
 import type { DownloadProgram } from './download-program.js';
 import type { DownloadRequest, FileOwner } from './download-request.js';
 import { DownloadSlots, type DownloadOwner } from './download-slots.js';
@@ -32,6 +34,12 @@ interface DownloadsDeps {
   readonly settings: Pick<DownloadSettings, 'limits' | 'allowsOutsideLinks'>;
 }
 
+interface Attempt {
+  readonly signal: AbortSignal;
+  readonly allocation: AllocationVersion | undefined;
+  readonly isRepair: boolean;
+}
+
 /** Downloads artifacts into the directories of their tasks. */
 export class Downloads {
   readonly #program: Pick<DownloadProgram, 'run'>;
@@ -47,7 +55,8 @@ export class Downloads {
   }
 
   /**
-   * Rejects with the reason if the download fails, or when the signal is aborted.
+   * Rejects with the reason if the download fails, or when the signal is aborted. If the task got the artifact before, its
+   * changes are kept.
    * @param job - the job whose share of the node's downloads is used; by default, each allocation counts as a job
    * @param allocation - the allocation of the task, which uploads need
    */
@@ -59,15 +68,14 @@ export class Downloads {
     allocation?: AllocationVersion,
   ): Promise<void> {
     const owner = { job, allocation: task.folders().shared, task: task.name };
-    await this.#slots.run(owner, () => this.#download(artifact, task, signal, allocation), signal);
+    const mark = join(placementsDirectory(task.folders().root), keyOf(task, artifact));
+    const isRepair = existsSync(mark);
+    await this.#slots.run(owner, () => this.#download(artifact, task, { signal, allocation, isRepair }), signal);
+    // The mark must be on the disk before the task can change a file.
+    if (!isInSecrets(artifact, task)) await makeDirectoryDurably(mark, 0o700);
   }
 
-  async #download(
-    artifact: Artifact,
-    task: TaskHookContext,
-    signal: AbortSignal,
-    allocation: AllocationVersion | undefined,
-  ): Promise<void> {
+  async #download(artifact: Artifact, task: TaskHookContext, { signal, allocation, isRepair }: Attempt): Promise<void> {
     const { root } = task.folders();
     const temporaryDirectory = join(recordsDirectory(root), 'downloads');
     Directory.open(temporaryDirectory, { createWithMode: 0o700 }).close();
@@ -84,6 +92,7 @@ export class Downloads {
       options: interpolated(artifact.options),
       headers: interpolated(artifact.headers),
       isFile: artifact.mode === 'file',
+      isRepair,
       insecure: artifact.insecure,
       destination: findDestination(task.interpolate(artifact.destination), task),
       temporaryFolder: temporaryDirectory,

@@ -1,6 +1,7 @@
 import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
 import { isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import { reservedName } from '../files/place-files.js';
+import type { Artifact } from './artifact.js';
 import type { Destination } from './download-request.js';
 
 /**
@@ -26,6 +27,11 @@ export function findDestination(path: string, task: Pick<TaskHookContext, 'folde
     if (first !== undefined && first !== '..') return { root: directory, path: [first, ...more] };
   }
   throw new Error('artifact destination path escapes alloc directory');
+}
+
+export function isInSecrets({ destination }: Artifact, task: TaskHookContext): boolean {
+  const { root, path } = findDestination(task.interpolate(destination), task);
+  return join(root, path[0] ?? '') === task.folders().secrets;
 }
 
 function onNode(path: string, places: readonly (readonly [name: string, directory: string])[]): string {

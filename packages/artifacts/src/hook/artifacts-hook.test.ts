@@ -26,7 +26,9 @@ function attach(record: { value?: unknown }): () => Promise<string[]> {
     remember: async (value: unknown) => void (record.value = value),
   } as unknown as AllocHookContext);
   return async () => {
-    await attached?.forTask?.(task)?.prepare?.({ signal: new AbortController().signal } as TaskStartContext);
+    const hook = attached?.forTask?.(task);
+    await hook?.prepare?.({ signal: new AbortController().signal } as TaskStartContext);
+    await hook?.started?.();
     return downloaded.splice(0);
   };
 }

@@ -9,12 +9,10 @@ import {
   type UntimedEvent,
 } from '@steppe/client';
 import { errorMessage } from '@steppe/values';
-import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { join } from 'node:path';
-import type { Artifact } from '../download/artifact.js';
+import { keyOf, type Artifact } from '../download/artifact.js';
 import type { Downloads } from '../download/downloads.js';
-import { findDestination } from '../download/find-destination.js';
+import { isInSecrets } from '../download/find-destination.js';
 import { withoutSecrets } from './without-secrets.js';
 
 /** Task events with Nomad's types and texts. */
@@ -55,14 +53,15 @@ class AllocationArtifacts implements AttachedHook {
   readonly #allocation: AllocHookContext;
   readonly #downloads: Pick<Downloads, 'run'>;
   readonly #present: Set<string>;
-  /** Those in `secrets`, which are not stored because a reboot empties that directory. */
-  readonly #volatile = new Set<string>();
+  /** Those in the record. It lacks those in `secrets`, because a reboot empties that directory. */
+  readonly #remembered: Set<string>;
 
   constructor(allocation: AllocHookContext, downloads: Pick<Downloads, 'run'>) {
     this.#allocation = allocation;
     this.#downloads = downloads;
     const before = allocation.recall();
     this.#present = new Set(Array.isArray(before) ? before.map(String) : []);
+    this.#remembered = new Set(this.#present);
   }
 
   forTask(task: TaskHookContext) {
@@ -78,6 +77,7 @@ class AllocationArtifacts implements AttachedHook {
         await Promise.allSettled(downloads);
         await Promise.all(downloads);
       },
+      started: async (): Promise<void> => this.#remember(task),
     };
   }
 
@@ -91,18 +91,13 @@ class AllocationArtifacts implements AttachedHook {
       throw hookFailure(ARTIFACT_EVENTS.failed(withoutSecrets(artifact.source), problem), 'retry');
     }
     this.#present.add(keyOf(task, artifact));
-    if (isInSecrets(artifact, task)) this.#volatile.add(keyOf(task, artifact));
-    await this.#allocation.remember([...this.#present].filter((key) => !this.#volatile.has(key)));
+  }
+
+  /** Remembering waits for a flush, so it comes after the start. Until it is done, a new agent repairs the files. */
+  #remember(task: TaskHookContext): void {
+    const { artifacts } = task.task();
+    const added = artifacts.filter((each) => !this.#remembered.has(keyOf(task, each)) && !isInSecrets(each, task));
+    for (const artifact of added) for (const keys of [this.#present, this.#remembered]) keys.add(keyOf(task, artifact));
+    if (added.length > 0) this.#allocation.remember([...this.#remembered]).catch(() => undefined);
   }
 }
-
-function isInSecrets({ destination }: Artifact, task: TaskHookContext): boolean {
-  const { root, path } = findDestination(task.interpolate(destination), task);
-  return join(root, path[0] ?? '') === task.folders().secrets;
-}
-
-/** A hash, because sources may contain secrets. */
-const keyOf = ({ name }: TaskHookContext, artifact: Artifact): string =>
-  createHash('sha256')
-    .update(JSON.stringify([name, artifact]))
-    .digest('base64url');

@@ -2,6 +2,7 @@ import { readlinkSync, symlinkSync } from 'node:fs';
 import { hasCode, systemError, using, type Directory, type EntryName } from './directory.js';
 import { Slices } from './listing.js';
 import { openRegular, replaceFile } from './regular-file.js';
+import { isTorn } from './torn-file.js';
 
 /** Bounds the open directories while two trees are merged. */
 const MAX_DEPTH = 128;
@@ -10,6 +11,7 @@ const OWNER_ALL = 0o700;
 interface Walk {
   readonly slices: Slices;
   readonly depth: number;
+  readonly isRepair?: boolean;
 }
 
 /**
@@ -23,16 +25,25 @@ export const moveContents = (source: Directory, target: Directory): Promise<void
 export const moveEntry = (source: Directory, name: EntryName, target: Directory, newName: EntryName): Promise<void> =>
   move([source, name], [target, newName], { slices: new Slices(), depth: 0 });
 
+/** Like {@link moveContents}, but moves only what the target lacks, or what a power cut has torn there. */
+export const repairContents: typeof moveContents = (source, target) =>
+  merge(source, target, { slices: new Slices(), depth: 0, isRepair: true });
+
+/** Repairs one entry, like {@link repairContents}. */
+export const repairEntry: typeof moveEntry = (source, name, target, newName) =>
+  move([source, name], [target, newName], { slices: new Slices(), depth: 0, isRepair: true });
+
 type Location = readonly [directory: Directory, name: EntryName];
 
-async function merge(source: Directory, target: Directory, { slices, depth }: Walk): Promise<void> {
+async function merge(source: Directory, target: Directory, { depth, ...walk }: Walk): Promise<void> {
   if (depth > MAX_DEPTH) throw systemError('ELOOP', `${target.shownPath} has more than ${MAX_DEPTH} levels`);
-  for (const name of source.names()) await move([source, name], [target, name], { slices, depth: depth + 1 });
+  for (const name of source.names()) await move([source, name], [target, name], { ...walk, depth: depth + 1 });
 }
 
 async function move(from: Location, to: Location, walk: Walk): Promise<void> {
   const [[source, name], [target, newName]] = [from, to];
   await walk.slices.step();
+  if (walk.isRepair === true && !(await prepareRepair(from, to))) return;
   const stats = source.lstat(name);
   if (stats?.isDirectory() !== true || (stats.mode & OWNER_ALL) === OWNER_ALL) return moveWritable(from, to, walk);
   // Only root can move or empty a read-only directory.
@@ -40,6 +51,22 @@ async function move(from: Location, to: Location, walk: Walk): Promise<void> {
   const isNew = target.lstat(newName)?.isDirectory() !== true;
   await moveWritable(from, to, walk);
   if (isNew) using(target.directory(newName), (directory) => directory.chmod(stats.mode));
+}
+
+/** @returns whether the entry has to be moved. It then has the permissions that the task gave to the torn file. */
+async function prepareRepair([source, name]: Location, [target, newName]: Location): Promise<boolean> {
+  if (target.lstat(newName) === undefined) return true;
+  return using(target.entry(newName), (present) =>
+    using(source.entry(name), async (original) => {
+      if (present.stats.isDirectory()) return original.stats.isDirectory();
+      if (!(await isTorn(present, original))) return false;
+      if (!original.isLink) {
+        if (process.getuid?.() === 0) original.chown(present.stats);
+        original.chmod(present.stats.mode & 0o777);
+      }
+      return true;
+    }),
+  );
 }
 
 async function moveWritable(from: Location, to: Location, walk: Walk): Promise<void> {
@@ -58,7 +85,14 @@ async function moveWritable(from: Location, to: Location, walk: Walk): Promise<v
 }
 
 const mergeInto = ([source, name]: Location, [target, newName]: Location, walk: Walk): Promise<void> =>
-  using(source.directory(name), (from) => using(target.directory(newName), (to) => merge(from, to, walk)));
+  using(source.directory(name), (from) =>
+    using(target.directory(newName), async (to) => {
+      // Only root can repair the files of a read-only directory.
+      const isLocked = walk.isRepair === true && (to.stats.mode & OWNER_ALL) !== OWNER_ALL;
+      if (isLocked) to.chmod(to.stats.mode | OWNER_ALL);
+      await merge(from, to, walk).finally(() => isLocked && to.chmod(to.stats.mode));
+    }),
+  );
 
 /** For a target on another file system, such as the tmpfs of `secrets`. The source stays. */
 function copy(from: Location, to: Location, walk: Walk): Promise<void> {

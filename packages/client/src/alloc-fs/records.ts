@@ -26,3 +26,6 @@ export function recordsDirectory(taskDir: string): string {
   const allocation = dirname(taskDir);
   return join(recordsRoot(dirname(allocation)), basename(allocation), basename(taskDir));
 }
+
+/** Has an entry for each artifact that was put into a task's directories, and that the task may have changed since. */
+export const placementsDirectory = (taskDir: string): string => join(recordsDirectory(taskDir), 'placed');

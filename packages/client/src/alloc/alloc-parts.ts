@@ -4,6 +4,7 @@ import type { AllocationHook, AllocHookContext, ServicesHealth } from '../hooks/
 import { AttachedHooks } from '../hooks/attached-hooks.js';
 import { DirectoriesHook } from '../hooks/directories-hook.js';
 import { HookContexts, type HookContextsDeps } from './hook-contexts.js';
+import { HookMemory } from './hook-memory.js';
 import { IdentityHook, type SignIdentities } from '../hooks/identity-hook.js';
 import { NetworkHook } from './network-hook.js';
 import { validationHook, type ValidationHookDeps } from '../hooks/validation-hook.js';
@@ -13,6 +14,7 @@ import { Redaction } from '../task/redaction.js';
 import type { RecoveryFallbacks } from '../task/task-recovery.js';
 import { TaskRunner, type TaskDefinition } from '../task/task-runner.js';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
+import { flushTree } from '../alloc-fs/flush-tree.js';
 import { AllocNetwork, networkProblem, type NodeNetworks } from './alloc-network.js';
 import type { AllocRecord } from './alloc-record.js';
 import { restartPolicyOf, restartsOnSuccess } from '../task/task-lifecycle.js';
@@ -62,6 +64,7 @@ export class AllocParts {
   readonly network: AllocNetwork;
   readonly identity: IdentityHook;
   readonly starts: TaskStarts;
+  readonly memory: HookMemory;
   readonly contexts: HookContexts;
   readonly hooks: AttachedHooks;
   readonly redaction: Redaction = new Redaction(() => (this.#isAttached ? this.hooks.secretValues() : []));
@@ -91,6 +94,9 @@ export class AllocParts {
       tokens: (task) => this.identity.variables(task),
       mounts: (task) => this.hooks.forTask(task).mounts(),
     });
+    const logger = deps.logger.named('alloc_runner').with({ alloc_id: allocId });
+    const flush = (): Promise<void> => flushTree(deps.directories.root(allocId));
+    this.memory = new HookMemory(record?.hooks ?? {}, { flush, onChange: deps.onChange, logger });
     this.contexts = new HookContexts({
       ...deps,
       allocId,
@@ -101,14 +107,14 @@ export class AllocParts {
       tokenOf: (task, identity) => this.identity.tokens.of(task, identity),
       redaction: this.redaction,
       rollingRestart: () => this.#rollingRestart,
-      storedState: record?.hooks ?? {},
+      memory: this.memory,
     });
     this.hooks = new AttachedHooks({
       hooks: tasks.length === 0 ? [] : [...this.#coreHooks(), ...(deps.hooks ?? [])],
       allocation: (hook) => this.contexts.allocation(hook),
       tasks: this.contexts.tasks,
       redaction: this.redaction,
-      logger: deps.logger.named('alloc_runner').with({ alloc_id: allocId }),
+      logger,
     });
     this.#isAttached = true;
   }
@@ -152,7 +158,11 @@ export class AllocParts {
       { name: 'identity', attach: () => this.identity },
       { name: 'alloc_dir', attach: (allocation) => new DirectoriesHook(allocation, deps) },
       { name: 'network', attach: (allocation) => new NetworkHook(allocation, deps) },
-      { name: 'rolling_restart', attach: (allocation) => this.#attachRollingRestart(allocation) },
+      {
+        name: 'rolling_restart',
+        remembersFiles: false,
+        attach: (allocation) => this.#attachRollingRestart(allocation),
+      },
     ];
   }
 

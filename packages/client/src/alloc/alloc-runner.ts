@@ -177,7 +177,7 @@ export class AllocRunner {
   get record(): Omit<AllocRecord, 'acknowledged'> {
     const { allocation, job } = this.#assigned;
     const network = this.#parts.network.current;
-    const hooks = this.#parts.contexts.storedState;
+    const hooks = this.#parts.memory.stored;
     const restart = pendingRestart(this.#machine.state);
     return {
       allocation,
@@ -263,6 +263,7 @@ export class AllocRunner {
   async detach(): Promise<void> {
     this.#machine.dispatch({ kind: 'detach' });
     await Promise.all([this.#attempt?.done, ...this.#tasks.map((task) => task.settled())]);
+    await this.#parts.memory.settled();
   }
 
   /** After {@link detach}: resolves when no call of a hook is in progress, and all hooks have been released. */
@@ -321,7 +322,7 @@ export class AllocRunner {
     const loaded = await import('../ports/alloc-ports.js');
     if (this.#tasks.every(({ running }) => running === undefined)) throw this.#notRunning();
     this.#ports ??= new loaded.AllocPorts({
-      allocation: this.#parts.contexts.allocation('ports'),
+      allocation: this.#parts.contexts.allocation({ name: 'ports' }),
       isIsolated: ({ name }) => this.task(name).hasOwnFiles,
       ended: this.ended,
       clock: this.#deps.clock,

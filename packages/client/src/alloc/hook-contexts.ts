@@ -2,6 +2,7 @@ import { DEFAULT_IDENTITY, type AssignedAllocation, type NodeRegistration } from
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import type { AllocInput } from './alloc-phase.js';
+import type { HookMemory, RememberingHook } from './hook-memory.js';
 import { groupOf, type TaskStarts } from './task-starts.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { HookInterpolation } from '../interpolation/hook-interpolation.js';
@@ -27,8 +28,7 @@ export interface HookContextsDeps {
   readonly redaction: Redaction;
   /** `undefined` on a node without rolling restarts. */
   readonly rollingRestart: () => RollingRestart | undefined;
-  /** What the hooks stored before the agent restarted, by name. */
-  readonly storedState: Readonly<Record<string, unknown>>;
+  readonly memory: HookMemory;
   /** Passes a request to the allocation's state machine. */
   readonly request: (input: AllocInput) => void;
   /** Called on every change; resolves when the change is stored. */
@@ -40,13 +40,11 @@ export interface HookContextsDeps {
 /** One allocation and its tasks as hooks see them. */
 export class HookContexts {
   readonly #deps: HookContextsDeps;
-  readonly #stored: Map<string, unknown>;
   readonly tasks: readonly TaskHookContext[];
   readonly #interpolation: HookInterpolation;
 
   constructor(deps: HookContextsDeps) {
     this.#deps = deps;
-    this.#stored = new Map(Object.entries(deps.storedState));
     this.#interpolation = new HookInterpolation({
       current: () => this.#current(),
       groupAddress: () => deps.network.current?.address ?? '',
@@ -57,11 +55,6 @@ export class HookContexts {
     this.tasks = deps.tasks.map((runner) => this.#taskContext(runner));
   }
 
-  /** What the hooks have stored, by name; `undefined` if there is nothing. */
-  get storedState(): Readonly<Record<string, unknown>> | undefined {
-    return this.#stored.size === 0 ? undefined : Object.fromEntries(this.#stored);
-  }
-
   /** @throws CLIENT_TASK_UNKNOWN */
   task(name: string): TaskHookContext {
     const task = this.tasks.find((each) => each.name === name);
@@ -69,9 +62,9 @@ export class HookContexts {
     return task;
   }
 
-  /** Returns the allocation as the named hook sees it. */
-  allocation(hook: string): AllocHookContext {
-    const { allocId, isRestored, network, onChange, redaction, reported, request } = this.#deps;
+  /** Returns the allocation as the hook sees it. */
+  allocation(hook: RememberingHook): AllocHookContext {
+    const { allocId, isRestored, memory, network, onChange, redaction, reported, request } = this.#deps;
     return {
       id: allocId,
       isRestored,
@@ -90,11 +83,8 @@ export class HookContexts {
         void onChange();
         await reported(timeoutMs);
       },
-      recall: () => this.#stored.get(hook),
-      remember: (value) => {
-        this.#stored.set(hook, value);
-        return onChange();
-      },
+      recall: () => memory.recall(hook),
+      remember: (value) => memory.remember(hook, value),
     };
   }
 

@@ -189,6 +189,7 @@ export class Handovers {
     if (disks.holderOf(ownerId) !== holderId) return this.#takeFromHolder(ownerId, taker, disks, signal);
     if (!disks.has(holderId, true)) return COLLECTED;
     disks.takeOver(holderId, taker.id);
+    await disks.flushReceipt(taker.id);
     return undefined;
   }
 

@@ -30,6 +30,11 @@ export interface AllocationHook extends Contribution {
    */
   readonly onlyDeclaredTokens?: boolean;
   /**
+   * Whether a value for {@link AllocHookContext.remember} may say that files are complete; default true. With false, it is
+   * stored without a flush of the allocation's directory, which is faster.
+   */
+  readonly remembersFiles?: boolean;
+  /**
    * Called for each allocation, also for those from before the agent restarted.
    * @returns `undefined` if there is nothing to do for this allocation; it is then asked again when the job changes in
    * place
@@ -174,7 +179,10 @@ export interface AllocHookContext {
   reported(timeoutMs: number): Promise<void>;
   /** What the hook has stored; `undefined` at first. Survives a restart of the agent. */
   recall(): unknown;
-  /** Stores a plain JSON value, replacing the previous one. Resolves when it is on disk. */
+  /**
+   * Stores a plain JSON value, replacing the previous one. Resolves when it is on disk. The files in the allocation's
+   * directory are flushed first, so no power cut leaves the value without them. A reboot still empties `secrets`.
+   */
   remember(value: unknown): Promise<void>;
 }
 

@@ -17,8 +17,8 @@ import { TaskHooks } from './task-hooks.js';
 export interface AttachedHooksDeps {
   /** All hooks of the node, in their order. */
   readonly hooks: readonly AllocationHook[];
-  /** The allocation as the named hook sees it. */
-  readonly allocation: (hook: string) => AllocHookContext;
+  /** The allocation as the hook sees it. */
+  readonly allocation: (hook: AllocationHook) => AllocHookContext;
   readonly tasks: readonly TaskHookContext[];
   readonly redaction: Redaction;
   readonly logger: Logger;
@@ -137,7 +137,7 @@ export class AttachedHooks {
   #attach(slot: Slot): void {
     const { contribution } = slot;
     try {
-      slot.hook = contribution.attach(this.#deps.allocation(contribution.name));
+      slot.hook = contribution.attach(this.#deps.allocation(contribution));
     } catch (error) {
       slot.hook = { setUp: () => Promise.reject(error) };
     }

@@ -9,6 +9,7 @@ const EXCEEDED = 'allocation exceeded max_run_duration';
 export class RunTimeLimit implements AllocationHook {
   readonly name = 'max_run_duration';
   readonly onlyDeclaredTokens: boolean = true;
+  readonly remembersFiles?: boolean = false;
   readonly order = HOOK_ORDER.runTimeLimit;
   readonly #clock: Clock;
 

@@ -4,7 +4,8 @@
  */
 export { isPrivateDirReserved, reservePrivateDir } from '../alloc-fs/private-dir.js';
 export { ifPresent } from '../alloc-fs/directory.js';
-export { PRIVATE_DIR, privateDirectory, SHARED_DIR } from '../alloc-fs/records.js';
+export { repairContents, repairEntry } from '../alloc-fs/move-tree.js';
+export { placementsDirectory, PRIVATE_DIR, privateDirectory, SHARED_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
 export { ServerFinder } from '../di/server-finder.js';
 export { JavaOptions } from '../di/java-options.js';

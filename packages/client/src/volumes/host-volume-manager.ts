@@ -7,6 +7,7 @@ import { errorMessage, isSteppeError } from '@steppe/values';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { flushTree } from '../alloc-fs/flush-tree.js';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';
@@ -168,7 +169,12 @@ export class HostVolumeManager {
         path: hostPath,
       });
     }
-    if (step !== 'delete') return plugin.create(volume);
+    if (step !== 'delete') {
+      const created = await plugin.create(volume);
+      // A plugin that finds its files after a power cut takes them for complete.
+      if (step === 'create') await requireMounts(created.hostPath).then(() => flushTree(created.hostPath));
+      return created;
+    }
     await plugin.delete(volume);
     return {};
   }

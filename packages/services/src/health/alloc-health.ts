@@ -40,6 +40,7 @@ type Verdict = v.InferOutput<typeof VERDICT>;
 export class AllocHealth implements AllocationHook {
   readonly name = 'alloc_health';
   readonly onlyDeclaredTokens: boolean = true;
+  readonly remembersFiles?: boolean = false;
   readonly order = HOOK_ORDER.health;
   readonly #deps: AllocHealthDeps;
 

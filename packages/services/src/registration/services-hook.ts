@@ -16,6 +16,7 @@ import type { FollowedServices, ServiceFollower } from './service-follower.js';
 export class ServicesHook implements AllocationHook {
   readonly name = 'group_services';
   readonly onlyDeclaredTokens: boolean = true;
+  readonly remembersFiles?: boolean = false;
   readonly order = HOOK_ORDER.services;
   readonly #followers: readonly ServiceFollower[];
   readonly #allocations = new Map<string, AllocationServices>();

@@ -14,6 +14,7 @@ import { TaskTemplates, type TaskTemplatesDeps } from './task-templates.js';
 export class TemplatesHook implements AllocationHook {
   readonly name = 'template';
   readonly onlyDeclaredTokens: boolean = true;
+  readonly remembersFiles?: boolean = false;
   readonly order = HOOK_ORDER.templates;
   readonly #deps: TaskTemplatesDeps;
   readonly #functions: AgentFunctions;

@@ -1,8 +1,10 @@
 import { isUuid } from '@steppe/domain';
+import { syncDirectory } from '@steppe/runtime/internal';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../host/run-program.js';
 import { Directory, ifPresent, openBelow, using } from '../directory.js';
-import { recordsRoot, SHARED_DIR } from '../records.js';
+import { flushTree } from '../flush-tree.js';
+import { placementsDirectory, recordsRoot, SHARED_DIR } from '../records.js';
 import { removeTree } from '../remove-tree.js';
 import { encodeRecord, invalidArchive, RecordReader, RecordType } from './archive-format.js';
 import { pack } from './pack.js';
@@ -43,12 +45,9 @@ export class EphemeralDisks {
 
   /**
    * @param allocations - the directory that contains all allocations, or the one for each allocation
-   * @param flush - writes the file system of a path to its device
+   * @param flush - writes everything below a directory to its device
    */
-  constructor(
-    allocations: string | ((allocId: string) => string),
-    flush: (path: string) => Promise<void> = syncFileSystem,
-  ) {
+  constructor(allocations: string | ((allocId: string) => string), flush: (path: string) => Promise<void> = flushTree) {
     this.#flush = flush;
     this.#parentOf = typeof allocations === 'string' ? () => allocations : allocations;
   }
@@ -100,6 +99,13 @@ export class EphemeralDisks {
     });
   }
 
+  /** Makes a received disk stay with the allocation through a power cut. Only then may its source be removed. */
+  async flushReceipt(allocId: string): Promise<void> {
+    const staging = this.#staging(allocId);
+    // A successor may take the disk meanwhile, so only the directories above it are certain to exist.
+    await Promise.all(['.', '..', '../..'].map((level) => syncDirectory(join(staging, level))));
+  }
+
   /** Lets an allocation whose disk has been taken continue with an empty one. */
   async forgetHolder(allocId: string): Promise<void> {
     await this.#inStaging(allocId, async (staging) => {
@@ -137,6 +143,7 @@ export class EphemeralDisks {
         await this.#flush(staging.shownPath);
         signal.throwIfAborted();
         staging.rename(DOWNLOAD, staging, RECEIVED);
+        await this.flushReceipt(allocId);
         return summary;
       } catch (error) {
         // Skipped on shutdown: the next attempt or the removal of the allocation cleans up.
@@ -150,6 +157,9 @@ export class EphemeralDisks {
   install(allocId: string, tasks: readonly string[]): void {
     this.#inStaging(allocId, (staging) => {
       if (staging.lstat(RECEIVED) === undefined) return;
+      // A disk that comes back after a restore has the artifacts of another allocation.
+      for (const task of tasks)
+        rmSync(placementsDirectory(join(this.#root(allocId), task)), { recursive: true, force: true });
       using(staging.directory(RECEIVED), (received) => {
         for (const owner of [SHARED_DIR, ...tasks]) {
           if (received.lstat(owner) === undefined) continue;
@@ -273,9 +283,4 @@ function requireUuid(allocId: string): string {
 
 async function discardDownload(staging: Directory): Promise<void> {
   for (const name of [DOWNLOAD, LINKS]) await removeTree(staging, name);
-}
-
-/** One `syncfs`, which Node.js lacks, is much faster than an `fsync` of each file. Systems without the program skip it. */
-async function syncFileSystem(path: string): Promise<void> {
-  await runProgram('sync', ['-f', path]).catch(() => undefined);
 }
