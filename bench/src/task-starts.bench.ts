@@ -1,10 +1,7 @@
 // Measures what the isolation and the artifacts of tasks cost: the time for short tasks, beside another build of Steppe.
 import { steppePath } from '@steppe/test/kit';
-import { createTempDirectory, removeDirectory, writeFiles } from '@steppe/testing';
+import { createTempDirectory, MockServer, removeDirectory, writeFiles } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { prepareBaseline } from './baseline-build.js';
 import { startComparedAgent, type ComparedAgent } from './compared-agents.js';
@@ -50,9 +47,9 @@ async function serveArtifact(root: string, files: number): Promise<object> {
   const entries = Array.from({ length: files }, (_, n) => [`${n % 100}/${n}.js`, 'x'.repeat(8_000)] as const);
   const cwd = writeFiles(createTempDirectory(root), Object.fromEntries(entries));
   const archive = execFileSync('tar', ['-czf', '-', '.'], { cwd });
-  const server = createServer((_, reply) => reply.end(archive)).unref();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { Artifacts: [{ GetterSource: `http://127.0.0.1:${(server.address() as AddressInfo).port}/files.tar.gz` }] };
+  const { raw, url } = await MockServer.start((_, reply) => reply.end(archive));
+  raw.unref();
+  return { Artifacts: [{ GetterSource: `${url}/files.tar.gz` }] };
 }
 
 /** @returns the median time of each build, in seconds */

@@ -1,5 +1,5 @@
-import { eventually } from '@steppe/testing';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createTempDirectory, eventually } from '@steppe/testing';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { smallTask } from './job-parts.js';
@@ -14,7 +14,7 @@ const WRONG_FOR_MS = 8_000;
 /** Sets the clocks of machines wrong and right again. @throws an `Error` if a periodic job then pauses or repeats a launch */
 export async function jumpClocks(region: ChaosRegion, members: readonly Member[]): Promise<void> {
   const api = new RegionApi(region);
-  const directory = mkdtempSync(join(region.directory, 'periodic-'));
+  const directory = createTempDirectory(region.directory);
   const [jobId, script, log] = [basename(directory), join(directory, 'script'), join(directory, 'launches')];
   // The ID of a launch ends in its time.
   writeFileSync(script, 'echo "${NOMAD_JOB_ID##*-}" >>"$1"');

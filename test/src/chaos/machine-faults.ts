@@ -125,8 +125,13 @@ async function rollBackClient(scene: Scene): Promise<void> {
   await later.expectRestart({ isChangeLost: true });
 }
 
+/** Hits a follower, because only a leader that stays remembers how much the member had. */
 async function rollBackMember(scene: Scene): Promise<void> {
-  const { region, server, startWitness } = scene;
+  const { region, random, leader, startWitness } = scene;
+  const server = pick(
+    region.servers.filter((each) => each !== leader),
+    random,
+  );
   const image = copyDisk(server.dataDirectory);
   const witness = await startWitness();
   await reboot(scene, server, () => replaceDisk(server.dataDirectory, image));

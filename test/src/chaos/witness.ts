@@ -1,10 +1,8 @@
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually, MockServer } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, watch, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { existsSync, readFileSync, watch, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { smallTask, STAYING_GROUP } from './job-parts.js';
 import { RegionApi } from './region-api.js';
@@ -30,14 +28,14 @@ export class Witness {
   readonly #directory: string;
   readonly #log: string;
   readonly #jobId: string;
-  readonly #source = createServer((_, reply) => reply.end(readFileSync(join(this.#directory, 'files.tar'))));
+  #source: MockServer | undefined;
 
   constructor(region: ChaosRegion, worker: Member) {
     this.#region = region;
     this.#worker = worker;
-    this.#directory = mkdtempSync(join(region.directory, 'witness-'));
+    this.#directory = createTempDirectory(region.directory);
     this.#log = join(this.#directory, 'starts');
-    this.#jobId = basename(this.#directory);
+    this.#jobId = `witness-${basename(this.#directory).slice(-6)}`;
     const parts = Object.fromEntries(PARTS.map((text, n) => [`part-${100 + n}`, text]));
     for (const [name, text] of Object.entries({ ...parts, edited: 'shipped\n', script: SCRIPT, starts: '' }))
       writeFileSync(join(this.#directory, name), text);
@@ -50,7 +48,7 @@ export class Witness {
 
   /** Resolves as soon as the task runs, so that a fault can come before its files have reached the disk. */
   async start(): Promise<void> {
-    await once(this.#source.listen(0, '127.0.0.1').unref(), 'listening');
+    this.#source = await MockServer.start((_, reply) => reply.end(readFileSync(join(this.#directory, 'files.tar'))));
     const watcher = watch(this.#log);
     try {
       const started = once(watcher, 'change', { signal: AbortSignal.timeout(START_WITHIN_MS) }).catch(() => {
@@ -96,7 +94,7 @@ export class Witness {
   }
 
   async stop(): Promise<void> {
-    this.#source.close();
+    await this.#source?.close();
     await new RegionApi(this.#region).purge(this.#jobId);
   }
 
@@ -106,10 +104,9 @@ export class Witness {
   }
 
   #job(): object {
-    const { port } = this.#source.address() as AddressInfo;
     const task = {
       ...smallTask('/bin/sh', [join(this.#directory, 'script'), this.#log]),
-      Artifacts: [{ GetterSource: `http://127.0.0.1:${port}/files.tar`, RelativeDest: 'local' }],
+      Artifacts: [{ GetterSource: `${this.#source?.url}/files.tar`, RelativeDest: 'local' }],
       Templates: [{ EmbeddedTmpl: TEMPLATE, DestPath: 'local/template' }],
     };
     return {

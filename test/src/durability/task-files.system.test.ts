@@ -1,11 +1,9 @@
 // The disk of a worker loses what was not flushed, just after its tasks have started.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, jobSpec, programOnPath, skipUnless } from '@steppe/testing';
+import { eventually, jobSpec, MockServer, programOnPath, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { Machine, prepareMachines } from '../chaos/machine.js';
 import { Cluster } from '../kit/cluster.js';
@@ -40,11 +38,11 @@ skipUnless(
     extension "seed" { module = "${cluster.write('seed.mjs', EXTENSION)}" }`;
   const worker = cluster.addWorker({ name: 'worker', servers: [server.host], config });
   const downloads: string[] = [];
-  const source = createServer(({ url = '' }, reply) => {
+  const serveArchive: RequestListener = ({ url = '' }, reply) => {
     downloads.push(url);
     const names = url.startsWith('/large') ? ['.'] : ['file', 'edited'];
     reply.end(execFileSync('tar', ['-cf', '-', ...names], { cwd: at('archive') }));
-  });
+  };
 
   /** Waits for a start of a job's task. @returns what its script has printed */
   const readStart = (id: string, number: number): Promise<string> =>
@@ -76,9 +74,9 @@ skipUnless(
     chmodSync(cluster.write('sync', '#!/bin/sh\nexec sleep 1000'), 0o755);
     const stall = `mount --bind ${at('sync')} /bin/sync && exec "$@"`;
     const runner = ['unshare', '--mount', 'sh', '-c', stall, 'sh', ...machine.runner];
-    await Promise.all([server.start(), worker.start({ runner }), once(source.listen(0, '127.0.0.1'), 'listening')]);
+    await Promise.all([server.start(), worker.start({ runner })]);
     await server.waitForNodes(1);
-    const url = `http://127.0.0.1:${(source.address() as AddressInfo).port}`;
+    const { url } = await MockServer.start(serveArchive);
     for (const id of ['large', 'small', 'damaged'])
       await submit(id, `cat file; ${EDIT}`, { Artifacts: [{ GetterSource: `${url}/${id}.tar` }] });
     await submit('hook', 'cat file');
@@ -105,10 +103,7 @@ skipUnless(
     machine.reboot();
     await worker.start({ runner: machine.runner });
   });
-  afterAll(async () => {
-    source.close();
-    await cluster.stop();
-  });
+  afterAll(() => cluster.stop());
 
   test.each([
     ['an artifact whose flush was cut short, with its own changes', 'large', 'whole changed'],

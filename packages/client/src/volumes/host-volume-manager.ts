@@ -171,12 +171,22 @@ export class HostVolumeManager {
     }
     if (step !== 'delete') {
       const created = await plugin.create(volume);
-      // A plugin that finds its files after a power cut takes them for complete.
-      if (step === 'create') await requireMounts(created.hostPath).then(() => flushTree(created.hostPath));
+      if (step === 'create') await this.#flush(created.hostPath);
       return created;
     }
     await plugin.delete(volume);
     return {};
+  }
+
+  /** A plugin that finds its files after a power cut takes them for complete. */
+  async #flush(path: string): Promise<void> {
+    try {
+      await requireMounts(path);
+      await flushTree(path);
+    } catch (error) {
+      // A volume may belong to a user whose files the agent cannot open.
+      this.#deps.logger.warn('failed to flush new volume', { path, error: errorMessage(error) });
+    }
   }
 
   async #save(volumes: readonly StoredVolume[]): Promise<void> {
