@@ -4,3 +4,5 @@ export const COPY_NOTICE = 'A copy of this node is held back';
 
 /** Begins the refusal of a machine whose node is in use. */
 export const COPY_REFUSAL = 'another machine runs as this node';
+/** Begins the health message of a server whose identity is in use. */
+export const SERVER_COPY_REFUSAL = 'this server is a copy of the one that runs at';

@@ -1,10 +1,12 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { SERVER_COPY_REFUSAL } from '@steppe/domain/internal';
 import type { Membership, ServerMember } from '@steppe/gossip';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import { newerMethod } from '@steppe/rpc/internal';
 import type { Clock, Logger, Phase, Random, Startable } from '@steppe/runtime';
 import { Duty, replaceFile } from '@steppe/runtime/internal';
 import { SteppeError } from '@steppe/values';
+import { reservedName } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
@@ -58,7 +60,7 @@ interface CopyCheckDeps {
 
 /** Holds a server back while another machine runs with its ID. Only the answer of that machine itself counts as proof. */
 export class CopyCheck implements Startable, RpcContribution {
-  readonly name = 'copy-check';
+  readonly name = reservedName('copy-check');
   readonly phase: Phase = 'storage';
   readonly endpoints: readonly RpcEndpoint[];
   readonly #options: CopyCheckOptions;
@@ -138,7 +140,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   #holdFor(original: string): string {
     const { hold, clock, logger } = this.#deps;
-    const reason = `this server is a copy of the one that runs at ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off`;
+    const reason = `${SERVER_COPY_REFUSAL} ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off`;
     if (hold.reason !== reason) logger.error(reason);
     this.#sinceMs = clock.monotonic();
     hold.hold(reason);

@@ -26,7 +26,7 @@ const versionOf = (installation: Installation): Promise<string | undefined> =>
     return { status, header: (name) => headers?.[name] };
   });
 
-/** Restarts a running agent if it has another version than this program. Its tasks and its etcd member keep running. @throws SETUP_FAILED */
+/** Restarts a running agent if it has another version than this program. Its tasks keep running. @throws SETUP_FAILED */
 export async function replaceOtherVersion(
   installation: Installation,
   runner: Runner,

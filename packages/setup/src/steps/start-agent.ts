@@ -1,6 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { COPY_REFUSAL, EVICTION_REFUSAL, isEvictionRefusal } from '@steppe/domain/internal';
+import { COPY_REFUSAL, EVICTION_REFUSAL, isEvictionRefusal, SERVER_COPY_REFUSAL } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { createReadStream, statSync } from 'node:fs';
@@ -134,8 +134,10 @@ async function untilReady(
     const problem = await findAgentProblem(installation, witness, host);
     if (problem === undefined) return;
     if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
-    if (problem.includes(COPY_REFUSAL))
-      throw failure(`The servers hold this client back, because ${COPY_REFUSAL}.\n${copyRemedy(invocation)}`);
+    if ([COPY_REFUSAL, SERVER_COPY_REFUSAL].some((refusal) => problem.includes(refusal)))
+      throw failure(
+        `This ${layout.role} is held back, because another machine runs with its identity.\n${copyRemedy(invocation)}`,
+      );
     const waitedMs = host.clock.monotonic() - startedMs;
     const isSlow = waitedMs > NOTICE_AFTER_MS;
     const pathProblem = isSlow && layout.role === 'client' ? await findPathProblem(installation) : undefined;

@@ -133,7 +133,8 @@ export const SERVER_SECTIONS: readonly Section[] = [
       prefix: "Prefix of all keys; the region's name is appended.",
       compact_after:
         'Age at which history is compacted, in the whole of etcd; at least `"10s"`, or `"0s"` to leave compaction to etcd.',
-      quota: "Size limit of etcd's database (`--quota-backend-bytes`); health checks warn at 80% of it.",
+      quota:
+        "Size limit of etcd's database; for an external etcd, its `--quota-backend-bytes`. Health checks warn at 80% of it, and a full region accepts no new data.",
     },
   },
   {

@@ -44,6 +44,7 @@ export interface EtcdHousekeepingDeps {
   readonly deleteOrphans: () => Promise<void>;
 }
 
+const DEFAULT_QUOTA = 2 ** 31;
 /** Fraction of the quota above which etcd counts as nearly full. History is then kept only as long as necessary. */
 const LOW_SPACE = 0.8;
 /** Fraction of etcd's limit above which growth is refused. At the limit, etcd would refuse even the lease of a leader. */
@@ -92,7 +93,7 @@ export class EtcdHousekeeping {
   #stop: () => void = () => undefined;
 
   constructor(
-    { historyMs = 60_000, quotaBytes = 2 ** 31, reserveBytes = 0, checkMs = 10_000 }: EtcdSpaceOptions,
+    { historyMs = 60_000, quotaBytes = DEFAULT_QUOTA, reserveBytes = 0, checkMs = 10_000 }: EtcdSpaceOptions,
     deps: EtcdHousekeepingDeps,
   ) {
     this.#historyMs = historyMs;
@@ -277,7 +278,9 @@ export class EtcdHousekeeping {
     const before = this.#fault;
     const wasShort = this.shortage !== undefined;
     // An etcd that works beyond the limit has a higher quota than the configuration says.
-    this.#usedBytes = status === undefined || status.dbSize > this.#limitBytes ? 0 : status.dbSizeInUse;
+    // So may one whose quota nobody has stated.
+    const isGuess = this.#quotaBytes === DEFAULT_QUOTA && this.#limitBytes === DEFAULT_QUOTA;
+    this.#usedBytes = status === undefined || isGuess || status.dbSize > this.#limitBytes ? 0 : status.dbSizeInUse;
     this.#alarms = alarms;
     const { shortage } = this;
     if (alarms.some(({ alarm }) => alarm === ALARM_NO_SPACE)) {
