@@ -76,6 +76,8 @@ export class CopyCheck implements Startable, RpcContribution {
     this.#options = options;
     this.#deps = deps;
     this.#run = options.file === undefined ? '' : deps.random.uuid();
+    // Before any service starts. A program that starts only some of them is not held back.
+    if (options.file !== undefined) deps.hold.hold();
     // A full disk is reported elsewhere.
     this.#duty = new Duty(
       { task: 'look for copies of this server', round: () => this.#round() },
@@ -91,10 +93,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   async start(): Promise<void> {
     const { file } = this.#options;
-    if (file === undefined) {
-      this.#deps.hold.release();
-      return;
-    }
+    if (file === undefined) return;
     this.#saved = tryDecodeJson(ADDRESSES, await readFile(file, 'utf8').catch(() => '')) ?? this.#saved;
     await this.#decide();
     this.#unlisten = this.#deps.membership.onDidChange(() => this.#duty.wake());

@@ -2,7 +2,7 @@ import { Deferred } from '@steppe/runtime';
 
 /** Keeps a server out of gossip, etcd and elections until it is clear that no other machine runs with its identity. */
 export class IdentityHold {
-  #released: Deferred<void> | undefined = new Deferred();
+  #released: Deferred<void> | undefined;
   #reason: string | undefined;
 
   /** Resolves when the server may take part; `undefined` if it already may. */
@@ -15,7 +15,8 @@ export class IdentityHold {
     return this.#reason;
   }
 
-  hold(reason: string): void {
+  /** @param reason - absent while the check is under way */
+  hold(reason?: string): void {
     this.#released ??= new Deferred();
     this.#reason = reason;
   }
