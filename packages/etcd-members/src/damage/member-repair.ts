@@ -20,7 +20,7 @@ interface MemberRepairDeps {
 }
 
 /**
- * Replaces a member whose data is damaged. The server stops its etcd, and asks for a new member as an empty server does.
+ * Replaces a member whose data is corrupt. The server stops its etcd, and asks for a new member as an empty server does.
  * Its files stay as they are until the others have committed that change, which proves that they have a quorum.
  */
 export class MemberRepair {

@@ -26,7 +26,7 @@ const NOT_RUNNING = { isWorking: false, logIndex: 0 };
 
 /**
  * This server's etcd member. Joins or bootstraps the region's cluster, keeps the member connected, and rejoins with
- * empty data if the cluster has moved on without it, or its data is damaged.
+ * empty data if the cluster has moved on without it, or its data is corrupt.
  */
 export class LocalMember {
   readonly #options: LocalMemberOptions;

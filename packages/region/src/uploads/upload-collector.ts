@@ -3,8 +3,7 @@ import { CLOCK_DOUBT_MS, ClockWatch, DutyService } from '@steppe/runtime/interna
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
-import { LEASE_MS } from './upload-registry.js';
-import { isInUse } from './upload-rows.js';
+import { isInUse, LEASE_MS } from './upload-rows.js';
 
 interface UploadCollectorOptions {
   readonly intervalMs: number;

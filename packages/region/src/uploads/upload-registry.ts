@@ -9,7 +9,7 @@ import type { UploadCollector } from './upload-collector.js';
 import type { UploadFiles } from './upload-files.js';
 import type { UploadPeer, UploadPeers } from './upload-peers.js';
 import type { UploadReplica } from './upload-replica.js';
-import { versionsWith, type Upload } from './upload-rows.js';
+import { LEASE_MS, versionsWith, type Upload } from './upload-rows.js';
 
 interface UploadLimits {
   readonly maxSizeBytes: number;
@@ -25,8 +25,6 @@ interface UploadRegistryDeps {
   readonly clock: Clock;
 }
 
-/** Time for the caller to send the job's other uploads, and the job. */
-export const LEASE_MS = 3_600_000;
 const MAX_UPLOADS = 50_000;
 
 /** Takes uploads on the leader. One gets its row only when a majority of the servers has its content. */

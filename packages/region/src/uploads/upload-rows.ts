@@ -5,6 +5,9 @@ import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 
+/** Time for the caller to send the job's other uploads, and the job. */
+export const LEASE_MS = 3_600_000;
+
 /** Keeps the transaction of a job within the limits of etcd. Further leases expire by themselves. */
 const MAX_ENDED_LEASES = 16;
 

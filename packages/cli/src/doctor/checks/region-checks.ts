@@ -29,7 +29,7 @@ const LEADER_REMEDIES = {
   'lost-quorum':
     'Run `steppe start` on the missing servers. Only if they are off and gone for good, run `steppe operator raft recover DATA_DIR` on a surviving server.',
   damaged:
-    'If the region has other servers, start them: once they have a quorum, this one copies their data by itself. If too few are left, run doctor on one of them. If it was the only server, restore a backup with `steppe init -replace -restore=FILE`, and any other flags of its setup. "Damaged etcd data" in the manual has ways without a backup.',
+    'If the region has other servers, start them: once they have a quorum, this one copies their data by itself. If too few are left, run doctor on one of them. If it was the only server, restore a backup with `steppe init -replace -restore=FILE`, and any other flags of its setup. "Corrupt etcd data" in the manual has ways without a backup.',
   'no-storage':
     'Follow the remedy of servers.storage, if there is one, or run this command again in a minute. If nothing changes, check that the servers reach etcd (their own members use port 4649), and read their logs.',
 };
