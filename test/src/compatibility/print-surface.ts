@@ -2,5 +2,5 @@
 import { collectSurface } from './surface.js';
 
 const [root = '.'] = process.argv.slice(2);
-console.log(JSON.stringify(await collectSurface(root), null, 2));
-process.exit();
+// A pipe takes only a part at once.
+process.stdout.write(`${JSON.stringify(await collectSurface(root), null, 2)}\n`, () => process.exit());
