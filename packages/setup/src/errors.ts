@@ -15,12 +15,14 @@ export type SetupErrorDetail =
   /** The saved connection exists, but cannot be used. */
   | { readonly code: 'SAVED_CONNECTION_INVALID'; readonly file: string };
 
+export const listProblems = (problems: readonly Problem[]): string =>
+  problems.map(({ cause, remedy }) => `\n  * ${cause}\n    ${remedy}`).join('\n');
+
 export function refusal(...problems: readonly Problem[]): SteppeError<SetupErrorDetail> {
   const count = problems.length === 1 ? 'this problem' : `these ${problems.length} problems`;
-  const items = problems.map(({ cause, remedy }) => `\n  * ${cause}\n    ${remedy}`);
   return new SteppeError(
     { code: 'SETUP_REFUSED', problems },
-    `Nothing was changed, because of ${count}:\n${items.join('\n')}`,
+    `Nothing was changed, because of ${count}:\n${listProblems(problems)}`,
   );
 }
 

@@ -67,6 +67,8 @@ cluster.describe('the remedies for copied disks', () => {
         expect([await c2(TASKS), await s1('steppe alloc fs -job db alloc/data/rows')]).toEqual(['0', 'rows']);
         await expect(c2('steppe-worker leave')).rejects.toThrow('another machine runs as this node');
         await expect(cluster.join('c1', 'client', '-new-machine')).rejects.toThrow('works as the client c1');
+        await expect(cluster.join('c2', 'client', '-new-machine -name=c1')).rejects.toThrow('Nothing was changed');
+        expect(await c2('ls /etc/steppe')).not.toContain('.old-');
       },
       follow: async ({ run }) => {
         await run('c2', 'new-machine', cluster.joinValues(await s1('steppe join-token create -role=client')));

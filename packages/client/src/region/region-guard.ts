@@ -306,7 +306,7 @@ export class RegionGuard implements NodeRegion {
     this.asking();
     this.#mismatch = undefined;
     this.#isHistoryBroken = false;
-    this.#deps.logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
+    this.#deps.logger.info('comparing all allocations with the state of the servers', { region_id: id });
     this.#endPhase();
     onResume(true);
     for (const listener of this.#listeners) listener();

@@ -107,6 +107,13 @@ export class NodeHolders {
   }
 }
 
+/** Only heartbeats keep the notice up to date. */
+export const withoutCopyNotice = (description: string): string =>
+  description
+    .split('; ')
+    .filter((part) => !part.startsWith(COPY_NOTICE))
+    .join('; ');
+
 /** Tells later leaders which machine has a node. */
 export function storeMachine(tx: StateTransaction, nodeId: string, machine: string | undefined): void {
   const row = tx.get(NODE_SECRETS, nodeId);

@@ -396,6 +396,7 @@ describe('machines with the same secret', () => {
       await clock.advance(heartbeatTtlMs + 9_000);
       expect(await ask(registry, 'copy', place, { isCopy: true })).toBe('NODE_COPIED');
       await clock.advance(2_000);
+      expect(node(ID)).toMatchObject({ status: 'down', statusDescription: '' });
       const both = ['copy', 'another'].map((id) => ask(registry, id, place, { isCopy: true }));
       expect(await Promise.all(both)).toEqual(['granted', 'NODE_IN_USE']);
     },

@@ -40,7 +40,7 @@ import { HeartbeatStagger } from './heartbeat-stagger.js';
 import { evaluationFor, evaluationsOfNode, type NodeEvaluationContext } from './node-evaluations.js';
 import { putNode, type NodeEventInput } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
-import { NodeHolders, storeMachine } from './node-holders.js';
+import { NodeHolders, storeMachine, withoutCopyNotice } from './node-holders.js';
 import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
 import { mayReconnect, needsEvaluations, nextStatus } from './node-status.js';
 import { registeredNode } from './registered-node.js';
@@ -369,7 +369,7 @@ export class NodeRegistry implements Startable {
         if (before === undefined || this.#timers.has(nodeId)) return [];
         const status = mayReconnect(tx, nodeId, clock.now()) ? 'disconnected' : 'down';
         if (status === before.status) return [];
-        const statusDescription = isUnheard(before) ? '' : before.statusDescription;
+        const statusDescription = isUnheard(before) ? '' : withoutCopyNotice(before.statusDescription);
         const missed = { ...before, statusDescription, lastMissedHeartbeatIndex: tx.index };
         return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
       });

@@ -24,27 +24,32 @@ const call = async (address: string, _: unknown, request: unknown): Promise<unkn
 };
 
 /** Boots from a disk that last ran at `a`, beside a server at `peer`. */
-async function boot(address: string, id = 'one') {
+async function boot(address: string, id = 'one', others = ['peer']) {
   const file = join(createTempDirectory(), 'addresses.json');
-  writeFileSync(file, JSON.stringify({ own: ['a'], others: ['peer'] }));
+  writeFileSync(file, JSON.stringify({ own: ['a'], others }));
   const hold = new IdentityHold();
   const fatal: Error[] = [];
+  const faults = new Map<unknown, string | undefined>();
   const check = new CopyCheck(
     { serverId: id, address, file },
     {
       hold,
-      servers: () => Array.from(machines, ([peerAddress, machine]) => ({ peerAddress, id: machine.id })),
+      servers: () =>
+        Array.from(others.length > 0 ? machines : [], ([peerAddress, machine]) => ({ peerAddress, id: machine.id })),
       membership: { onDidChange: () => () => undefined },
       rpc: { call } as Pick<RpcClient, 'call'>,
       onFatal: (error) => fatal.push(error),
       clock,
       random: new SystemRandom(),
-      logger: silentLogger,
+      logger: {
+        ...silentLogger,
+        faults: { messages: [], set: (owner: unknown, fault?: string) => void faults.set(owner, fault) },
+      },
     },
   );
   machines.set(address, { check, id });
   await check.start();
-  return { hold, fatal };
+  return { hold, fatal, faults };
 }
 
 test('a copy is held back, also while the original restarts, and takes over once that is gone', async () => {
@@ -79,4 +84,22 @@ test('a copy that has booted just before the original ends', async () => {
     await clock.advance(200);
     expect(fatal).toMatchObject([{ code: 'SERVER_COPIED' }]);
   });
+});
+
+test('the copy of an only server takes over only when it is restarted, and then warns if the original returns', async () => {
+  await boot('a', 'one', []);
+  const { hold } = await boot('b', 'one', []);
+  await powerOff('a');
+  await clock.advance(600_000);
+  expect(hold.pending).toBeDefined();
+  await powerOff('b');
+  const { faults } = await boot('b', 'one', []);
+  const reports = (fault: unknown) =>
+    eventually(async () => {
+      await clock.advance(30_000);
+      expect([faults.size, ...faults.values()]).toEqual([1, fault]);
+    });
+  await reports(undefined);
+  await boot('a', 'one', []);
+  await reports(expect.stringContaining('at a runs as this server too'));
 });

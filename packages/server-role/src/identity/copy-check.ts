@@ -37,6 +37,8 @@ const REPEAT_MS = 2_000;
 const SILENCE_MS = 60_000;
 /** A server at a new address keeps asking its old one, because an original and its copy often boot together. */
 const PROBATION_MS = 120_000;
+/** How often the only server asks afterwards, because no other one would tell its old machine about it. */
+const WATCH_MS = 30_000;
 
 interface CopyCheckOptions {
   readonly serverId: string;
@@ -70,6 +72,8 @@ export class CopyCheck implements Startable, RpcContribution {
   #saved: Addresses = { own: [], others: [] };
   /** When the original last answered, or when this server was released. */
   #sinceMs = 0;
+  /** Where it ran before this start. */
+  #origins: readonly string[] = [];
   #unlisten: (() => void) | undefined;
 
   constructor(options: CopyCheckOptions, deps: CopyCheckDeps) {
@@ -95,6 +99,7 @@ export class CopyCheck implements Startable, RpcContribution {
     const { file } = this.#options;
     if (file === undefined) return;
     this.#saved = tryDecodeJson(ADDRESSES, await readFile(file, 'utf8').catch(() => '')) ?? this.#saved;
+    this.#origins = this.#formerAddresses;
     await this.#decide();
     this.#unlisten = this.#deps.membership.onDidChange(() => this.#duty.wake());
     this.#duty.start();
@@ -117,7 +122,7 @@ export class CopyCheck implements Startable, RpcContribution {
     }
     const former = clock.monotonic() - this.#sinceMs < PROBATION_MS ? this.#formerAddresses : [];
     await this.#save(former);
-    if (former.length === 0) return undefined;
+    if (former.length === 0) return this.#watchOrigins();
     const original = await this.#findOriginal(former);
     if (original === undefined) return REPEAT_MS;
     // Gossip and elections cannot be suspended once they run. The next start is held back.
@@ -125,11 +130,24 @@ export class CopyCheck implements Startable, RpcContribution {
     return undefined;
   }
 
+  /** Both machines have taken writes by now, so only an operator can choose. */
+  async #watchOrigins(): Promise<number | undefined> {
+    const origins = this.#saved.others.length === 0 ? this.#origins : [];
+    const twin = await this.#findOriginal(origins);
+    this.#deps.logger.faults?.set(
+      this,
+      twin && `the machine at ${twin} runs as this server too, with a state of its own: turn one of them off`,
+    );
+    return origins.length === 0 ? undefined : WATCH_MS;
+  }
+
   async #decide(): Promise<void> {
     const { hold, clock, logger } = this.#deps;
     const original = await this.#findOriginal([...this.#saved.own, ...this.#saved.others]);
+    // The state of an only server's copy is outdated, and would split the region when the original returns.
+    const mayTakeOver = this.#saved.others.length > 0 && clock.monotonic() - this.#sinceMs >= SILENCE_MS;
     if (original !== undefined) this.#holdFor(original);
-    else if (hold.reason === undefined || clock.monotonic() - this.#sinceMs >= SILENCE_MS) {
+    else if (hold.reason === undefined || mayTakeOver) {
       if (hold.reason !== undefined)
         logger.warn('the other machine with the identity of this server is gone, so this one takes over');
       this.#sinceMs = clock.monotonic();
@@ -139,7 +157,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   #holdFor(original: string): string {
     const { hold, clock, logger } = this.#deps;
-    const reason = `${SERVER_COPY_REFUSAL} ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off`;
+    const reason = `${SERVER_COPY_REFUSAL} ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off and restart this agent`;
     if (hold.reason !== reason) logger.error(reason);
     this.#sinceMs = clock.monotonic();
     hold.hold(reason);

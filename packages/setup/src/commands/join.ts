@@ -8,7 +8,6 @@ import { layoutOf } from '../plan/layout.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { enlist } from '../steps/enlist.js';
 import { finishJoin } from '../steps/finish-join.js';
-import { retireCopy } from '../steps/retire.js';
 import type { JoinFlags } from './flags.js';
 
 const TOKEN_ADVICE = {
@@ -31,8 +30,7 @@ export async function joinCluster(flags: JoinFlags, args: readonly string[], hos
   const layout = layoutOf(token.role, flags.dir, host);
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
-    const ownFlags = flags['new-machine'] === true ? await retireCopy(flags, host) : flags;
-    const installation = await enlist({ layout, flags: ownFlags, server, token }, host);
+    const installation = await enlist({ layout, flags, server, token }, host);
     finishJoin(installation, host);
     if (installation.settings.hasAcls) host.print(TOKEN_ADVICE[token.role]);
   });

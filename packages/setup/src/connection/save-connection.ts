@@ -67,14 +67,22 @@ export function updateConnection(change: Change, host: SetupHost): void {
   });
 }
 
-/** Deletes the connections to an agent that is gone, unless they have a token. @returns the files of those */
-export function forgetConnection(address: string, host: SetupHost): readonly string[] {
+/**
+ * Deletes the connections to an agent that is gone, unless they have a token.
+ * @param keep - gets the file of each such connection, with the rights of its user, and returns where it stays
+ * @returns those places
+ */
+export function forgetConnection(
+  address: string,
+  host: SetupHost,
+  keep = (file: string): string => file,
+): readonly string[] {
   const kept: string[] = [];
   saveForUsers(host, (environment) => {
     const [file, saved] = [connectionFile(environment), savedConnection(environment)];
     if (file === undefined || saved?.address !== address) return false;
     if (saved.token === '') deleteConnection(file);
-    else kept.push(file);
+    else kept.push(keep(file));
     return true;
   });
   return kept;

@@ -7,7 +7,7 @@ import { serversOf, type Enrollment } from '../cluster/enrollment-reply.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
 import { findUnreachablePorts } from '../cluster/reachability.js';
 import type { JoinFlags } from '../commands/flags.js';
-import { problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
+import { failure, listProblems, problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Endpoint } from '../plan/endpoint.js';
@@ -25,6 +25,7 @@ import {
 import { LEAVE_FIRST, otherRoleProblems } from './membership.js';
 import { reconcile } from './reconcile.js';
 import { moveLocalClient } from './resume.js';
+import { findInherited, retireCopy } from './retire.js';
 import { startAgent } from './start-agent.js';
 import { surveyMachine } from './survey.js';
 
@@ -42,14 +43,44 @@ const SINGLE_SERVER: Problem = {
 
 /** Sets up an agent with a join token, or finishes that, and starts it. The caller holds the lock. */
 export async function enlist(request: Request, host: SetupHost): Promise<Installation> {
+  const inherited = request.flags['new-machine'] === true ? await findInherited(request.flags, host) : [];
+  if (inherited.length > 0) return enlistCopy(inherited, request, host);
   const earlier = readInstallation(request.layout, host);
   return earlier === undefined ? enlistFirstTime(request, host) : enlistAgain(earlier, request, host);
 }
 
-async function enlistFirstTime({ layout, flags, server, token }: Request, host: SetupHost): Promise<Installation> {
+async function wantedSettings({ flags, server }: Request, host: SetupHost): Promise<Settings> {
   // The route to the server shows which of the machine's networks is the cluster's.
   const { from: address = privateAddress(host.interfaces) ?? '' } = await tryConnection(server);
-  const wanted = settingsOf(flags, { name: host.hostName, address });
+  return settingsOf(flags, { name: host.hostName, address });
+}
+
+/** Asks the server before it moves anything. An enrollment stores nothing, so it can be repeated. */
+async function enlistCopy(
+  inherited: readonly Installation[],
+  request: Request,
+  host: SetupHost,
+): Promise<Installation> {
+  const { server, token } = request;
+  const wanted = await wantedSettings(request, host);
+  refuseIfAny(invalidSettings(wanted));
+  const { ofServer } = await enroll(
+    server,
+    { token, key: createKey(), name: wanted.name, hosts: hostsOf(wanted) },
+    host,
+  );
+  if (ofServer?.isSingleServer === true) throw refusal(SINGLE_SERVER);
+  const flags = await retireCopy(inherited, request.flags, host);
+  return enlist({ ...request, flags }, host).catch((error: unknown) => {
+    throw failure(
+      `The files are moved, but the machine has not joined:\n${listProblems(problemsOf(error))}\nThen repeat this command.`,
+    );
+  });
+}
+
+async function enlistFirstTime(request: Request, host: SetupHost): Promise<Installation> {
+  const { layout, flags, server, token } = request;
+  const wanted = await wantedSettings(request, host);
   const survey = await surveyMachine({ layout, flags, earlier: undefined, wanted }, host);
   const problems = [
     ...otherRoleProblems({ layout, dir: flags.dir, httpPort: wanted.httpPort, pins: [token.pin] }, host),

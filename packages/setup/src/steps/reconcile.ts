@@ -23,7 +23,7 @@ import {
 } from './installation.js';
 import { stopAgent } from './local-agents.js';
 import { refreshCredentials } from './refresh-credentials.js';
-import { findAgentProblem } from './start-agent.js';
+import { findAgentProblem, isHeldBack } from './start-agent.js';
 import type { Survey } from './survey.js';
 
 interface Situation {
@@ -104,7 +104,11 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   const hasProcesses = survey.running !== undefined || findEtcdSupervisors(earlier.layout).length > 0;
   const hasOutlivedData = hasProcesses && data.id === undefined;
   const isLeaving = survey.running !== undefined && hasBegunToLeave(data.directory);
-  const needsRestart = [isLeaving, isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(true);
+  // After a restart, it asks anew whether the original runs.
+  const isCopy = survey.wantsStart && (survey.running ?? 'other') !== 'other' && (await isHeldBack(earlier));
+  const needsRestart = [isCopy, isLeaving, isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(
+    true,
+  );
   return { settings, isWorking, isSuperseded, hasStaleKeyring, needsRestart };
 }
 

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/values';
 import { readdirSync } from 'node:fs';
 import type { JoinFlags } from '../commands/flags.js';
+import { forgetConnection } from '../connection/save-connection.js';
 import { failure, refusal } from '../errors.js';
 import { stopTasks } from '../leave/leave.js';
 import { isPresent, moveAside } from '../machine/files.js';
@@ -8,6 +9,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { disableUnits, hasUnit } from '../machine/systemd.js';
 import type { Installation } from './installation.js';
 import { findInstallations, findRunner, stopAgent } from './local-agents.js';
+import { urlOf } from './reconcile.js';
 import { findAgentProblem } from './start-agent.js';
 
 /** Stops an agent, and moves its files aside. The keys are last, because a repeated run recognizes the agent by them. */
@@ -27,13 +29,8 @@ export async function retireAgent(agent: Installation, host: SetupHost): Promise
   }
 }
 
-/**
- * `join -new-machine`: retires the agents that a copy has inherited. It tells the region nothing, because that would
- * affect the original.
- * @returns the flags for the new agent
- * @throws SETUP_REFUSED, SETUP_FAILED
- */
-export async function retireCopy(flags: JoinFlags, host: SetupHost): Promise<JoinFlags> {
+/** The agents that `join -new-machine` retires. @throws SETUP_REFUSED */
+export async function findInherited(flags: JoinFlags, host: SetupHost): Promise<readonly Installation[]> {
   const agents = findInstallations(flags.dir, host).toReversed();
   // An unfinished join is this command's own.
   const inherited = agents.filter(({ layout }) => !isPresent(layout.pendingJoin));
@@ -45,10 +42,32 @@ export async function retireCopy(flags: JoinFlags, host: SetupHost): Promise<Joi
       remedy: 'Leave out -new-machine. If it is a copy all the same, stop its agent first.',
     });
   }
+  return inherited;
+}
+
+/**
+ * Tells the region nothing, because that would affect the original.
+ * @returns the flags for the new agent
+ * @throws SETUP_FAILED
+ */
+export async function retireCopy(
+  inherited: readonly Installation[],
+  flags: JoinFlags,
+  host: SetupHost,
+): Promise<JoinFlags> {
   const hasUnits = inherited.some(({ layout }) => hasUnit(layout));
   for (const agent of inherited) {
-    await disableUnits(agent.layout, host);
+    const { layout, settings } = agent;
+    host.print(
+      `Stopping this copy of the ${layout.role} ${settings.name}${layout.role === 'client' ? ', and its tasks' : ''}.`,
+    );
+    await disableUnits(layout, host);
+    // Its token would be sent to the new agent, which may be a client.
+    for (const aside of forgetConnection(urlOf(settings), host, (file) => moveAside(file, host.clock.now())))
+      host.print(`Moved the saved connection, which has a token, to ${aside}.`);
     await retireAgent(agent, host);
   }
+  const owner = inherited.some(({ layout }) => layout.role === 'server') ? 'whole region' : 'original';
+  host.warn(`The moved files have the keys and secrets of the ${owner}. Take what you need, and delete them.`);
   return hasUnits ? { systemd: true, ...flags } : flags;
 }

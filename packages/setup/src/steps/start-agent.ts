@@ -89,6 +89,15 @@ function hasNoWayBack({ layout, settings }: Installation, host: SetupHost): bool
   return isAlone && !isPresent(layout.pendingToken) && readAgentData(layout, host).id === undefined;
 }
 
+const saysCopy = (health: string): boolean => health.includes(COPY_REFUSAL) || health.includes(SERVER_COPY_REFUSAL);
+
+/** Whether the running agent has found another machine with its identity. */
+export const isHeldBack = (installation: Installation): Promise<boolean> =>
+  callAgent(ownApi(installation), '/v1/agent/health').then(
+    ({ body }) => saysCopy(body),
+    () => false,
+  );
+
 /** Why an agent is not healthy, or its region does not see it. A client's health alone says nothing about the latter. */
 export async function findAgentProblem(
   installation: Installation,
@@ -134,7 +143,7 @@ async function untilReady(
     const problem = await findAgentProblem(installation, witness, host);
     if (problem === undefined) return;
     if (await hasEnded(layout, runner, host)) throw await fail('has stopped.');
-    if ([COPY_REFUSAL, SERVER_COPY_REFUSAL].some((refusal) => problem.includes(refusal)))
+    if (saysCopy(problem))
       throw failure(
         `This ${layout.role} is held back, because another machine runs with its identity.\n${copyRemedy(invocation)}`,
       );
