@@ -185,9 +185,7 @@ export class Region implements Network {
 
   /** Starts other servers from an earlier state. Their indexes overtake those of this region, as after many writes. */
   async fork(state: StateSnapshot): Promise<Region> {
-    const { index, tables } = imageOf(state.index, imagePieces(state));
-    const allocations = { rows: [], ...tables.get(ALLOCATIONS.name), index: this.state.index };
-    const image = { index, tables: new Map(tables).set(ALLOCATIONS.name, allocations) };
+    const image = imageOf(state.index, imagePieces(state));
     const fork = new Region(2 * this.delayMs(2 ** 30), undefined, image);
     fork.#gap = this.state.index;
     await fork.wait(this.time.clock.monotonic());

@@ -91,9 +91,11 @@ export class Forks {
     const fork = await region.fork(copy);
     for (const [id, witness] of this.#witnesses) {
       const registration = registrationOf(id, {});
-      witness.registered(
-        await fork.request((server) => server.get(NodeRegistry).register(registration, new Secret(id))),
+      const { index, region: stamp } = await fork.request((server) =>
+        server.get(NodeRegistry).register(registration, new Secret(id)),
       );
+      // As if the fork had just changed an allocation.
+      witness.registered({ index, ...(stamp && { region: { ...stamp, index } }) });
       const waits = witness.guard.mismatch !== undefined;
       expectThat(
         waits === witness.seenIndex > copy.index,
