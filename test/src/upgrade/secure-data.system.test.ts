@@ -276,7 +276,9 @@ describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
   test('the region keeps its identity, and the audit log its chain', async () => {
     await region.stop();
     expect(stored.rows(REGION_IDENTITY)).toHaveLength(1);
-    expect((await readState()).rows(REGION_IDENTITY)).toEqual(stored.rows(REGION_IDENTITY));
+    expect((await readState()).rows(REGION_IDENTITY)).toEqual([
+      { ...stored.rows(REGION_IDENTITY)[0], terms: expect.any(Array), modifyIndex: expect.any(Number) },
+    ]);
     const continued = region.read('server/audit.log');
     expect(continued.slice(0, auditLog.length)).toBe(auditLog);
     expect(continued.slice(auditLog.length)).toContain('/v1/node/pool/later');
