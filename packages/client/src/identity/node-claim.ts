@@ -15,7 +15,7 @@ interface NodeClaimDeps {
 
 const RETRY_MS = { unsure: 500, copy: 5_000 };
 const REMEDY =
-  'If this machine is a copy, run "steppe join -new-machine ADDRESS TOKEN" on it; if it was set up by hand, stop its agent and move its data_dir aside. To use it instead of the other one, turn that off';
+  'If this machine is a copy, run "steppe join -new-machine ADDRESS TOKEN" on it; if it was set up by hand, stop its agent and move its data_dir aside. To use it instead of the other one, turn that off; the allocations are then replaced';
 
 /** Stays the same when only the agent restarts, and differs for every copy of the state directory that has booted. */
 export function machineId(stateDirectory: string | undefined, clock: Clock): string {

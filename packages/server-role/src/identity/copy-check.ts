@@ -134,10 +134,10 @@ export class CopyCheck implements Startable, RpcContribution {
   async #watchOrigins(): Promise<number | undefined> {
     const origins = this.#saved.others.length === 0 ? this.#origins : [];
     const twin = await this.#findOriginal(origins);
-    this.#deps.logger.faults?.set(
-      this,
-      twin && `the machine at ${twin} runs as this server too, with a state of its own: turn one of them off`,
-    );
+    const fault =
+      twin && `the machine at ${twin} runs as this server too, with a state of its own: turn one of them off`;
+    this.#deps.logger.faults?.set(this, fault);
+    if (fault !== undefined) this.#deps.logger.error(fault);
     return origins.length === 0 ? undefined : WATCH_MS;
   }
 
@@ -157,7 +157,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   #holdFor(original: string): string {
     const { hold, clock, logger } = this.#deps;
-    const reason = `${SERVER_COPY_REFUSAL} ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off and restart this agent`;
+    const reason = `${SERVER_COPY_REFUSAL} ${original}, and is held back: make it a new machine with \`steppe join -new-machine ADDRESS TOKEN\`, or turn the other one off and restart this agent, which loses its later writes if it is the only server`;
     if (hold.reason !== reason) logger.error(reason);
     this.#sinceMs = clock.monotonic();
     hold.hold(reason);
