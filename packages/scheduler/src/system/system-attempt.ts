@@ -129,7 +129,7 @@ export class SystemAttempt {
     books.endDeployments(cancellations(job, deployments));
     if (job === undefined) return;
     for (const { group } of groups) if (unplaceableReason(job, group) !== undefined) this.#unsupported.add(group.name);
-    const lacking = new Map(groups.map((each) => [each.group, this.#update(each, job)]));
+    const lacking = new Map(groups.map((each) => [each.group, this.#update(each, job) || (each.pausedCanaries ?? 0)]));
     for (const each of wanted) {
       const left = lacking.get(each.group) ?? 0;
       const isCanary = left > 0 && this.#isCanary(each.previous);
@@ -141,7 +141,7 @@ export class SystemAttempt {
       if (isCanary) lacking.set(each.group, left - 1);
     }
     for (const [group, left] of lacking) {
-      if (left === 0) continue;
+      if (left <= 0 || books.deployment?.status === 'paused') continue;
       const due = new Set(wanted.map(({ previous }) => previous));
       const returning = this.#returningCanaries(group).filter((each) => !due.has(each));
       if (left > returning.length) this.#dropCanaries(group, left - returning.length, job);
