@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join, relative } from 'node:path';
 import { build } from 'esbuild';
-import { readPublishedModule } from './service-classes.mjs';
 
 /** Options for esbuild. */
 export const COMMONJS = {
@@ -27,27 +26,30 @@ export const commonJsPath = (path) =>
 /**
  * Translates modules one by one, so that the entries of the package share them. Libraries that exist only as ES modules
  * are bundled into `vendor`.
- * @param directory - the package, which `modules` are relative to
+ * @param directory - the package
+ * @param {Map<string, string>} modules - their texts, by their paths in the package
  * @param target - directory of the published package, which gets them in `dist/cjs`
- * @param inlined - the text of some modules, by path, in place of that of their files
  * @returns what esbuild knows about the bundled libraries
  */
-export async function writeCommonJs({ directory, modules, target, inlined = new Map() }) {
+export async function writeCommonJs({ directory, modules, target }) {
+  // The extension makes esbuild read default imports as Node.js does.
+  const located = (module) => join(directory, module.replace(/\.js$/, '.mjs'));
+  const texts = new Map(Array.from(modules, ([module, text]) => [located(module), text]));
   const outdir = join(target, 'dist/cjs');
   const vendored = new Map();
   const apart = {
     name: 'modules stay apart',
     setup({ onResolve, onLoad }) {
-      onLoad({ filter: /\.js$/ }, ({ path }) => ({ contents: inlined.get(path) ?? readPublishedModule(path) }));
+      onLoad({ filter: /./ }, ({ path }) => ({ contents: texts.get(path) }));
       onResolve({ filter: /.*/ }, ({ path, kind, importer }) => {
-        if (kind === 'entry-point') return undefined;
+        if (kind === 'entry-point') return { path: located(path) };
+        if (path.startsWith('./cjs/')) return { path: path.replace('cjs/', ''), external: true };
         if (path.startsWith('.')) return { path: path.replace(/\.m?js$/, '.cjs'), external: true };
         if (isBuiltin(path) || /^(@steppe\/|#)/.test(path) || !isOnlyEsModule(path, importer)) {
           return { path, external: true };
         }
         if (!vendored.has(path)) vendored.set(path, { importer, names: new Set() });
-        const text = inlined.get(importer) ?? readFileSync(importer, 'utf8');
-        for (const name of namesImported(text, path)) vendored.get(path).names.add(name);
+        for (const name of namesImported(texts.get(importer), path)) vendored.get(path).names.add(name);
         const from = dirname(relative(join(directory, 'dist'), importer));
         const library = relative(from, vendorFile(path)).replaceAll('\\', '/');
         return { path: library.startsWith('.') ? library : `./${library}`, external: true };
@@ -56,8 +58,10 @@ export async function writeCommonJs({ directory, modules, target, inlined = new 
   };
   await build({
     ...COMMONJS,
+    // The directive counts only as the first statement.
+    banner: { js: `'use strict'; ${COMMONJS.banner.js}` },
     absWorkingDir: directory,
-    entryPoints: modules,
+    entryPoints: [...modules.keys()],
     outbase: 'dist',
     outdir,
     outExtension: { '.js': '.cjs' },

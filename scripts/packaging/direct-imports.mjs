@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 /** `import { a, b as c } from '@steppe/x'` and the same with `export`, over any number of lines. */
-const STATEMENT = /^(import|export) \{([^}]*)\} from '([^']+)';/gm;
+export const STATEMENT = /^(import|export) \{([^}]*)\} from '([^']+)';/gm;
 const EVERYTHING = /^export \* from '(\.[^']+)';/gm;
 
 /** Exports of index files: the module and the name behind each. */
@@ -56,7 +56,7 @@ function exportsOf(index) {
 }
 
 /** Values in a list of names. Types leave no trace in a bundle. */
-function namesIn(list) {
+export function namesIn(list) {
   return list
     .replaceAll(/\/\*[^]*?\*\//g, '')
     .split(',')
@@ -67,7 +67,7 @@ function namesIn(list) {
 }
 
 /** Path of a package's index file, from `@steppe/state` or `@steppe/state/di`. */
-function indexOf(specifier) {
+export function indexOf(specifier) {
   const [, name, entry = ''] = /^@steppe\/([\w-]+)(?:\/(\w+))?$/.exec(specifier) ?? [];
   if (name === undefined) return undefined;
   const file = join(root, 'packages', name, 'src', entry, 'index.ts');

@@ -16,10 +16,10 @@ export function packedIn(directory) {
 /**
  * Packs everything that is published. Expects that it is built.
  * @param output - directory for the tarballs; those of the last time are deleted
- * @param {boolean} onlyApps - whether to leave out the packages
+ * @param {(candidate: { isApp: boolean, directory: string }) => boolean} isWanted
  */
-export async function pack(root, output, onlyApps) {
-  const packages = publishedPackages(root).filter(({ isApp }) => isApp || !onlyApps);
+export async function pack(root, output, isWanted) {
+  const packages = publishedPackages(root).filter(isWanted);
   const { version: released } = readJson(join(root, 'package.json'));
   const staging = join(root, '.cache/pack');
   rmSync(staging, { recursive: true, force: true });

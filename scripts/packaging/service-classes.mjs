@@ -1,18 +1,16 @@
 // Some services have their class as their token, and the apps contain their own copies of all classes. A published package
 // therefore registers these classes when it loads, and an agent treats them as its own (`class-copies.ts` of agent-core).
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { publishedPackages } from './workspace.mjs';
+import { publishedPackages, readSources } from './workspace.mjs';
 
 const REGISTRY = "(globalThis[Symbol.for('@steppe/ServiceClasses')] ??= new Set())";
 
 /** The names of everything that the packages bind. */
 const BOUND = new Set(
   publishedPackages(fileURLToPath(new URL('../..', import.meta.url))).flatMap(({ directory }) =>
-    readdirSync(join(directory, 'src'), { recursive: true })
-      .filter((file) => /(?<!\.test)\.ts$/.test(file))
-      .flatMap((file) => [...readFileSync(join(directory, 'src', file), 'utf8').matchAll(/\bbind(?:<.*>)?\((\w+)\)/g)])
+    readSources(directory)
+      .flatMap((text) => [...text.matchAll(/\bbind(?:<.*>)?\((\w+)\)/g)])
       .map(([, name]) => name),
   ),
 );

@@ -1,50 +1,53 @@
 // Writes the files of a tarball into a directory.
-import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { COMMONJS, commonJsPath, writeCommonJs } from './commonjs.mjs';
+import { copyDeclarations } from './declarations.mjs';
+import { isIncluded } from './included-libraries.mjs';
 import { inlineOptionalPeers } from './inline-peers.mjs';
 import { writeLicenses } from './licenses.mjs';
 import { lmdbBinary } from './lmdb-binary.mjs';
+import { mergedPath, mergeModules } from './merge-modules.mjs';
+import { partsOf } from './package-parts.mjs';
 import { readPublishedModule } from './service-classes.mjs';
+import { isMerged } from './workspace.mjs';
 
 /**
  * Writes the files of a library package: the modules that its entries reach, as ES modules and as CommonJS, with their types.
  * @param target - an empty directory
  * @returns the fields of its manifest that depend on these files
  */
-export async function stagePackage({ directory, manifest }, target) {
-  const all = Object.entries(manifest.exports);
+export async function stagePackage(source, target) {
+  const { directory, manifest } = source;
+  const merges = isMerged(source);
+  const all = [...Object.entries(manifest.exports), ...partsOf(directory)];
   // Programs that agents start. Nobody imports them, so they have no CommonJS form and no types.
   const programs = all.filter(([name]) => name.startsWith('./programs/'));
   const entries = all.filter((entry) => !programs.includes(entry));
-  const modulesBehind = (some) =>
-    modulesOf(
-      directory,
-      some.map(([, { default: script }]) => script),
-    );
-  const modules = await modulesBehind(all);
-  for (const module of modules) {
-    mkdirSync(dirname(join(target, module)), { recursive: true });
-    writeFileSync(join(target, module), readPublishedModule(join(directory, module)));
-    const map = `${module}.map`;
-    if (existsSync(join(directory, map))) copyFileSync(join(directory, map), join(target, map));
+  const filesOf = (some) => some.map(([, files]) => files);
+
+  const { files, metafiles: bundled = [] } = merges
+    ? await mergeModules(directory, filesOf(entries), target)
+    : { files: await readModules(source, filesOf(entries)) };
+  for (const [file, text] of [...files, ...(await readModules(source, filesOf(programs)))]) {
+    mkdirSync(dirname(join(target, file)), { recursive: true });
+    writeFileSync(join(target, file), text);
   }
-  const inlined = await inlineOptionalPeers({ directory, manifest }, modules);
-  for (const [file, text] of inlined) writeFileSync(join(target, relative(directory, file)), text);
-  const bundled = await writeCommonJs({ directory, modules: await modulesBehind(entries), target, inlined });
+  const modules = new Map([...files].filter(([file]) => !file.endsWith('.map')));
+  bundled.push(...(await writeCommonJs({ directory, modules, target })));
+  copyDeclarations({ directory, entries: filesOf(entries), target, includesLibraries: merges });
 
-  const declarations = entries.map(([, { types }]) => types);
-  copyDeclarations({ directory, entries: declarations, target });
-  copyDeclarations({ directory, entries: declarations, target, rename: commonJsPath });
-
-  const exports = entries.map(([name, { types, default: script }]) => [
-    name,
-    {
-      import: { types, default: script },
-      require: { types: commonJsPath(types), default: commonJsPath(script) },
-    },
-  ]);
+  const exports = entries.map(([name, { types, default: compiled }]) => {
+    const script = merges ? mergedPath(compiled) : compiled;
+    return [
+      name,
+      {
+        import: { types, default: script },
+        require: { types: commonJsPath(types), default: commonJsPath(script) },
+      },
+    ];
+  });
   const external = Object.keys(manifest.dependencies ?? {});
   const imports = {};
   for (const [name, library] of Object.entries(manifest.imports ?? {})) {
@@ -60,6 +63,9 @@ export async function stagePackage({ directory, manifest }, target) {
       './package.json': './package.json',
     },
     ...(manifest.imports !== undefined && { imports }),
+    ...(merges && {
+      dependencies: Object.fromEntries(Object.entries(manifest.dependencies).filter(([name]) => !isIncluded(name))),
+    }),
   };
 }
 
@@ -72,8 +78,7 @@ export async function stagePackage({ directory, manifest }, target) {
 export function stageApp({ directory }, target) {
   cpSync(join(directory, 'dist/bundle'), join(target, 'dist/bundle'), { recursive: true });
   const types = './dist/index.d.ts';
-  copyDeclarations({ directory, entries: [types], target });
-  copyDeclarations({ directory, entries: [types], target, rename: commonJsPath });
+  copyDeclarations({ directory, entries: [{ types }], target });
   return {
     exports: {
       '.': {
@@ -85,14 +90,11 @@ export function stageApp({ directory }, target) {
   };
 }
 
-/**
- * Lists the compiled modules of a package that its entries import, directly or not.
- * @param directory - the package, which `entries` and the result are relative to
- */
-async function modulesOf(directory, entries) {
+/** Reads the compiled modules that entries import, directly or not, and their source maps, by their paths in the package. */
+async function readModules({ directory, manifest }, entries) {
   const { metafile } = await build({
     absWorkingDir: directory,
-    entryPoints: entries,
+    entryPoints: entries.map(({ default: script }) => script),
     outdir: 'unused',
     write: false,
     metafile: true,
@@ -102,37 +104,15 @@ async function modulesOf(directory, entries) {
     platform: 'node',
     logLevel: 'error',
   });
-  return Object.keys(metafile.inputs);
-}
-
-/** Relative module names in declarations: `from './x.js'`, `import("./x.js")`. */
-const RELATIVE_IMPORT = /(?<=\bfrom\s+|\bimport\()(['"])(\.[^'"]+)\1/g;
-
-/**
- * Copies declaration files together with all files that they import.
- * @param entries - files to begin with, relative to `directory`
- * @param rename - changes the paths of files and the names of the modules that they import
- */
-function copyDeclarations({ directory, entries, target, rename = (path) => path }) {
-  const waiting = [...entries];
-  const seen = new Set(waiting);
-  for (const file of waiting) {
-    const text = readFileSync(join(directory, file), 'utf8')
-      .replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
-      // Polyfills without types.
-      .replace(/^import ['"][^'".]+['"];\n/gm, '');
-    const copy = text.replace(RELATIVE_IMPORT, (_match, quote, name) => {
-      const imported = join(dirname(file), name.replace(/\.(c?)js$/, '.d.$1ts'));
-      if (!seen.has(imported)) {
-        seen.add(imported);
-        waiting.push(imported);
-      }
-      return `${quote}${rename(name)}${quote}`;
-    });
-    const path = join(target, rename(file));
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, copy);
+  const modules = Object.keys(metafile.inputs);
+  const inlined = await inlineOptionalPeers({ directory, manifest }, modules);
+  const files = new Map();
+  for (const module of modules) {
+    const path = join(directory, module);
+    files.set(module, inlined.get(path) ?? readPublishedModule(path));
+    if (existsSync(`${path}.map`)) files.set(`${module}.map`, readFileSync(`${path}.map`, 'utf8'));
   }
+  return files;
 }
 
 const REQUIRE =

@@ -1,7 +1,22 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+
+/** The libraries that people install alone, and their dependencies. None of them finds a file by the path of its module. */
+export const MERGED = ['acl', 'domain', 'gossip', 'hcl', 'log-stream', 'profiling', 'runtime', 'scheduler', 'values'];
+
+/** @param {{ directory: string }} candidate */
+export const isMerged = ({ directory }) => MERGED.includes(basename(directory));
 
 export const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
+
+/**
+ * The texts of a package's source files, without its tests.
+ * @param {string} directory
+ */
+export const readSources = (directory) =>
+  readdirSync(join(directory, 'src'), { recursive: true })
+    .filter((file) => /(?<!\.(test|prop|sim))\.ts$/.test(file))
+    .map((file) => readFileSync(join(directory, 'src', file), 'utf8'));
 
 /** The packages and apps that are published; each comes after those that it depends on. */
 export function publishedPackages(root) {
