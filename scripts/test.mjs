@@ -37,8 +37,8 @@ const QUIET = new Set([...WITHOUT_TESTS, 'unit', 'docs', 'integration']);
 const LOG_TAIL_LINES = 60;
 /** The packages compile mostly one after the other, so the bundles for the tests use the core that this leaves idle. */
 const BESIDE_CHECKS = ['//#programs'];
-/** The gate installs only the tarballs of the apps, and runs containers on one engine. */
-const GATE_VARIABLES = { STEPPE_PACK_FLAGS: '--apps', STEPPE_TEST_ENGINE: 'podman' };
+/** The gate installs only the tarballs of the apps and the merged libraries, and runs containers on one engine. */
+const GATE_VARIABLES = { STEPPE_PACK_FLAGS: '--apps --merged', STEPPE_TEST_ENGINE: 'podman' };
 const root = join(import.meta.dirname, '..');
 const runs = join(root, '.turbo/runs');
 const args = process.argv.slice(2);

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 
 export interface BaselineBuild {
   readonly commit: string;
+  readonly checkout: string;
   /** Path of its `steppe` program. */
   readonly main: string;
 }
@@ -12,9 +13,10 @@ export interface BaselineBuild {
 /** The checkout that `STEPPE_BENCH_BASELINE` names, or else the last release, which is built on first use. */
 export function prepareBaseline(): BaselineBuild {
   const chosen = process.env['STEPPE_BENCH_BASELINE'];
-  const main = resolve(chosen ?? buildRelease(LAST_RELEASE), 'apps/server/dist/bundle/main.mjs');
+  const checkout = resolve(chosen ?? buildRelease(LAST_RELEASE));
+  const main = resolve(checkout, 'apps/server/dist/bundle/main.mjs');
   if (!existsSync(main)) throw new Error(`the baseline is not built: ${main} is missing`);
-  if (chosen === undefined) return { commit: LAST_RELEASE, main };
+  if (chosen === undefined) return { commit: LAST_RELEASE, checkout, main };
   const { stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: chosen, encoding: 'utf8' });
-  return { commit: stdout.trim() || 'unknown', main };
+  return { commit: stdout.trim() || 'unknown', checkout, main };
 }
