@@ -65,7 +65,7 @@ export async function mergeModules(directory, entries, target) {
   const inputs = Object.fromEntries(Object.keys(metafile.inputs).map((input) => [join(directory, input), {}]));
   const ofLoaders = await Promise.all([...loaders].map((file) => writeLoader(file, join(target, 'dist/cjs/vendor'))));
   return {
-    files: new Map(outputFiles.map(({ path, text }) => [relative(directory, path), withClassNames(text)])),
+    files: new Map(outputFiles.map(({ path, text }) => [relative(directory, path), withPureConstants(withClassNames(text))])),
     metafiles: [{ inputs }, ...ofLoaders.flat()],
   };
 }
@@ -75,3 +75,9 @@ function withClassNames(text) {
   const names = Array.from(text.matchAll(/^var (\w+) = class _\1\b/gm), ([, name]) => name);
   return names.length === 0 ? text : text.replaceAll(new RegExp(`\\b_(${names.join('|')})\\b`, 'g'), ' $1');
 }
+
+/** A constant as esbuild prints it, whose value is a call, an object or an array. Only its last line has no indentation. */
+const CONSTANT = /^(var [\w$]+ = )((?:\/\* @__PURE__ \*\/ )?(?:(?:new )?[\w.]+\(|[[{]).*(?:(?:\n .*)+\n[\]})].*)*);$/gm;
+
+/** A program's bundler leaves out a module that it does not use, but an unused constant only if that is marked. */
+const withPureConstants = (text) => text.replaceAll(CONSTANT, '$1/* @__PURE__ */ (() => ($2))();');

@@ -123,3 +123,9 @@ test('the browser entry bundles without Node.js', async () => {
   const { outputFiles } = await build({ stdin, bundle: true, write: false, platform: 'browser' });
   expect(await run('browser.mjs', outputFiles[0]!.text)).toContain('acme-7 true');
 });
+
+test('a bundler leaves out the job language if the program does not use it', async () => {
+  const stdin = { contents: "export { defineJob } from '@steppe/domain';", resolveDir: project.directory };
+  const { outputFiles } = await build({ stdin, bundle: true, write: false, platform: 'node', minify: true });
+  expect(outputFiles[0]!.contents.length).toBeLessThan(100_000);
+});
