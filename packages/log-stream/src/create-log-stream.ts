@@ -20,6 +20,7 @@ import { MemoryRing } from './history/memory-ring.js';
 import { serveLog } from './http/serve-log.js';
 import type { LogHub } from './hub/log-hub.js';
 import { LogHubImpl } from './hub/log-hub-impl.js';
+import { guardOutput } from './output/guarded-output.js';
 
 export interface LogStreamOptions {
   /** Name of the logger. Default: none. */
@@ -80,7 +81,10 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
     { clock },
   );
   hub.addRecordSink(history);
-  if (output !== false) hub.addSink({ write: (line) => output.write(line) });
+  if (output !== false) {
+    const guarded = guardOutput(output);
+    hub.addSink({ write: (line) => guarded.write(line) });
+  }
   const logger = hub.logger(name);
   const streams = new Operations();
   return {

@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import { guardOutput } from '@steppe/log-stream/internal';
 import { factsOf } from '@steppe/profiling';
 import { availableParallelism, hostname } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -21,7 +22,7 @@ export function nodeHost(process: NodeJS.Process, readConfig: () => Promise<Agen
     cpuCount: availableParallelism(),
     process: factsOf(process),
     installFolder: INSTALL_DIR,
-    writeLog: (line) => void process.stdout.write(line),
+    writeLog: (line) => void guardOutput(process.stdout).write(line),
     readConfig,
   };
 }

@@ -1,8 +1,9 @@
 import type { Logger, RecordLevel } from '@steppe/runtime';
 import { formatWithOptions } from 'node:util';
+import { textValue } from '../format/text-value.js';
 
 /** The default depth of 2 would cut off nested fields and chains of causes. */
-export const INSPECT_OPTIONS = { colors: false, depth: 8 } as const;
+const INSPECT_OPTIONS = { colors: false, depth: 8 } as const;
 
 /** The logging methods of a console. */
 export type HubConsole = Readonly<
@@ -18,7 +19,7 @@ export function hubConsole(logger: Logger): HubConsole {
     (level: RecordLevel) =>
     (...values: readonly unknown[]): void => {
       // Formatting is the expensive part.
-      if (logger.isEnabled(level)) logger[level](formatWithOptions(INSPECT_OPTIONS, ...values), {});
+      if (logger.isEnabled(level)) logger[level](consoleText(values), {});
     };
   return {
     trace: at('trace'),
@@ -28,4 +29,13 @@ export function hubConsole(logger: Logger): HubConsole {
     warn: at('warn'),
     error: at('error'),
   };
+}
+
+/** What a console would print. Never throws, although a value's own inspection or conversion may. */
+export function consoleText(values: readonly unknown[]): string {
+  try {
+    return formatWithOptions(INSPECT_OPTIONS, ...values);
+  } catch {
+    return values.map((value) => textValue(value)).join(' ');
+  }
 }

@@ -1,10 +1,10 @@
 import type { Logger } from '@steppe/runtime';
 import { Writable } from 'node:stream';
-import { inspect } from 'node:util';
 import { isError } from '../format/json-value.js';
 import { textValue } from '../format/text-value.js';
 import { fullStack, withErrorDetails } from '../record/error-details.js';
-import { INSPECT_OPTIONS } from './hub-console.js';
+import { readMember } from '../record/read-fields.js';
+import { consoleText } from './hub-console.js';
 import { levelNamed } from './level-names.js';
 
 /** Keys of every winston record that the hub sets itself. */
@@ -25,6 +25,8 @@ export class WinstonTransport extends Writable {
   constructor(logger: Logger) {
     super({ objectMode: true });
     this.#logger = logger;
+    // Each winston logger that shares this transport adds listeners.
+    this.setMaxListeners(0);
   }
 
   /** Called by winston when it does not write to the stream. */
@@ -44,7 +46,11 @@ export class WinstonTransport extends Writable {
     const level = levelNamed(name);
     const { message, label } = record;
     const logger = typeof label === 'string' && label !== '' ? this.#logger.named(label) : this.#logger;
-    const fields = Object.fromEntries(Object.entries(record).filter(([key]) => !OWN_KEYS.has(key)));
+    const fields = Object.fromEntries(
+      Object.keys(record)
+        .filter((key) => !OWN_KEYS.has(key))
+        .map((key) => [key, readMember(record, key)]),
+    );
     if (level === undefined && name !== undefined) fields['level'] = name;
     const error = findError(record);
     if (error !== undefined) {
@@ -52,8 +58,7 @@ export class WinstonTransport extends Writable {
       if (fields['cause'] === (error as Error).cause) delete fields['cause'];
       fields['error.stack'] = fullStack(error);
     }
-    const text =
-      typeof message === 'string' || isError(message) ? textValue(message) : inspect(message, INSPECT_OPTIONS);
+    const text = typeof message === 'string' || isError(message) ? textValue(message) : consoleText([message]);
     logger[level ?? 'info'](text, withErrorDetails(fields));
   }
 }

@@ -7,6 +7,7 @@ import sonic, { type SonicBoom } from 'sonic-boom';
 import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';
+import { flushAtExit, isExiting, pauseThread } from '../output/exit-flush.js';
 
 const FLUSH_WAIT_MS = 1_000;
 /** How often lines that could not be written are tried again, if no further line comes. */
@@ -41,6 +42,14 @@ export interface LogFileDeps {
   readonly onDrained?: () => void;
 }
 
+interface Progress {
+  readonly fd: number;
+  /** Size of the file before the write that is under way. */
+  size: number;
+  /** Bytes whose write has not been reported. */
+  pending: number;
+}
+
 /** The actual path of a configured `log_file`. */
 export function logFilePath(configured: string): string {
   return configured.endsWith('/') ? join(configured, DEFAULT_NAME) : configured;
@@ -62,8 +71,10 @@ export class RotatingLogFile implements LogSink {
   readonly #onError: LogFileDeps['onError'];
   readonly #onDrained: LogFileDeps['onDrained'];
   readonly #closing = new Set<Promise<void>>();
+  /** Includes the writers that still finish a rotated file. */
+  readonly #writers = new Map<SonicBoom, Progress>();
+  #cancelExitFlush: (() => void) | undefined;
   #file: SonicBoom;
-  #fd = -1;
   #written = 0;
   #openedAt = 0;
   #hasRotationFailed = false;
@@ -98,6 +109,7 @@ export class RotatingLogFile implements LogSink {
     if (this.#closed) return;
     if (this.#isDue()) this.#rotate();
     this.#append(line);
+    if (isExiting()) this.flushSync();
   }
 
   /** Reopens the path after another program has moved the file. Earlier lines stay in the old file. */
@@ -105,14 +117,19 @@ export class RotatingLogFile implements LogSink {
     if (!this.#closed) this.#replace();
   }
 
-  /** Writes buffered lines before returning, for use just before the process exits. */
+  /** Writes buffered lines before returning. This happens by itself when the process exits. */
   flushSync(): void {
-    if (this.#closed) return;
-    this.#file.flushSync();
-    // The writer skips what it has already passed to the thread pool.
-    const never = new Int32Array(new SharedArrayBuffer(4));
-    for (let ms = 0; ms < FLUSH_WAIT_MS && fstatSync(this.#fd).size < this.#written; ms += 1)
-      Atomics.wait(never, 0, 0, 1);
+    for (const [file, { fd, size, pending }] of this.#writers) {
+      if (pending === 0) continue;
+      try {
+        // The writer skips what it has already passed to the thread pool, and that must come first.
+        for (let ms = 0; ms < FLUSH_WAIT_MS && fstatSync(fd).size === size; ms += 1) pauseThread(1);
+        file.flushSync();
+      } catch (error) {
+        // A rotated file may have been closed since.
+        if (file === this.#file && !this.#closed) throw error;
+      }
+    }
   }
 
   /** Resolves when all lines are written and the file is closed, or writing has failed. Idempotent. */
@@ -122,10 +139,14 @@ export class RotatingLogFile implements LogSink {
       this.#end(this.#file);
     }
     await Promise.all(this.#closing);
+    this.#cancelExitFlush?.();
   }
 
   #append(text: string): void {
     const bytes = Buffer.from(text);
+    const progress = this.#writers.get(this.#file);
+    if (progress !== undefined) progress.pending += bytes.length;
+    this.#cancelExitFlush ??= flushAtExit(() => this.flushSync());
     this.#written += bytes.length;
     // @ts-expect-error The library's types lack its buffer mode.
     this.#file.write(bytes);
@@ -160,7 +181,6 @@ export class RotatingLogFile implements LogSink {
   #open(): SonicBoom {
     // Opened here instead of by the writer, so that an invalid path fails immediately and the first lines need not wait.
     const fd = openSync(this.currentPath, 'a', MODE);
-    this.#fd = fd;
     this.#written = fstatSync(fd).size;
     this.#openedAt = this.#clock.monotonic();
     // In text mode, each write would copy and measure all pending text again.
@@ -175,6 +195,13 @@ export class RotatingLogFile implements LogSink {
       this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'file' });
       this.#onStatus?.(false);
     };
+    const progress: Progress = { fd, size: this.#written, pending: 0 };
+    this.#writers.set(file, progress);
+    file.on('write', (bytes: number) => {
+      progress.size += bytes;
+      progress.pending -= bytes;
+    });
+    file.on('close', () => this.#writers.delete(file));
     // A rotation fails if the directory is gone, and then nobody can read what is written.
     file.on('write', () => this.#onStatus?.(!this.#hasRotationFailed));
     file.on('drain', () => this.#onDrained?.());

@@ -110,14 +110,16 @@ describe('JSON line', () => {
     },
   };
 
-  test.each<[string, unknown]>([
-    ['a function', () => 1],
-    ['a symbol', Symbol('s')],
-    ['a circular object', circular],
-    ['an object that throws', failing],
-  ])('%s is replaced by a warning, keeping the record’s own keys', (_title, value) => {
-    expect(format({ fields: { a: 1, k: value } })).toBe(
-      '{"@level":"warn","@message":"m","@module":"nomad.raft","@timestamp":"2031-05-06T07:08:09.123456Z","@warn":"logging contained values that don\'t serialize to json"}\n',
-    );
+  test.each<[string, unknown, unknown]>([
+    ['a function', () => 1, '[function]'],
+    ['a symbol', Symbol('s'), '[symbol]'],
+    ['a circular object', circular, { self: '[circular]' }],
+    ['an object that throws', failing, '[unreadable]'],
+    ['a hole', Object.assign([], { 1: 1 }), [null, 1]],
+  ])('%s is replaced, and its neighbours stay', (_title, value, shown) => {
+    expect(JSON.parse(format({ fields: { a: 1, k: { b: 2, value } } }))).toMatchObject({
+      a: 1,
+      k: { b: 2, value: shown },
+    });
   });
 });

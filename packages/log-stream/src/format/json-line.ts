@@ -1,13 +1,64 @@
-import type { LineFormat } from '../record/log-record.js';
-import { encodeJsonValue, quoteJson } from './json-value.js';
+import type { LineFormat, LogRecord } from '../record/log-record.js';
+import { readMember } from '../record/read-fields.js';
+import { quoteJson } from './json-string.js';
+import { encodeJsonValue } from './json-value.js';
 import { KeyLayouts } from './key-layouts.js';
 import type { LocalTime } from './local-time.js';
+
+const OPENINGS: Readonly<Record<LogRecord['level'], string>> = {
+  trace: '{"@level":"trace","@message":',
+  debug: '{"@level":"debug","@message":',
+  info: '{"@level":"info","@message":',
+  warn: '{"@level":"warn","@message":',
+  error: '{"@level":"error","@message":',
+};
 
 /**
  * Formats a record as JSON, byte for byte like hclog: one object with all keys sorted by bytes, where the record's own keys
  * start with `@`. A field with the name of such a key replaces it, and the last field with a name wins.
  */
 export function jsonFormat(time: LocalTime): LineFormat {
+  const layouts = new KeyLayouts(',');
+  const general = generalFormat(time);
+  const head = createHead(time);
+  // Nearly all keys begin with a letter, and so follow the record's own ones, which then need no sorting.
+  return (record, options) => {
+    if (options.location || options.sequence !== undefined) return general(record, options);
+    const { implied, fields } = record;
+    const keys: string[] = [];
+    for (const field of implied) keys.push(field[0]);
+    for (const key in fields) keys.push(key);
+    const layout = layouts.get(keys);
+    if (layout[0] !== undefined && (keys[layout[0].position] as string) < 'A') return general(record, options);
+    let line = head(record);
+    for (const { prefix, position } of layout) {
+      const value = position < implied.length ? implied[position]?.[1] : readMember(fields, keys[position] as string);
+      line += prefix + encodeJsonValue(value);
+    }
+    return `${line}}\n`;
+  };
+}
+
+/** Prints the record's own keys. A busy logger has many records in each millisecond, which share the last two. */
+function createHead(time: LocalTime): (record: LogRecord) => string {
+  let [lastName, lastTime, tail] = ['', Number.NaN, ''];
+  return (record) => {
+    if (record.time !== lastTime || record.name !== lastName) {
+      lastName = record.name;
+      lastTime = record.time;
+      // Joined, because a concatenation would be copied piece by piece into every line.
+      tail = [
+        lastName === '' ? '' : `,"@module":${quoteJson(lastName)}`,
+        ',"@timestamp":"',
+        time.json(lastTime),
+        '"',
+      ].join('');
+    }
+    return OPENINGS[record.level] + quoteJson(record.message) + tail;
+  };
+}
+
+function generalFormat(time: LocalTime): LineFormat {
   const layouts = new KeyLayouts();
   return (record, { location, sequence }) => {
     const keys = ['@level', '@message', '@timestamp'];
@@ -21,16 +72,8 @@ export function jsonFormat(time: LocalTime): LineFormat {
     if (record.name !== '') add('@module', record.name);
     const caller = location ? record.callSite?.position : undefined;
     if (caller !== undefined) add('@caller', `${caller.file}:${caller.line}`);
-    const ownCount = keys.length;
-    try {
-      for (const [key, value] of record.implied) add(key, value);
-      for (const key in record.fields) add(key, record.fields[key]);
-    } catch {
-      // Whatever the cause, including a `toJSON` that throws: a log call must not fail because of its values.
-      keys.length = ownCount;
-      values.length = ownCount;
-      add('@warn', "logging contained values that don't serialize to json");
-    }
+    for (const field of record.implied) add(field[0], field[1]);
+    for (const key in record.fields) add(key, readMember(record.fields, key));
     // It comes last, so that no field replaces it.
     if (sequence !== undefined) add('@seq', sequence);
     let line = '';

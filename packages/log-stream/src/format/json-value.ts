@@ -1,18 +1,32 @@
-import { compareBytes, errorMessage } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { types } from 'node:util';
 import { isLogDuration } from '../record/log-duration.js';
+import { readMember, UNREADABLE } from '../record/read-fields.js';
+import { quoteJson } from './json-string.js';
+import { KeyLayouts } from './key-layouts.js';
 import { RenderedValue } from './rendered-value.js';
+import { TOO_LARGE, ValueWalk } from './value-walk.js';
+
+let layouts: KeyLayouts | undefined;
+let isSharing = false;
+let shared: Map<object, string> | undefined;
+
+/** While this is on, each object is encoded once. It is on for one record, whose lines and history all need the JSON. */
+export function shareEncodings(isOn: boolean): void {
+  isSharing = isOn;
+  shared = undefined;
+}
 
 /**
  * Encodes the value of a field for a JSON line: durations as integer nanoseconds, errors as their message, bytes as base64,
  * integers of any size unquoted, and NaN and infinities as strings. Object keys are sorted. Values with a `toJSON`
  * (secrets, dates) use it.
- * @throws a TypeError for values without a JSON form: functions, symbols and circular objects
+ * Never throws: a value without a JSON form becomes a string such as `[function]` or `[circular]`.
  */
-export function encodeJsonValue(value: unknown, ancestors: readonly object[] = []): string {
+export function encodeJsonValue(value: unknown, walk?: ValueWalk): string {
   switch (typeof value) {
     case 'string':
-      return quoteJson(value);
+      return walk?.count(0, value.length) === false ? '' : quoteJson(value);
     case 'number':
       return Number.isFinite(value) ? `${value}` : `"${nonFiniteText(value)}"`;
     case 'bigint':
@@ -21,9 +35,10 @@ export function encodeJsonValue(value: unknown, ancestors: readonly object[] = [
     case 'undefined':
       return 'null';
     case 'object':
-      return value === null ? 'null' : encodeObject(value, ancestors);
+      if (value === null) return 'null';
+      return walk === undefined ? encodeField(value) : encodeObject(value, walk);
     default:
-      throw new TypeError(`a ${typeof value} does not serialize`);
+      return `"[${typeof value}]"`;
   }
 }
 
@@ -34,52 +49,75 @@ export function nonFiniteText(value: number): string {
 }
 
 /** Whether a value is printed as its message; includes errors from other realms. */
-export const isError = (value: unknown): boolean => types.isNativeError(value) || value instanceof Error;
+export function isError(value: unknown): boolean {
+  try {
+    // The native check is slow, and only needed for other realms.
+    return value instanceof Error || (!(value instanceof Object) && types.isNativeError(value));
+  } catch {
+    // A proxy may refuse to name its prototype.
+    return false;
+  }
+}
 
 /** The result of `toJSON` if the value has one, otherwise the value itself. */
 export function representative(value: object): unknown {
   return 'toJSON' in value && typeof value.toJSON === 'function' ? (value.toJSON as () => unknown)() : value;
 }
 
-function encodeObject(value: object, ancestors: readonly object[]): string {
-  if (value instanceof RenderedValue) return value.json();
-  if (isLogDuration(value)) return `${value.nanoseconds}`;
-  if (isError(value)) return quoteJson(errorMessage(value));
-  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`;
-  if (ancestors.includes(value)) throw new TypeError('an object contains itself');
-  const inside = [...ancestors, value];
-  const shown = representative(value);
-  if (shown !== value) return encodeJsonValue(shown, inside);
-  if (Array.isArray(value)) return `[${value.map((item) => encodeJsonValue(item, inside)).join(',')}]`;
-  if (value instanceof Set) return encodeJsonValue([...value], inside);
-  const members = (
-    value instanceof Map ? Object.fromEntries([...value].map(([key, member]) => [String(key), member])) : value
-  ) as Readonly<Record<string, unknown>>;
-  return `{${sortBytewise(Object.keys(members))
-    .map((key) => `${quoteJson(key)}:${encodeJsonValue(members[key], inside)}`)
-    .join(',')}}`;
+function encodeField(value: object): string {
+  let json = shared?.get(value);
+  if (json !== undefined) return json;
+  const walk = new ValueWalk();
+  json = encodeObject(value, walk);
+  if (walk.isTooLarge) json = `"${TOO_LARGE}"`;
+  if (isSharing) (shared ??= new Map()).set(value, json);
+  return json;
 }
 
-/** Unlike Go, includes the controls beyond C0, because JSON logs are read in terminals too. */
-const TO_ESCAPE = /[<>&\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
-const LONE_SURROGATE = /\p{Cs}/u;
-/** Printable ASCII without characters that need escaping, which covers nearly all logged text. */
-const AS_IT_IS = /^[ !#-%'-;=?-[\]-~]*$/;
-
-/** Quotes a JSON string like Go: safe inside HTML, with invalid Unicode replaced. */
-export function quoteJson(text: string): string {
-  if (AS_IT_IS.test(text)) return `"${text}"`;
-  if (LONE_SURROGATE.test(text)) {
-    return `"${text
-      .split(LONE_SURROGATE)
-      .map((part) => quoteJson(part).slice(1, -1))
-      .join('\\ufffd')}"`;
+function encodeObject(value: object, walk: ValueWalk): string {
+  const refusal = walk.enter(value);
+  if (refusal !== undefined) return `"${refusal}"`;
+  try {
+    if (isPlain(value)) return encodeMembers(value, walk);
+    if (value instanceof RenderedValue) return value.json();
+    if (isLogDuration(value)) return `${value.nanoseconds}`;
+    if (isError(value)) return encodeJsonValue(errorMessage(value), walk);
+    if (value instanceof Uint8Array)
+      return walk.count(0, value.length) ? `"${Buffer.from(value).toString('base64')}"` : '';
+    const shown = representative(value);
+    if (shown !== value) return encodeJsonValue(shown, walk);
+    if (Array.isArray(value)) return encodeItems(value, walk);
+    if (value instanceof Set) return encodeItems([...value], walk);
+    // Listing the keys of a large one would already exhaust the memory.
+    if (types.isTypedArray(value) && !walk.count(value.length)) return '';
+    if (!(value instanceof Map)) return encodeMembers(value, walk);
+    return encodeMembers(Object.fromEntries([...value].map(([key, member]) => [String(key), member])), walk);
+  } catch {
+    return `"${UNREADABLE}"`;
+  } finally {
+    walk.leave();
   }
-  return JSON.stringify(text).replace(
-    TO_ESCAPE,
-    (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`,
-  );
 }
 
-/** Sorts keys by their UTF-8 bytes, in place. */
-export const sortBytewise = (keys: string[]): string[] => keys.sort(compareBytes);
+/** Whether an object is printed as its members. Most are, and skip the checks for each class. */
+export const isPlain = (value: object): boolean =>
+  Object.getPrototypeOf(value) === Object.prototype && !('toJSON' in value);
+
+function encodeItems(items: readonly unknown[], walk: ValueWalk): string {
+  const { length } = items;
+  if (!walk.count(length)) return '';
+  let json = '[';
+  for (let n = 0; n < length; n += 1) json += (n === 0 ? '' : ',') + encodeJsonValue(readMember(items, n), walk);
+  return `${json}]`;
+}
+
+function encodeMembers(members: object, walk: ValueWalk): string {
+  const keys = Object.keys(members);
+  if (keys.length === 0 || !walk.count(keys.length)) return '{}';
+  let json = '';
+  for (const { prefix, position } of (layouts ??= new KeyLayouts()).get(keys)) {
+    walk.count(0, prefix.length);
+    json += prefix + encodeJsonValue(readMember(members, keys[position] as string), walk);
+  }
+  return `${json}}`;
+}

@@ -1,4 +1,5 @@
 import { shareClass } from '@steppe/values';
+import { quoteJson } from './json-string.js';
 
 /** The printed form of a value that is not a string, number or boolean, kept in place of the original object. */
 export class RenderedValue {
@@ -8,17 +9,15 @@ export class RenderedValue {
   readonly isList: boolean;
   readonly #json: string | undefined;
 
-  /** @param json - the value as JSON; `undefined` if it has no JSON form */
+  /** @param json - the value as JSON; `undefined` if an earlier release stored none */
   constructor(text: string, isList: boolean, json: string | undefined) {
     this.text = text;
     this.isList = isList;
     this.#json = json;
   }
 
-  /** @throws a TypeError when the value had no JSON form */
   json(): string {
-    if (this.#json === undefined) throw new TypeError('the value does not serialize');
-    return this.#json;
+    return this.#json ?? quoteJson(this.text);
   }
 }
 

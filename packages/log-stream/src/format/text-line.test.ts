@@ -183,8 +183,8 @@ describe('text line', () => {
     ['a plain object', { b: 1, a: 2 }, '"{\\"a\\":2,\\"b\\":1}"'],
     ['a date', new Date(TIME), '2031-05-06T07:08:09.123Z'],
     ['a function', () => 1, '<function>'],
-    ['a circular object', circular, '"[object Object]"'],
-    ['an object that throws', failing, '"[object Object]"'],
+    ['a circular object', circular, '"{\\"self\\":\\"[circular]\\"}"'],
+    ['an object that throws', failing, '[unreadable]'],
   ])('value: %s', (_title, value, expected) => {
     expect(rendered(value)).toBe(expected);
   });

@@ -1,8 +1,12 @@
 import { errorMessage, goQuote } from '@steppe/values';
 import { isLogDuration } from '../record/log-duration.js';
+import { readMember, UNREADABLE } from '../record/read-fields.js';
 import { RenderedValue } from './rendered-value.js';
-import { encodeJsonValue, isError, nonFiniteText, representative } from './json-value.js';
+import { encodeJsonValue, isError, isPlain, nonFiniteText, representative } from './json-value.js';
+import { TOO_LARGE, ValueWalk } from './value-walk.js';
 
+/** Deeper lists are printed as JSON, because each level of quotes doubles the backslashes. */
+const MAX_LIST_DEPTH = 6;
 // `-` to `~`. All other characters, including space, comma and plus, need quotes.
 const BARE = /^[\x2d-\x7e]+$/;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
@@ -31,11 +35,17 @@ export function textField(name: string, value: unknown): string {
 }
 
 /** Whether the text of a value is a list, which is never quoted as a whole. */
-export const isList = (value: unknown): boolean =>
-  Array.isArray(value) || value instanceof Uint8Array || (value instanceof RenderedValue && value.isList);
+export function isList(value: unknown): boolean {
+  try {
+    return Array.isArray(value) || value instanceof Uint8Array || (value instanceof RenderedValue && value.isList);
+  } catch {
+    // A proxy may refuse to say what it is.
+    return false;
+  }
+}
 
-/** The text of a value before quoting. */
-export function textValue(value: unknown): string {
+/** The text of a value before quoting. Never throws. */
+export function textValue(value: unknown, walk?: ValueWalk): string {
   switch (typeof value) {
     case 'string':
       return value;
@@ -47,32 +57,52 @@ export function textValue(value: unknown): string {
     case 'undefined':
       return '<nil>';
     case 'object':
-      return value === null ? '<nil>' : textObject(value);
+      return value === null ? '<nil>' : textObject(value, walk);
     default:
       return `<${typeof value}>`;
   }
 }
 
-function textObject(value: object): string {
+function textObject(value: object, outer: ValueWalk | undefined): string {
   try {
+    if (isPlain(value)) return jsonText(value, outer);
     if (value instanceof RenderedValue) return value.text;
     if (isLogDuration(value)) return value.toString();
     if (isError(value)) return errorMessage(value);
-    if (Array.isArray(value) || value instanceof Uint8Array) return textArray([...value]);
-    const shown = representative(value);
-    return shown === value ? encodeJsonValue(value) : textValue(shown);
+    const walk = outer ?? new ValueWalk();
+    const hasItems = isList(value) && walk.depth < MAX_LIST_DEPTH;
+    const shown = hasItems ? undefined : representative(value);
+    if (shown === value) return jsonText(value, outer);
+    const refusal = walk.enter(value);
+    if (refusal !== undefined) return refusal;
+    try {
+      const text = hasItems ? textArray(value as ArrayLike<unknown>, walk) : textValue(shown, walk);
+      return walk.isTooLarge ? TOO_LARGE : text;
+    } finally {
+      walk.leave();
+    }
   } catch {
-    // A log call must not fail because of its values.
-    return Object.prototype.toString.call(value);
+    return UNREADABLE;
   }
 }
 
+function jsonText(value: object, walk: ValueWalk | undefined): string {
+  const json = encodeJsonValue(value, walk);
+  // Only a placeholder is a string here.
+  return json.startsWith('"') ? json.slice(1, -1) : json;
+}
+
 /** `["a", "b c", 1]`: strings are quoted as in Go, other values only if whitespace would break the list. */
-function textArray(items: readonly unknown[]): string {
-  const texts = items.map((item) => {
-    const text = textValue(item);
-    return typeof item === 'string' || /[ \t\r\n]/.test(text) ? goQuote(text) : text;
-  });
+function textArray(items: ArrayLike<unknown>, walk: ValueWalk): string {
+  const { length } = items;
+  const texts: string[] = [];
+  walk.count(length);
+  for (let n = 0; n < length && !walk.isTooLarge; n += 1) {
+    const item = readMember(items, n);
+    const text = textValue(item, walk);
+    if (walk.count(0, text.length))
+      texts.push(typeof item === 'string' || /[ \t\r\n]/.test(text) ? goQuote(text) : text);
+  }
   return `[${texts.join(', ')}]`;
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import { hubWith, readItems, shown } from '../testing/feed-tools.js';
 import { MemoryRing } from './memory-ring.js';
-import { encodeStoredRecord } from './stored-record.js';
+import { RecordBlock } from './record-block.js';
 
 const start = (maxBytes: number, maxAgeMs = 0) => {
   const clock = new SimClock();
@@ -16,7 +16,7 @@ test('reads the newest records that fit, in order', async () => {
   for (const message of messages) run.hub.logger('').info(message);
   // The last records all have the same size.
   const record = { time: run.clock.now(), level: 'info', name: '', message: '999', implied: [], fields: {} } as const;
-  const fitting = Math.floor(4_000 / encodeStoredRecord(run.history.firstSequence, record).length);
+  const fitting = Math.floor(4_000 / new RecordBlock().add(0, record));
   expect(fitting).toBeGreaterThan(20);
   expect(fitting).toBeLessThan(200);
   expect(shown(await readItems(run))).toEqual(messages.slice(-fitting));
@@ -36,3 +36,24 @@ test('finds records since a given time, and the last matching ones', async () =>
   await clock.advance(30_000);
   expect(await history.tail(10, { ...range, accepts: () => true })).toBe(first);
 });
+
+test.each([true, false])(
+  'past records print as they did, although their objects have changed (json: %s)',
+  async (json) => {
+    const { hub, history } = start(1e6);
+    const live = hub.subscribe({ level: 'info', json, location: true });
+    const object = { n: 0 };
+    const values = ['', '\ud83d', -1, 0.5, Number.NaN, true, false, null, 1n, [1], ['a b'], object, new Date(0), start];
+    for (; object.n < 150; object.n += 1)
+      hub
+        .logger('a')
+        .with({ object })
+        .warn('m', { '': values[object.n % values.length] });
+    for await (const batch of history.read(0, new AbortController())) {
+      for (const { record } of batch)
+        expect(hub.formats[json ? 'json' : 'text'](record, { location: true })).toBe(String(live.take()));
+    }
+    expect(live.size).toBe(0);
+    expect(await history.tail(140, { from: 0, to: Infinity, accepts: () => true })).toBe(history.firstSequence + 10);
+  },
+);

@@ -2,10 +2,8 @@ import type { Clock, LogLevel } from '@steppe/runtime';
 import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 import type { LogHistory, SequenceRange, TailQuery } from './log-history.js';
-import { decodeStoredRecord, encodeStoredRecord, type StoredRecord } from './stored-record.js';
-
-/** Maximum number of records per batch. */
-const BATCH = 256;
+import { RecordBlock } from './record-block.js';
+import type { StoredRecord } from './stored-record.js';
 
 export interface MemoryRingOptions {
   /** Maximum total size of the records as text, in bytes. */
@@ -16,21 +14,14 @@ export interface MemoryRingOptions {
   readonly level?: LogLevel;
 }
 
-/** Records are kept as text, because objects they refer to may change later. */
-interface Kept {
-  readonly sequence: number;
-  readonly time: number;
-  readonly line: string;
-}
-
 /** Keeps the newest records in memory, limited in bytes and age, for agents without persistence. */
 export class MemoryRing implements RecordSink, LogHistory {
   readonly level?: LogLevel;
   readonly firstSequence: number;
   readonly #options: MemoryRingOptions;
   readonly #clock: Clock;
-  /** Oldest first; records before {@link #start} are deleted. */
-  #records: Kept[] = [];
+  /** Oldest first; the records of the first block before {@link #start} are deleted. */
+  readonly #blocks: RecordBlock[] = [];
   #start = 0;
   #bytes = 0;
   #next: number;
@@ -46,52 +37,63 @@ export class MemoryRing implements RecordSink, LogHistory {
 
   write({ sequence, record }: PublishedRecord): void {
     this.#next = sequence + 1;
-    const line = encodeStoredRecord(sequence, record);
-    this.#records.push({ sequence, time: record.time, line });
-    this.#bytes += line.length;
+    let block = this.#blocks.at(-1);
+    if (block === undefined || block.isFull) this.#blocks.push((block = new RecordBlock()));
+    this.#bytes += block.add(sequence, record);
     this.#forget();
   }
 
   async *read(from: number, { signal }: { readonly signal: AbortSignal }): AsyncGenerator<readonly StoredRecord[]> {
-    const records = this.#kept().filter(({ sequence }) => sequence >= from);
-    for (let at = 0; at < records.length && !signal.aborted; at += BATCH) yield decoded(records.slice(at, at + BATCH));
+    for (const readBatch of this.#batches({ from, to: this.#next - 1 })) {
+      if (signal.aborted) return;
+      yield readBatch();
+    }
   }
 
   async sequenceAt(unixMs: number): Promise<number> {
-    return this.#kept().find(({ time }) => time >= unixMs)?.sequence ?? this.#next;
+    this.#forget();
+    for (const [n, { times, sequences }] of this.#blocks.entries()) {
+      const found = sequences[times.findIndex((time, at) => time >= unixMs && (n > 0 || at >= this.#start))];
+      if (found !== undefined) return found;
+    }
+    return this.#next;
   }
 
   async tail(count: number, { from, to, accepts }: TailQuery): Promise<number> {
-    if (count <= 0) return to + 1;
-    const inRange = this.#kept().filter(({ sequence }) => sequence >= from && sequence <= to);
-    const accepted = decoded(inRange).filter(accepts);
-    return (accepted.at(-count) ?? accepted[0])?.sequence ?? to + 1;
+    let [first, missing] = [to + 1, count];
+    for (const readBatch of this.#batches({ from, to }).toReversed()) {
+      if (missing <= 0) break;
+      const accepted = readBatch().filter(accepts).slice(-missing);
+      first = accepted[0]?.sequence ?? first;
+      missing -= accepted.length;
+    }
+    return first;
   }
 
   unkept(range: SequenceRange): readonly SequenceRange[] {
     return [range];
   }
 
-  #kept(): readonly Kept[] {
+  /** A function for each block with records in the range, which decodes them. */
+  #batches(range: SequenceRange): readonly (() => StoredRecord[])[] {
     this.#forget();
-    return this.#records.slice(this.#start);
+    const from = Math.max(range.from, this.#blocks[0]?.sequences[this.#start] ?? 0);
+    const isWanted = (sequence: number): boolean => sequence >= from && sequence <= range.to;
+    return this.#blocks
+      .filter(({ sequences }) => sequences.some(isWanted))
+      .map((block) => () => block.read().filter(({ sequence }) => isWanted(sequence)));
   }
 
   #forget(): void {
     const { maxBytes, maxAgeMs } = this.#options;
     const oldestTime = maxAgeMs > 0 ? this.#clock.now() - maxAgeMs : -Infinity;
-    for (let oldest = this.#records[this.#start]; oldest !== undefined; oldest = this.#records[this.#start]) {
-      if (this.#bytes <= maxBytes && oldest.time >= oldestTime) break;
-      this.#bytes -= oldest.line.length;
+    for (let block = this.#blocks[0]; block !== undefined; block = this.#blocks[0]) {
+      if (this.#bytes <= maxBytes && (block.times[this.#start] ?? 0) >= oldestTime) return;
+      this.#bytes -= block.sizes[this.#start] ?? 0;
       this.#start += 1;
-    }
-    // Compaction takes linear time, so it is amortized over many deletions.
-    if (this.#start * 2 > this.#records.length) {
-      this.#records = this.#records.slice(this.#start);
+      if (this.#start < block.sizes.length) continue;
+      this.#blocks.shift();
       this.#start = 0;
     }
   }
 }
-
-const decoded = (records: readonly Kept[]): readonly StoredRecord[] =>
-  records.map(({ line }) => decodeStoredRecord(line.trimEnd())).filter((record) => record !== undefined);

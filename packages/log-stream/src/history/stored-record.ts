@@ -99,33 +99,29 @@ function isStoredValue(value: unknown): boolean {
 const isPlace = (place: unknown): boolean =>
   Array.isArray(place) && typeof place[0] === 'string' && typeof place[1] === 'number';
 
-function storedField([key, value]: LogField): StoredField {
+const storedField = ([key, value]: LogField): StoredField => [key, storedValue(value)];
+
+export function storedValue(value: unknown): StoredValue {
   switch (typeof value) {
     case 'string':
     case 'boolean':
-      return [key, value];
+      return value;
     case 'number':
-      if (Number.isFinite(value)) return [key, value];
+      if (Number.isFinite(value)) return value;
       break;
     case 'undefined':
-      return [key, null];
+      return null;
     case 'object':
-      if (value === null) return [key, null];
+      if (value === null) return null;
       break;
     default:
   }
-  return [key, { t: textValue(value), ...(isList(value) ? { l: 1 as const } : {}), j: jsonOf(value) }];
+  const t = textValue(value);
+  const j = encodeJsonValue(value);
+  return isList(value) ? { t, l: 1, j } : { t, j };
 }
 
 function loadedField([key, value]: StoredField): LogField {
   if (typeof value !== 'object' || value === null) return [key, value];
   return [key, new RenderedValue(value.t, value.l === 1, value.j)];
-}
-
-function jsonOf(value: unknown): string | undefined {
-  try {
-    return encodeJsonValue(value);
-  } catch {
-    return undefined;
-  }
 }

@@ -13,7 +13,7 @@ export class FormattedRecord implements PublishedRecord {
   readonly record: LogRecord;
   readonly #formats: LineFormats;
   readonly #lines: (string | undefined)[] = [undefined, undefined, undefined, undefined];
-  readonly #bytes: (Uint8Array | undefined)[] = [undefined, undefined, undefined, undefined];
+  #bytes: (Uint8Array | undefined)[] | undefined;
 
   constructor(sequence: number, record: LogRecord, formats: LineFormats) {
     this.sequence = sequence;
@@ -23,15 +23,15 @@ export class FormattedRecord implements PublishedRecord {
 
   line(style: LineStyle): string {
     const slot = slotOf(style);
-    return (this.#lines[slot] ??= this.#formats[style.json ? 'json' : 'text'](this.record, {
-      location: style.location,
-      ...(style.numbered === true ? { sequence: this.sequence } : {}),
-    }));
+    return (this.#lines[slot] ??= this.#formats[style.json ? 'json' : 'text'](
+      this.record,
+      style.numbered === true ? { location: style.location, sequence: this.sequence } : { location: style.location },
+    ));
   }
 
   bytes(style: LineStyle): Uint8Array {
     const slot = slotOf(style);
-    return (this.#bytes[slot] ??= Buffer.from(this.line(style)));
+    return ((this.#bytes ??= [])[slot] ??= Buffer.from(this.line(style)));
   }
 }
 

@@ -2,7 +2,9 @@ import type { Faults, LogFields, Logger, RecordLevel } from '@steppe/runtime';
 import { withErrorDetails } from '../record/error-details.js';
 import { rankOf } from '../record/log-level.js';
 import type { LogField } from '../record/log-record.js';
-import { sortBytewise } from '../format/json-value.js';
+import { readFields } from '../record/read-fields.js';
+import { sortBytewise } from '../format/json-string.js';
+import { textValue } from '../format/text-value.js';
 
 /** The hub's interface for loggers. */
 export interface RecordIntake {
@@ -78,12 +80,17 @@ export class HubLogger implements Logger, RecordSource {
   }
 
   named(name: string): Logger {
-    return new HubLogger(this.#hub, this.name === '' ? name : `${this.name}.${name}`, this.implied);
+    return new HubLogger(
+      this.#hub,
+      this.name === '' ? textValue(name) : `${this.name}.${textValue(name)}`,
+      this.implied,
+    );
   }
 
   with(fields: LogFields): Logger {
     const merged = new Map(this.implied);
-    const added = this.#hub.errorStacks === true ? withErrorDetails(fields) : fields;
+    const given = readFields(fields);
+    const added = this.#hub.errorStacks === true ? withErrorDetails(given) : given;
     for (const key in added) merged.set(key, added[key]);
     const implied = sortBytewise([...merged.keys()]).map((key): LogField => [key, merged.get(key)]);
     return new HubLogger(this.#hub, this.name, implied);

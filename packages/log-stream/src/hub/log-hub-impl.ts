@@ -11,14 +11,15 @@ import {
 } from '@steppe/runtime';
 import { FaultsImpl } from '@steppe/runtime/internal';
 import { jsonFormat } from '../format/json-line.js';
-import { isError } from '../format/json-value.js';
+import { isError, shareEncodings } from '../format/json-value.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
 import { LoggerLevels, type LoggerLevel } from '../level/logger-levels.js';
 import { LOG_METRICS } from '../metrics.js';
 import { CallSite } from '../record/call-site.js';
-import { withErrorDetails } from '../record/error-details.js';
+import { isSearched, withErrorDetails } from '../record/error-details.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
+import { readFields } from '../record/read-fields.js';
 import { BufferedSubscription } from './buffered-subscription.js';
 import { FormattedRecord, type LineFormats } from './formatted-record.js';
 import type { LineStyle } from './published-record.js';
@@ -112,7 +113,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 
   logger(name: string): Logger {
-    return new HubLogger(this, name);
+    return new HubLogger(this, textValue(name));
   }
 
   addSink(sink: LogSink): () => void {
@@ -183,6 +184,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
     if (rank < this.#readersRank && rank < sinkRank) return;
     this.#publishing = true;
     try {
+      shareEncodings(true);
       const given = typeof fields === 'string' ? { message: fields } : fields;
       const record = new FormattedRecord(
         this.#nextSequence,
@@ -193,7 +195,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
           // Callers in JavaScript may pass an error, or put the fields first as with pino.
           message: typeof message === 'string' ? message : textValue(message),
           implied: source.implied,
-          fields: this.errorStacks ? detailedFields(message, given) : given,
+          fields: this.errorStacks ? detailedFields(message, given) : readFields(given),
           callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH) : undefined,
         },
         this.formats,
@@ -201,9 +203,11 @@ export class LogHubImpl implements LogHub, RecordIntake {
       this.#nextSequence += 1;
       if (rank >= sinkRank) this.#writeToSinks(rank, record);
       for (const sink of this.#recordSinks) this.#writeGuarded(() => sink.write(record));
-      for (const subscriber of this.#subscribers) if (rank >= subscriber.rank) subscriber.push(record);
+      for (const subscriber of this.#subscribers)
+        if (rank >= subscriber.rank) this.#writeGuarded(() => subscriber.push(record));
     } finally {
       this.#publishing = false;
+      shareEncodings(false);
     }
   }
 
@@ -215,13 +219,16 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 
   #writeGuarded(write: () => unknown): void {
-    // These errors cannot be logged, because logging itself failed.
-    const count = (): void => this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'hub' });
     try {
-      pendingOf(write())?.catch(count);
+      pendingOf(write())?.catch(() => this.#countFailure());
     } catch {
-      count();
+      this.#countFailure();
     }
+  }
+
+  /** These errors cannot be logged, because logging itself failed. */
+  #countFailure(): void {
+    this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'hub' });
   }
 
   #unsubscribe(subscriber: Subscriber): void {
@@ -260,9 +267,9 @@ export class LogHubImpl implements LogHub, RecordIntake {
 
 /** Also finds the errors that callers in JavaScript pass as the message, in it, or in place of the fields. */
 function detailedFields(message: unknown, fields: LogFields): LogFields {
-  const named = fields instanceof Error ? { error: fields } : fields;
+  const named = isError(fields) ? { error: fields } : readFields(fields);
   if (typeof message !== 'object' || message === null) return withErrorDetails(named);
-  const first = isError(message) ? { error: message } : (message as LogFields);
+  const first = isError(message) ? { error: message } : isSearched(message) ? readFields(message as LogFields) : {};
   const detailed = withErrorDetails(first);
   return withErrorDetails(detailed === first ? named : { ...detailed, ...named });
 }

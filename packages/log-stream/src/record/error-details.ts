@@ -2,6 +2,7 @@ import type { LogFields } from '@steppe/runtime';
 import { isObject } from '@steppe/values/internal';
 import { isError } from '../format/json-value.js';
 import { textValue } from '../format/text-value.js';
+import { readMember } from './read-fields.js';
 
 /** Limits the causes and aggregated errors of one stack. */
 const MAX_ERRORS = 32;
@@ -61,8 +62,8 @@ function findDetails(fields: LogFields): Record<string, unknown> | undefined {
   let details: Record<string, unknown> | undefined;
   const pending: (readonly [prefix: string, parent: LogFields])[] = [['', fields]];
   for (const [prefix, parent] of pending) {
-    for (const key in parent) {
-      const value = parent[key];
+    for (const key of keysOf(parent)) {
+      const value = readMember(parent, key);
       if (typeof value !== 'object' || value === null) continue;
       if (isError(value)) addDetails((details ??= {}), prefix + key, value);
       else if (pending.length < MAX_SEARCHED && isSearched(value) && !pending.some(([, known]) => known === value))
@@ -73,10 +74,26 @@ function findDetails(fields: LogFields): Record<string, unknown> | undefined {
 }
 
 /** An object with `toJSON` decides itself what it shows. */
-const isSearched = (value: object): boolean => !('toJSON' in value) && !ArrayBuffer.isView(value);
+export function isSearched(value: object): boolean {
+  try {
+    return !('toJSON' in value) && !ArrayBuffer.isView(value);
+  } catch {
+    return false;
+  }
+}
+
+function keysOf(value: object): readonly string[] {
+  try {
+    return Object.keys(value);
+  } catch {
+    // One proxy must not cost the other errors their stacks.
+    return [];
+  }
+}
 
 function addDetails(details: Record<string, unknown>, key: string, error: object): void {
-  for (const [name, value] of Object.entries(error)) {
+  for (const name of keysOf(error)) {
+    const value = readMember(error, name);
     if (!IN_STACK.has(name) && ['string', 'number', 'boolean', 'bigint'].includes(typeof value))
       details[`${key}.${name}`] = value;
   }

@@ -1,0 +1,124 @@
+import { WriteStream } from 'node:fs';
+import type { Writable } from 'node:stream';
+import { isMainThread } from 'node:worker_threads';
+import { jsonFormat } from '../format/json-line.js';
+import { LocalTime } from '../format/local-time.js';
+import { textFormat } from '../format/text-line.js';
+import { BlockingWriter, flushAtExit, isExiting } from './exit-flush.js';
+import { watchFileBacklog, watchStdioBacklog } from './stream-backlog.js';
+
+interface Output {
+  write(line: string): unknown;
+}
+
+type Stream = Writable & { flushSync?(): void };
+
+/** A stream may hold more than this for {@link GRACE_MS}, because no reader can keep up with a synchronous burst. */
+const MAX_BACKLOG = 16 * 1024 * 1024;
+const GRACE_MS = 5_000;
+/** The newest lines, which wait for a stalled stream. */
+const MAX_HELD = 1_000;
+/** Shared by all copies of this package, because two guards would both write the backlog. */
+const GUARD = Symbol.for('@steppe/log-stream/OutputGuard');
+
+/**
+ * Makes a stream safe to log to: its errors do not end the program, its backlog is bounded, and the backlog is written at
+ * the exit. Other outputs are returned as they are. `write` throws for a line that is known to be lost.
+ */
+export function guardOutput(output: Output): Output {
+  if (!isStream(output)) return output;
+  if (Object.hasOwn(output, GUARD)) return Reflect.get(output, GUARD) as Output;
+  const guard = new StreamGuard(output);
+  Reflect.defineProperty(output, GUARD, { value: guard });
+  return guard;
+}
+
+const isStream = (output: Output): output is Stream => 'on' in output && typeof output.on === 'function';
+
+class StreamGuard implements Output {
+  readonly #stream: Stream;
+  /** The standard streams of a worker go through the main thread, which drops them at its exit and dies of their errors. */
+  readonly #direct: BlockingWriter | undefined;
+  readonly #flush: (() => void) | undefined;
+  #grace: NodeJS.Timeout | undefined;
+  #held: string[] | undefined;
+  #dropped = 0;
+  #failure: Error | undefined;
+
+  constructor(stream: Stream) {
+    this.#stream = stream;
+    const fd = standardDescriptorOf(stream);
+    let isReported = fd !== undefined;
+    stream.on('error', (error) => {
+      this.#failure = error;
+      if (!isReported && stream.listenerCount('error') === 1)
+        process.emitWarning(`the output of a log failed: ${String(error)}`, 'LogStreamWarning');
+      isReported = true;
+    });
+    stream.on('drain', () => this.#release());
+    if (fd === undefined)
+      this.#flush = stream instanceof WriteStream ? watchFileBacklog(stream) : stream.flushSync?.bind(stream);
+    else if (isMainThread) this.#flush = watchStdioBacklog(stream, fd);
+    else this.#direct = new BlockingWriter(fd);
+    if (this.#flush === undefined) return;
+    const cancel = flushAtExit(() => {
+      this.#release();
+      this.#flush?.();
+    });
+    // The standard streams report a close after each error, and stay open.
+    stream.on('close', fd === undefined ? cancel : () => this.#release());
+  }
+
+  write(line: string): unknown {
+    const stream = this.#stream;
+    if (this.#direct !== undefined && !isCaptured(stream)) return this.#direct.write(Buffer.from(line));
+    if (this.#held !== undefined) return this.#hold(this.#held, line);
+    const result = stream.write(line);
+    if (isExiting()) this.#flush?.();
+    if (stream.writableLength > MAX_BACKLOG) this.#grace ??= setTimeout(() => this.#endGrace(), GRACE_MS).unref();
+    const failure = this.#failure;
+    if (failure === undefined) return result;
+    if (!stream.destroyed) this.#failure = undefined;
+    throw failure;
+  }
+
+  #endGrace(): void {
+    this.#grace = undefined;
+    if (this.#stream.writableNeedDrain && this.#stream.writableLength > MAX_BACKLOG) this.#held = [];
+  }
+
+  #hold(held: string[], line: string): void {
+    if (held.push(line) <= MAX_HELD) return;
+    held.shift();
+    this.#dropped += 1;
+  }
+
+  #release(): void {
+    const [held = [], dropped] = [this.#held, this.#dropped];
+    clearTimeout(this.#grace);
+    [this.#grace, this.#held, this.#dropped] = [undefined, undefined, 0];
+    try {
+      if (dropped > 0) this.#stream.write(lossReport(dropped, held[0]?.startsWith('{') === true));
+      for (const line of held) this.#stream.write(line);
+    } catch (error) {
+      this.#failure = error as Error;
+    }
+  }
+}
+
+function standardDescriptorOf(stream: Writable): number | undefined {
+  // Test runners may put any object there.
+  if (typeof stream._write !== 'function') return undefined;
+  // Reading `process.stdout` opens it, and makes its pipe non-blocking.
+  const mayBe = (fd: number): boolean => !isMainThread || Reflect.get(stream, 'fd') === fd;
+  if (mayBe(2) && stream === process.stderr) return 2;
+  return mayBe(1) && stream === process.stdout ? 1 : undefined;
+}
+
+const isCaptured = (stream: Output): boolean => stream.write !== (Object.getPrototypeOf(stream) as Output).write;
+
+function lossReport(lines: number, isJson: boolean): string {
+  const message = 'the output was too slow, and has lost lines';
+  const record = { level: 'warn', time: Date.now(), name: '', message, implied: [], fields: { lines } } as const;
+  return (isJson ? jsonFormat : textFormat)(new LocalTime())(record, { location: false });
+}
