@@ -16,6 +16,7 @@ import { LocalKeyring } from './keyring/local-keyring.js';
 import { LAN_TIMING, type MemberlistTiming } from './memberlist/options.js';
 import { MemberErrors } from './membership/member-errors.js';
 import { PoolMemberImpl, type PoolMember } from './membership/pool-member.js';
+import { SeedKeeper } from './membership/seed-keeper.js';
 import { waitForSeed } from './membership/wait-for-seed.js';
 import { Serf } from './serf/serf.js';
 import { NetTransport } from './transport/net-transport.js';
@@ -33,6 +34,8 @@ export interface CreateMemberOptions {
   readonly join?: readonly string[];
   /** How long to retry while no member of `join` answers; may be `Infinity`. Default: 0, a single attempt. */
   readonly waitForSeedMs?: number;
+  /** Whether to keep joining seeds that are not members, which heals the pool after their restart. Default: true. */
+  readonly rejoinSeeds?: boolean;
   /** Cancels the start, which rejects with the signal's reason. Has no effect afterwards. */
   readonly signal?: AbortSignal;
   /** Gets the exceptions of listeners, and GOSSIP_NAME_TAKEN outside of a join. Default: a process warning. */
@@ -61,6 +64,7 @@ const OPTION_KINDS = {
   advertiseHost: 'string',
   join: 'array',
   waitForSeedMs: 'number',
+  rejoinSeeds: 'boolean',
   signal: 'object',
   onError: 'function',
   encryptKey: ['string', 'object'],
@@ -108,7 +112,8 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     },
   );
   await serf.start();
-  const member = new PoolMemberImpl(serf, { clock, errors });
+  const seeds = options.rejoinSeeds === false ? undefined : new SeedKeeper(serf, timing, deps);
+  const member = new PoolMemberImpl(serf, { clock, errors, seeds });
   try {
     if (join.length > 0) await waitForSeed(member, join, { ...deps, waitMs: waitForSeedMs, signal });
     signal?.throwIfAborted();

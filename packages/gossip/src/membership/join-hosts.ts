@@ -27,11 +27,8 @@ export async function joinHosts(
 ): Promise<JoinResult> {
   const errors: string[] = [];
   const resolve = async (text: string): Promise<readonly GossipAddress[]> => {
-    // The default is this member's own port, because the members of a pool usually use the same one.
-    const address = parseJoinAddress(text, serf.local().port);
     try {
-      if (typeof address === 'string') throw new Error(address);
-      return (await resolver(address.host)).map((host) => ({ host, port: address.port }));
+      return await resolveHost(serf, text, resolver);
     } catch (error) {
       errors.push(`failed to resolve ${text}: ${errorMessage(error)}`);
       return [];
@@ -44,6 +41,18 @@ export async function joinHosts(
     errors.push(`failed to join ${joinHostPort(address.host, address.port)}: ${errorMessage(error)}${hint}`);
   }
   return { joined, errors };
+}
+
+/** The addresses of `host` or `host:port`. @throws if it is malformed or unknown */
+export async function resolveHost(
+  serf: Serf,
+  text: string,
+  resolver: Resolver = systemResolver,
+): Promise<readonly GossipAddress[]> {
+  // The default is this member's own port, because the members of a pool usually use the same one.
+  const address = parseJoinAddress(text, serf.local().port);
+  if (typeof address === 'string') throw new Error(address);
+  return (await resolver(address.host)).map((host) => ({ host, port: address.port }));
 }
 
 /**

@@ -6,6 +6,7 @@ import type { EventLoss, MemberEvent } from '../serf/serf-event.js';
 import { joinHosts } from './join-hosts.js';
 import { LoopLag } from './loop-lag.js';
 import type { MemberErrors } from './member-errors.js';
+import type { SeedKeeper } from './seed-keeper.js';
 
 /** A running member of a pool. Each `on…` method returns a function that unsubscribes the listener. */
 export interface PoolMember {
@@ -36,15 +37,23 @@ export interface PoolMember {
   stop(): Promise<void>;
 }
 
+interface PoolMemberDeps {
+  readonly clock: Clock;
+  readonly errors: MemberErrors;
+  readonly seeds: SeedKeeper | undefined;
+}
+
 /** Takes over a started {@link Serf}. */
 export class PoolMemberImpl implements PoolMember {
   readonly name: string;
   readonly address: string;
   readonly serf: Serf;
   readonly #errors: MemberErrors;
+  readonly #seeds: SeedKeeper | undefined;
   #isStopped = false;
 
-  constructor(serf: Serf, { clock, errors }: { readonly clock: Clock; readonly errors: MemberErrors }) {
+  constructor(serf: Serf, { clock, errors, seeds }: PoolMemberDeps) {
+    this.#seeds = seeds;
     this.#errors = errors;
     const { name, address, port } = serf.local();
     this.name = name;
@@ -62,6 +71,7 @@ export class PoolMemberImpl implements PoolMember {
   async join(hosts: readonly string[], options: { readonly signal?: AbortSignal } = {}): Promise<void> {
     const { joined, errors } = await this.#errors.watchJoin(() => joinHosts(this.serf, hosts, options));
     if (joined === 0) throw gossipError({ code: 'GOSSIP_JOIN_FAILED' }, errors.join('; ') || 'no address to join');
+    this.#seeds?.add(hosts);
   }
 
   setTags(tags: Readonly<Record<string, string>>): Promise<void> {

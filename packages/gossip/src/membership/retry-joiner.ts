@@ -126,7 +126,9 @@ export class RetryJoiner implements Startable {
 
   async #rejoinIfIsolated(): Promise<void> {
     if (this.#isAlone()) {
-      const { joined } = await this.#join([...this.#options.startJoin, ...this.#options.retryJoin]);
+      const { startJoin, retryJoin } = this.#options;
+      // A member that has left refuses to join.
+      const { joined } = await this.#join([...startJoin, ...retryJoin]).catch(() => ({ joined: 0 }));
       if (this.#hasMetOthers(joined)) this.#deps.logger.info('rejoined the pool', { contacts: joined });
     }
     if (!this.#stopped.signal.aborted) this.#watchForIsolation();
