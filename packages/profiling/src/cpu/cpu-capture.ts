@@ -1,14 +1,13 @@
 import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import type { Profiler } from 'node:inspector';
+import { isMainThread } from 'node:worker_threads';
 import { captureTime, type CaptureEnds } from '../inspector/capture-time.js';
-import { openSession } from '../inspector/inspector-session.js';
+import { openSession, OWN_THREAD } from '../inspector/inspector-session.js';
 import { WorkerSessions, type WorkerSession } from '../inspector/worker-sessions.js';
 
 /** Maximum time for a worker to return its samples; one that is stuck outside JavaScript never does. */
 const COLLECT_MS = 5_000;
-
-export const MAIN_THREAD = 'main';
 
 export interface CpuCaptureOptions {
   readonly durationMs: number;
@@ -24,9 +23,9 @@ export interface ThreadCpuProfile {
 }
 
 /**
- * Samples the main thread and all workers for the given time. Workers that start during the capture are included; those
- * that exit or do not answer contribute nothing. Rejects with the signal's reason as soon as it aborts. In either case,
- * nothing keeps running.
+ * Samples this thread for the given time, and from the main thread also all workers. Workers that start during the capture
+ * are included; those that exit or do not answer contribute nothing. Rejects with the signal's reason as soon as it aborts.
+ * In either case, nothing keeps running.
  */
 export async function captureCpu(
   { durationMs, intervalMs }: CpuCaptureOptions,
@@ -41,12 +40,12 @@ export async function captureCpu(
     await session.post('Profiler.enable');
     await session.post('Profiler.setSamplingInterval', { interval });
     await session.post('Profiler.start');
-    await workers.attach();
+    if (isMainThread) await workers.attach();
     await captureTime(durationMs, ends);
     const collected = workers.workers.map((worker) => stopWorker(worker, clock));
     const { profile } = await session.post('Profiler.stop');
     const others = (await Promise.all(collected)).filter((each) => each !== undefined);
-    return [{ thread: MAIN_THREAD, profile }, ...others];
+    return [{ thread: OWN_THREAD, profile }, ...others];
   } finally {
     session.disconnect();
   }

@@ -15,7 +15,7 @@ export interface HeapProfileDeps {
 }
 
 /**
- * Live objects on the heap of the main thread (`heap`, `allocs`), whose `alloc_…` values repeat the `inuse_…` ones. Over a
+ * Live objects on the heap of this thread (`heap`, `allocs`), whose `alloc_…` values repeat the `inuse_…` ones. Over a
  * period, `allocs` has all allocations instead. Objects are counted in samples.
  */
 export class HeapProfile implements ProfileContribution {
@@ -72,7 +72,7 @@ export class HeapProfile implements ProfileContribution {
       restarted
         ? `heap sampler restarted at ${since} because another inspector client had stopped it: earlier allocations are missing`
         : `heap sampled since ${since}: earlier allocations are missing`,
-      'alloc values equal inuse values, unless allocs is taken with seconds; objects count samples; memory outside the V8 heap of the main thread does not appear',
+      'alloc values equal inuse values, unless allocs is taken with seconds; objects count samples; memory outside the V8 heap of the profiled thread does not appear',
       ...Object.entries(this.#deps.process.memoryUsage()).map(([name, bytes]) => `memory ${name}: ${bytes} bytes`),
     ];
   }

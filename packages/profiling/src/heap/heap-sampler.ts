@@ -2,7 +2,7 @@ import { errorMessage } from '@steppe/values';
 import { sleep, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
 import type { Session } from 'node:inspector/promises';
 import { profilingError } from '../errors.js';
-import { openSession } from '../inspector/inspector-session.js';
+import { keepAlive, openSession } from '../inspector/inspector-session.js';
 import type { SampledHeap } from './heap-samples.js';
 
 /** Average number of allocated bytes per sample. This is Go's rate, which is cheap enough for continuous sampling. */
@@ -39,7 +39,7 @@ export interface HeapSnapshot {
 }
 
 /**
- * Samples the heap of the main thread. V8 has one sampler per thread, shared by all inspector clients. It is started once
+ * Samples the heap of this thread. V8 has one sampler per thread, shared by all inspector clients. It is started once
  * with the agent, and only a capture of allocations restarts it, because that erases its history. If another client
  * stops it, the next reading restarts it and reports that.
  */
@@ -86,7 +86,7 @@ export class HeapSampler implements Startable {
    */
   async read({ collectGarbage }: { readonly collectGarbage: boolean }): Promise<HeapSnapshot> {
     const session = await this.#ensureSession();
-    if (collectGarbage) await session.post('HeapProfiler.collectGarbage');
+    if (collectGarbage) await keepAlive(session.post('HeapProfiler.collectGarbage'));
     return this.#beforeCapture ?? this.#snapshot(session);
   }
 

@@ -10,6 +10,7 @@ import { decodeProfile } from '../testing/decode-profile.js';
 const run = promisify(execFile);
 const ESBUILD = fileURLToPath(new URL('../../../../node_modules/.bin/esbuild', import.meta.url));
 const PROGRAM = fileURLToPath(new URL('../testing/profiled-program.ts', import.meta.url));
+const WORKER_PROGRAM = fileURLToPath(new URL('../testing/worker-program.ts', import.meta.url));
 
 interface Outcome {
   readonly profile?: string;
@@ -29,6 +30,7 @@ beforeAll(async () => {
   const banner =
     "--banner:js=import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
   await run(ESBUILD, [PROGRAM, ...options, banner, '--log-level=error', `--outfile=${bundle}`]);
+  await run(ESBUILD, [WORKER_PROGRAM, ...options, banner, '--log-level=error', `--outfile=${directory}/worker.mjs`]);
 });
 
 const runProgram = async (...flags: string[]): Promise<Outcome> => {
@@ -64,4 +66,12 @@ describe('a program built with source maps', () => {
     const stacks = decodeProfile(Buffer.from(profile, 'base64')).samples.flatMap(({ stack }) => stack);
     expect(stacks.join('\n')).toMatch(/burnInHotFunction \/\S+\/program\.mjs:\d+/);
   });
+});
+
+test('a worker thread takes each kind of profile', async () => {
+  const { stdout } = await run(process.execPath, [join(directory, 'worker.mjs')], { maxBuffer: 16_777_216 });
+  const [threads, heap, cpu, allocs, trace] = JSON.parse(stdout) as string[];
+  expect(threads).toContain('worker 1');
+  for (const profile of [heap, cpu, allocs]) expect(profile).toMatch(/\bwork\b/);
+  expect(trace).toContain('"traceEvents":[{');
 });

@@ -1,6 +1,6 @@
 import { collectByKey, sleep, type Clock } from '@steppe/runtime';
 import { profileDifference } from '../compare/profile-difference.js';
-import { MAIN_THREAD, captureCpu } from '../cpu/cpu-capture.js';
+import { captureCpu } from '../cpu/cpu-capture.js';
 import { CPU_INTERVAL_MS, cpuProfile } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';
 import { formatProfile, parseProfileFormat, type ProfileFormat, type StackFormat } from '../format/profile-format.js';
@@ -67,8 +67,8 @@ export class ProfilerImpl implements Profiler {
       const durationMs = captureMs(seconds, this.#maxSeconds);
       const threads = await captureCpu({ durationMs, intervalMs: CPU_INTERVAL_MS }, { clock, signal });
       if (format === 'cpuprofile') {
-        const main = threads.find(({ thread }) => thread === MAIN_THREAD);
-        const bytes = main === undefined ? '' : JSON.stringify(v8CpuProfile(main.profile, positions));
+        const [own] = threads;
+        const bytes = own === undefined ? '' : JSON.stringify(v8CpuProfile(own.profile, positions));
         return { bytes: Buffer.from(bytes), contentKind: 'binary', filename: 'profile.cpuprofile' };
       }
       const facts = { timeMs, durationMs: clock.monotonic() - start, intervalMs: CPU_INTERVAL_MS };

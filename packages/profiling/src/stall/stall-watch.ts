@@ -1,9 +1,9 @@
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
-import { Worker } from 'node:worker_threads';
+import { threadId, Worker } from 'node:worker_threads';
 import type { Contentions } from '../contention/contention-profile.js';
-import { MAIN_THREAD } from '../cpu/cpu-capture.js';
 import { frameTitle } from '../format/shown-stack.js';
+import { OWN_THREAD } from '../inspector/inspector-session.js';
 import type { CallFrame, SourcePositions } from '../stack/source-positions.js';
 import type { Frame, StackSample } from '../stack/stack-profile.js';
 import { StackTotals } from '../stack/stack-totals.js';
@@ -32,7 +32,7 @@ const MAX_STACKS = 1_000;
 const UNSEEN: Frame = { functionName: '(ended before it was sampled)', file: '', line: 0 };
 
 /**
- * Finds the code that blocks the event loop. A watchdog thread checks whether the main thread responds and records its
+ * Finds the code that blocks the event loop. A watchdog thread checks whether this thread responds and records its
  * stack while it does not: first at the threshold, then each time the stall has doubled in length. Each stall counts
  * once, for the stack that took longest.
  */
@@ -60,7 +60,7 @@ export class StallWatch implements Startable, Contentions {
     const beats = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
     const counter = new Int32Array(beats);
     const beat = (): void => void Atomics.add(counter, 0, 1);
-    const workerData = { beats, thresholdMs: this.#thresholdMs };
+    const workerData = { beats, threadId, thresholdMs: this.#thresholdMs };
     const worker = new Worker(STALL_WORKER, { eval: true, name: 'stall watch', workerData });
     worker.on('message', (report: StallReport) => this.#note(report));
     worker.on('error', (error) => this.#reportFailure(errorMessage(error)));
@@ -109,7 +109,7 @@ export class StallWatch implements Startable, Contentions {
   }
 
   #sample(stack: readonly Frame[], ms: number): StackSample {
-    return { stack, values: [0, Math.round(ms * 1e6)], labels: { thread: MAIN_THREAD } };
+    return { stack, values: [0, Math.round(ms * 1e6)], labels: { thread: OWN_THREAD } };
   }
 
   #reportFailure(reason: string): void {

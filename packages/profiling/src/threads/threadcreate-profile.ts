@@ -1,6 +1,5 @@
 import type { Clock } from '@steppe/runtime';
-import { MAIN_THREAD } from '../cpu/cpu-capture.js';
-import { openSession } from '../inspector/inspector-session.js';
+import { MAIN_THREAD, withMainSession } from '../inspector/inspector-session.js';
 import { WorkerSessions } from '../inspector/worker-sessions.js';
 import type { ProcessFacts } from '../profiler/process-facts.js';
 import type { ProfileContribution, ProfileRequest } from '../profiler/profile-contribution.js';
@@ -50,13 +49,10 @@ export class ThreadcreateProfile implements ProfileContribution {
   }
 }
 
-async function readWorkerNames(): Promise<string[]> {
-  const session = await openSession();
-  try {
+function readWorkerNames(): Promise<string[]> {
+  return withMainSession(async (session) => {
     const sessions = new WorkerSessions(session);
     await sessions.attach();
     return sessions.workers.map((worker) => worker.threadName);
-  } finally {
-    session.disconnect();
-  }
+  });
 }

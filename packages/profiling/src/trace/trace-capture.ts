@@ -2,8 +2,8 @@ import type { Clock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import type { Session } from 'node:inspector/promises';
-import { captureTime } from '../inspector/capture-time.js';
-import { openSession } from '../inspector/inspector-session.js';
+import { captureTime, type CaptureEnds } from '../inspector/capture-time.js';
+import { withMainSession } from '../inspector/inspector-session.js';
 
 /** Excludes `node.http` and `node`, which slow down a busy agent by a factor of two or more. */
 const CATEGORIES = ['v8', 'node.perf', 'node.environment', 'disabled-by-default-v8.gc'];
@@ -17,16 +17,20 @@ export interface TraceOptions {
 }
 
 /**
- * Records trace events of the main thread (workers cannot be traced) and returns them as `{"traceEvents":[…]}`. A trace
+ * Records trace events of the process and returns them as `{"traceEvents":[…]}`. A trace
  * that exceeds the limit has `"truncated":true` in its metadata. Rejects with the signal's reason as soon as it aborts. In
  * either case, nothing keeps running.
  */
-export async function captureTrace(
+export async function captureTrace(options: TraceOptions, ends: CaptureEnds): Promise<Uint8Array> {
+  ends.signal.throwIfAborted();
+  return withMainSession((session) => record(session, options, ends));
+}
+
+async function record(
+  session: Session,
   { durationMs, maxBytes }: TraceOptions,
-  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+  { clock, signal }: CaptureEnds,
 ): Promise<Uint8Array> {
-  signal.throwIfAborted();
-  const session = await openSession();
   const events: string[] = [];
   let bytes = 0;
   const full = new AbortController();
@@ -39,15 +43,11 @@ export async function captureTrace(
       else events.push(text);
     }
   });
+  await session.post('NodeTracing.start', { traceConfig: { includedCategories: CATEGORIES } });
   try {
-    await session.post('NodeTracing.start', { traceConfig: { includedCategories: CATEGORIES } });
-    try {
-      await captureTime(durationMs, { clock, signal, enough: full.signal });
-    } finally {
-      await stop(session, clock);
-    }
+    await captureTime(durationMs, { clock, signal, enough: full.signal });
   } finally {
-    session.disconnect();
+    await stop(session, clock);
   }
   const metadata = { truncated: full.signal.aborted, categories: CATEGORIES };
   return Buffer.from(`{"traceEvents":[${events.join(',')}],"metadata":${JSON.stringify(metadata)}}`);
@@ -59,5 +59,7 @@ async function stop(session: Session, clock: Clock): Promise<void> {
     const complete = once(session, 'NodeTracing.tracingComplete', { signal }).catch(() => undefined);
     await session.post('NodeTracing.stop');
     await complete;
+    // A worker is told of the completion before it gets the last events. They precede the next reply.
+    await session.post('NodeTracing.getCategories');
   });
 }
