@@ -20,7 +20,7 @@ import { MemoryRing } from './history/memory-ring.js';
 import { serveLog } from './http/serve-log.js';
 import type { LogHub } from './hub/log-hub.js';
 import { LogHubImpl } from './hub/log-hub-impl.js';
-import { guardOutput } from './output/guarded-output.js';
+import { directOutput, guardOutput } from './output/guarded-output.js';
 
 export interface LogStreamOptions {
   /** Name of the logger. Default: none. */
@@ -29,6 +29,8 @@ export interface LogStreamOptions {
   readonly level?: LogLevel;
   /** Gets each line; `false` for no output. Default: standard error. */
   readonly output?: { write(line: string): unknown } | false;
+  /** Whether each call writes to the descriptor of stdout or stderr itself, and waits for a slow reader. Default: false. */
+  readonly sync?: boolean;
   /** Whether the output gets JSON lines. Default: text. */
   readonly json?: boolean;
   /** Whether errors are logged with their stacks and causes, or only as their messages. Default: true. */
@@ -65,6 +67,7 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
     name: 'string',
     level: 'string',
     output: ['object', 'boolean'],
+    sync: 'boolean',
     json: 'boolean',
     errorStacks: 'boolean',
     historyBytes: 'number',
@@ -82,7 +85,8 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
   );
   hub.addRecordSink(history);
   if (output !== false) {
-    const guarded = guardOutput(output);
+    const guarded = options.sync === true ? directOutput(output) : guardOutput(output);
+    if (guarded === undefined) throw new TypeError('with sync, output must be process.stdout or process.stderr');
     hub.addSink({ write: (line) => guarded.write(line) });
   }
   const logger = hub.logger(name);

@@ -26,13 +26,14 @@ test.each([
   ['stdout', 'exit', 'main'],
   ['stderr', 'throw', 'main'],
   ['stderr', 'exit', 'worker'],
+  ['stderr', 'exit', 'captured'],
   ['stream', 'exit', 'main'],
   ['file', 'exit', 'main'],
 ])('%s gets each line once and in order, after %s in the %s thread', async (kind, end, thread) => {
   const path = join(createTempDirectory(), 'log');
   const child = start(kind, end, thread, path);
   await once(child.stdio[3] as Readable, 'data');
-  const piped = await text(kind === 'stdout' ? child.stdout : child.stderr);
+  const piped = await text(kind === 'stdout' || thread === 'captured' ? child.stdout : child.stderr);
   const lines = (piped || readFileSync(path, 'utf8')).split('\n').filter((line) => line.startsWith('{'));
   const records = lines.map((line) => JSON.parse(line) as Record<string, string>);
   expect(records.map((record) => record['@message'])).toEqual([

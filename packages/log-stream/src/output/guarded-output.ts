@@ -5,7 +5,7 @@ import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
 import { BlockingWriter, flushAtExit, isExiting } from './exit-flush.js';
-import { watchFileBacklog, watchStdioBacklog } from './stream-backlog.js';
+import { sendWorkerBacklog, watchFileBacklog, watchStdioBacklog } from './stream-backlog.js';
 
 interface Output {
   write(line: string): unknown;
@@ -33,12 +33,18 @@ export function guardOutput(output: Output): Output {
   return guard;
 }
 
+/** Writes past standard output or error, to its descriptor. @returns `undefined` for any other output */
+export function directOutput(output: Output): Output | undefined {
+  const fd = isStream(output) ? standardDescriptorOf(output) : undefined;
+  if (fd === undefined) return undefined;
+  const writer = new BlockingWriter(fd);
+  return { write: (line) => writer.write(Buffer.from(line)) };
+}
+
 const isStream = (output: Output): output is Stream => 'on' in output && typeof output.on === 'function';
 
 class StreamGuard implements Output {
   readonly #stream: Stream;
-  /** The standard streams of a worker go through the main thread, which drops them at its exit and dies of their errors. */
-  readonly #direct: BlockingWriter | undefined;
   readonly #flush: (() => void) | undefined;
   #grace: NodeJS.Timeout | undefined;
   #held: string[] | undefined;
@@ -59,7 +65,7 @@ class StreamGuard implements Output {
     if (fd === undefined)
       this.#flush = stream instanceof WriteStream ? watchFileBacklog(stream) : stream.flushSync?.bind(stream);
     else if (isMainThread) this.#flush = watchStdioBacklog(stream, fd);
-    else this.#direct = new BlockingWriter(fd);
+    else this.#flush = () => sendWorkerBacklog(stream);
     if (this.#flush === undefined) return;
     const cancel = flushAtExit(() => {
       this.#release();
@@ -71,7 +77,6 @@ class StreamGuard implements Output {
 
   write(line: string): unknown {
     const stream = this.#stream;
-    if (this.#direct !== undefined && !isCaptured(stream)) return this.#direct.write(Buffer.from(line));
     if (this.#held !== undefined) return this.#hold(this.#held, line);
     const result = stream.write(line);
     if (isExiting()) this.#flush?.();
@@ -114,8 +119,6 @@ function standardDescriptorOf(stream: Writable): number | undefined {
   if (mayBe(2) && stream === process.stderr) return 2;
   return mayBe(1) && stream === process.stdout ? 1 : undefined;
 }
-
-const isCaptured = (stream: Output): boolean => stream.write !== (Object.getPrototypeOf(stream) as Output).write;
 
 function lossReport(lines: number, isJson: boolean): string {
   const message = 'the output was too slow, and has lost lines';

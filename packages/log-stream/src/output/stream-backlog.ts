@@ -64,6 +64,14 @@ export function watchFileBacklog(stream: WriteStream & Internals): () => void {
   };
 }
 
+/** A standard stream of a worker waits until the parent asks for more. Node.js 20 drops what still waits at the exit. */
+export function sendWorkerBacklog(stream: Writable): void {
+  const ask = Object.getOwnPropertySymbols(Object.getPrototypeOf(stream)).find(
+    ({ description }) => description === 'kStdioWantsMoreDataCallback',
+  );
+  if (ask !== undefined) (Reflect.get(stream, ask) as () => void).call(stream);
+}
+
 /** Returns each waiting chunk once. They stay in the stream, which makes no more progress. */
 function createTaker(stream: Internals): () => Buffer {
   let taken = 0;

@@ -14,11 +14,14 @@ function openOutput(): { write(line: string): unknown } {
   return kind === 'stdout' ? process.stdout : process.stderr;
 }
 
-if (thread === 'worker' && isMainThread) {
+if (thread === 'captured' && isMainThread) {
+  new Worker(new URL(import.meta.url), { argv, stderr: true }).stderr.pipe(process.stdout);
+  writeSync(3, 'read');
+} else if (thread === 'worker' && isMainThread) {
   new Worker(new URL(import.meta.url), { argv }).on('exit', () => process.exit(7));
   writeSync(3, 'read');
 } else {
-  const { logger } = createLogStream({ output: openOutput(), json: true });
+  const { logger } = createLogStream({ output: openOutput(), json: true, sync: thread === 'worker' });
   process.on('exit', () => logger.error('last'));
   // The first is longer than a pipe, so that a write ends in its middle.
   for (let n = 0; n < 3_000; n += 1) logger.info(`${n}`, { text: '\u20ac'.repeat(n === 0 ? 200_000 : 5) });
