@@ -35,6 +35,7 @@ export {
 } from './decision/special-acls.js';
 export { allows, parseCheck } from './decision/checks.js';
 export type { AclCheck, CheckName, PlainCheckName, ResourceCheck, VariableCheck } from './decision/checks.js';
+export { allowedCapabilities } from './decision/allowed-capabilities.js';
 export { CheckBatch } from './decision/batch.js';
 export type { BatchAnswer } from './decision/batch.js';
 export {

@@ -4,6 +4,7 @@
  */
 export { createPolicyCompiler as createAcl } from '../standalone/policy-compiler.js';
 export type { CreateAclOptions, PolicyCompiler } from '../standalone/policy-compiler.js';
+export { permittedCapabilities as allowedCapabilities } from '../standalone/permissions.js';
 export type { Permissions } from '../standalone/permissions.js';
 export type { Policy, ResourceDefinitions } from '../standalone/policy.js';
 export type { Explanation } from '../explain/explanation.js';

@@ -3,14 +3,12 @@ import { tableOf, type RuleTable } from './rule-table.js';
 
 /** Adds up the grants of all rules that match a name; any matching deny removes them all. Immutable. */
 export class AdditiveTable {
-  /** For each capability and for `deny`, the rules that list it, so that a check takes two lookups. */
-  readonly #tables: ReadonlyMap<string, RuleTable>;
+  /** For each capability and for `deny`, the rules that list it, so that a check takes two lookups. Built on first use. */
+  readonly #tables = new Map<string, RuleTable>();
+  readonly #rules: readonly LabelledRule[];
 
   constructor(rules: readonly LabelledRule[]) {
-    const words = new Set(rules.flatMap(({ capabilities = [] }) => capabilities));
-    this.#tables = new Map(
-      Array.from(words, (word) => [word, tableOf(rules.filter(({ capabilities }) => capabilities?.includes(word)))]),
-    );
+    this.#rules = rules;
   }
 
   allows(name: string, capability: string): boolean {
@@ -18,6 +16,11 @@ export class AdditiveTable {
   }
 
   #lists(name: string, word: string): boolean {
-    return this.#tables.get(word)?.select(name) !== undefined;
+    let table = this.#tables.get(word);
+    if (table === undefined) {
+      table = tableOf(this.#rules.filter(({ capabilities }) => capabilities?.includes(word)));
+      this.#tables.set(word, table);
+    }
+    return table.select(name) !== undefined;
   }
 }

@@ -7,6 +7,7 @@ import { RandomCase } from '../testing/random-case.js';
 import { allows } from './checks.js';
 import { compileAcl } from './compile-acl.js';
 import { GlobIndex } from './glob-index.js';
+import { RuleTable } from './rule-table.js';
 
 const seed = fc.integer({ min: 0, max: 2 ** 31 });
 
@@ -99,5 +100,20 @@ test('the index finds the same pattern as trying all of them', () => {
       }
     }),
     { numRuns: 50 },
+  );
+});
+
+test('a table decides the same before and after it has an index and a cache', () => {
+  const label = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '*', '*'), minLength: 1, maxLength: 5 });
+  const name = fc.string({ unit: fc.constantFrom('a', 'b', 'é'), maxLength: 6 });
+  fc.assert(
+    fc.property(fc.uniqueArray(label, { minLength: 15 }), fc.array(name, { minLength: 100 }), (labels, names) => {
+      const entries = labels.map((each) => ({ label: each, capabilities: new Set<string>() }));
+      const used = new RuleTable(entries);
+      expect(names.map((each) => used.select(each)?.label)).toEqual(
+        names.map((each) => new RuleTable(entries).select(each)?.label),
+      );
+    }),
+    { numRuns: 20 },
   );
 });

@@ -1,6 +1,8 @@
 import { compareBytes } from '@steppe/values/browser/internal';
 import { byteLength } from '../language/policy-size.js';
 
+const NONE: readonly string[] = [];
+
 /** A label with `*`, which matches any run of characters, including none and slashes. There is no other wildcard. */
 export class Glob {
   readonly text: string;
@@ -13,13 +15,15 @@ export class Glob {
   /** Number of bytes of the pattern that are not `*`; the more there are, the more specific the pattern is. */
   readonly literalBytes: number;
 
+  /** @param text - has at least one `*` */
   constructor(text: string) {
-    const pieces = text.split('*');
+    const first = text.indexOf('*');
+    const pieces = text.includes('*', first + 1) ? text.slice(first + 1, text.lastIndexOf('*')).split('*') : NONE;
     this.text = text;
-    this.prefix = pieces[0] ?? '';
-    this.suffix = pieces.at(-1) ?? '';
-    this.middles = pieces.slice(1, -1).filter((piece) => piece !== '');
-    this.literalBytes = byteLength(text) - (pieces.length - 1);
+    this.prefix = text.slice(0, first);
+    this.suffix = text.slice((pieces === NONE ? first : text.lastIndexOf('*')) + 1);
+    this.middles = pieces === NONE ? NONE : pieces.filter((piece) => piece !== '');
+    this.literalBytes = byteLength(text) - (pieces.length + 1);
   }
 
   static isGlob(label: string): boolean {

@@ -13,21 +13,31 @@ export interface TableEntry {
 const MAX_REMEMBERED = 512;
 /** Longer names are not cached. */
 const MAX_REMEMBERED_LENGTH = 128;
+/** An index costs as much as this many searches without one, and rules that are compiled for one request get fewer. */
+const UNINDEXED_SEARCHES = 8;
+/** More patterns are always indexed, so that no check has to try them all. */
+const MAX_UNINDEXED = 256;
+/** The cache allocates all of its slots at once, so only a table with this many searches gets one. */
+const UNCACHED_SEARCHES = 64;
 
-/** Finds the rule that decides for a name. Immutable except for an internal cache. */
+/** Finds the rule that decides for a name. Immutable except for its index and cache. */
 export class RuleTable {
-  readonly #exact: ReadonlyMap<string, TableEntry>;
-  readonly #globs: GlobIndex<TableEntry>;
-  /** `false` for names without a pattern. Created on first use, because most tables are small. */
+  readonly #exact = new Map<string, TableEntry>();
+  readonly #patterns: TableEntry[] = [];
+  #index: GlobIndex<TableEntry> | undefined;
+  #searches = 0;
+  /** `false` for names without a pattern. */
   #remembered: LRUCache<string, TableEntry | false> | undefined;
   /** All rules, including patterns. */
   readonly entries: readonly TableEntry[];
 
   constructor(entries: Iterable<TableEntry>) {
     this.entries = [...entries];
-    const globs = this.entries.filter(({ label }) => Glob.isGlob(label));
-    this.#exact = new Map(this.entries.filter(({ label }) => !Glob.isGlob(label)).map((entry) => [entry.label, entry]));
-    this.#globs = new GlobIndex(globs.map((entry) => [entry.label, entry]));
+    for (const entry of this.entries) {
+      if (Glob.isGlob(entry.label)) this.#patterns.push(entry);
+      else this.#exact.set(entry.label, entry);
+    }
+    if (this.#patterns.length > MAX_UNINDEXED) this.#index = indexOf(this.#patterns);
   }
 
   /** The rule that decides for a name: the exact one, even if it is empty, or else the most specific pattern. */
@@ -40,11 +50,14 @@ export class RuleTable {
   }
 
   selectGlob(name: string): TableEntry | undefined {
-    if (this.#globs.isSmall) return this.#globs.find(name);
+    if (this.#searches <= UNCACHED_SEARCHES) this.#searches += 1;
+    if (this.#index === undefined && this.#searches <= UNINDEXED_SEARCHES) return closestOf(this.#patterns, name);
+    this.#index ??= indexOf(this.#patterns);
+    if (this.#index.isSmall || this.#searches <= UNCACHED_SEARCHES) return this.#index.find(name);
     this.#remembered ??= new LRUCache({ max: MAX_REMEMBERED });
     const known = this.#remembered.get(name);
     if (known !== undefined) return known === false ? undefined : known;
-    const found = this.#globs.find(name);
+    const found = this.#index.find(name);
     if (name.length <= MAX_REMEMBERED_LENGTH) this.#remembered.set(name, found ?? false);
     return found;
   }
@@ -59,16 +72,35 @@ export class RuleTable {
   }
 }
 
+const indexOf = (patterns: readonly TableEntry[]): GlobIndex<TableEntry> =>
+  new GlobIndex(patterns.map((entry) => [entry.label, entry]));
+
+/** Finds what an index would, by trying every pattern. */
+function closestOf(patterns: readonly TableEntry[], name: string): TableEntry | undefined {
+  let best: { readonly glob: Glob; readonly entry: TableEntry } | undefined;
+  for (const entry of patterns) {
+    const glob = new Glob(entry.label);
+    if (glob.matches(name) && (best === undefined || Glob.compare(glob, best.glob) < 0)) best = { glob, entry };
+  }
+  return best?.entry;
+}
+
 /** Whether a rule grants anything. */
 export function isUsable(entry: TableEntry | undefined): boolean {
   return entry !== undefined && entry.capabilities.size > 0 && !entry.capabilities.has('deny');
 }
 
+/** A trie of lists of capabilities. */
+interface SharedSets {
+  set: ReadonlySet<string> | undefined;
+  longer: Map<string, SharedSets> | undefined;
+}
+
 /** Collects the capabilities of each label from any number of rules, in any order. */
 export class TableBuilder {
-  /** Labels whose rules share a capability list also share a set; the others have their own, so that it can be extended. */
-  readonly #sets = new Map<string, ReadonlySet<string>>();
-  readonly #shared = new Map<readonly string[], ReadonlySet<string>>();
+  readonly #entries = new Map<string, TableEntry>();
+  /** Labels with equal lists of capabilities share a set. */
+  readonly #shared: SharedSets = { set: undefined, longer: undefined };
   readonly #denyWins: boolean;
 
   /** @param denyWins - whether a `deny` removes all other capabilities of its label */
@@ -77,21 +109,25 @@ export class TableBuilder {
   }
 
   add(label: string, capabilities: readonly string[] = NOTHING): void {
-    const known = this.#sets.get(label);
-    this.#sets.set(
-      label,
-      known === undefined ? this.#ensureSet(capabilities) : union(known, capabilities, this.#denyWins),
-    );
+    const known = this.#entries.get(label)?.capabilities;
+    const merged = known === undefined ? this.#ensureSet(capabilities) : union(known, capabilities, this.#denyWins);
+    this.#entries.set(label, { label, capabilities: merged });
   }
 
   build(): RuleTable {
-    return new RuleTable(Array.from(this.#sets, ([label, capabilities]) => ({ label, capabilities })));
+    return new RuleTable(this.#entries.values());
   }
 
   #ensureSet(capabilities: readonly string[]): ReadonlySet<string> {
-    let set = this.#shared.get(capabilities);
-    if (set === undefined) this.#shared.set(capabilities, (set = union(new Set(), capabilities, this.#denyWins)));
-    return set;
+    let node = this.#shared;
+    for (const word of capabilities) {
+      node.longer ??= new Map();
+      let next = node.longer.get(word);
+      if (next === undefined) node.longer.set(word, (next = { set: undefined, longer: undefined }));
+      node = next;
+    }
+    node.set ??= union(new Set(), capabilities, this.#denyWins);
+    return node.set;
   }
 }
 

@@ -18,9 +18,15 @@ const ATTRIBUTES: readonly string[] = ['capabilities', 'policy'];
 
 /** Decodes the blocks of a resource among the top-level entries of a policy in HCL or JSON. Never throws. */
 export function resourceRules(resource: AclResource, entries: readonly Hcl1Entry[]): readonly ResourceRule[] {
-  return entries
-    .filter(({ key }) => key === resource.name)
-    .flatMap((entry) => labelledEntries(entry).flatMap((block) => rulesOf(resource, block)));
+  // Applications compile rules for each user, and `flatMap` would cost more than the parser.
+  const rules: ResourceRule[] = [];
+  for (const entry of entries) {
+    if (entry.key !== resource.name) continue;
+    for (const block of labelledEntries(entry)) {
+      for (const body of itemsOf(block.value)) rules.push(ruleOf(resource, block, body));
+    }
+  }
+  return rules;
 }
 
 /** The first problem of a policy's blocks of these resources. @param others - further names that are valid at the top */
@@ -43,15 +49,17 @@ export function findProblem(
 
 /** The blocks of a top-level entry, each with its label as its key; the key is empty if the label is missing. */
 function labelledEntries(entry: Hcl1Entry): readonly Hcl1Entry[] {
-  const [label, ...labels] = entry.labels;
-  if (label !== undefined) return [{ ...entry, key: label, labels }];
-  const unlabelled = (value: Hcl1Value): Hcl1Entry => ({ ...entry, key: '', value });
-  // In JSON, the labels are the members of an object.
-  return itemsOf(entry.value).flatMap((item) =>
-    item.kind === 'object'
-      ? item.entries.map((member) => (isAttribute(member) ? unlabelled(item) : member))
-      : [unlabelled(item)],
-  );
+  const { labels, value, at } = entry;
+  if (labels[0] !== undefined) return [{ key: labels[0], labels: labels.slice(1), value, at }];
+  const blocks: Hcl1Entry[] = [];
+  for (const item of itemsOf(value)) {
+    const unlabelled: Hcl1Entry = { key: '', labels, value: item, at };
+    // In JSON, the labels are the members of an object.
+    if (item.kind === 'object')
+      for (const member of item.entries) blocks.push(isAttribute(member) ? unlabelled : member);
+    else blocks.push(unlabelled);
+  }
+  return blocks;
 }
 
 const itemsOf = (value: Hcl1Value): readonly Hcl1Value[] =>
@@ -60,20 +68,18 @@ const itemsOf = (value: Hcl1Value): readonly Hcl1Value[] =>
 const isAttribute = ({ key, value }: Hcl1Entry): boolean =>
   ATTRIBUTES.includes(key) && itemsOf(value).some(({ kind }) => kind !== 'object');
 
-function rulesOf(resource: AclResource, block: Hcl1Entry): readonly ResourceRule[] {
+function ruleOf(resource: AclResource, block: Hcl1Entry, body: Hcl1Value): ResourceRule {
   const { key: name, at } = block;
-  return itemsOf(block.value).map((body) => {
-    const content = labelProblem(resource, block) ?? contentOf(resource, body);
-    if (!('text' in content)) return { name, at, ...content };
-    const start = name === '' ? resource.name : `${resource.name} ${JSON.stringify(name.slice(0, MAX_LABEL_LENGTH))}`;
-    return {
-      name,
-      at,
-      policy: 'deny',
-      capabilities: ['deny'],
-      problem: { ...content, text: `${start}: ${content.text}` },
-    };
-  });
+  const content = labelProblem(resource, block) ?? contentOf(resource, body);
+  if (!('text' in content)) return { name, at, policy: content.policy, capabilities: content.capabilities };
+  const start = name === '' ? resource.name : `${resource.name} ${JSON.stringify(name.slice(0, MAX_LABEL_LENGTH))}`;
+  return {
+    name,
+    at,
+    policy: 'deny',
+    capabilities: ['deny'],
+    problem: { ...content, text: `${start}: ${content.text}` },
+  };
 }
 
 function labelProblem({ name }: AclResource, { key, labels, at }: Hcl1Entry): Problem | undefined {
@@ -84,17 +90,19 @@ function labelProblem({ name }: AclResource, { key, labels, at }: Hcl1Entry): Pr
 
 function contentOf(resource: AclResource, body: Hcl1Value): Pick<LabelledRule, 'policy' | 'capabilities'> | Problem {
   if (body.kind !== 'object') return { at: body.at, text: 'expected a block with capabilities or a policy' };
-  const words = new Map<string, readonly string[]>();
+  let policy: string | undefined;
+  let listed: readonly string[] | undefined;
   for (const entry of body.entries) {
     const { key, at } = entry;
     if (!ATTRIBUTES.includes(key)) return { at, text: unknownWord('attribute', key, ATTRIBUTES) };
-    if (words.has(key)) return { at, text: `${key} is set twice` };
+    if ((key === 'policy' ? policy : listed) !== undefined) return { at, text: `${key} is set twice` };
     const found = key === 'policy' ? policyOf(resource, entry) : capabilitiesOf(resource, entry);
     if ('text' in found) return found;
-    words.set(key, found);
+    if (key === 'policy') policy = found[0];
+    else listed = found;
   }
-  const policy = words.get('policy')?.[0] ?? '';
-  return { policy, capabilities: expandCapabilities(resource, policy, words.get('capabilities')) };
+  policy ??= '';
+  return { policy, capabilities: expandCapabilities(resource, policy, listed) };
 }
 
 function policyOf(resource: AclResource, { value }: Hcl1Entry): readonly string[] | Problem {
@@ -110,8 +118,10 @@ function knownWords(what: string, values: readonly Hcl1Value[], known: readonly 
   const words: string[] = [];
   for (const value of values) {
     if (value.kind !== 'string') return { at: value.at, text: `a ${what} must be a string` };
-    if (!known.includes(value.text)) return { at: value.at, text: unknownWord(what, value.text, known) };
-    words.push(value.text);
+    // The declared string is shared, and compares by identity.
+    const word = known[known.indexOf(value.text)];
+    if (word === undefined) return { at: value.at, text: unknownWord(what, value.text, known) };
+    words.push(word);
   }
   return words;
 }

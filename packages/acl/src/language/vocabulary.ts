@@ -25,7 +25,7 @@ const COARSE = [
   'read-scaling-policy',
   'read-job-scaling',
   'scale-job',
-];
+] as const;
 const FINE = [
   'register-job',
   'revert-job',
@@ -45,28 +45,35 @@ const FINE = [
   'pause-allocation',
   'force-periodic-job',
   'delete-service-registration',
-];
+] as const;
 /** Enterprise capabilities, which every edition accepts. */
-const ENTERPRISE = ['sentinel-override', 'submit-recommendation'];
+const ENTERPRISE = ['sentinel-override', 'submit-recommendation'] as const;
 /** Steppe's own. No policy word stands for them, so that a policy from Nomad grants no more than it did there. */
-const OWN = ['alloc-port-forward', 'alloc-profile'];
+const OWN = ['alloc-port-forward', 'alloc-profile'] as const;
+const VARIABLE = ['list', 'read', 'write', 'destroy', 'deny'] as const;
+const OPERATOR = ['deny', 'snapshot-save', 'license-read', 'keyring-rotate', 'keyring-read', 'keyring-delete'] as const;
+const SENTINEL = ['deny', 'sentinel-read', 'sentinel-submit', 'sentinel-delete'] as const;
+
+type Granted<Words extends readonly string[]> = Exclude<Words[number], 'deny'>;
+
+/** What Nomad's kinds of rules can allow. */
+export interface BuiltInCapabilities {
+  readonly namespace: Granted<typeof COARSE | typeof FINE | typeof ENTERPRISE | typeof OWN>;
+  readonly variables: Granted<typeof VARIABLE>;
+  readonly node_pool: 'delete' | 'read' | 'write';
+  readonly host_volume: 'mount-readonly' | 'mount-readwrite';
+  readonly agent: 'read' | 'write';
+  readonly node: 'read' | 'write';
+  readonly operator: 'read' | 'write' | Granted<typeof OPERATOR>;
+  readonly sentinel: Granted<typeof SENTINEL>;
+  readonly quota: 'read' | 'write';
+  readonly plugin: 'list' | 'read';
+}
 
 export const NAMESPACE_CAPABILITIES: ReadonlySet<string> = new Set([...COARSE, ...FINE, ...ENTERPRISE, ...OWN]);
-export const VARIABLE_CAPABILITIES: ReadonlySet<string> = new Set(['list', 'read', 'write', 'destroy', 'deny']);
-export const OPERATOR_CAPABILITIES: ReadonlySet<string> = new Set([
-  'deny',
-  'snapshot-save',
-  'license-read',
-  'keyring-rotate',
-  'keyring-read',
-  'keyring-delete',
-]);
-export const SENTINEL_CAPABILITIES: ReadonlySet<string> = new Set([
-  'deny',
-  'sentinel-read',
-  'sentinel-submit',
-  'sentinel-delete',
-]);
+export const VARIABLE_CAPABILITIES: ReadonlySet<string> = new Set(VARIABLE);
+export const OPERATOR_CAPABILITIES: ReadonlySet<string> = new Set(OPERATOR);
+export const SENTINEL_CAPABILITIES: ReadonlySet<string> = new Set(SENTINEL);
 
 /** Policy words of most kinds. `scale` has a meaning only for namespaces, but is accepted everywhere. */
 export const LEVEL_WORDS: ReadonlySet<string> = new Set(['deny', 'read', 'write', 'scale']);

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { allowedCapabilities } from '../decision/allowed-capabilities.js';
 import { allows, resourceCheck } from '../decision/checks.js';
 import { compileAcl } from '../decision/compile-acl.js';
 import { parsePolicy } from '../language/parse-policy.js';
@@ -113,5 +114,25 @@ test('an explanation agrees with the model, cites real lines, and has a working 
       }
     }),
     { numRuns: 100 },
+  );
+});
+
+test('the allowed capabilities are those whose checks pass', () => {
+  const additive = createAcl({ invoice: DEFINITION, order: DEFINITION }, { grants: 'additive' });
+  fc.assert(
+    fc.property(policySets, questions, (policies, asked) => {
+      const texts = named(policies, asHcl);
+      const stored = compileAcl(texts.map(({ rules }) => parsePolicy(portableRules(rules, RESOURCES))));
+      const added = additive.compile(texts);
+      for (const [kind, name] of asked) {
+        const expected = CAPABILITIES.filter((each) => model(policies.flat(), kind, name, each));
+        expect(allowedCapabilities(acl.compile(texts), kind, name)).toEqual(expected);
+        expect(allowedCapabilities(stored, { name: kind, ...DEFINITION }, name)).toEqual(expected);
+        expect(allowedCapabilities(added, kind, name)).toEqual(
+          CAPABILITIES.filter((each) => added.allows(kind, name, each)),
+        );
+      }
+    }),
+    { numRuns: 40 },
   );
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { allowedCapabilities } from '../decision/allowed-capabilities.js';
 import { createAcl } from './create-acl.js';
 
 const RESOURCES = {
@@ -83,6 +84,14 @@ describe('policies', () => {
     expect(compile().allows('invoice', 'a', 'view')).toBe(false);
   });
 
+  test('leave the cache when it has too many, or too much text', () => {
+    const first = of('');
+    for (let n = 0; n < 512; n += 1) of(`#${n}`);
+    const second = of('');
+    for (let n = 0; n < 17; n += 1) of(`#${n}`.padEnd(1_000_000 + n));
+    expect(new Set([first, second, of('')]).size).toBe(3);
+  });
+
   test('that are not checked strictly ignore unknown blocks, and deny the labels of invalid ones', () => {
     const rules = 'order "*" {}\ninvoice "*" { policy = "read" }\ninvoice "a" { capabilities = ["view", "void"] }';
     const permissions = createAcl(RESOURCES, { isStrict: false }).compile([{ name: 'p', rules }]);
@@ -151,4 +160,21 @@ test('an explanation names the policy and line, and proposes a rule', () => {
   });
   for (const name of ['a*', 'a'.repeat(300), '${'])
     expect(permissions.explain('invoice', name, 'pay').grant).toBeUndefined();
+});
+
+test('the allowed capabilities have the type of their resource, and follow a wrapper', () => {
+  const permissions = of('invoice "*" { policy = "write" }');
+  const listed: ('view' | 'approve' | 'pay')[] = allowedCapabilities(permissions, 'invoice', 'a');
+  expect(listed).toEqual(['view', 'approve']);
+  expect(allowedCapabilities({ ...permissions, allows: () => true }, 'node', 'a')).toEqual(['reboot']);
+  // @ts-expect-error -- no such resource
+  expect(() => allowedCapabilities(permissions, 'invoce', 'a')).toThrow('did you mean "invoice"?');
+  expect(() => allowedCapabilities(permissions, 'invoice', '')).toThrow('must be a non-empty string');
+});
+
+test('methods work without their objects, and definitions may be proxies', () => {
+  const proxied = createAcl({ node: { capabilities: new Proxy(['reboot'], {}) } });
+  // oxlint-disable-next-line typescript/unbound-method -- the subject of this test
+  const { allows, explain } = proxied.compile([{ name: 'p', rules: { node: { a: { capabilities: ['reboot'] } } } }]);
+  expect([allows('node', 'a', 'reboot'), explain('node', 'b', 'reboot').allowed]).toEqual([true, false]);
 });

@@ -35,7 +35,7 @@ export function createAcl<const Resources extends ResourceDefinitions>(
   options: CreateAclOptions = {},
 ): AccessControl<Resources> {
   const compiler = createPolicyCompiler<Resources>(definitions, options);
-  const byName = new Map(resourcesOf(definitions).map((resource) => [resource.name, resource]));
+  const byName = resourcesOf(definitions);
   return {
     ...compiler,
     middleware(resource, capability, options) {

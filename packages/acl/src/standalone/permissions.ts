@@ -1,13 +1,12 @@
-import type { Hcl1Entry } from '@steppe/hcl/browser/internal';
 import { AdditiveTable } from '../decision/additive-table.js';
 import { tableOf, type RuleTable } from '../decision/rule-table.js';
 import { checkInvalid } from '../errors.js';
 import { explainAdditive, explainResource, type SourcedRule } from '../explain/explain-resource.js';
 import type { Explanation } from '../explain/explanation.js';
 import { checkCapability, checkName, type AclResource } from '../language/resource.js';
-import { resourceRules } from '../language/resource-rules.js';
+import type { ResourceRule } from '../language/resource-rules.js';
 import { unknownWord } from '../language/unknown-word.js';
-import type { CapabilityOf, ResourceDefinitions } from './policy.js';
+import { readPolicy, type CapabilityOf, type PolicyText, type ResourceDefinitions } from './policy.js';
 
 /**
  * The permissions of a set of policies. Immutable. Both methods throw ACL_CHECK_INVALID for an unknown resource or capability,
@@ -27,15 +26,9 @@ export interface Permissions<Resources extends ResourceDefinitions = ResourceDef
   ): Explanation;
 }
 
-interface ParsedPolicy {
-  readonly name: string;
-  readonly entries: readonly Hcl1Entry[];
-}
-
-interface Compiled {
-  readonly resource: AclResource;
-  readonly rules: readonly SourcedRule[];
-  readonly table: RuleTable | AdditiveTable;
+interface CompileOptions {
+  readonly isStrict: boolean;
+  readonly isAdditive: boolean;
 }
 
 /** @throws ACL_CHECK_INVALID */
@@ -45,36 +38,69 @@ export function ofResource<T>(byName: ReadonlyMap<string, T>, resource: string):
   return found;
 }
 
+/** Its methods are bound, so that callers can destructure them. */
 export class CompiledPermissions implements Permissions {
-  readonly #compiled: ReadonlyMap<string, Compiled>;
+  readonly #resources: ReadonlyMap<string, AclResource>;
+  readonly #policies: readonly PolicyText[];
+  readonly #isAdditive: boolean;
+  /** Only of the resources that have rules. */
+  readonly #tables = new Map<string, RuleTable | AdditiveTable>();
+  /** Read again for the first explanation, because most sets in the cache never give one. */
+  #sourced: Map<string, readonly SourcedRule[]> | undefined;
 
+  /** @throws ACL_POLICY_INVALID */
   constructor(
-    resources: readonly AclResource[],
-    policies: readonly ParsedPolicy[],
-    { isAdditive }: { readonly isAdditive: boolean },
+    resources: ReadonlyMap<string, AclResource>,
+    policies: readonly PolicyText[],
+    { isStrict, isAdditive }: CompileOptions,
   ) {
-    this.#compiled = new Map(
-      resources.map((resource) => {
-        const rules = policies.flatMap(({ name, entries }) =>
-          resourceRules(resource, entries).map((rule) => ({ source: name, rule })),
-        );
-        const plain = rules.map(({ rule }) => rule);
-        return [resource.name, { resource, rules, table: isAdditive ? new AdditiveTable(plain) : tableOf(plain) }];
-      }),
-    );
+    this.#resources = resources;
+    this.#policies = policies;
+    this.#isAdditive = isAdditive;
+    for (const [kind, rules] of this.#read(isStrict, (rule) => rule))
+      this.#tables.set(kind, isAdditive ? new AdditiveTable(rules) : tableOf(rules));
   }
 
-  allows(kind: string, name: string, capability: string): boolean {
-    const { resource, table } = ofResource(this.#compiled, kind);
+  readonly allows = (kind: string, name: string, capability: string): boolean => {
+    const resource = ofResource(this.#resources, kind);
     checkCapability(resource, capability);
     checkName(resource, name);
-    return table.allows(name, capability);
-  }
+    return this.#tables.get(kind)?.allows(name, capability) === true;
+  };
 
-  explain(kind: string, name: string, capability: string): Explanation {
+  readonly explain = (kind: string, name: string, capability: string): Explanation => {
     const isAllowed = this.allows(kind, name, capability);
-    const { resource, rules, table } = ofResource(this.#compiled, kind);
-    const ask = { resource, name, capability };
-    return table instanceof AdditiveTable ? explainAdditive(rules, ask, isAllowed) : explainResource(rules, ask);
+    this.#sourced ??= this.#read(false, (rule, source) => ({ source, rule }));
+    const rules = this.#sourced.get(kind) ?? [];
+    const ask = { resource: ofResource(this.#resources, kind), name, capability };
+    return this.#isAdditive ? explainAdditive(rules, ask, isAllowed) : explainResource(rules, ask);
+  };
+
+  readonly declaredCapabilities = (kind: string): readonly string[] => ofResource(this.#resources, kind).capabilities;
+
+  #read<T>(isStrict: boolean, convert: (rule: ResourceRule, source: string) => T): Map<string, readonly T[]> {
+    const byKind = new Map<string, T[]>();
+    for (const policy of this.#policies) {
+      for (const [kind, rules] of readPolicy(policy, this.#resources, isStrict)) {
+        const all = byKind.get(kind) ?? [];
+        for (const rule of rules) all.push(convert(rule, policy[0]));
+        byKind.set(kind, all);
+      }
+    }
+    return byKind;
   }
+}
+
+/**
+ * Lists the capabilities for which `allows` is true, in the order of their declaration.
+ * @throws ACL_CHECK_INVALID for an unknown resource or an empty name
+ */
+export function permittedCapabilities<Resources extends ResourceDefinitions, Kind extends keyof Resources & string>(
+  permissions: Permissions<Resources>,
+  resource: Kind,
+  name: string,
+): CapabilityOf<Resources[Kind]>[] {
+  const { declaredCapabilities } = Object(permissions) as Partial<CompiledPermissions>;
+  if (declaredCapabilities === undefined) throw checkInvalid('allowedCapabilities needs the result of compile');
+  return [...new Set(declaredCapabilities(resource))].filter((each) => permissions.allows(resource, name, each));
 }

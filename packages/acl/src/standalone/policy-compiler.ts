@@ -3,7 +3,7 @@ import { policyInvalid } from '../errors.js';
 import { checkResource, type AclResource } from '../language/resource.js';
 import { unknownWord } from '../language/unknown-word.js';
 import { CompiledPermissions, type Permissions } from './permissions.js';
-import { policyText, readPolicy, type CapabilityOf, type Policy, type ResourceDefinitions } from './policy.js';
+import { policyText, type CapabilityOf, type Policy, type ResourceDefinitions } from './policy.js';
 
 export interface CreateAclOptions {
   /**
@@ -36,6 +36,8 @@ export type Consistent<Resources extends ResourceDefinitions> = {
 
 /** Maximum number of compiled policy sets in the cache. */
 const COMPILED_SETS = 512;
+/** Maximum length of their texts together. A set that is longer than a quarter of it counts as a quarter. */
+const CACHED_CHARACTERS = 16 * 1024 * 1024;
 const GRANTS: readonly string[] = ['most-specific', 'additive'];
 const DEFINITION_KEYS: readonly string[] = ['capabilities', 'policies'];
 
@@ -52,20 +54,22 @@ export function createPolicyCompiler<const Resources extends ResourceDefinitions
   const { isStrict = true, grants = 'most-specific' } = options;
   if (!GRANTS.includes(grants)) throw new TypeError(`createAcl: grants: ${unknownWord('value', grants, GRANTS)}`);
   const resources = resourcesOf(definitions);
-  const cache = new LRUCache<string, CompiledPermissions>({ max: COMPILED_SETS });
+  const cache = new LRUCache<string, CompiledPermissions>({
+    // `max` would allocate every slot at once, so each set counts as at least its share.
+    maxSize: CACHED_CHARACTERS,
+    sizeCalculation: (_, key) =>
+      Math.min(Math.max(key.length, CACHED_CHARACTERS / COMPILED_SETS), CACHED_CHARACTERS / 4),
+  });
 
   function compile(policies: unknown): CompiledPermissions {
     if (!Array.isArray(policies)) throw policyInvalid('expected a list of policies');
     const texts = Array.from(policies, policyText);
-    const key = JSON.stringify(texts);
-    const permissions =
-      cache.get(key) ??
-      new CompiledPermissions(
-        resources,
-        texts.map(([name, text]) => ({ name, entries: readPolicy(name, text, isStrict ? resources : undefined) })),
-        { isAdditive: grants === 'additive' },
-      );
-    cache.set(key, permissions);
+    const key = texts.map(([name, text]) => `${name.length},${text.length},${name}${text}`).join('');
+    let permissions = cache.get(key);
+    if (permissions === undefined) {
+      permissions = new CompiledPermissions(resources, texts, { isStrict, isAdditive: grants === 'additive' });
+      cache.set(key, permissions);
+    }
     return permissions;
   }
 
@@ -73,15 +77,17 @@ export function createPolicyCompiler<const Resources extends ResourceDefinitions
 }
 
 /** Validates and copies the definitions, so that later changes cannot disagree with the cache. */
-export function resourcesOf(definitions: ResourceDefinitions): readonly AclResource[] {
+export function resourcesOf(definitions: ResourceDefinitions): ReadonlyMap<string, AclResource> {
   const resources = Object.entries(Object(definitions) as ResourceDefinitions).map(([name, definition]) => {
     const resource = { ...definition, name };
     checkResource(resource);
     const unknown = Object.keys(definition).find((key) => !DEFINITION_KEYS.includes(key));
     if (unknown !== undefined)
       throw new TypeError(`invalid ACL resource "${name}": ${unknownWord('key', unknown, DEFINITION_KEYS)}`);
-    return structuredClone(resource);
+    // `structuredClone` refuses proxies, such as the reactive objects of a page.
+    const policies = Object.entries(resource.policies ?? {}).map(([word, granted]) => [word, [...granted]] as const);
+    return { name, capabilities: [...resource.capabilities], policies: Object.fromEntries(policies) };
   });
   if (resources.length === 0) throw new TypeError('createAcl needs at least one resource');
-  return resources;
+  return new Map(resources.map((resource) => [resource.name, resource]));
 }

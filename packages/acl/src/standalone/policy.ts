@@ -3,7 +3,7 @@ import { parseHcl1, type Hcl1Entry, type Hcl1SyntaxDetail, type Position } from 
 import { policyInvalid } from '../errors.js';
 import { byteLength, MAX_POLICY_BYTES } from '../language/policy-size.js';
 import type { AclResource, ResourceDefinition } from '../language/resource.js';
-import { findProblem } from '../language/resource-rules.js';
+import { findProblem, resourceRules, type ResourceRule } from '../language/resource-rules.js';
 
 /** Kinds of resources, by the name of their blocks. */
 export type ResourceDefinitions = Readonly<Record<string, ResourceDefinition>>;
@@ -25,34 +25,48 @@ export interface Policy<Resources extends ResourceDefinitions = ResourceDefiniti
     | { readonly [Kind in keyof Resources]?: Readonly<Record<string, RuleObject<Resources[Kind]>>> };
 }
 
+export type PolicyText = readonly [name: string, text: string];
+
 /** The name and text of a policy from untyped code. An object becomes indented JSON. @throws ACL_POLICY_INVALID */
-export function policyText(policy: unknown): readonly [name: string, text: string] {
+export function policyText(policy: unknown): PolicyText {
   const { name, rules } = Object(policy) as { readonly name?: unknown; readonly rules?: unknown };
   if (typeof name !== 'string') throw policyInvalid('a policy must be an object with a name and rules');
   if (typeof rules === 'string') return [name, rules];
   if (!isRecord(rules)) throw invalid(name, 'rules must be a string or a plain object');
   try {
-    return [name, JSON.stringify(rules, plainData, 2)];
+    // A replacer makes the encoder several times slower.
+    return [name, JSON.stringify(rules, isLiteral(rules, RULE_DEPTH) ? undefined : plainData, 2)];
   } catch (error) {
     throw invalid(name, errorMessage(error));
   }
 }
 
 /**
- * The top-level entries of a policy.
- * @param resources - all that the policy may mention; `undefined` checks only the syntax
+ * The rules of a policy, for each resource that it mentions.
+ * @param isStrict - false checks only the syntax
  * @throws ACL_POLICY_INVALID
  */
 export function readPolicy(
-  name: string,
-  text: string,
-  resources: readonly AclResource[] | undefined,
-): readonly Hcl1Entry[] {
-  if (byteLength(text) > MAX_POLICY_BYTES) throw invalid(name, `the text is longer than ${MAX_POLICY_BYTES} bytes`);
+  [name, text]: PolicyText,
+  resources: ReadonlyMap<string, AclResource>,
+  isStrict: boolean,
+): ReadonlyMap<string, readonly ResourceRule[]> {
+  // A UTF-16 unit has at most three bytes.
+  if (text.length * 3 > MAX_POLICY_BYTES && byteLength(text) > MAX_POLICY_BYTES)
+    throw invalid(name, `the text is longer than ${MAX_POLICY_BYTES} bytes`);
   const entries = entriesOf(name, text);
-  const problem = resources && findProblem(resources, entries);
+  const byKind = new Map<string, readonly ResourceRule[]>();
+  let isValid = true;
+  for (const { key } of entries) {
+    if (byKind.has(key)) continue;
+    const resource = resources.get(key);
+    const rules = resource && resourceRules(resource, entries);
+    if (rules !== undefined) byKind.set(key, rules);
+    isValid &&= rules?.every((rule) => rule.problem === undefined) === true;
+  }
+  const problem = isStrict && !isValid ? findProblem([...resources.values()], entries) : undefined;
   if (problem !== undefined) throw invalid(name, problem.text, problem.at);
-  return entries;
+  return byKind;
 }
 
 function entriesOf(name: string, text: string): readonly Hcl1Entry[] {
@@ -66,6 +80,20 @@ function entriesOf(name: string, text: string): readonly Hcl1Entry[] {
 }
 
 const isRecord = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object Object]';
+
+/** The levels of a policy: kinds, labels, attributes and capabilities. */
+const RULE_DEPTH = 4;
+
+/** Whether a value has only strings, arrays and object literals, in at most this many levels. */
+function isLiteral(value: unknown, depth: number): boolean {
+  if (typeof value === 'string' || value === undefined) return true;
+  if (depth === 0 || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Array.prototype) return (value as unknown[]).every((item) => isLiteral(item, depth - 1));
+  return (
+    prototype === Object.prototype && Object.keys(value).every((key) => isLiteral(Reflect.get(value, key), depth - 1))
+  );
+}
 
 /** Rejects what JSON would silently drop, such as the content of a `Map`, because it might be a deny. */
 function plainData(key: string, value: unknown): unknown {

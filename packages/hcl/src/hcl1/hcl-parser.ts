@@ -62,10 +62,10 @@ class Hcl1Parser {
   /** Reads one entry and an optional comma. */
   #parseEntry(): Hcl1Entry {
     const { at } = this.#token;
-    const [key, ...labels] = this.#parseKeys();
+    const keys = this.#parseKeys();
     const value = this.#stands('LBRACE') ? this.#parseObject() : this.#parseAssigned();
     if (this.#stands('COMMA')) this.#take();
-    return { key: key as string, labels, value, at };
+    return { key: keys[0] as string, labels: keys.slice(1), value, at };
   }
 
   /** Reads one or more keys, up to a brace or an equals sign. */

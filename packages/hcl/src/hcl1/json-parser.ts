@@ -1,7 +1,6 @@
 import { Cursor } from './cursor.js';
 import { MAX_DEPTH, syntaxError, type Hcl1Entry, type Hcl1Object, type Hcl1Value } from './document.js';
 
-const BLANK = /[ \t\r\n]+/y;
 // JSON strings must not contain unescaped control characters.
 // oxlint-disable-next-line no-control-regex
 const STRING = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
@@ -114,6 +113,8 @@ class JsonParser {
   }
 
   #parseString(): string {
+    const plain = this.#cursor.takePlainString();
+    if (plain !== undefined) return plain;
     const at = this.#cursor.position();
     const literal = this.#cursor.take(STRING);
     if (literal === undefined)
@@ -122,7 +123,7 @@ class JsonParser {
   }
 
   #skip(): void {
-    this.#cursor.take(BLANK);
+    this.#cursor.skipBlanks();
   }
 
   #unexpected(wanted: string): Error {

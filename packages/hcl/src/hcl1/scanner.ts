@@ -31,20 +31,18 @@ export interface Token {
 const COMMENT = /#[^\n]*|\/\/[^\n]*/y;
 const IDENTIFIER = /[\p{L}_][\p{L}\p{Nd}_.-]*/uy;
 const NUMBER = /-?(?:0[xX][0-9a-fA-F]+|\d+(?:\.\d*)?(?:[eE][+-]?\d+)?|\.\d+(?:[eE][+-]?\d+)?)/y;
-/** A string without escapes and templates, as almost all are. */
-const PLAIN_TEXT = /"[^"\\$\n]*"/y;
 
-const PUNCTUATION: Readonly<Record<string, TokenKind>> = {
-  '{': 'LBRACE',
-  '}': 'RBRACE',
-  '[': 'LBRACK',
-  ']': 'RBRACK',
-  ',': 'COMMA',
-  '=': 'ASSIGN',
-  '.': 'PERIOD',
-  '+': 'ADD',
-  '-': 'SUB',
-};
+const PUNCTUATION: ReadonlyMap<string, TokenKind> = new Map([
+  ['{', 'LBRACE'],
+  ['}', 'RBRACE'],
+  ['[', 'LBRACK'],
+  [']', 'RBRACK'],
+  [',', 'COMMA'],
+  ['=', 'ASSIGN'],
+  ['.', 'PERIOD'],
+  ['+', 'ADD'],
+  ['-', 'SUB'],
+]);
 
 /** `-1` and `.5` are numbers; other hyphens and dots are not. */
 const MAY_START_NUMBER: ReadonlySet<TokenKind> = new Set(['SUB', 'PERIOD']);
@@ -74,8 +72,8 @@ export class Scanner {
     const at = cursor.position();
     const char = cursor.peek();
     if (char === '') return { kind: 'EOF', text: '', at: this.#end(at) };
-    if (char === '"') return { kind: 'STRING', text: this.#scanQuoted(), at };
-    const kind = PUNCTUATION[char];
+    if (char === '"') return { kind: 'STRING', text: cursor.takePlainString() ?? readQuoted(cursor), at };
+    const kind = PUNCTUATION.get(char);
     if (kind !== undefined && !(MAY_START_NUMBER.has(kind) && DIGIT.test(cursor.peek(1)))) {
       cursor.offset += 1;
       return { kind, text: char, at };
@@ -102,11 +100,6 @@ export class Scanner {
     throw syntaxError(at, char === '/' ? "expected '/' for comment" : `illegal char${LOOKALIKES[char] ?? ''}`);
   }
 
-  #scanQuoted(): string {
-    const plain = this.#cursor.take(PLAIN_TEXT);
-    return plain === undefined ? readQuoted(this.#cursor) : plain.slice(1, -1);
-  }
-
   /** As in Nomad, a word, number or comment at the very end of the text moves the end by one column. */
   #end(at: Position): Position {
     return this.#ranIntoEnd ? { line: at.line, column: at.column + 1 } : at;
@@ -114,22 +107,8 @@ export class Scanner {
 
   #skip(): void {
     const cursor = this.#cursor;
-    for (;;) {
-      switch (cursor.peek()) {
-        case ' ':
-        case '\n':
-        case '\t':
-        case '\r':
-          cursor.offset += 1;
-          break;
-        case '#':
-        case '/':
-          if (!this.#scanComment()) return;
-          break;
-        default:
-          return;
-      }
-    }
+    do cursor.skipBlanks();
+    while ((cursor.peek() === '#' || cursor.peek() === '/') && this.#scanComment());
   }
 
   /** Skips a comment; returns false if a slash does not start one. */
