@@ -107,3 +107,17 @@ test('nested lists of problems are split', () => {
     'A: D: four',
   ]);
 });
+
+test('warns about each part of an object that its JSON would lack', () => {
+  const Tasks = [{ Name: 'a', Driver: 'lxc', Env: {}, Config: { args: new Set(['a']), at: new Date(0), size: 1n } }];
+  const { warnings } = checkJob({
+    ID: 'a',
+    Meta: new Map([['a', 'b']]),
+    TaskGroups: [{ Name: 'a', Count: Number.NaN, Tasks }],
+  });
+  expect(warnings.map(({ message }) => message)).toEqual([
+    'Meta is lost in JSON, because it is an instance of Map',
+    'TaskGroups[0].Count is lost in JSON, because it is NaN',
+    'TaskGroups[0].Tasks[0].Config.args is lost in JSON, because it is an instance of Set',
+  ]);
+});

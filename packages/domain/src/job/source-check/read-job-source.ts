@@ -1,6 +1,6 @@
 import type { Diagnostic, Position } from '@steppe/hcl';
 import { decodeText, errorMessage, goQuote, isSteppeError, similarWord } from '@steppe/values';
-import { isObject } from '@steppe/values/internal';
+import { isObject, jsonProblem } from '@steppe/values/internal';
 import { jsonSyntaxProblem } from '../../specification/json-syntax.js';
 import { convertDurations } from '../document/durations.js';
 import { isEmpty, unknownFields, type UnknownField } from '../document/unknown-fields.js';
@@ -32,11 +32,31 @@ export function readJobSource(source: unknown, options: ReadOptions): ReadSource
     return failed({ message: 'a job must be given as a string, as bytes or as an object' });
   }
   // A server would get this text, without `undefined` and functions. Positions in it mean nothing to the caller.
-  const text = JSON.stringify(source, (_, value: unknown) => (typeof value === 'bigint' ? Number(value) : value));
+  const { text, losses } = encodeSource(source);
   const { json, errors, warnings } = readText(text, options);
   const unplaced = ({ message }: JobFinding): JobFinding => ({ message });
   const notes = convertDurations(json) ? [{ message: DURATION_STRINGS }] : [];
-  return { json, errors: errors.map(unplaced), warnings: [...warnings.map(unplaced), ...notes] };
+  return { json, errors: errors.map(unplaced), warnings: [...warnings.map(unplaced), ...losses, ...notes] };
+}
+
+/** The JSON of an object, and a warning for each part whose content it lacks, such as a `Map` or `NaN`. */
+function encodeSource(source: object): { readonly text: string; readonly losses: readonly JobFinding[] } {
+  const paths = new Map<unknown, string>();
+  const losses: JobFinding[] = [];
+  const text = JSON.stringify(source, function (this: unknown, key: string, value: unknown): unknown {
+    const parent = paths.get(this);
+    const path = parent === undefined ? '' : parent + (Array.isArray(this) ? `[${key}]` : `.${key}`);
+    const isNested = typeof value === 'object' && value !== null;
+    if (isNested) paths.set(value, path);
+    const mayBeLost = isNested
+      ? Object.keys(value).length === 0
+      : typeof value === 'number' || typeof value === 'function' || typeof value === 'symbol';
+    const lost = mayBeLost ? jsonProblem(value) : undefined;
+    if (lost !== undefined && losses.length < MAX_UNKNOWN_FIELDS)
+      losses.push({ message: `${path.slice(1) || 'the job'} is lost in JSON, because it is ${lost.kind}` });
+    return typeof value === 'bigint' ? Number(value) : value;
+  });
+  return { text, losses };
 }
 
 const failed = (error: JobFinding): ReadSource => ({ json: undefined, errors: [error], warnings: [] });
