@@ -4,5 +4,6 @@
  */
 export type { WorkPoolErrorDetail } from './errors.js';
 export type { WorkContext, WorkOptions, WorkPoolOptions } from './options.js';
+export { submitWork } from './submit-work.js';
 export { createWorkPool } from './work-pool.js';
 export type { WorkPool, WorkPoolStatus } from './work-pool.js';

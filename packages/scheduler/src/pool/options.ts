@@ -16,7 +16,7 @@ export interface WorkPoolOptions<Payload, Result> {
   readonly handle: (payload: Payload, context: WorkContext) => Result | PromiseLike<Result>;
   /** Number of workers; default 1. */
   readonly size?: number | undefined;
-  /** Maximum number of unfinished items, running or not; default: no limit. */
+  /** Maximum number of unfinished items, running or not, at which `run` rejects and `submitWork` waits; default: no limit. */
   readonly maxPending?: number | undefined;
   /**
    * Limits how often attempts start, retries included; default: no limit. `burst` attempts may start at once after a
@@ -53,6 +53,13 @@ export interface WorkOptions {
   readonly retries?: number | undefined;
   /** Default: the pool's. */
   readonly timeoutMs?: number | undefined;
+}
+
+/** Makes `run` wait for room. As an option, it also passes through the wrappers of a pool. */
+export const ON_ACCEPTED: unique symbol = Symbol.for('@steppe/scheduler/OnAccepted');
+
+export interface ItemOptions extends WorkOptions {
+  readonly [ON_ACCEPTED]?: () => void;
 }
 
 type Check = readonly [expected: string, isValid: (value: unknown) => boolean];

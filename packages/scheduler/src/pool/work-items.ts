@@ -16,7 +16,8 @@ import { AsyncResource } from 'node:async_hooks';
 import { describeThrown } from './describe-thrown.js';
 import { poolFull, timedOut } from './errors.js';
 import { WORK_POOL_METRICS } from './metrics.js';
-import type { WorkOptions, WorkPoolOptions } from './options.js';
+import { ON_ACCEPTED, type ItemOptions, type WorkPoolOptions } from './options.js';
+import { WaitingLine } from './waiting-line.js';
 import { WorkAttempt } from './work-attempt.js';
 import { WorkQueue, type Ticket } from './work-queue.js';
 
@@ -30,6 +31,8 @@ export interface WorkCounts {
   readonly completed: number;
   /** Rejected after they were accepted, which includes those that were canceled. */
   readonly failed: number;
+  /** Waiting for room in `submitWork`, and not yet accepted. Absent if there are none. */
+  readonly waiting?: number;
 }
 
 interface Item<Payload, Result> {
@@ -64,11 +67,13 @@ export class WorkItems<Payload, Result> {
   readonly #metrics: Metrics;
   readonly #queue: WorkQueue<Item<Payload, Result>>;
   readonly #pending = new Set<Work<Payload, Result>>();
+  readonly #line = new WaitingLine();
   readonly #counts = { running: 0, delayed: 0, completed: 0, failed: 0 };
   readonly #onReady: () => void;
   readonly #bucket: TokenBucket | undefined;
   /** Runs while items wait for the rate limit. */
   #refill: Timer | undefined;
+  #hasObserverFailed = false;
   #idle: Deferred<void> | undefined;
 
   /** @param onReady - called whenever one more item can start */
@@ -102,18 +107,24 @@ export class WorkItems<Payload, Result> {
 
   counts(): WorkCounts {
     const { running, delayed } = this.#counts;
-    return { queued: this.#pending.size - running - delayed, ...this.#counts };
+    const waiting = this.#line.length;
+    return { queued: this.#pending.size - running - delayed, ...this.#counts, ...(waiting > 0 && { waiting }) };
   }
 
   /** @throws WORK_POOL_FULL, or the reason of an aborted signal */
   add(
     payload: Payload,
-    { priority = 0, key, signal, retries, timeoutMs }: WorkOptions,
+    options: ItemOptions,
     { resolve, reject }: Pick<Item<Payload, Result>, 'resolve' | 'reject'>,
   ): void {
+    const { priority = 0, key, signal, retries, timeoutMs, [ON_ACCEPTED]: onAccepted } = options;
     const pool = this.#options;
     signal?.throwIfAborted();
-    if (this.#pending.size >= (pool.maxPending ?? NO_LIMIT)) throw poolFull(this.#pending.size);
+    if (this.#pending.size >= (pool.maxPending ?? NO_LIMIT)) {
+      if (onAccepted === undefined) throw poolFull(this.#pending.size);
+      this.#line.join(() => this.add(payload, options, { resolve, reject }), reject, signal);
+      return;
+    }
     const item: Item<Payload, Result> = {
       payload,
       scope: new AsyncResource('WorkPoolItem'),
@@ -130,8 +141,9 @@ export class WorkItems<Payload, Result> {
     };
     const work = this.#queue.add(item, priority, key);
     this.#pending.add(work);
+    onAccepted?.();
     if (signal !== undefined) item.unsubscribe = onAbort(signal, (reason) => this.#cancel(work, reason));
-    this.#metrics.setGauge(WORK_POOL_METRICS.pending, this.#pending.size);
+    this.#reportPending();
   }
 
   /** Makes one attempt at the next item; `undefined` if none can start. Never rejects. */
@@ -144,6 +156,10 @@ export class WorkItems<Payload, Result> {
       if (this.#queue.hasReady) this.#onReady();
     }
     return work.item.scope.runInAsyncScope(() => this.#attempt(work));
+  }
+
+  refuseWaiting(reason: unknown): void {
+    this.#line.rejectAll(reason);
   }
 
   cancelAll(reason: unknown): void {
@@ -165,10 +181,12 @@ export class WorkItems<Payload, Result> {
     const timeout = item.timeoutMs === NO_LIMIT ? undefined : clock.setTimer(item.timeoutMs, () => this.#timeOut(item));
     const outcome = await attempt.run(item.attempts, (context) => this.#options.handle(item.payload, context));
     timeout?.cancel();
-    this.#metrics.addSample(WORK_POOL_METRICS.attempt, clock.monotonic() - startedMs, { outcome: outcome.kind });
-    if (outcome.kind === 'abandoned') {
-      this.#logger.warn('abandoned a handler that ignores its signal', { reason: describeThrown(outcome.error) });
-    }
+    this.#observe(() => {
+      this.#metrics.addSample(WORK_POOL_METRICS.attempt, clock.monotonic() - startedMs, { outcome: outcome.kind });
+      if (outcome.kind === 'abandoned') {
+        this.#logger.warn('abandoned a handler that ignores its signal', { reason: describeThrown(outcome.error) });
+      }
+    });
     if (outcome.kind === 'completed') item.resolve(outcome.result);
     else if (outcome.kind === 'failed') this.#rejectUnlessRetried(item, outcome.error);
     item.running = undefined;
@@ -191,6 +209,8 @@ export class WorkItems<Payload, Result> {
     try {
       const isRetried: unknown =
         item.attempts <= item.retries && (this.#options.shouldRetry?.(error, item.payload) ?? true);
+      // The item fails below, so the rejection of an asynchronous function must not end the process too.
+      if (isRetried instanceof Promise) isRetried.catch(() => undefined);
       if (typeof isRetried !== 'boolean') throw new TypeError('shouldRetry must return a boolean', { cause: error });
       if (!isRetried) rejectItem(item, error);
     } catch (thrown) {
@@ -203,11 +223,13 @@ export class WorkItems<Payload, Result> {
     const { backoffMs = DEFAULTS.backoffMs, maxBackoffMs = DEFAULTS.maxBackoffMs } = this.#options;
     item.backoff ??= new Backoff({ baseMs: backoffMs, maxMs: maxBackoffMs }, this.#random);
     const delayMs = item.backoff.next();
-    this.#logger.warn('attempt failed, retrying', {
-      attempt: item.attempts,
-      delay_ms: Math.round(delayMs),
-      error: describeThrown(error),
-    });
+    this.#observe(() =>
+      this.#logger.warn('attempt failed, retrying', {
+        attempt: item.attempts,
+        delay_ms: Math.round(delayMs),
+        error: describeThrown(error),
+      }),
+    );
     this.#counts.delayed += 1;
     item.delay = this.#clock.setTimer(delayMs, () => {
       this.#endDelay(item);
@@ -236,12 +258,32 @@ export class WorkItems<Payload, Result> {
     this.#pending.delete(work);
     item.unsubscribe?.();
     this.#counts[item.isRejected ? 'failed' : 'completed'] += 1;
-    this.#metrics.setGauge(WORK_POOL_METRICS.pending, this.#pending.size);
+    // At once, so that no newcomer takes the place, and the pool is not idle in between.
+    this.#line.admitOne();
+    this.#reportPending();
     if (this.#pending.size > 0) return;
     this.#refill?.cancel();
     this.#refill = undefined;
     this.#idle?.resolve();
     this.#idle = undefined;
+  }
+
+  #reportPending(): void {
+    this.#observe(() => this.#metrics.setGauge(WORK_POOL_METRICS.pending, this.#pending.size));
+  }
+
+  /** A logger or metrics that throw must neither lose an item nor end the process. */
+  #observe(report: () => void): void {
+    try {
+      report();
+    } catch (error) {
+      if (this.#hasObserverFailed) return;
+      this.#hasObserverFailed = true;
+      process.emitWarning(
+        `the logger or the metrics of a work pool failed: ${describeThrown(error)}`,
+        'WorkPoolWarning',
+      );
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { MetricsRegistry, sleep } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -274,4 +274,14 @@ test.each([
   [{ perMinute: 1 }, 'option "rateLimit.perMinute" is unknown'],
 ])('the rate limit %j is refused', (rateLimit, message) => {
   expect(() => createPool({ rateLimit: rateLimit as never })).toThrow(message);
+});
+
+test('survives a logger and metrics that throw, and warns once', async () => {
+  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
+  const broken = { warn: fail, addSample: fail, setGauge: fail } as never;
+  const handle = (name: string, { attempt }: WorkContext): string => (attempt === 1 ? fail(name) : name);
+  const result = outcome(createPool({ handle, retries: 1, logger: broken, metrics: broken }).run('a'));
+  await clock.advance(1_000);
+  expect([await result, warn.mock.calls.length]).toEqual(['a', 1]);
+  warn.mockRestore();
 });

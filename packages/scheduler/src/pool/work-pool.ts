@@ -34,17 +34,22 @@ export interface WorkPool<Payload, Result> {
   /** Resolves when no item is unfinished. */
   idle(): Promise<void>;
   /**
-   * Refuses new items, ends a pause, and resolves when all items have finished, with their retries. When the signal
-   * aborts, the remaining items are canceled with WORK_POOL_CLOSED.
+   * Refuses new items and those that wait for room, ends a pause, and resolves when all items have finished, with their
+   * retries. When the signal aborts, the remaining items are canceled with WORK_POOL_CLOSED.
    */
   close(options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
 }
+
+const METHODS = ['run', 'resize', 'pause', 'resume', 'status', 'idle', 'close'] as const;
 
 /** Creates a pool whose workers are ready. @throws WORK_OPTION_INVALID */
 export function createWorkPool<Payload, Result>(options: WorkPoolOptions<Payload, Result>): WorkPool<Payload, Result> {
   const own = { ...options };
   checkPoolOptions(own);
-  return new WorkPoolImpl(own);
+  const pool = new WorkPoolImpl(own);
+  // Callers destructure a pool, and pass its methods as callbacks.
+  for (const name of METHODS) Object.assign(pool, { [name]: pool[name].bind(pool) });
+  return pool;
 }
 
 interface Worker extends GroupWorker {
@@ -108,6 +113,7 @@ class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
     const { signal } = options;
     this.resume();
     if (this.#state === 'open') this.#state = 'closing';
+    this.#items.refuseWaiting(poolClosed());
     const unsubscribe = onAbort(signal, () => this.#items.cancelAll(poolClosed()));
     await this.#items.idle();
     unsubscribe();
