@@ -11,6 +11,7 @@ import type { Table } from '../table/table.js';
 import { ChangeIndexes } from './change-indexes.js';
 import { GroupDraft, assertWithin } from './group-draft.js';
 import { refuseGrowth } from './growth.js';
+import { LossReport } from './loss-report.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
@@ -126,6 +127,7 @@ export class EngineStateStore implements StateStore, Startable {
   readonly #deps: StateStoreDeps;
   readonly #projection: Projection;
   readonly #names: StoredNames;
+  readonly #losses: LossReport;
   readonly #watches: Watches;
   readonly #changeIndexes = new ChangeIndexes();
   readonly #listeners = new Set<(commit: Commit | undefined) => void>();
@@ -142,6 +144,7 @@ export class EngineStateStore implements StateStore, Startable {
   constructor({ tables }: StateStoreOptions, deps: StateStoreDeps) {
     this.#deps = deps;
     this.#names = new StoredNames(tables);
+    this.#losses = new LossReport(deps.logger);
     const report = new UnreadableReport(deps);
     this.#projection = new Projection(tables, {
       didCommit: (commit) => {
@@ -362,6 +365,7 @@ export class EngineStateStore implements StateStore, Startable {
         if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
         assertWithin(draft, waiting.canSplit ? limits : (limits.ceiling ?? limits));
         if (shortage !== undefined) refuseGrowth(draft, group, shortage);
+        this.#losses.add(draft);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });
       } catch (error) {

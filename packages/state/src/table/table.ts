@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/values';
-import { checkJsonRow, isJsonCheck, originalOf, unreservedName } from '@steppe/values/internal';
+import { checkJsonRow, isJsonCheck, jsonProblem, originalOf, unreservedName } from '@steppe/values/internal';
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 
@@ -91,8 +91,8 @@ export const isSameTable = (a: Table, b: Table): boolean =>
   a === b || (a.name === b.name && a.isBuiltIn === true && b.isBuiltIn === true) || originalOf(a) === originalOf(b);
 
 /**
- * Stores rows as JSON, which omits `undefined` fields and changes dates, maps and `NaN`. An agent warns about such rows, and
- * refuses them in strict mode.
+ * Stores rows as JSON, which omits `undefined` fields and changes dates, maps and `NaN`. A store warns about such rows, and
+ * an agent refuses them in strict mode.
  */
 export function jsonCodec<Row>(): RowCodec<Row> {
   return { check: checkJsonRow, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
@@ -127,6 +127,8 @@ export interface PreparedRow<Row extends RowIndexes = RowIndexes> {
   readonly value: string;
   /** The content decoded from `value`; deeply frozen, except for the top level. */
   readonly content: Unindexed<Row>;
+  /** The first part of the row that JSON has changed, about which the store warns. */
+  readonly loss?: { readonly path: string; readonly kind: string };
 }
 
 /**
@@ -144,7 +146,9 @@ export function prepareChange<Row extends RowIndexes>(
   row: Unindexed<Row>,
   storedAt: (key: string) => Row | undefined,
 ): PreparedRow<Row> {
-  if (!isJsonCheck(Reflect.get(table.codec, 'check'))) table.codec.check?.(row);
+  const isJson = isJsonCheck(Reflect.get(table.codec, 'check'));
+  if (!isJson) table.codec.check?.(row);
+  const loss = isJson && table.isBuiltIn !== true ? jsonProblem(row) : undefined;
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);
@@ -152,7 +156,8 @@ export function prepareChange<Row extends RowIndexes>(
   const value = codec.encode(content);
   const previous = codec.decodeChanges && storedAt(key);
   const decode = (): Unindexed<Row> => (previous && codec.decodeChanges?.(content, previous)) ?? codec.decode(value);
-  return { table, key, value, content: readContent(table, key, decode) };
+  const prepared = { table, key, value, content: readContent(table, key, decode) };
+  return loss === undefined ? prepared : { ...prepared, loss };
 }
 
 /** Decodes a stored row and freezes it. @throws STATE_ROW_INVALID */
