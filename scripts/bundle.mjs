@@ -61,6 +61,29 @@ const tablesOnFirstUse = {
     }));
   },
 };
+/**
+ * Entry points that only split the worker's largest chunk. V8 parses a chunk in nine times its size, which the allocator
+ * rarely gives back.
+ */
+const WORKER_PARTS = [
+  'inversify',
+  '@steppe/client/di',
+  '@steppe/containers/di',
+  '@steppe/region-api/contracts',
+  '@steppe/rpc/di',
+  '@steppe/task-files/di',
+];
+const parts = Object.fromEntries(isServer ? [] : WORKER_PARTS.map((entry, number) => [`part-${number}`, entry]));
+/** An `import` of `node:http` reads all of its getters, which loads undici from Node.js 22 on. A `require` does not. */
+const httpWithoutUndici = {
+  name: 'http without undici',
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
+      kind === 'import-statement' ? { path: 'http', namespace: 'required', sideEffects: false } : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'required' }, () => ({ contents: "module.exports = require('node:http');" }));
+  },
+};
 /** V8 keeps the source of all loaded modules in memory. Line numbers in stack traces still lead to the place. */
 const compact = { minifySyntax: true, minifyWhitespace: true, lineLimit: 120 };
 // CommonJS dependencies call `require` for Node's own modules.
@@ -76,7 +99,7 @@ const provided = await providedModules({ isServer });
 // The server's `main.mjs` is a launcher that chooses between these two.
 const mains = isServer ? { program: 'src/main.ts', commands: 'src/commands.ts' } : { main: 'src/main.ts' };
 const { metafile } = await build({
-  entryPoints: { ...mains, index: 'src/index.ts', ...PROGRAMS, ...provided.entryPoints },
+  entryPoints: { ...mains, index: 'src/index.ts', ...PROGRAMS, ...provided.entryPoints, ...parts },
   nodePaths,
   outdir: OUT,
   outExtension: { '.js': '.mjs' },
@@ -91,7 +114,7 @@ const { metafile } = await build({
   metafile: true,
   ...compact,
   ...inputs,
-  plugins: [provided.plugin, ...inputs.plugins, directImports],
+  plugins: [provided.plugin, ...inputs.plugins, directImports, ...(isServer ? [] : [httpWithoutUndici])],
   logLevel: 'warning',
   banner,
 });
@@ -107,6 +130,7 @@ for (const file of chunks) {
   const code = readFileSync(file, 'utf8').replace(banner.js, '');
   if (!/\brequire\b/.test(code)) writeFileSync(file, code);
 }
+for (const name of Object.keys(parts)) for (const type of ['mjs', 'mjs.map']) rmSync(`${OUT}/${name}.${type}`);
 const alone = {
   nodePaths,
   outdir: OUT,

@@ -2,6 +2,7 @@
 import './early-signals.js';
 import { runProgram } from '@steppe/command-line';
 import { CLIENT_AGENT_FLAGS } from '@steppe/config';
+import { holdYoungGeneration } from './young-generation.js';
 
 // An agent keeps working even if nothing reads its log.
 for (const out of [process.stdout, process.stderr]) out.on('error', () => undefined);
@@ -25,12 +26,15 @@ process.exit(
       // The agent is loaded on demand, so that help and completion are quick.
       version: async () => (await import('@steppe/agent-core')).versionText(),
       run: async (args) => {
+        const releaseAfterStart = holdYoungGeneration();
         const [{ runAgentCommand }, { createWorkerAgent }] = await Promise.all([
           import('@steppe/agent-core'),
           import('./create-worker-agent.js'),
         ]);
         // Enables the client role by default, so that `steppe-worker -servers=HOST:PORT -data-dir=DIR` is enough.
-        return runAgentCommand(['-client', ...args], process, (config, host) => createWorkerAgent({ config, host }));
+        return runAgentCommand(['-client', ...args], process, (config, host) =>
+          releaseAfterStart(createWorkerAgent({ config, host })),
+        );
       },
     },
     process,

@@ -20,6 +20,7 @@ const PROBE = `
       chunks: urls.filter((url) => url.endsWith('commands.pack')).length,
       modules: urls.filter((url) => url.endsWith('.mjs')).length,
       costly: urls.filter((url) => /^node:(child_process|crypto|http|tls)$/.test(url)),
+      hasUndici: urls.some((url) => url.includes('undici')),
       hasSameFlags: tag === cachedDataVersionTag(),
     }));
   });`;
@@ -96,4 +97,11 @@ test('an agent does not use the pack, and runs with the default growth of the yo
   const { program } = probed;
   await probed.stop();
   expect(loadedIn(program.output)).toMatchObject({ chunks: 0, hasSameFlags: true });
+});
+
+test('a worker loads no undici, and runs with the default growth of the young generation', async () => {
+  const probed = await cluster.addWorker({ servers: [], runner }).start();
+  const { program } = probed;
+  await probed.stop();
+  expect(loadedIn(program.output)).toMatchObject({ hasUndici: false, hasSameFlags: true });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
@@ -36,4 +36,10 @@ test("the same check finds them all in the server's bundle", () => {
     programs: SERVER_PROGRAMS,
     hasHandlers: true,
   });
+});
+
+test("the worker has no chunk so large that the parser's memory would stay resident", () => {
+  const bundle = bundleOf('worker');
+  const isLarge = (name: string): boolean => name.endsWith('.mjs') && statSync(join(bundle, name)).size > 900_000;
+  expect(readdirSync(bundle).filter(isLarge)).toEqual([]);
 });
