@@ -5,6 +5,8 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { largerHeapMib } from './heap-plan.js';
 import { smoothMarking } from './smooth-marking.js';
 
+export { holdYoungGeneration } from '@steppe/runtime/internal';
+
 /** Marks a process that has raised its own limit. */
 const RAISED = 'STEPPE_HEAP_RAISED';
 /** A changed flag invalidates V8's code caches, so agents with smaller heaps keep the defaults. */

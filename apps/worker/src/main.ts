@@ -2,7 +2,7 @@
 import './early-signals.js';
 import { runProgram } from '@steppe/command-line';
 import { CLIENT_AGENT_FLAGS } from '@steppe/config';
-import { holdYoungGeneration } from './young-generation.js';
+import { holdYoungGeneration } from '@steppe/runtime/internal';
 
 // An agent keeps working even if nothing reads its log.
 for (const out of [process.stdout, process.stderr]) out.on('error', () => undefined);

@@ -4,6 +4,7 @@
  */
 export { heapLimitBytes } from '../heap/heap-limit.js';
 export { LiveHeap } from '../heap/live-heap.js';
+export { holdYoungGeneration } from '../heap/young-generation.js';
 export { createHttpHandler, HttpRefusal } from '../http/http-handler.js';
 export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http-handler.js';
 export { Operations } from '../waiting/operations.js';
