@@ -338,6 +338,9 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../../packages/api
+      '@steppe/apps':
+        specifier: workspace:*
+        version: link:../../packages/apps
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
@@ -598,6 +601,46 @@ importers:
         specifier: 8.23.4
         version: 8.23.4
 
+  packages/apps:
+    dependencies:
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../api
+      '@steppe/command-line':
+        specifier: workspace:*
+        version: link:../command-line
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
+      ignore:
+        specifier: 7.0.5
+        version: 7.0.5
+      modern-tar:
+        specifier: 0.8.7
+        version: 0.8.7
+      mrmime:
+        specifier: 2.0.1
+        version: 2.0.1
+      semver:
+        specifier: 7.8.6
+        version: 7.8.6
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/semver':
+        specifier: 7.8.0
+        version: 7.8.0
+
   packages/artifacts:
     dependencies:
       '@steppe/client':
@@ -679,6 +722,9 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../api
+      '@steppe/apps':
+        specifier: workspace:*
+        version: link:../apps
       '@steppe/certificates':
         specifier: workspace:*
         version: link:../certificates
@@ -739,21 +785,12 @@ importers:
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1
-      ignore:
-        specifier: 7.0.5
-        version: 7.0.5
       jiti:
         specifier: 2.7.0
         version: 2.7.0
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7
-      mrmime:
-        specifier: 2.0.1
-        version: 2.0.1
-      semver:
-        specifier: 7.8.6
-        version: 7.8.6
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -761,9 +798,6 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
-      '@types/semver':
-        specifier: 7.8.0
-        version: 7.8.0
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
@@ -1701,6 +1735,9 @@ importers:
       '@steppe/agent':
         specifier: workspace:*
         version: link:../packages/agent
+      '@steppe/apps':
+        specifier: workspace:*
+        version: link:../packages/apps
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../packages/artifacts

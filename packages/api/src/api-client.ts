@@ -66,6 +66,11 @@ export class ApiClient {
     return this.#token() !== '';
   }
 
+  /** The namespace of requests that name none. */
+  get namespace(): string {
+    return this.#options.namespace || 'default';
+  }
+
   /** Parameters for looking up a unique id: all namespaces, unless the client has one of its own. */
   get anyNamespace(): { readonly namespace?: string } {
     return (this.#options.namespace ?? '') === '' ? { namespace: '*' } : {};

@@ -1,10 +1,9 @@
 import type { ACLAuthMethodRequest } from '@steppe/api';
 import { jsonSyntaxProblem } from '@steppe/domain/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { isObject } from '@steppe/values/internal';
+import { isObject, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { readText } from '../shared/read-input.js';
 import { requireArgument } from '../shared/require-argument.js';

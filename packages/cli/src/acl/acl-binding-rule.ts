@@ -1,7 +1,7 @@
 import type { ACLBindingRuleRequest } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { ruleDetails, ruleTable, warningLines } from './auth-method-format.js';

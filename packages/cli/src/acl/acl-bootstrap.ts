@@ -1,8 +1,8 @@
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { tokenDetails } from './acl-format.js';
-import { readSecret } from '../shared/read-input.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { readSecret } from '../shared/read-input.js';
+import { tokenDetails } from './acl-format.js';
 
 export const aclBootstrap = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },

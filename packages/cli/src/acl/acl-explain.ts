@@ -1,11 +1,11 @@
 import { CheckBatch, explain, parseCheck, type Explanation, type RuleReference } from '@steppe/acl';
 import type { ACLExplanation, ACLRuleReference } from '@steppe/api';
 import { decodeTextStream, encodeJson, type FlagTable, type FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readText } from '../shared/read-input.js';
 
 const FLAGS = {

@@ -1,9 +1,9 @@
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { readText } from '../shared/read-input.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { policyDetails, policyTable } from './acl-format.js';
-import { readText } from '../shared/read-input.js';
-import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const OF_MANAGEMENT = 'This is a management token. No individual policies are assigned.\n';
 

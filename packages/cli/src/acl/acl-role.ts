@@ -1,9 +1,9 @@
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { roleDetails, roleTable } from './acl-format.js';
-import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const ROLE_FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,12 +1,12 @@
 import type { ACLTokenRequest, ApiClient } from '@steppe/api';
 import { isUuid } from '@steppe/domain';
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { readSecret } from '../shared/read-input.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { tokenDetails, tokenTable } from './acl-format.js';
-import { readSecret } from '../shared/read-input.js';
-import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const RIGHTS_FLAGS = {
   name: { kind: 'string', usage: 'display name of the token' },

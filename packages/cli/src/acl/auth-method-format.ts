@@ -6,9 +6,9 @@ import type {
   ACLBindingRuleListStub,
 } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
-import { oneLine } from '../format/control-characters.js';
 import { formatPrecise } from '../format/time.js';
 
 type Field = readonly [key: string, value: string];

@@ -1,12 +1,12 @@
 import type { Allocation, ApiClient, CheckResult } from '@steppe/api';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { findAlloc } from './alloc-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { findAlloc } from './alloc-lookup.js';
 
 const NS_PER_SECOND = 1e9;
 

@@ -1,7 +1,7 @@
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { findAllocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
+import { findAlloc, findAllocOfJob, taskOf } from './alloc-lookup.js';
 import { runRemotely, SESSION_FLAGS } from './remote-command.js';
 
 export const allocExec = defineCommand({

@@ -1,14 +1,13 @@
 import type { AllocFileInfo } from '@steppe/api';
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { formatBytes } from '../format/bytes.js';
+import { formatBytes, withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { findAllocOfJob, findAlloc } from './alloc-lookup.js';
-import { startPosition, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
+import { findAlloc, findAllocOfJob } from './alloc-lookup.js';
+import { copyFrames, startPosition, TAIL_FLAGS } from './frame-copy.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

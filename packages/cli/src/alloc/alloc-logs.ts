@@ -1,12 +1,12 @@
 import { UnexpectedResponse, type Allocation, type ApiClient } from '@steppe/api';
 import { AbortScope } from '@steppe/runtime/internal';
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { findAllocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
-import { startPosition, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
+import { findAlloc, findAllocOfJob, namedTask, taskOf } from './alloc-lookup.js';
 import { isClientTerminal } from './alloc-state.js';
+import { copyFrames, startPosition, TAIL_FLAGS } from './frame-copy.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

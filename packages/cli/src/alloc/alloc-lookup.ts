@@ -1,11 +1,11 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { findJob } from '../job/job-lookup.js';
 import { UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireById } from '../shared/id-lookup.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { allocTable } from './alloc-table.js';
-import { requireById } from '../shared/id-lookup.js';
-import { findJob } from '../job/job-lookup.js';
 
 /** Finds an allocation by ID or prefix in all namespaces that the caller may read. @throws an `Error` without a single match */
 export async function findAlloc(client: ApiClient, prefix: string): Promise<Allocation> {

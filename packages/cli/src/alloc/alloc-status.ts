@@ -1,18 +1,18 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { checkSection } from './alloc-checks.js';
-import { allocDetails } from './alloc-details.js';
-import { findAlloc } from './alloc-lookup.js';
-import { failuresOf } from './causes/failure.js';
-import { buildFailureSection } from './causes/failure-text.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { checkSection } from './alloc-checks.js';
+import { allocDetails } from './alloc-details.js';
+import { findAlloc } from './alloc-lookup.js';
 import { fetchAllocUsage } from './alloc-usage.js';
 import { fetchCsiVolumes } from './alloc-volumes.js';
+import { buildFailureSection } from './causes/failure-text.js';
+import { failuresOf } from './causes/failure.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

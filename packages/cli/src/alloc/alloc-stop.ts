@@ -1,9 +1,9 @@
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findAlloc } from './alloc-lookup.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,13 +1,13 @@
 import type { Allocation, AllocResourceUsage, CpuStats, MemoryStats, TaskState } from '@steppe/api';
 import { goQuote } from '@steppe/values';
-import { formatBytes, MIB } from '../format/bytes.js';
+import { formatBytes, MIB } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
 import { jsonField } from '../shared/json-field.js';
-import { used } from './alloc-usage.js';
 import { tasksOf } from './alloc-lookup.js';
+import { used } from './alloc-usage.js';
 import { csiVolumeSection, type CsiVolumes } from './alloc-volumes.js';
 
 interface DisplayOptions {

@@ -1,9 +1,9 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { constants } from 'node:os';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findAlloc, namedTask, taskOf } from './alloc-lookup.js';
 
 const TASK_FLAGS = {

@@ -1,9 +1,9 @@
 import type { Allocation, ApiClient, CSIVolume } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import { volumeName } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { tableSection } from '../format/section.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { unlessDenied } from '../shared/unless-denied.js';
 import { mountOptionsText } from '../volume/volume-details.js';
 
 /** By ID; without those that are gone, or that the token cannot read. */

@@ -1,12 +1,9 @@
 import type { ApiClient } from '@steppe/api';
-import { volumePrefix } from '../deploy/app-volumes.js';
-import { partId } from '../deploy/deployed-job.js';
-import { attributes, block, named } from '../deploy/hcl-text.js';
-import { warnTo } from '../deploy/release-notices.js';
-import { requireName } from '../deploy/settings.js';
+import { attributes, block, named, partId, requireName, volumePrefix } from '@steppe/apps/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { warnTo } from './event-printer.js';
 
 interface App {
   readonly app: string;

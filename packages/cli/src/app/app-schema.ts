@@ -1,6 +1,6 @@
+import { PACKAGE_SETTINGS } from '@steppe/apps/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
-import { PACKAGE_SETTINGS } from '../deploy/package-settings.js';
 import { defineCommand } from '../shared/command.js';
 
 export const appSchema = defineCommand({

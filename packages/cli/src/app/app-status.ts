@@ -1,19 +1,25 @@
 import type { AllocationListStub, ApiClient, Job } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
+import {
+  codeOf,
+  CRON_PREFIX,
+  listAddresses,
+  listAppVolumes,
+  listParts,
+  partId,
+  rightsOf,
+  runningProcesses,
+  specOfJob,
+  volumePrefix,
+  warnOfFaultyHelper,
+  warnUnlessServed,
+  type Part,
+} from '@steppe/apps/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { listVolumes, volumePrefix } from '../deploy/app-volumes.js';
-import { CRON_PREFIX, cronTasksOf, listParts, type Part } from '../deploy/app-parts.js';
-import { isIdle, partId } from '../deploy/deployed-job.js';
-import { warnOfFaultyHelper } from '../deploy/helper-version.js';
-import { ownVolumesOf, releaseOf } from '../deploy/registered-runtime.js';
-import { warnTo } from '../deploy/release-notices.js';
-import { listAddresses } from '../deploy/rollout.js';
-import { groupNamed } from '../deploy/settings.js';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
-import { warnUnlessServed } from '../ingress/domain-check.js';
-import { domainsIn } from '../ingress/routes.js';
 import { defineCommand } from '../shared/command.js';
-import { unlessDenied } from '../shared/unless-denied.js';
+import { warnTo } from './event-printer.js';
 import { COMMON_FLAGS, findApp } from './find-app.js';
 
 export const appStatus = defineCommand({
@@ -21,14 +27,18 @@ export const appStatus = defineCommand({
   takes: '',
   help: 'Shows the version, addresses, processes, release step, cron tasks and volumes of an app.',
   run: async ({ flags, io }) => {
-    const { client, name, job } = await findApp(flags, io);
+    const {
+      client,
+      name,
+      app: { job, spec },
+    } = await findApp(flags, io);
     const [allocs, deployment, parts, addresses] = await Promise.all([
       client.get('/v1/job/{id}/allocations', { id: name }),
       client.get('/v1/job/{id}/deployment', { id: name }),
       listParts(client, name),
       listAddresses(client, name),
     ]);
-    const domains = domainsIn(groupNamed(job, 'web')?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
+    const domains = spec.domains.map((domain) => `https://${domain}`);
     const step = parts.find(({ ID }) => ID === partId(name, 'release'));
     const facts = [
       ['Name', name],
@@ -43,7 +53,10 @@ export const appStatus = defineCommand({
     ] as const;
     const sections = [
       formatKeyValues(facts.filter(([, value]) => value !== '')),
-      formatTable(['Process', 'Running', 'Desired', 'Versions'], isIdle(job) ? [] : processRows(job, allocs)),
+      formatTable(
+        ['Process', 'Running', 'Desired', 'Versions'],
+        runningProcesses(spec).length === 0 ? [] : processRows(job, allocs),
+      ),
       formatTable(['Cron Task', 'Schedule', 'Release', 'Last Run'], await cronRows(client, job, parts)),
       formatTable(['Volume', 'Mounted At', 'Node', 'State'], await volumeRows(client, job)),
     ];
@@ -71,7 +84,7 @@ const processRows = ({ TaskGroups, Stop }: Job, allocs: readonly AllocationListS
 function cronRows(client: ApiClient, job: Job, parts: readonly Part[]): Promise<readonly string[][]> {
   const prefix = partId(job.ID, CRON_PREFIX);
   const registered = parts.filter(({ ID, ParentID, Stop }) => ID.startsWith(prefix) && ParentID === '' && !Stop);
-  const names = new Set([...Object.keys(cronTasksOf(job)), ...registered.map(({ ID }) => ID.slice(prefix.length))]);
+  const names = new Set([...Object.keys(specOfJob(job).cron), ...registered.map(({ ID }) => ID.slice(prefix.length))]);
   return Promise.all(
     [...names].map(async (name) => {
       const id = `${prefix}${name}`;
@@ -97,8 +110,8 @@ async function describeRun(client: ApiClient, { ID: id, SubmitTime, Status }: Pa
 }
 
 async function volumeRows(client: ApiClient, job: Job): Promise<readonly string[][]> {
-  const volumes = ownVolumesOf(job);
-  const known = volumes.length === 0 ? [] : await unlessDenied(listVolumes(client, volumePrefix(job.ID)));
+  const volumes = rightsOf(job).volumes;
+  const known = volumes.length === 0 ? [] : await unlessDenied(listAppVolumes(client, volumePrefix(job.ID)));
   return volumes.map(({ source, destination }) => {
     const volume = known?.find(({ Name }) => Name === source);
     return [
@@ -109,3 +122,5 @@ async function volumeRows(client: ApiClient, job: Job): Promise<readonly string[
     ];
   });
 }
+
+const releaseOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];

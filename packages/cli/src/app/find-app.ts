@@ -1,10 +1,15 @@
-import type { Job } from '@steppe/api';
+import {
+  readAppState,
+  readPackage,
+  requireDeployed,
+  requireNoOtherJob,
+  targetsOf,
+  type AppState,
+  type DeployedApp,
+} from '@steppe/apps/internal';
 import type { FlagValues } from '@steppe/values';
 import { existsSync } from 'node:fs';
 import { APP_FLAGS, checkOwnData, identifyApp, requireTarget, type AppIdentity } from '../deploy/app-identity.js';
-import { isFromDeploy, isLegacyJob, unlessMissing } from '../deploy/deployed-job.js';
-import { targetsOf } from '../deploy/package-settings.js';
-import { readPackage } from '../deploy/packages.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
 
@@ -20,27 +25,19 @@ export function chooseApp(flags: Flags, io: CliIo): AppIdentity {
   return identifyApp(hasProject ? readPackage(process.cwd()) : undefined, flags, io);
 }
 
-/** @returns `undefined` if the app has no service @throws an `Error` if a job of that name is not an app */
-export async function readService(app: AppIdentity, io: CliIo): Promise<Job | undefined> {
-  const job = await unlessMissing(app.client.get('/v1/job/{id}', { id: app.name }));
-  if (job !== undefined && !isFromDeploy(job))
-    throw new Error(
-      `\`steppe deploy\` did not create the job "${app.name}", so use the commands of \`steppe job\` for it.`,
-    );
-  checkOwnData(app, job !== undefined && isLegacyJob(job), io);
-  if (job !== undefined) requireTarget(app, job);
-  return job;
+/** The app may not have been deployed. @throws an `Error` if a job of that name is not an app */
+export async function readChosenApp(identity: AppIdentity, io: CliIo): Promise<AppState> {
+  const app = await readAppState(identity.client, identity.name);
+  requireNoOtherJob(app);
+  checkOwnData(identity, app.spec?.isLegacy === true, io);
+  if (app.spec !== undefined) requireTarget(identity, app.spec);
+  return app;
 }
 
-export async function findApp(flags: Flags, io: CliIo): Promise<AppIdentity & { readonly job: Job }> {
-  const app = chooseApp(flags, io);
-  const job = await readService(app, io);
-  if (job === undefined) throw noSuchApp(app);
-  return { ...app, job };
+export async function findApp(flags: Flags, io: CliIo): Promise<AppIdentity & { readonly app: DeployedApp }> {
+  const identity = chooseApp(flags, io);
+  return { ...identity, app: requireDeployed(await readChosenApp(identity, io)) };
 }
-
-export const noSuchApp = ({ name, scope }: AppIdentity): Error =>
-  new Error(`The namespace "${scope['namespace'] ?? 'default'}" has no app "${name}".`);
 
 /** A flag among the words of a command that was meant to choose the app. Many programs have a `--target` or `--name` of their own. */
 export function findAppFlag(words: readonly string[]): string | undefined {

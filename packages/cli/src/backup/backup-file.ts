@@ -1,10 +1,10 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { ChunkReader, verifyDigest } from '@steppe/runtime/internal';
 import type { BackedUpUpload } from '@steppe/setup/internal';
+import { fileProblem } from '@steppe/values/internal';
 import { Decrypter, Encrypter } from 'age-encryption';
 import { createReadStream } from 'node:fs';
 import * as v from 'valibot';
-import { fileProblem } from '../shared/named-file.js';
 
 const SIZE = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const HEADER = v.object({ SteppeBackup: v.number(), Keys: v.unknown(), SnapshotSize: v.optional(SIZE) });

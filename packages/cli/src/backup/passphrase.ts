@@ -1,8 +1,8 @@
 import { decodeText } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { fileProblem } from '../shared/named-file.js';
 
 const VARIABLE = 'STEPPE_BACKUP_PASSPHRASE';
 /** A stolen file can be brute-forced offline. */

@@ -1,19 +1,20 @@
-import type { ApiClient, Job } from '@steppe/api';
-import type { FlagTable, FlagValues } from '@steppe/values';
-import type { CliIo } from '../shared/cli-io.js';
-import { connectionOf, createCommandClient, UsageError, type CLIENT_FLAGS } from '../shared/command.js';
-import type { Strings } from './app-runtime.js';
-import { META } from './deployed-job.js';
+import type { ApiClient } from '@steppe/api';
 import {
   readPackageSettings,
+  requireName,
+  serviceName,
   settingsProblem,
   targetsOf,
   withoutOwnData,
+  type AppSpec,
+  type Package,
   type PackageSettings,
-} from './package-settings.js';
-import type { Package } from './packages.js';
-import { warnTo } from './release-notices.js';
-import { requireName, serviceName } from './settings.js';
+  type Strings,
+} from '@steppe/apps/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { warnTo } from '../app/event-printer.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { connectionOf, createCommandClient, UsageError, type CLIENT_FLAGS } from '../shared/command.js';
 
 export const APP_FLAGS = {
   name: { kind: 'string', usage: 'name of the app; default the name of the package' },
@@ -65,8 +66,8 @@ export function identifyApp(written: Package | undefined, given: Flags, io: CliI
 }
 
 /** @throws an `Error` if `-name` may have led from the target to another deployment, such as production */
-export function requireTarget({ name, claimedTarget }: AppIdentity, job: Job | undefined): void {
-  if (claimedTarget === undefined || job?.Meta?.[META.target] === claimedTarget) return;
+export function requireTarget({ name, claimedTarget }: AppIdentity, spec: AppSpec | undefined): void {
+  if (claimedTarget === undefined || spec?.target === claimedTarget) return;
   throw new Error(
     `Nothing shows that the app "${name}" belongs to the target "${claimedTarget}". Leave out -name or -target. If it does belong there, deploy it once with both and -force.`,
   );

@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { startScriptedAgent, type Script } from '../testing/scripted-agent.js';
+import { awaitAllocation, hasEnded } from '@steppe/apps/internal';
+import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient } from '../shared/command.js';
-import { awaitAllocation, hasEnded } from './batch-allocation.js';
+import { startScriptedAgent, type Script } from '../testing/scripted-agent.js';
 
 /** Answers each blocking query with the next value, and the one after the last never. */
 function versions(...bodies: readonly unknown[]): Script[string] {
@@ -17,7 +18,10 @@ async function wait(script: Script) {
   let error = '';
   const io = { environment: {}, writeError: (text: string) => void (error += text) } as CliIo;
   const client = createCommandClient({ flags: { address: agent.address }, io });
-  const result = await awaitAllocation(client, 'a', (all) => all.find(hasEnded), io).then(({ ID }) => ID, String);
+  const result = await awaitAllocation({ client, report: eventPrinter(io) }, 'a', (all) => all.find(hasEnded)).then(
+    ({ ID }) => ID,
+    String,
+  );
   await agent.stop();
   return { result, error };
 }

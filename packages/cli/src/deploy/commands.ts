@@ -33,9 +33,19 @@ export const DEPLOY_GROUP: CommandGroup = {
       load: async () => (await import('../app/app-env.js')).appEnvUnset,
     },
     {
+      name: 'app releases',
+      synopsis: 'list the releases of an app',
+      load: async () => (await import('../app/app-releases.js')).appReleases,
+    },
+    {
+      name: 'app restart',
+      synopsis: 'replace all instances of an app',
+      load: async () => (await import('../app/app-changes.js')).appRestart,
+    },
+    {
       name: 'app revert',
       synopsis: 'return all jobs of an app to an earlier release',
-      load: async () => (await import('../app/app-revert.js')).appRevert,
+      load: async () => (await import('../app/app-changes.js')).appRevert,
     },
     {
       name: 'app run',
@@ -43,14 +53,29 @@ export const DEPLOY_GROUP: CommandGroup = {
       load: async () => (await import('../app/app-run.js')).appRun,
     },
     {
+      name: 'app scale',
+      synopsis: 'change the number of instances of processes',
+      load: async () => (await import('../app/app-changes.js')).appScale,
+    },
+    {
       name: 'app schema',
       synopsis: 'print the JSON schema of the settings in package.json',
       load: async () => (await import('../app/app-schema.js')).appSchema,
     },
     {
+      name: 'app start',
+      synopsis: 'start a stopped app',
+      load: async () => (await import('../app/app-changes.js')).appStart,
+    },
+    {
       name: 'app status',
       synopsis: 'show the processes, cron tasks, volumes and addresses of an app',
       load: async () => (await import('../app/app-status.js')).appStatus,
+    },
+    {
+      name: 'app stop',
+      synopsis: 'stop all processes and cron tasks of an app',
+      load: async () => (await import('../app/app-changes.js')).appStop,
     },
     {
       name: 'ingress disable',

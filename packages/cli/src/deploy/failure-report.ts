@@ -1,6 +1,6 @@
-import type { ApiClient, Deployment } from '@steppe/api';
-import { buildFailureSection } from '../alloc/causes/failure-text.js';
-import type { Failure } from '../alloc/causes/failure.js';
+import type { AllocationListStub, ApiClient, Deployment } from '@steppe/api';
+import { buildFailureSection, buildFailureTexts } from '../alloc/causes/failure-text.js';
+import { failuresOf, type Failure } from '../alloc/causes/failure.js';
 import { fetchDeploymentFailures, unreadableAllocs } from '../deployment/deployment-failures.js';
 
 /** The general remedies name settings of a job file, which this command's users do not have. */
@@ -21,7 +21,7 @@ function advise(failures: readonly Failure[], evidence: string): readonly string
   ].filter((text) => text !== false);
 }
 
-/** Repeats why a deployment has failed, because the output of its revert has scrolled that away. Never rejects. */
+/** Says why a deployment has failed. Never rejects. */
 export async function buildFailureReport(client: ApiClient, deployment: Deployment): Promise<string> {
   let failures: readonly Failure[] = [];
   const causes = await fetchDeploymentFailures(client, deployment).then(
@@ -33,3 +33,7 @@ export async function buildFailureReport(client: ApiClient, deployment: Deployme
   const namespace = deployment.Namespace === 'default' ? '' : `-namespace=${deployment.Namespace} `;
   return `\n${causes}\n${advice.join('')}\`steppe job logs -all ${namespace}${deployment.JobID}\` has the whole output.\n`;
 }
+
+/** Why a task has not started. */
+export const explainFailure = (client: ApiClient, alloc: AllocationListStub): Promise<string> =>
+  buildFailureTexts(client, failuresOf([alloc], Date.now()), { isVerbose: false });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { routeTags } from '../ingress/routes.js';
+import { routeTags } from '@steppe/apps/internal';
 import { allocOf, EVAL_ID, evalOf } from '../testing/job-shapes.js';
 import { ALL_PARTS, broken, CRON, denied, refusal, Shop, VALUES } from '../testing/shop.js';
 

@@ -1,10 +1,10 @@
 import type { ApiClient, Deployment, DeploymentUpdateResponse } from '@steppe/api';
 import { goQuote, type FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findDeployment } from './deployment-lookup.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 /** Flags that select groups whose canaries are promoted. */
 export const PROMOTION_FLAGS = {

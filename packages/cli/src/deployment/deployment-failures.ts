@@ -1,8 +1,8 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { errorMessage } from '@steppe/values';
-import { failuresOf, type Failure, type ListedAlloc } from '../alloc/causes/failure.js';
+import { oneLine } from '@steppe/values/internal';
 import { buildFailureSection } from '../alloc/causes/failure-text.js';
-import { oneLine } from '../format/control-characters.js';
+import { failuresOf, type Failure, type ListedAlloc } from '../alloc/causes/failure.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { inNamespace } from '../shared/in-namespace.js';
 

@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { deploymentTable } from './deployment-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { deploymentTable } from './deployment-table.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,9 +1,9 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { deploymentTable } from './deployment-table.js';
 import { requireById } from '../shared/id-lookup.js';
+import { deploymentTable } from './deployment-table.js';
 
 /** Finds the deployment that the only argument names by its ID or prefix. @throws an `Error` without a single match */
 export async function findDeployment(client: ApiClient, [prefix]: readonly string[]): Promise<Deployment> {

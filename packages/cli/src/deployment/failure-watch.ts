@@ -1,9 +1,9 @@
 import type { AllocationListStub, ApiClient, Deployment } from '@steppe/api';
 import { withSignals } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
 import { setTimeout as wait } from 'node:timers/promises';
-import { failuresOf, type Failure } from '../alloc/causes/failure.js';
 import { buildFailureTexts } from '../alloc/causes/failure-text.js';
-import { oneLine } from '../format/control-characters.js';
+import { failuresOf, type Failure } from '../alloc/causes/failure.js';
 import { fetchDeploymentFailures, unreadableAllocs } from './deployment-failures.js';
 
 /** Shortest time before each read of the allocations, milliseconds. */

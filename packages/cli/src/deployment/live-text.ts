@@ -1,5 +1,5 @@
+import { printable } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
-import { printable } from '../format/control-characters.js';
 
 const FRAMES = Array.from('⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏');
 const FRAME_MS = 100;

@@ -1,8 +1,8 @@
 import { ApiClient, UnexpectedResponse, type ACLToken } from '@steppe/api';
+import { isRefusal } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope, withDeadline } from '@steppe/runtime/internal';
-import { oneLine } from '../format/control-characters.js';
-import { isRefusal } from '../shared/is-refusal.js';
+import { oneLine } from '@steppe/values/internal';
 import { DENIED, type Exchange } from './exchange.js';
 
 const TIMEOUT_MS = 5_000;

@@ -38,7 +38,10 @@ async function run(
     return await command.run({ flags: values, args, io: isTemplate ? withExactValues(io) : io });
   } catch (error) {
     io.writeError(`${errorMessage(error)}\n`);
-    if (error instanceof UsageError || isSteppeError(error, 'FLAG_INVALID')) {
+    if (
+      error instanceof UsageError ||
+      ['FLAG_INVALID', 'APP_SETTING_INVALID'].some((code) => isSteppeError(error, code))
+    ) {
       io.writeError(`For additional help try '${entry.program ?? 'steppe'} ${entry.name} -help'\n`);
     }
     return command.failure ?? 1;

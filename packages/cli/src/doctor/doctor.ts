@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from '@steppe/api/node';
 import { shorten, type FlagTable, type FlagValues } from '@steppe/values';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, findLiveConnection, UsageError, type Command } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
@@ -9,7 +9,7 @@ import { Deadline } from './facts/deadline.js';
 import { findInstallations } from './facts/installations.js';
 import { localConnection } from './facts/local-agent.js';
 import { collectMachineFacts, type DoctorProgram } from './facts/machine-facts.js';
-import { NODE_SAMPLE, collectRegionFacts } from './facts/region-facts.js';
+import { collectRegionFacts, NODE_SAMPLE } from './facts/region-facts.js';
 import { EXIT_CODES, groups, judge, type GroupedFinding, type Report } from './report.js';
 
 const FLAGS = {

@@ -1,6 +1,6 @@
 import type { ApiClient, Deployment, Evaluation, Job } from '@steppe/api';
+import { placementFailures, type PlacementFailures } from '@steppe/apps/internal';
 import { section } from '../format/section.js';
-import { placementFailures, type PlacementFailures } from './placement-failure.js';
 
 const hasFailures = ({ FailedTGAllocs }: Evaluation): boolean => Object.keys(FailedTGAllocs ?? {}).length > 0;
 const isSystem = ({ Type }: Pick<Job | Evaluation, 'Type'>): boolean => Type === 'system' || Type === 'sysbatch';

@@ -1,10 +1,10 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { evalTable } from './eval-table.js';
 import { requireById } from '../shared/id-lookup.js';
+import { evalTable } from './eval-table.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

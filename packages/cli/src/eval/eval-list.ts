@@ -1,10 +1,10 @@
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { evalTable } from './eval-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { evalTable } from './eval-table.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,15 +1,15 @@
 import type { AllocationListStub, ApiClient, Evaluation } from '@steppe/api';
+import { placementFailures } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { setTimeout as wait } from 'node:timers/promises';
-import { displayId } from '../format/cells.js';
-import type { CliIo } from '../shared/cli-io.js';
-import { oneLine } from '../format/control-characters.js';
-import { formatTime, formatSpan, timeMs } from '../format/time.js';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
+import { displayId } from '../format/cells.js';
+import { formatSpan, formatTime, timeMs } from '../format/time.js';
+import type { CliIo } from '../shared/cli-io.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { buildUnplacedSection } from './current-failures.js';
-import { placementFailures } from './placement-failure.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
+import { buildUnplacedSection } from './current-failures.js';
 
 /** Exit code if the evaluation has finished but some allocations could not be placed. */
 const NOT_ALL_PLACED = 2;

@@ -1,19 +1,19 @@
 import type { AllocationListStub, DesiredUpdates, Evaluation } from '@steppe/api';
+import { placementFailures } from '@steppe/apps/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
-import { orNone, displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { allocTable } from '../alloc/alloc-table.js';
+import { displayId, orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatTime, timeMs } from '../format/time.js';
-import { allocTable } from '../alloc/alloc-table.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { inNamespace } from '../shared/in-namespace.js';
-import { EvalMonitor } from './eval-monitor.js';
-import { evalTable, placementFailed, relatedTable } from './eval-table.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { requireById } from '../shared/id-lookup.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
-import { placementFailures } from './placement-failure.js';
+import { EvalMonitor } from './eval-monitor.js';
+import { evalTable, placementFailed, relatedTable } from './eval-table.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

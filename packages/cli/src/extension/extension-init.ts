@@ -1,10 +1,10 @@
 import { BUILD } from '@steppe/agent';
 import type { FlagTable } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { defineCommand } from '../shared/command.js';
-import { fileProblem } from '../shared/named-file.js';
-import { projectFiles, TARBALLS, tarballNames } from './project-files.js';
+import { projectFiles, tarballNames, TARBALLS } from './project-files.js';
 
 const FLAGS = {
   tarballs: {

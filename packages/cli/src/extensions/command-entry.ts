@@ -1,10 +1,9 @@
 import type { ApiClient } from '@steppe/api';
 import type { CliCommand, CliInvocation } from '@steppe/extension';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { inspect } from 'node:util';
-import { oneLine } from '../format/control-characters.js';
 import type { CommandEntry } from '../shared/command-group.js';
 import { CLIENT_FLAGS, createCommandClient, UsageError, type Command } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 
 /** Exit code of a command that ended with an error after an interrupt, as in shells. */
 const INTERRUPTED = 130;

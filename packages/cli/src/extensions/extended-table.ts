@@ -1,11 +1,10 @@
-import { inspect } from 'node:util';
 import type { CliCommand } from '@steppe/extension';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
+import { contract as is, isObject, oneLine, reservedName, type Tolerate } from '@steppe/values/internal';
 import { delimiter } from 'node:path';
-import { contract as is, isObject, reservedName, type Tolerate } from '@steppe/values/internal';
-import { CommandTable, ORIGINAL, yieldsTo, NEWER_ENTRIES, type LoadedTable } from '../dispatch/command-table.js';
-import { oneLine } from '../format/control-characters.js';
+import { inspect } from 'node:util';
+import { CommandTable, NEWER_ENTRIES, ORIGINAL, yieldsTo, type LoadedTable } from '../dispatch/command-table.js';
 import { CLIENT_FLAGS } from '../shared/command.js';
 import { commandEntry } from './command-entry.js';
 

@@ -1,12 +1,12 @@
 import { formatDiagnostic, formatHcl } from '@steppe/hcl';
 import { decodeText, type FlagTable, type FlagValues } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeValue } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
-import { writeValue } from '../format/control-characters.js';
 import { readBytes } from '../shared/read-input.js';
-import { fileProblem } from '../shared/named-file.js';
 
 const FLAGS = {
   check: { kind: 'bool', usage: 'write nothing; exit with 1 if a file would change or is not HCL' },

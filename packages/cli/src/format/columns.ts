@@ -1,4 +1,4 @@
-import { oneLine } from './control-characters.js';
+import { oneLine } from '@steppe/values/internal';
 
 // Counts code points, as Go does: terminals show nearly all of them in one column.
 const codePoints = (text: string): number => Array.from(text).length;

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { printable } from '@steppe/values/internal';
 import { startScriptedAgent, type ScriptedAgent } from '../testing/scripted-agent.js';
 import { formatColumns } from './columns.js';
-import { printable, printableChunks } from './control-characters.js';
+import { printableChunks } from './control-characters.js';
 
 const NAME = 'a\u001b[2J\u0007\r\u007f\u009b\u202e\u2066я';
 const SHOWN = String.raw`a\u001b[2J\u0007\r\u007f\u009b\u202e\u2066я`;

@@ -1,6 +1,6 @@
 import { profileDifference, topFunctions, type StackProfile, type TopFunction } from '@steppe/profiling';
 import { formatGoDuration } from '@steppe/values';
-import { formatBytes } from './bytes.js';
+import { formatBytes } from '@steppe/values/internal';
 import { formatColumns } from './columns.js';
 
 /** The top functions of a profile and their share of it, similar to `go tool pprof -top`. */

@@ -1,7 +1,7 @@
 import { UnexpectedResponse, type ApiClient, type ImportRequest, type ImportResult } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import type { Connection } from './connections.js';
 
 /** Receives the objects of an import, or of its dry run. */

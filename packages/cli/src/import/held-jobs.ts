@@ -1,10 +1,10 @@
 import { UnexpectedResponse, type ApiClient, type HeldJob } from '@steppe/api';
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, createCommandClient, connectionOf, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { fetchImportedKeys } from './destination.js';
 import { HELD_VOLUMES, inOneLine, section } from './import-report.js';

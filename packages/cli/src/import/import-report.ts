@@ -1,4 +1,4 @@
-import { oneLine } from '../format/control-characters.js';
+import { oneLine } from '@steppe/values/internal';
 import type { KindReport } from './copy-kind.js';
 
 const TITLE_WIDTH = 20;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Job } from '@steppe/api';
+import { ingressSettingsOf, policyText } from '@steppe/apps/internal';
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { jsonField } from '../shared/json-field.js';
 import { startScriptedAgent, type Script } from '../testing/scripted-agent.js';
-import { ingressSettingsOf, policyText } from './ingress-job.js';
 
 const DEFAULTS = { namespaces: ['default'], driver: 'exec', source: 'traefik', email: '', server: '', ca: '' };
 const VOLUME = { ID: 'v', Name: 'certificates', NodeID: 'aa', PluginID: 'mkdir' };

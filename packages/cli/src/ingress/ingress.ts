@@ -1,27 +1,26 @@
 import type { ApiClient, Job } from '@steppe/api';
-import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { randomUUID } from 'node:crypto';
-import { createVolume } from '../deploy/app-volumes.js';
-import { unlessMissing } from '../deploy/deployed-job.js';
-import { registerJob, requireRoom } from '../deploy/register-job.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
-import { oneLine } from '../format/control-characters.js';
-import { resolveNodeId } from '../node/node-lookup.js';
-import { onlyCertificates } from '../setup/connection.js';
-import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { isRefusal } from '../shared/is-refusal.js';
-import { readText } from '../shared/read-input.js';
+import { isRefusal, unlessMissing } from '@steppe/api/internal';
 import {
   CERTIFICATES,
+  createVolume,
   INGRESS,
   INGRESS_JOB,
   ingressText,
   policyText,
+  registerJob,
+  requireRoom,
   servedBy,
   type IngressSettings,
-} from './ingress-job.js';
+} from '@steppe/apps/internal';
+import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { randomUUID } from 'node:crypto';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { resolveNodeId } from '../node/node-lookup.js';
+import { onlyCertificates } from '../setup/connection.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { readText } from '../shared/read-input.js';
 import { findCertificates, grantedNamespaces, readGrants, requireOwnSettings } from './stored-ingress.js';
 
 const DEFAULT_IMAGE = 'docker.io/library/traefik:v3.7';

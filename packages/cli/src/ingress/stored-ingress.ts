@@ -1,12 +1,11 @@
 // A token with rights in the namespace of the ingress can write its job and volumes. The commands run with a management
 // token, so they take over from there only what gives that writer nothing new.
 import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
+import { isRefusal, unlessMissing } from '@steppe/api/internal';
+import { CERTIFICATES, INGRESS, ingressSettingsOf, servedBy, type IngressSettings } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { wildcardMatcher } from '@steppe/values/internal';
-import { unlessMissing } from '../deploy/deployed-job.js';
-import { isRefusal } from '../shared/is-refusal.js';
 import { listHostVolumes } from '../volume/volume-lookup.js';
-import { CERTIFICATES, INGRESS, ingressSettingsOf, servedBy, type IngressSettings } from './ingress-job.js';
 
 const NAMESPACE_NAME = /^[a-zA-Z0-9-]{1,128}$/;
 const VOLUME_NAME = /^certificates(?:-[0-9a-f]{8})?$/;

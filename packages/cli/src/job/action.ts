@@ -1,11 +1,10 @@
 import type { JobAction } from '@steppe/api';
 import { goQuote } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { oneLine } from '../format/control-characters.js';
-import { findAllocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { findJob } from './job-lookup.js';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { findAlloc, findAllocOfJob } from '../alloc/alloc-lookup.js';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { findJob } from './job-lookup.js';
 
 export const action = defineCommand({
   flags: {

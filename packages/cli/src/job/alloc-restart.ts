@@ -1,10 +1,10 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
+import { placementReasons } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { displayId } from '../format/cells.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import type { JobKey } from './job-lookup.js';
-import { placementReasons } from '../eval/placement-failure.js';
 import type { RestartOptions } from './restart-options.js';
 
 /** The scheduler cannot place a replacement. Later batches would fail too, so the restart is aborted. */

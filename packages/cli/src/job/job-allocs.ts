@@ -1,9 +1,9 @@
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { allocTable } from '../alloc/alloc-table.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { findJob, requireJobId } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

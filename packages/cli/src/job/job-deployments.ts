@@ -1,10 +1,10 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { findJob, requireJobId, type JobKey } from './job-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

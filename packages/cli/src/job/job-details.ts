@@ -1,14 +1,14 @@
 import type { AllocationListStub, Deployment, Evaluation, Job, JobSummary } from '@steppe/api';
-import { formatColumns, formatKeyValues } from '../format/columns.js';
-import { section } from '../format/section.js';
-import { formatTime } from '../format/time.js';
+import { placementFailures, type PlacementFailures } from '@steppe/apps/internal';
 import { allocTable } from '../alloc/alloc-table.js';
 import { deploymentDetails } from '../deployment/deployment-table.js';
 import { systemFailures } from '../eval/current-failures.js';
 import { jobEvalTable } from '../eval/eval-table.js';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { formatTime } from '../format/time.js';
 import { isParameterized } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
-import { placementFailures, type PlacementFailures } from '../eval/placement-failure.js';
 
 /** The state of a job that is neither periodic nor parameterized. */
 interface JobParts {

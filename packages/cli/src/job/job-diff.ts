@@ -1,6 +1,6 @@
 import type { FieldDiff, JobDiff, ObjectDiff, TaskDiff, TaskGroupDiff } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine } from '@steppe/values/internal';
 
 const MARKS: Readonly<Record<string, string>> = { Added: '+ ', Deleted: '- ', Edited: '+/- ' };
 

@@ -2,16 +2,16 @@ import type { ApiClient } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { readBytes } from '../shared/read-input.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { buildEndedJobFailureSection } from './job-failures.js';
 import { findJob, type JobKey } from './job-lookup.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
-import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
-import { untilInterrupted } from '../shared/until-interrupted.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,9 +1,9 @@
 import { goQuote, type FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { requireJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { findJob, requireJobId } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,11 +1,11 @@
 import type { AllocationListStub, ApiClient, Deployment, Evaluation, Job, JobListStub } from '@steppe/api';
 import { parseRollback, RECOVERY_MS } from '@steppe/domain/internal';
+import { oneLine } from '@steppe/values/internal';
 import { isClientTerminal } from '../alloc/alloc-state.js';
-import { causeOf, failuresOf, type ListedAlloc } from '../alloc/causes/failure.js';
 import { buildFailureSection, buildFailureTexts } from '../alloc/causes/failure-text.js';
+import { causeOf, failuresOf, type ListedAlloc } from '../alloc/causes/failure.js';
 import { allocsOfVersion, unreadableAllocs } from '../deployment/deployment-failures.js';
 import { displayId } from '../format/cells.js';
-import { oneLine } from '../format/control-characters.js';
 import { section } from '../format/section.js';
 import { isParameterized } from './child-jobs.js';
 import type { JobKey } from './job-lookup.js';

@@ -3,11 +3,11 @@ import { shellWord } from '@steppe/command-line';
 import { parseJobFile } from '@steppe/domain';
 import { parseBody, SourceText, type Attribute } from '@steppe/hcl';
 import { encodeJson, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { writeValue } from '../format/control-characters.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { findJob, requireJobId, type JobKey } from './job-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

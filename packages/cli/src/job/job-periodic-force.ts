@@ -1,7 +1,7 @@
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { findJob, requireJobId } from './job-lookup.js';
 
 export const jobPeriodicForce = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },

@@ -1,18 +1,17 @@
 import type { DesiredUpdates, JobPlanResponse } from '@steppe/api';
+import { placementFailures } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { formatUpcoming, timeMs } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { oneLine } from '../format/control-characters.js';
-import { formatUpcoming, timeMs } from '../format/time.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { formatted } from '../shared/output-formats.js';
 import { clientForJob } from './job-client.js';
 import { formatJobDiff } from './job-diff.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
-import { packLocalArtifacts } from './local-artifacts.js';
-import { formatted } from '../shared/output-formats.js';
-import { placementFailures } from '../eval/placement-failure.js';
 import { printWarnings } from './job-warnings.js';
+import { packLocalArtifacts } from './local-artifacts.js';
 import { preemptionTable } from './preemptions.js';
 
 const FLAGS = {

@@ -1,15 +1,15 @@
 import type { AllocationListStub } from '@steppe/api';
 import { goQuote, type FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { displayId } from '../format/cells.js';
+import { formatTime } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { formatTime } from '../format/time.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
 import { AllocRestarter, hasTask } from './alloc-restart.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { findJob, requireJobId } from './job-lookup.js';
 import { RESTART_FLAGS, restartOptions, type RestartOptions } from './restart-options.js';
 import { RestartRun } from './restart-run.js';
-import { untilInterrupted } from '../shared/until-interrupted.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,10 +1,10 @@
 import type { ApiClient, JobRegisterResponse } from '@steppe/api';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob, type JobKey } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { printWarnings } from './job-warnings.js';
 import { lastStableVersion } from './revert-target.js';
 
@@ -23,7 +23,7 @@ export const jobRevert = defineCommand({
 });
 
 /** @param wanted - a version or a tag; default: the last stable version */
-export async function revertJob(
+async function revertJob(
   client: ApiClient,
   job: JobKey,
   wanted: string | undefined,

@@ -1,15 +1,15 @@
 import type { ApiClient, JobRegisterResponse } from '@steppe/api';
+import { isRefusal } from '@steppe/api/internal';
 import type { JobDocument } from '@steppe/domain';
 import { encodeJson, errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
-import { isRefusal } from '../shared/is-refusal.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { withNextLaunch } from './child-jobs.js';
 import { clientForJob, scopeOfJob } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob, type JobSource } from './job-input.js';
-import { packLocalArtifacts } from './local-artifacts.js';
-import { withNextLaunch } from './child-jobs.js';
-import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { printWarnings } from './job-warnings.js';
+import { packLocalArtifacts } from './local-artifacts.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -43,7 +43,7 @@ export const jobRun = defineCommand({
       return 0;
     }
     const client = clientForJob(job, { flags, io });
-    if (uploads.length > 0) await (await import('../upload/send-uploads.js')).sendUploads(client, uploads, io);
+    if (uploads.length > 0) await (await import('../upload/print-uploads.js')).sendAndPrint(client, uploads, io);
     const written = await register(client, { job, submission }, flags);
     printWarnings(written, io);
     const place = scopeOfJob(job, { flags, io });

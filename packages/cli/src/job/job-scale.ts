@@ -1,9 +1,9 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote, parseGoInt, type FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { findJob, type JobKey } from './job-lookup.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { findJob, type JobKey } from './job-lookup.js';
 import { printWarnings } from './job-warnings.js';
 
 const FLAGS = {

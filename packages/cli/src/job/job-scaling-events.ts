@@ -1,12 +1,12 @@
 import type { ScalingEvent } from '@steppe/api';
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { requireJobId, findJob } from './job-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { findJob, requireJobId } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

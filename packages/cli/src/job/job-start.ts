@@ -1,10 +1,10 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { withNextLaunch } from './child-jobs.js';
 import { findJob, requireJobId, type JobKey } from './job-lookup.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 export const jobStart = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },

@@ -1,18 +1,17 @@
 import type { ApiClient, JobHealth } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
-import { oneLine } from '../format/control-characters.js';
 import { section } from '../format/section.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { jobBasics, jobDetails } from './job-details.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { fetchChildJobs, isParent, nextLaunchText, parentJobDetails } from './child-jobs.js';
+import { jobBasics, jobDetails } from './job-details.js';
 import { buildChildFailureSection, buildJobFailureSections } from './job-failures.js';
 import { findJob } from './job-lookup.js';
 import { jobTable } from './job-table.js';
-import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,11 +1,11 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

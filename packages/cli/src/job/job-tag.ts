@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote, type FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob, requireJobId, type JobKey } from './job-lookup.js';
 
 const FLAGS = {

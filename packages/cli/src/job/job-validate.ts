@@ -1,4 +1,5 @@
 import { ConnectionFailed, type JobValidateResponse } from '@steppe/api';
+import { isRefusal } from '@steppe/api/internal';
 import {
   canonicalReadJob,
   fillJob,
@@ -12,7 +13,6 @@ import {
 import { supportWarnings } from '@steppe/domain/internal';
 import { errorMessage, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { isRefusal } from '../shared/is-refusal.js';
 import { clientForRegion } from './job-client.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
 import { packLocalArtifacts } from './local-artifacts.js';

@@ -1,5 +1,5 @@
 import type { ApiClient, Job } from '@steppe/api';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import type { JobKey } from './job-lookup.js';
 
 /** The stored versions of a job, newest first. */

@@ -1,9 +1,9 @@
+import { uploadSource, type Upload } from '@steppe/apps/internal';
 import type { DocumentBlock, JobDocument } from '@steppe/domain';
 import { blockIn, blocksIn, isLocalSource, textIn, withEach } from '@steppe/domain/internal';
 import { dirname } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import type { LocalSource } from '../upload/pack-source.js';
-import type { Upload } from '../upload/upload.js';
 import type { JobSource } from './job-input.js';
 
 /** Replaces the local sources of a job's artifacts by their digests. It uploads nothing. */
@@ -14,7 +14,6 @@ export async function packLocalArtifacts(
   const local = artifactsOf(read.job).filter((artifact) => isLocalSource(textIn(artifact, 'GetterSource')));
   if (local.length === 0) return { ...read, uploads: [] };
   const { packSource } = await import('../upload/pack-source.js');
-  const { uploadSource } = await import('../upload/upload.js');
   const packed = new Map<string, Upload>();
   for (const artifact of local) {
     if (!packed.has(keyOf(artifact)))

@@ -1,16 +1,16 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import { displayId } from '../format/cells.js';
-import type { CliIo } from '../shared/cli-io.js';
-import { oneLine } from '../format/control-characters.js';
 import { formatTime } from '../format/time.js';
-import { PlacementFailed, type AllocRestarter } from './alloc-restart.js';
+import type { CliIo } from '../shared/cli-io.js';
 import { isYes } from '../shared/confirm.js';
+import { Prompter } from '../shared/prompter.js';
+import { PlacementFailed, type AllocRestarter } from './alloc-restart.js';
 import type { JobKey } from './job-lookup.js';
 import type { RestartOptions } from './restart-options.js';
-import { Prompter } from '../shared/prompter.js';
 
 /** A deployment of the job replaces its allocations, so they must not be restarted. */
 class DeploymentActive extends Error {}

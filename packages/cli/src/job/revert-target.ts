@@ -1,5 +1,5 @@
 import type { Job } from '@steppe/api';
-import { JOB_WIRE, sameSpecification } from '@steppe/domain';
+import { isSameRelease } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { formatTime } from '../format/time.js';
 
@@ -39,12 +39,6 @@ export function lastStableVersion([current, ...earlier]: readonly Job[]): Revert
     ...countChanges(current, target),
   ];
   return { version: target.Version, currentVersion: current.Version, explanation };
-}
-
-export function isSameRelease(a: Job, b: Job): boolean {
-  const withoutCounts = (job: Job): ReturnType<typeof JOB_WIRE.decode> =>
-    JOB_WIRE.decode({ ...job, TaskGroups: job.TaskGroups?.map((group) => ({ ...group, Count: 0 })) }, 'Job');
-  return sameSpecification(withoutCounts(a), withoutCounts(b));
 }
 
 const countChanges = (from: Job, to: Job): readonly string[] =>

@@ -1,13 +1,13 @@
+import { sendSteppeOnly } from '@steppe/api/internal';
 import { parseJoinToken } from '@steppe/certificates/internal';
 import { shellWord } from '@steppe/command-line';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { sendSteppeOnly } from '../shared/steppe-only.js';
 
 const send = <T>(action: string, request: () => Promise<T>): Promise<T> =>
   withErrorPrefix(`Error ${action}: `, () => sendSteppeOnly('join tokens', request));

@@ -1,8 +1,8 @@
 import type { ACLToken, ApiClient } from '@steppe/api';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
-import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { Prompter } from '../shared/prompter.js';
 import { callbackAddress, DEFAULT_CALLBACK, redirectUri, type CallbackAddress } from './callback-address.js';

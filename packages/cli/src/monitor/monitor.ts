@@ -1,12 +1,13 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { errorMessage } from '@steppe/values';
+import { printable } from '@steppe/values/internal';
+import { printableChunks } from '../format/control-characters.js';
+import { wantsColour, withLevelColours } from '../format/level-colours.js';
+import { resolveNodeId } from '../node/node-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { printable, printableChunks } from '../format/control-characters.js';
-import { wantsColour, withLevelColours } from '../format/level-colours.js';
-import { LogFollower } from './log-follower.js';
 import { SHOWN_LEVELS } from '../shared/log-levels.js';
-import { resolveNodeId } from '../node/node-lookup.js';
+import { LogFollower } from './log-follower.js';
 import { OriginTags } from './origin-tags.js';
 
 /** An agent whose log is followed. */

@@ -2,12 +2,12 @@ import { UnexpectedResponse, type ApiClient, type Namespace } from '@steppe/api'
 import { parseNamespaceHcl } from '@steppe/domain';
 import { encodeNamespace, NAMESPACE_LIMITS_WIRE } from '@steppe/domain/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { existsSync } from 'node:fs';
 import { orNone } from '../format/cells.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { existsSync } from 'node:fs';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { looksLikeFile } from '../shared/named-file.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';

@@ -1,13 +1,13 @@
 import type { NodePool } from '@steppe/api';
 import { NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
-import { nodeTable } from '../node/node-table.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { jobTable } from '../job/job-table.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { nodeTable } from '../node/node-table.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';

@@ -1,9 +1,9 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { oneLine } from '../format/control-characters.js';
 
 interface DrainOptions {
   readonly nodeId: string;

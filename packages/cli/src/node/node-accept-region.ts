@@ -1,10 +1,10 @@
 import type { ApiClient } from '@steppe/api';
+import { isRefusal } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { isRefusal } from '../shared/is-refusal.js';
-import { resolveChosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { NODE_SWITCH_FLAGS, resolveChosenNode } from './node-choice.js';
 
 /** A node is listed as soon as it has registered, and opens the connection for its server's requests after that. */
 const CONNECT_WITHIN_MS = 10_000;

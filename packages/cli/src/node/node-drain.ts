@@ -1,12 +1,12 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { DrainMonitor } from './drain-monitor.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { resolveChosenNode, requireNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { DrainMonitor } from './drain-monitor.js';
+import { NODE_SWITCH_FLAGS, requireNode, requireSwitch, resolveChosenNode } from './node-choice.js';
 
 const FLAGS = {
   ...NODE_SWITCH_FLAGS,

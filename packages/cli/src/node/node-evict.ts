@@ -1,14 +1,14 @@
 import type { ApiClient, NodeEviction, NodeExposure } from '@steppe/api';
+import { sendSteppeOnly } from '@steppe/api/internal';
+import { isFromDeploy, variablePath } from '@steppe/apps/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
-import { isFromDeploy, variablePath } from '../deploy/deployed-job.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { sendSteppeOnly } from '../shared/steppe-only.js';
 
 const REMEDIES: Readonly<Record<NodeExposure['Kind'], string>> = {
   variable: 'change its values',

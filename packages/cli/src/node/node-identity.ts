@@ -1,6 +1,6 @@
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { resolveNodeId } from './node-lookup.js';
 

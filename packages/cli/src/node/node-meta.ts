@@ -1,9 +1,9 @@
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatKeyValues } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { resolveNodeId } from './node-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { resolveNodeId } from './node-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

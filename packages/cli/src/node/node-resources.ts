@@ -1,8 +1,8 @@
 import type { Allocation, AllocResourceUsage, Node, NodeReservedResources, NodeResources } from '@steppe/api';
-import { formatBytes, MIB } from '../format/bytes.js';
+import { formatBytes, MIB } from '@steppe/values/internal';
+import { used } from '../alloc/alloc-usage.js';
 import { formatColumns } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { used } from '../alloc/alloc-usage.js';
 
 interface Work {
   /** Running allocations of the node. */

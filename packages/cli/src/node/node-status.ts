@@ -1,26 +1,26 @@
 import type { Allocation, AllocResourceUsage, ApiClient, CSIVolumeListStub, NodeListStub } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import { shellWord } from '@steppe/command-line';
 import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { allocTable } from '../alloc/alloc-table.js';
 import { fetchAllocUsage } from '../alloc/alloc-usage.js';
 import { volumeRequestsOf } from '../alloc/alloc-volumes.js';
+import { section } from '../format/section.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { section } from '../format/section.js';
-import { allocTable } from '../alloc/alloc-table.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { TOO_SHORT } from '../shared/id-lookup.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { pageOf } from '../shared/pagination.js';
+import { retrieveStats } from '../shared/retrieve-stats.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { listCsiVolumes } from '../volume/volume-lookup.js';
 import { nodeDetails, nodeProperties } from './node-details.js';
-import { findNode, fetchOwnNodeId } from './node-lookup.js';
+import { fetchOwnNodeId, findNode } from './node-lookup.js';
 import { nodeResources } from './node-resources.js';
 import { nodeTable } from './node-table.js';
 import { nodeUsage } from './node-usage.js';
-import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { retrieveStats } from '../shared/retrieve-stats.js';
-import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
-import { unlessDenied } from '../shared/unless-denied.js';
-import { listCsiVolumes } from '../volume/volume-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

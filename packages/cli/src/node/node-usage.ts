@@ -1,5 +1,5 @@
 import type { HostCPUStats, HostDiskStats, HostMemoryStats, HostStats } from '@steppe/api';
-import { formatBytes } from '../format/bytes.js';
+import { formatBytes } from '@steppe/values/internal';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 

@@ -1,8 +1,8 @@
 import { encodeJson } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand, UsageError } from '../shared/command.js';
-import { fileProblem } from '../shared/named-file.js';
 
 /** Candidate locations of the records: the user may give the data directory, the client directory, or their own. */
 const PLACES = ['client/allocs', 'allocs', '.'];

@@ -1,10 +1,10 @@
 import type { ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { printableChunks } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, createCommandTransport, defineCommand, UsageError } from '../shared/command.js';
-import { printableChunks } from '../format/control-characters.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
 
 const FLAGS = {

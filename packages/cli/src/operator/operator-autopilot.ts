@@ -1,8 +1,8 @@
 import { reportIn, type ApiClient, type OperatorHealthReply } from '@steppe/api';
 import { errorMessage, parseGoBool, parseGoDuration, type FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { jsonField } from '../shared/json-field.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

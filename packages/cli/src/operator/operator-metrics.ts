@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { printableChunks } from '../format/control-characters.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {

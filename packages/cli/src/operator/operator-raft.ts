@@ -1,7 +1,7 @@
 import { goQuote, type FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 
 export const raftListPeers = defineCommand({
   flags: {

@@ -1,9 +1,9 @@
 import type { ApiClient, SchedulerConfiguration } from '@steppe/api';
 import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatKeyValues } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const PATH = '/v1/operator/scheduler/configuration';

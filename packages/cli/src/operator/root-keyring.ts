@@ -1,9 +1,9 @@
 import type { ApiClient, RootKeyMeta } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { timeText } from '../variable/variable-output.js';
 
 const KEYS = '/v1/operator/keyring/keys';

@@ -1,8 +1,8 @@
 import { inspectState, type SnapshotSummary } from '@steppe/state';
 import { encodeJson, errorMessage } from '@steppe/values';
-import { defineCommand } from '../shared/command.js';
-import { formatBytes } from '../format/bytes.js';
+import { formatBytes } from '@steppe/values/internal';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { defineCommand } from '../shared/command.js';
 import { fileArgument, openSnapshot } from './snapshot-file.js';
 
 /** Shown for fields that snapshots of early versions lack. */

@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { section } from '../format/section.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { pluginDetails } from './plugin-details.js';
 import { findPluginId, pluginTable } from './plugin-lookup.js';

@@ -1,10 +1,9 @@
 import { abortable, AbortScope, onAbort } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
-import { joinHostPort } from '@steppe/values/internal';
+import { joinHostPort, withErrorPrefix } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { createServer, isIP } from 'node:net';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 import { Forwarder } from './forwarder.js';
 import { parsePortRequest, type PortMapping } from './port-mappings.js';

@@ -1,4 +1,5 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
+import { keepWatching } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { findAlloc } from '../alloc/alloc-lookup.js';
 import { isClientTerminal } from '../alloc/alloc-state.js';
@@ -6,7 +7,6 @@ import { selectGroups } from '../job/job-groups.js';
 import { findJob } from '../job/job-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { inNamespace } from '../shared/in-namespace.js';
-import { keepWatching } from '../shared/keep-watching.js';
 import { mapPorts, type PortMapping, type PortRequest } from './port-mappings.js';
 
 /** The allocations that connections can go to. */
@@ -43,7 +43,7 @@ export async function findAllocTarget(
     hasReplacements: false,
     describe: () => `allocation ${id.slice(0, 8)}`,
     candidates: () => [id],
-    watch: (options) =>
+    watch: ({ io, signal }) =>
       new Promise((_resolve, reject) => {
         keepWatching(
           (given) => client.watch('/v1/allocation/{id}', { id, ...inNamespace(namespace) }, given),
@@ -51,7 +51,7 @@ export async function findAllocTarget(
             if (isClientTerminal(alloc))
               reject(new Error(`Allocation ${goQuote(id)} has stopped. -job follows replacements`));
           },
-          options,
+          { say: (line) => io.writeError(`${line}\n`), signal },
         ).catch(reject);
       }),
   };
@@ -76,11 +76,11 @@ export async function findJobTarget(
         allocs.filter(({ TaskGroup }) => TaskGroup === group),
         previous,
       ),
-    watch: (options) =>
+    watch: ({ io, signal }) =>
       keepWatching(
         (given) => client.watch('/v1/job/{id}/allocations', key, given),
         (latest) => (allocs = latest),
-        options,
+        { say: (line) => io.writeError(`${line}\n`), signal },
       ),
   };
 }

@@ -1,14 +1,13 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS, type ProfileFormat } from '@steppe/profiling';
 import { errorMessage, goQuote, parseGoDuration } from '@steppe/values';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { inNamespace } from '../shared/in-namespace.js';
-import { readBody } from '../shared/read-body.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { profileTable } from '../format/profile-table.js';
-import { datedName, requireNewFile } from '../shared/new-file.js';
 import { resolveNodeId } from '../node/node-lookup.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { inNamespace } from '../shared/in-namespace.js';
+import { datedName, requireNewFile } from '../shared/new-file.js';
+import { readBody } from '../shared/read-body.js';
 import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from './profile-output.js';
 import { findTask, selectsTask, TASK_FLAGS, type TaskFlags } from './task-target.js';
 

@@ -1,9 +1,9 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { findAlloc, findAllocOfJob, taskOf } from '../alloc/alloc-lookup.js';
 import { findJob } from '../job/job-lookup.js';
 import { UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 
 export const TASK_FLAGS = {
   job: { kind: 'string', value: 'job', usage: 'profile a task in the newest running allocation of this job' },

@@ -1,9 +1,9 @@
 import type { JobScalingPolicy, ScalingPolicyListStub } from '@steppe/api';
 import { encodeJson, goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { displayId } from '../format/cells.js';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { requireById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

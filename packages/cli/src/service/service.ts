@@ -1,9 +1,8 @@
 import { shellWord } from '@steppe/command-line';
 import { goQuote } from '@steppe/values';
-import { joinHostPort } from '@steppe/values/internal';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { joinHostPort, withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';

@@ -4,8 +4,10 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { createFileSync } from '@steppe/runtime/internal';
 import { importConnection, parseServers, type PortableConnection } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import * as v from 'valibot';
 import { applyAppPolicy } from '../app/app-policy.js';
+import { unsavedFlags } from '../login/save-token.js';
 import type { CliIo } from '../shared/cli-io.js';
 import {
   CLIENT_FLAGS,
@@ -17,10 +19,8 @@ import {
   UsageError,
 } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireNewFile } from '../shared/new-file.js';
 import { readText } from '../shared/read-input.js';
-import { unsavedFlags } from '../login/save-token.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,8 +1,8 @@
 import { encodeTimestamp } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
+import { fileProblem } from '@steppe/values/internal';
 import { access, constants } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { fileProblem } from './named-file.js';
 
 /** A generated file name in Nomad's format: `<prefix>-<date>-<seconds since 1970><extension>`. */
 export function datedName(prefix: string, extension: string): string {

@@ -1,7 +1,7 @@
 import { decodeText } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import type { CliIo } from './cli-io.js';
-import { fileProblem } from './named-file.js';
 
 /** Text of a file in any encoding that editors use, or of standard input for `-`. @throws an `Error` naming the file */
 export async function readText(path: string, io: CliIo): Promise<string> {

@@ -1,9 +1,9 @@
+import { sendSteppeOnly } from '@steppe/api/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { sendSteppeOnly } from '../shared/steppe-only.js';
 
 const DEFAULT_LIMIT = 30;
 

@@ -1,9 +1,9 @@
 import type { ApiClient } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import { goQuote } from '@steppe/values';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine } from '@steppe/values/internal';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';
-import { unlessDenied } from '../shared/unless-denied.js';
 
 /** Finds the only object with an ID, prefix or name, in this order of precedence. */
 export async function resolveByPrefix<Kind extends ObjectKind>(

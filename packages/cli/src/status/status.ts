@@ -1,6 +1,6 @@
 import type { FlagTable } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 import { OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { UI_FLAG } from '../shared/web-ui.js';

@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { findJob } from '../job/job-lookup.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, type Command } from '../shared/command.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 import { findUiUrl, jobPage, openPage } from '../shared/web-ui.js';
 import { resolveByPrefix } from './resolve-by-prefix.js';

@@ -1,5 +1,5 @@
+import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 
 export const systemGc = defineCommand({
   flags: CLIENT_FLAGS,

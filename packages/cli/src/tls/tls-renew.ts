@@ -1,8 +1,8 @@
+import { sendSteppeOnly } from '@steppe/api/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatTime } from '../format/time.js';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
-import { sendSteppeOnly } from '../shared/steppe-only.js';
 
 export const tlsCertRenew = defineCommand({
   flags: {

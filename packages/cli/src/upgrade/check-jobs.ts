@@ -1,6 +1,6 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { unlessMissing } from '../deploy/deployed-job.js';
 import { JOB_NOTES } from './notes.js';
 
 const PARALLEL_REQUESTS = 8;

@@ -1,6 +1,6 @@
 import type { Job, Task, TaskGroup } from '@steppe/api';
+import { hasFaultyHelper } from '@steppe/apps/internal';
 import type { AgentConfig } from '@steppe/config';
-import { hasFaultyHelper } from '../deploy/helper-version.js';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
 interface Note<Subject> {

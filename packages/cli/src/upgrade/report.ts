@@ -1,5 +1,5 @@
 import { compareVersionTexts } from '@steppe/domain/internal';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import type { JobsCheck } from './check-jobs.js';
 import type { AgentCheck } from './check-machine.js';

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import type { Upload } from '@steppe/apps/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { unpackTar } from 'modern-tar';
 import { chmodSync, rmSync, utimesSync } from 'node:fs';
@@ -7,7 +8,6 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { packSource } from './pack-source.js';
-import type { Upload } from './upload.js';
 
 const create = (files: Record<string, string>): string => writeFiles(createTempDirectory(), files);
 

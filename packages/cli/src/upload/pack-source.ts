@@ -1,13 +1,18 @@
+import {
+  findCredentials,
+  hashFile,
+  hashTree,
+  isPrivateName,
+  listingText,
+  listTree,
+  refuseOutsideLinks,
+  type Upload,
+} from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
+import { fileProblem, oneLine } from '@steppe/values/internal';
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, resolve, sep } from 'node:path';
-import { oneLine } from '../format/control-characters.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { fileProblem } from '../shared/named-file.js';
-import { isPrivateName, listTree, refuseOutsideLinks } from './file-tree.js';
-import { findCredentials } from './find-credentials.js';
-import { listingText } from './listing-text.js';
-import { hashFile, hashTree, type Upload } from './upload.js';
 
 /** The settings of an artifact that affect how its source is packed. */
 export interface LocalSource {

@@ -1,10 +1,10 @@
-import type { ApiClient, Task } from '@steppe/api';
-import { isFromDeploy } from '../deploy/deployed-job.js';
+import type { ApiClient, Job, Task } from '@steppe/api';
+import { isFromDeploy, META, splitStored, taskOf, variablePath } from '@steppe/apps/internal';
 
 interface Written {
   readonly path: string;
   readonly namespace: string | undefined;
-  /** The items that it has now. */
+  /** The items that it has after the write. */
   readonly keys: readonly string[];
 }
 
@@ -14,14 +14,31 @@ export async function lostItemsWarning(client: ApiClient, { path, namespace, key
   // The token may not be allowed to read the job.
   const job = id === undefined ? undefined : await client.get('/v1/job/{id}', { id, namespace }).catch(() => undefined);
   if (job === undefined || job.Stop) return '';
-  const tasks = (job.TaskGroups ?? []).flatMap(({ Tasks }) => Tasks ?? []);
-  const lost = [...new Set(tasks.flatMap((task) => namedKeys(task, path)))].filter((key) => !keys.includes(key));
+  const lost = keysOf(job, path).filter((key) => !keys.includes(key));
   if (lost.length === 0) return '';
   const remedy = isFromDeploy(job)
     ? 'Store its values with `steppe deploy -env-file=FILE`.'
     : 'Put them back, or change the job.';
   return `Warning: the job "${id}" names items that ${path} does not have: ${lost.join(', ')}. Its running tasks keep their old values, and new ones lack these. ${remedy}\n`;
 }
+
+/** Refuses a write to a variable of an app that would keep its tasks from starting. */
+export async function requireAppItems(client: ApiClient, { path, namespace, keys }: Written): Promise<void> {
+  const [, app, cron = ''] = /^nomad\/jobs\/([^/]+)(?:\/[\w-]+\/app|(\/cron-[\w-]+))$/.exec(path) ?? [];
+  if (app === undefined) return;
+  const job = await client.get('/v1/job/{id}', { id: `${app}${cron}`, namespace }).catch(() => undefined);
+  if (job === undefined || !(isFromDeploy(job) || job.Meta?.[META.app] === app)) return;
+  // This one is the source of all copies, also for an app without a web process.
+  const needed = path === variablePath(app) ? Object.values(splitStored(taskOf(job)?.Env).keys) : keysOf(job, path);
+  if (needed.every((key) => keys.includes(key))) return;
+  throw new Error(
+    `Nothing was written, because the app "${app}" could not start without the items of ${path}. Change its values with \`steppe app env set -name=${app} NAME=value\`.`,
+  );
+}
+
+const keysOf = ({ TaskGroups }: Job, path: string): readonly string[] => [
+  ...new Set((TaskGroups ?? []).flatMap(({ Tasks }) => Tasks ?? []).flatMap((task) => namedKeys(task, path))),
+];
 
 function namedKeys({ Secrets, Env, Config }: Task, path: string): readonly string[] {
   const blocks = new Set(

@@ -1,9 +1,9 @@
-import { parseJsonFile } from '@steppe/domain/internal';
 import { parseVariableHcl, VARIABLE_WIRE, type VariableSpecification } from '@steppe/domain';
+import { parseJsonFile } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes, readText } from '../shared/read-input.js';
 
 const SPECIFICATION_FORMATS = ['hcl', 'json'] as const;

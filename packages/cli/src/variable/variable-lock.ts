@@ -1,14 +1,14 @@
 import type { VariableInput } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { errorMessage, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { constants } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { tryLock, type HeldLock, type LockSettings } from './held-lock.js';
-import { GuardedCommand } from './lock-guard.js';
 import { machineMonotonic, type CommandExit } from './lock-guard-program.js';
+import { GuardedCommand } from './lock-guard.js';
 import { readVariableSpecification, requirePath } from './variable-input.js';
 
 /** The guard compares deadlines with its own reading of this clock. */

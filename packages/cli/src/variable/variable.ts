@@ -1,16 +1,16 @@
 import { UnexpectedResponse, type ApiClient, type Variable } from '@steppe/api';
 import { encodeJson, errorMessage, goQuote, parseGoInt, type FlagTable } from '@steppe/values';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { writeValue } from '../format/control-characters.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
+import { writeValue } from '../format/control-characters.js';
 import { renderGoTemplate } from '../format/go-template.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { jsonField } from '../shared/json-field.js';
 import { pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { lostItemsWarning } from './lost-items.js';
-import { readVariableSpecification, inputFormat, requirePath } from './variable-input.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { lostItemsWarning, requireAppItems } from './lost-items.js';
+import { inputFormat, readVariableSpecification, requirePath } from './variable-input.js';
 import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
 
 const CHECK_INDEX: FlagTable[string] & { readonly kind: 'string' } = {
@@ -131,10 +131,12 @@ export const varPut = defineCommand({
     const namespace = flags.namespace ?? variable.Namespace;
     const key = { path: requirePath(Path), namespace, cas: checkIndex };
     const client = createCommandClient({ flags, io });
+    const after = { path: key.path, namespace, keys: Object.keys(Items) };
+    await requireAppItems(client, after);
     const written = await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
       client.put(VARIABLE, key, { Path, Items }),
     );
-    io.writeError(await lostItemsWarning(client, { path: key.path, namespace, keys: Object.keys(Items) }));
+    io.writeError(await lostItemsWarning(client, after));
     await openUiIfRequested({ flags, io }, 'variables', 'var', ...variablePage(written));
     const done = `Created variable ${goQuote(Path)} with modify index ${written.ModifyIndex}`;
     if (format === 'none') io.writeOut(`${done}\n`);

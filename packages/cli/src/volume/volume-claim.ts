@@ -1,9 +1,9 @@
 import type { ApiClient, TaskGroupHostVolumeClaim } from '@steppe/api';
 import { isUuid } from '@steppe/domain';
-import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { idFormatter } from './volume-lookup.js';

@@ -1,6 +1,6 @@
 import type { CSIVolume, HostVolume } from '@steppe/api';
+import { formatBytes } from '@steppe/values/internal';
 import { allocTable } from '../alloc/alloc-table.js';
-import { formatBytes } from '../format/bytes.js';
 import { displayId, orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section, tableSection } from '../format/section.js';

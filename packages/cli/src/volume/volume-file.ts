@@ -1,11 +1,10 @@
-import { parseJsonFile } from '@steppe/domain/internal';
 import { DYNAMIC_VOLUME_WIRE, parseVolumeHcl } from '@steppe/domain';
 import { parseCsiVolumeFile, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
+import { parseJsonFile } from '@steppe/domain/internal';
 import { isJsonDocument } from '@steppe/hcl';
 import { goQuote } from '@steppe/values';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
 import { readText } from '../shared/read-input.js';
 import { requireName, type NamedBody } from '../shared/spec-file.js';

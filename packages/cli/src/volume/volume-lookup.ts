@@ -1,11 +1,11 @@
 import type { ApiClient, CSIVolumeListStub, HostVolumeStub } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import { isUuid } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
 import { orNone } from '../format/cells.js';
 import { formatTable } from '../format/columns.js';
 import { UsageError } from '../shared/command.js';
 import { evenPrefix, requireById } from '../shared/id-lookup.js';
-import { unlessDenied } from '../shared/unless-denied.js';
 
 type VolumeType = 'host' | 'csi';
 type Query = Readonly<Partial<Record<'namespace' | 'prefix' | 'node_id' | 'node_pool', string | undefined>>>;

@@ -1,12 +1,12 @@
 import type { ApiClient } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import { isUuid } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { unlessDenied } from '../shared/unless-denied.js';
 import { SECRET_FLAG, secretsHeader } from './secret-flag.js';
 import { canBeHostId, listCsiVolumes, resolveVolumeKey, SHORT_ID, volumeType } from './volume-lookup.js';
 

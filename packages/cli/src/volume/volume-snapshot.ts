@@ -1,17 +1,15 @@
 import type { CSISnapshot } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import type { FlagTable } from '@steppe/values';
-import { formatBytes } from '../format/bytes.js';
+import { formatBytes, oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
-import { oneLine } from '../format/control-characters.js';
 import { formatTime } from '../format/time.js';
 import { findPluginId } from '../plugin/plugin-lookup.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { flagPairs } from '../shared/flag-pairs.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { nextPage, PAGE_FLAGS } from '../shared/pagination.js';
-import { unlessDenied } from '../shared/unless-denied.js';
 import { SECRET_FLAG, secretsHeader } from './secret-flag.js';
 import { findVolume } from './volume-lookup.js';
 

@@ -1,15 +1,14 @@
 import type { ApiClient } from '@steppe/api';
+import { unlessDenied } from '@steppe/api/internal';
 import { errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
-import { oneLine } from '../format/control-characters.js';
 import { section } from '../format/section.js';
 import { resolveNodeId } from '../node/node-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { unlessDenied } from '../shared/unless-denied.js';
 import { csiVolumeDetails, hostVolumeDetails, pendingAttachments } from './volume-details.js';
 import { csiVolumeTable, findVolume, listVolumes, volumeTable, volumeType } from './volume-lookup.js';
 

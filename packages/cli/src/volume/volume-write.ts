@@ -1,10 +1,10 @@
-import type { ApiClient, HostVolume } from '@steppe/api';
+import type { ApiClient } from '@steppe/api';
+import { untilReady } from '@steppe/apps/internal';
 import { CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { oneLine } from '../format/control-characters.js';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError, type Command } from '../shared/command.js';
-import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { requireArgument } from '../shared/require-argument.js';
 import type { NamedBody } from '../shared/spec-file.js';
@@ -82,19 +82,6 @@ async function writeHostVolume(given: NamedBody, { isCreate, client, flags, io }
   io.writeOut(`${isCreate ? 'Created' : 'Registered'} host volume ${oneLine(volume.Name)} with ID ${volume.ID}\n`);
   printWarnings(Warnings, io);
   if (flags.detach !== true) await untilReady(client, volume);
-}
-
-/** Waits until the volume is no longer pending. */
-export async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Promise<void> {
-  for (let index: number | undefined; ; ) {
-    const page = await client.page('/v1/volume/host/{id}', {
-      id: ID,
-      namespace: Namespace,
-      ...(index === undefined ? {} : { index, wait: '10s' }),
-    });
-    if (page.value.State !== 'pending') return;
-    ({ index } = page);
-  }
 }
 
 /** Servers send a count, followed by a list. */

@@ -29,3 +29,7 @@ export {
   unreservedName,
 } from '../text/reserved-name.js';
 export { originalOf, viewOf } from '../contract/view.js';
+export { withErrorPrefix } from '../errors/error-prefix.js';
+export { fileProblem } from '../errors/file-problem.js';
+export { formatBytes, MIB } from '../text/format-bytes.js';
+export { oneLine, printable } from '../text/printable.js';

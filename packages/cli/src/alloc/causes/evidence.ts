@@ -1,8 +1,8 @@
 import type { ApiClient } from '@steppe/api';
 import type { FailingCheck } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { stripVTControlCharacters } from 'node:util';
-import { oneLine } from '../../format/control-characters.js';
 import { inNamespace } from '../../shared/in-namespace.js';
 import type { ListedAlloc } from './failure.js';
 

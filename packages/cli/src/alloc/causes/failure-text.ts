@@ -1,13 +1,12 @@
 import type { ApiClient, Job, Task } from '@steppe/api';
+import { isFromDeploy, splitStored } from '@steppe/apps/internal';
 import type { AllocationCause } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
 import { constants } from 'node:os';
-import { isFromDeploy } from '../../deploy/deployed-job.js';
-import { splitStored } from '../../deploy/task-env.js';
 import { displayId } from '../../format/cells.js';
-import { oneLine } from '../../format/control-characters.js';
 import { section } from '../../format/section.js';
 import { inNamespace } from '../../shared/in-namespace.js';
 import { checkLines, logLines, type Inquiry } from './evidence.js';

@@ -1,5 +1,5 @@
+import { FAULTY_HELPER } from '@steppe/apps/internal';
 import { shorten } from '@steppe/values';
-import { FAULTY_HELPER } from '../../deploy/helper-version.js';
 import { valueOf } from '../facts/fact.js';
 import type { AppFacts } from '../facts/region-reader.js';
 import { given, type Check, type Outcome } from './check.js';

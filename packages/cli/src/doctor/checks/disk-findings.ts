@@ -1,5 +1,5 @@
 import type { DiskSpace } from '@steppe/config/internal';
-import { formatBytes } from '../../format/bytes.js';
+import { formatBytes } from '@steppe/values/internal';
 import type { Finding, Severity } from './check.js';
 
 const GIB = 2 ** 30;

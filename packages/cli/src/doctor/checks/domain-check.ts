@@ -1,5 +1,5 @@
+import { INGRESS } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
-import { INGRESS } from '../../ingress/ingress-job.js';
 import type { DomainFacts } from '../facts/domain-facts.js';
 import { given, type Check, type Outcome } from './check.js';
 

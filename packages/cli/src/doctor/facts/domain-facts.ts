@@ -1,12 +1,11 @@
 import type { ApiClient } from '@steppe/api';
-import { mapLimit } from '@steppe/runtime/internal';
+import { unlessMissing } from '@steppe/api/internal';
+import { INGRESS, INGRESS_JOB, listRoutes, servedBy, TASK } from '@steppe/apps/internal';
 import { clientTls } from '@steppe/runtime/http/internal';
+import { mapLimit } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { unlessMissing } from '../../deploy/deployed-job.js';
-import { oneLine } from '../../format/control-characters.js';
-import { INGRESS, INGRESS_JOB, servedBy, TASK } from '../../ingress/ingress-job.js';
-import { listRoutes } from '../../ingress/routes.js';
 import { readBody } from '../../shared/read-body.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact } from './fact.js';

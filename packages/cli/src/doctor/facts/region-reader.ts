@@ -11,12 +11,12 @@ import {
   type RaftServer,
   type RequestOptions,
 } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import { hasFaultyHelper, isFromDeploy, META } from '@steppe/apps/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
 import * as v from 'valibot';
-import { isFromDeploy, META, unlessMissing } from '../../deploy/deployed-job.js';
-import { hasFaultyHelper } from '../../deploy/helper-version.js';
 import { jsonField } from '../../shared/json-field.js';
 import {
   readDiagnostics,

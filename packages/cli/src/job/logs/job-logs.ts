@@ -1,13 +1,13 @@
 import type { AllocationListStub, Job } from '@steppe/api';
+import { keepWatching } from '@steppe/apps/internal';
 import { SystemClock } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { namedTask } from '../../alloc/alloc-lookup.js';
 import { startPosition, TAIL_FLAGS, type StartPosition } from '../../alloc/frame-copy.js';
 import { wantsColour } from '../../format/level-colours.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../../shared/command.js';
-import { withErrorPrefix } from '../../shared/error-prefix.js';
-import { keepWatching } from '../../shared/keep-watching.js';
 import { untilInterrupted } from '../../shared/until-interrupted.js';
 import { selectGroups } from '../job-groups.js';
 import { findJob, requireJobId } from '../job-lookup.js';
@@ -72,7 +72,7 @@ export const jobLogs = defineCommand({
       const watching = keepWatching(
         (options) => client.watch('/v1/job/{id}/allocations', key, options),
         (latest) => logs.update(select(latest), (source) => open(source, undefined)),
-        { io, signal },
+        { say: (line) => io.writeError(`${line}\n`), signal },
       );
       try {
         await abortable(watching, signal);

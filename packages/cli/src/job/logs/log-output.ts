@@ -1,4 +1,4 @@
-import { oneLine, printable } from '../../format/control-characters.js';
+import { oneLine, printable } from '@steppe/values/internal';
 import { OriginTags } from '../../monitor/origin-tags.js';
 import type { CliIo } from '../../shared/cli-io.js';
 import type { LogSource } from './log-sources.js';

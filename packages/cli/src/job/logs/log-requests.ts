@@ -1,8 +1,8 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
+import { statusOf } from '@steppe/api/internal';
 import { FrameReader, type StreamFrame } from '@steppe/log-stream';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
-import { statusOf } from '../../shared/keep-watching.js';
 
 /** Together with the watch, two commands fit into an agent's default of 100 connections for one address. */
 const MAX_STREAMS = 40;

@@ -1,10 +1,10 @@
 import { UnexpectedResponse } from '@steppe/api';
+import { statusOf } from '@steppe/api/internal';
 import type { StreamFrame } from '@steppe/log-stream';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope, backoffMs, onAbort, retry, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LineTail, MAX_TAIL_BYTES, type StartPosition } from '../../alloc/frame-copy.js';
-import { statusOf } from '../../shared/keep-watching.js';
 import type { LogChanges } from './log-changes.js';
 import type { LogOutput } from './log-output.js';
 import { LogPosition } from './log-position.js';

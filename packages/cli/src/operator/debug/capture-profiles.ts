@@ -1,4 +1,4 @@
-import { isRefusal } from '../../shared/is-refusal.js';
+import { isRefusal } from '@steppe/api/internal';
 import type { DebugSession } from './debug-session.js';
 import type { DebugTarget } from './debug-targets.js';
 

@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from '@steppe/api/node';
+import { fileProblem } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import { UsageError } from '../../shared/command.js';
-import { fileProblem } from '../../shared/named-file.js';
 
 const JWKS_PATH = '/.well-known/jwks.json';
 /** The default of every command, and how Nomad spells it for Vault. */

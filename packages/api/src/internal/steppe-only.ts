@@ -1,0 +1,16 @@
+import { UnexpectedResponse } from '../errors.js';
+
+const isAboutObject = (code: string): boolean => /^(?:JOIN_TOKEN|NODE|SERVER|REGION)_/.test(code);
+
+/**
+ * Sends a request to a route that Nomad and older agents lack, and explains their reply.
+ * @param feature - such as `join tokens`
+ */
+export async function sendSteppeOnly<T>(feature: string, send: () => Promise<T>): Promise<T> {
+  try {
+    return await send();
+  } catch (error) {
+    if (!(error instanceof UnexpectedResponse) || error.status !== 404 || isAboutObject(error.code)) throw error;
+    throw new Error(`The agent or its leader does not support ${feature}: ${error.message}`, { cause: error });
+  }
+}

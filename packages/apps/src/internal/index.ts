@@ -1,0 +1,79 @@
+/**
+ * What the command line uses. Not a public API.
+ * @packageDocumentation
+ */
+export { applyAppPlan, checkDomains } from '../apply/apply-plan.js';
+export { listAddresses } from '../apply/await-rollout.js';
+export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
+export { deleteAppVolume, destroyApp, findRemains } from '../apply/destroy-app.js';
+export { exportRelease } from '../apply/export-release.js';
+export { withOneOff } from '../apply/one-off-command.js';
+export type { Outcome } from '../apply/outcome.js';
+export { registerJob, requireRoom } from '../apply/register-job.js';
+export { keepWatching } from '../cluster/keep-watching.js';
+export { placementFailures, placementReasons } from '../cluster/placement-failure.js';
+export type { PlacementFailures } from '../cluster/placement-failure.js';
+export type { AppEvent, Report } from '../events.js';
+export { warnUnlessServed } from '../ingress/domain-check.js';
+export {
+  CERTIFICATES,
+  INGRESS,
+  INGRESS_JOB,
+  ingressSettingsOf,
+  ingressText,
+  policyText,
+  servedBy,
+  TASK,
+} from '../ingress/ingress-job.js';
+export type { IngressSettings } from '../ingress/ingress-job.js';
+export { listRoutes, routeTags } from '../ingress/routes.js';
+export { codeOf } from '../jobs/app-runtime.js';
+export { attributes, block, named } from '../jobs/hcl-text.js';
+export { splitStored } from '../jobs/task-env.js';
+export { planAppChange } from '../plan/plan-change.js';
+export type { ChangeOf, FullPlan } from '../plan/plan.js';
+export { buildProject, findRules } from '../project/build-project.js';
+export { parseDotenv } from '../project/dotenv.js';
+export { frameworkNamed } from '../project/frameworks.js';
+export {
+  PACKAGE_SETTINGS,
+  readPackageSettings,
+  settingsProblem,
+  targetsOf,
+  withoutOwnData,
+} from '../project/package-settings.js';
+export type { PackageSettings } from '../project/package-settings.js';
+export { readPackage } from '../project/packages.js';
+export type { Package } from '../project/packages.js';
+export type { BuildRequest } from '../project/project-build.js';
+export { PORT_IGNORED } from '../project/release-notices.js';
+export { isEmbedded } from '../project/value-warnings.js';
+export { listParts } from '../record/app-parts.js';
+export type { Part } from '../record/app-parts.js';
+export type { AppSpec, Strings } from '../record/app-spec.js';
+export { absentApp, noSuchApp, readAppState, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
+export type { AppState, DeployedApp } from '../record/app-state.js';
+export {
+  CRON_PREFIX,
+  isFromDeploy,
+  META,
+  partId,
+  runningProcesses,
+  taskOf,
+  variablePath,
+} from '../record/deployed-job.js';
+export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
+export { rightsOf } from '../record/job-rights.js';
+export { checkSettings, requireName, serviceName } from '../record/settings.js';
+export { specOfJob } from '../record/spec-of-job.js';
+export { currentKeys, requireValues } from '../record/stored-values.js';
+export type { Values } from '../record/stored-values.js';
+export { isSameRelease } from '../record/unrecorded-releases.js';
+export { isPrivateName, listTree, refuseOutsideLinks } from '../uploads/file-tree.js';
+export { findCredentials } from '../uploads/find-credentials.js';
+export { listingText } from '../uploads/listing-text.js';
+export { sendUploads } from '../uploads/send-uploads.js';
+export { hashFile, hashTree, uploadSource } from '../uploads/upload.js';
+export type { Upload } from '../uploads/upload.js';
+export { createVolume, listAppVolumes, volumePrefix } from '../volumes/app-volumes.js';
+export { untilReady } from '../volumes/host-volumes.js';

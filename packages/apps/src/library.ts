@@ -1,0 +1,116 @@
+// The public functions. Their types hide what the states, builds and plans hold, so that it can change.
+import type { ApiClient, App } from '@steppe/api';
+import { checkOptions } from '@steppe/values/internal';
+import { resolve } from 'node:path';
+import { applyAppPlan } from './apply/apply-plan.js';
+import type { Outcome } from './apply/outcome.js';
+import { appError } from './errors.js';
+import type { AppEvent, Session } from './events.js';
+import { planAppChange } from './plan/plan-change.js';
+import type { ChangeOf, FullPlan, Plan } from './plan/plan.js';
+import { buildProject } from './project/build-project.js';
+import { readPackageSettings } from './project/package-settings.js';
+import { readPackage } from './project/packages.js';
+import type { ProjectBuild } from './project/project-build.js';
+import { readAppState, type AppState } from './record/app-state.js';
+import { requireName } from './record/settings.js';
+
+/** An app as the region had it at one moment. It may not have been deployed yet. */
+export interface AppSnapshot {
+  readonly name: string;
+  readonly namespace: string;
+  readonly record: App;
+}
+
+export interface Build {
+  /** Empty if it is unknown. */
+  readonly commit: string;
+}
+
+export type Change = ChangeOf<Build>;
+
+export interface BuildOptions {
+  /** The directory of `package.json`. */
+  readonly directory: string;
+  /** One of its `targets`, whose settings apply. */
+  readonly target?: string | undefined;
+  /** Replace all values of the app. Default: it keeps them. */
+  readonly values?: Readonly<Record<string, string>> | undefined;
+  /** Whether the project is built already. */
+  readonly skipBuild?: boolean | undefined;
+  readonly onEvent?: ((event: AppEvent) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ApplyOptions {
+  /** Whether to return as soon as the servers have the change. */
+  readonly detach?: boolean | undefined;
+  /** Recorded beside the name of the token. */
+  readonly author?: string | undefined;
+  readonly onEvent?: ((event: AppEvent) => void) | undefined;
+  /** Ends the waiting. The servers still finish a change that they have. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const SESSION_OPTIONS = { onEvent: 'function', signal: 'object' } as const;
+
+/** Reads an app of the client's namespace. */
+export const readApp = async (client: ApiClient, name: string): Promise<AppSnapshot> =>
+  readAppState(client, requireName(name));
+
+/** Runs the build scripts of a project, and lists its files. It writes nothing to the region. */
+export async function buildApp(client: ApiClient, app: AppSnapshot, options: BuildOptions): Promise<Build> {
+  checkOptions('buildApp', options, {
+    directory: 'string',
+    target: 'string',
+    values: 'object',
+    skipBuild: 'boolean',
+    ...SESSION_OPTIONS,
+  });
+  const { directory, target, values, skipBuild = false } = options;
+  const state = own<AppState>(app, 'versions', 'readApp');
+  const project = readPackage(resolve(directory));
+  const settings = readPackageSettings(project, target);
+  const { namespace = app.namespace } = settings;
+  if (namespace !== app.namespace)
+    throw appError(
+      'APP_SETTING_INVALID',
+      `package.json names the namespace "${namespace}", but the client has "${app.namespace}"`,
+    );
+  return buildProject(sessionOf(client, app, options), state, project, {
+    settings,
+    scope: { namespace },
+    values: values && new Map(Object.entries(values)),
+    target: state.spec?.target,
+    environment: process.env,
+    skipsBuild: skipBuild,
+  });
+}
+
+/** Decides what a change does. It has no effects. */
+export const planChange = (app: AppSnapshot, change: Change): Plan =>
+  planAppChange(
+    own<AppState>(app, 'versions', 'readApp'),
+    change.kind === 'code' ? { ...change, build: own<ProjectBuild>(change.build, 'uploads', 'buildApp') } : change,
+  );
+
+/** Applies a plan, and follows its rollout. @throws APP_CHANGED if the app has changed since it was read */
+export async function applyPlan(client: ApiClient, plan: Plan, options: ApplyOptions = {}): Promise<Outcome> {
+  checkOptions('applyPlan', options, { detach: 'boolean', author: 'string', ...SESSION_OPTIONS });
+  const full = own<FullPlan>(plan, 'action', 'planChange');
+  return applyAppPlan(full, { ...options, ...sessionOf(client, full.app, options) });
+}
+
+function sessionOf(client: ApiClient, { namespace }: AppSnapshot, { onEvent, signal }: ApplyOptions): Session {
+  if (client.namespace !== namespace)
+    throw appError(
+      'APP_SETTING_INVALID',
+      `The app is in the namespace "${namespace}", but the client has "${client.namespace}"`,
+    );
+  return { client, report: (event) => onEvent?.(event), signal };
+}
+
+function own<Full>(value: unknown, member: keyof Full, maker: string): Full {
+  if (!(member in Object(value))) throw new TypeError(`expected the result of ${maker}`);
+  return value as Full;
+}

@@ -1,0 +1,48 @@
+import type { AppRelease, Job } from '@steppe/api';
+import type { ProjectBuild } from '../project/project-build.js';
+import type { AppSpec, Strings } from '../record/app-spec.js';
+import type { AppState } from '../record/app-state.js';
+import type { Items } from '../record/stored-values.js';
+
+/** A change as a caller asks for it. */
+export type ChangeOf<Built> =
+  /** `newVolumes` allows empty volumes in place of those that the app has lost. */
+  | { readonly kind: 'code'; readonly build: Built; readonly newVolumes?: boolean | undefined }
+  | { readonly kind: 'values'; readonly set?: Readonly<Record<string, string>>; readonly unset?: readonly string[] }
+  /** `to` is a version of the job, or its tag. The default is the last release that was deployed and not taken back. */
+  | { readonly kind: 'revert'; readonly to?: number | string | undefined }
+  | { readonly kind: 'scale'; readonly counts: Readonly<Record<string, number>> }
+  | { readonly kind: 'restart' | 'start' | 'stop' };
+
+export interface Plan {
+  /** One line for each difference. They name values, and never show them. */
+  readonly changes: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export interface FullPlan extends Plan {
+  /** The state that it starts from. */
+  readonly app: AppState;
+  readonly action: Action;
+  /** Tells the user what was chosen, or why there is nothing to do. */
+  readonly remark?: string;
+}
+
+type Action =
+  | ReleaseAction
+  | { readonly type: 'initial-values'; readonly keys: Strings; readonly items: Items }
+  /** Another version of the current release. */
+  | { readonly type: 'version'; readonly job: Job }
+  | { readonly type: 'none' | 'start' | 'stop' };
+
+export interface ReleaseAction {
+  readonly type: 'release';
+  readonly kind: AppRelease['Kind'];
+  readonly spec: AppSpec;
+  /** A new job in HCL, or a changed copy of a version, which keeps what others have edited. */
+  readonly job: string | Job;
+  /** The values to store. */
+  readonly items: Items;
+  readonly build?: ProjectBuild;
+  readonly revertOf?: number;
+}

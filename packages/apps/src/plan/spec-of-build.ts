@@ -1,0 +1,137 @@
+import { join, posix } from 'node:path';
+import { APP_DIRECTORY, HELPER_DIRECTORY, inTask } from '../jobs/app-runtime.js';
+import type { ProjectBuild } from '../project/project-build.js';
+import {
+  nodeLaunch,
+  shellLaunch,
+  shipped,
+  siteLaunch,
+  withImport,
+  workDirOf,
+  type Launch,
+  type Layout,
+} from '../project/release-tasks.js';
+import { needsHelper } from '../project/ship-files.js';
+import { processNamed, type AppSpec, type Process, type Strings } from '../record/app-spec.js';
+import { IDLE_GROUP } from '../record/deployed-job.js';
+import { relativeName } from '../uploads/file-tree.js';
+
+/** @param storedKeys - for each value, the key of its item */
+export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
+  const { app, project, packaged, volumes, helper, previous, scope, isolation, platform } = build;
+  const { root } = packaged.release;
+  const layout = { project, root, directory: packaged.directory, helper: posix.join(HELPER_DIRECTORY, helper.module) };
+  const { count, cpu, memory, stopTimeoutMs, isolation: _, ...settings } = build.settings;
+  const { heartbeat, run } = settings;
+  const artifacts = [
+    ...build.sources.map((source) => ({ source, destination: APP_DIRECTORY })),
+    ...previous,
+    ...(needsHelper(build, previous) ? [{ source: helper.source, destination: HELPER_DIRECTORY }] : []),
+  ];
+  const workDir = workDirOf(layout);
+  const runtime = {
+    name: app.name,
+    stopTimeoutMs,
+    scope,
+    isolation,
+    knowsRun: run !== undefined,
+    platform,
+    storedKeys,
+    artifacts,
+    workDir,
+    cpu,
+    memory,
+    env: sharedEnv(build, layout),
+    volumes: volumes.mounts,
+  };
+
+  const hasPrevious = previous.length > 0;
+  const prepared = (launch: Launch, needsPreload: boolean): Launch =>
+    (needsPreload || 'STEPPE_APP_LINKS' in runtime.env) && !launch.module.startsWith(HELPER_DIRECTORY)
+      ? { ...launch, env: withImport(launch.env, layout.helper) }
+      : launch;
+  const processes: Process[] = packaged.workers.map(({ command, ...worker }) => ({
+    ...prepared(command === undefined ? shellLaunch(layout, worker.run) : nodeLaunch(layout, command), false),
+    name: worker.name,
+    count: worker.count ?? processNamed(app.spec, worker.name)?.count ?? 1,
+    cpu: worker.cpu ?? cpu,
+    memory: worker.memory ?? memory,
+    heartbeat,
+  }));
+  const web = webLaunch(build, layout, storedKeys);
+  if (web !== undefined)
+    processes.unshift({
+      ...prepared(web, hasPrevious),
+      name: 'web',
+      count,
+      cpu,
+      memory,
+      heartbeat,
+    });
+  // A job needs a group, and the cron tasks follow the versions of this job.
+  if (processes.length === 0)
+    processes.push({ ...shellLaunch(layout, 'true'), name: IDLE_GROUP, count: 0, cpu, memory, heartbeat });
+
+  // The helper has no function to call.
+  const withRun = (each: Process): Process => ({
+    ...each,
+    run: run && (each.module === layout.helper ? 'program' : run),
+  });
+  const {
+    domains,
+    entry,
+    target,
+    isLegacy,
+    commands: { cron },
+  } = build;
+  const framework = build.framework?.publicPrefix === undefined ? undefined : build.framework.name;
+  return {
+    format: 1,
+    runtime,
+    settings,
+    domains,
+    processes: processes.map(withRun),
+    cron,
+    entry,
+    target,
+    framework,
+    isLegacy,
+  };
+}
+
+function sharedEnv({ project, volumes, isLegacy, isolation }: ProjectBuild, layout: Layout): Strings {
+  const local = (path: string): string =>
+    posix.relative('local', shipped(layout, join(project.directory, layout.directory, path)));
+  const links = Object.entries(volumes.links).map(([path, target]) => [local(path), target]);
+  const commands = inTask(shipped(layout, join(project.directory, 'node_modules/.bin')));
+  return {
+    NODE_ENV: 'production',
+    npm_package_name: project.manifest.name,
+    npm_package_version: project.manifest.version,
+    // Without a sandbox, an app of 0.3.0 may have files in the home directory of the agent's user.
+    ...((!isLegacy || isolation === 'sandbox') && { HOME: volumes.home ?? '${NOMAD_ALLOC_DIR}/data' }),
+    PATH: `${commands}:\${PATH}:/usr/bin:/bin`,
+    ...(links.length > 0 && { STEPPE_APP_LINKS: JSON.stringify(Object.fromEntries(links)) }),
+  };
+}
+
+function webLaunch(
+  { framework, packaged, isLegacy, host, previous }: ProjectBuild,
+  layout: Layout,
+  storedKeys: Strings,
+): Launch | undefined {
+  const { entry, assets } = packaged;
+  if (entry === undefined) return undefined;
+  const launch = entry.isSite ? siteLaunch(layout, entry, framework, assets) : nodeLaunch(layout, entry);
+  const variables = ['HOST', 'FASTIFY_ADDRESS', ...(entry.isBuiltServer ? (framework?.addressVariables ?? []) : [])];
+  const isReplaced = ([name]: readonly string[]): boolean => isLegacy && name === 'NODE_OPTIONS' && name in storedKeys;
+  const env = {
+    // An app of 0.3.0 runs without them, and may use these names for something else.
+    ...Object.fromEntries(isLegacy ? [] : variables.map((name) => [name, host])),
+    ...Object.fromEntries(Object.entries(launch.env).filter((each) => !isReplaced(each))),
+    PORT: '${NOMAD_PORT_http}',
+    STEPPE_LISTEN_ADDRESS: '${NOMAD_ADDR_http}',
+    ...(previous.length > 0 && assets !== undefined && { STEPPE_APP_ASSETS: relativeName(layout.root, assets) }),
+  };
+  return { ...launch, env };
+}

@@ -1,0 +1,164 @@
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { appError } from '../errors.js';
+import { messagesTo, type Report, type Session } from '../events.js';
+import type { AppSpec } from '../record/app-spec.js';
+import type { AppState } from '../record/app-state.js';
+import { variablePath } from '../record/deployed-job.js';
+import { checkSettings, settingsOf, type Settings } from '../record/settings.js';
+import { specOfJob } from '../record/spec-of-job.js';
+import { currentKeys, valuesAt } from '../record/stored-values.js';
+import { forgetDigests } from '../uploads/known-digests.js';
+import { planVolumes } from '../volumes/app-volumes.js';
+import { readCommands } from './app-commands.js';
+import { runBuilds } from './build.js';
+import { readCommit } from './commit.js';
+import type { Start } from './entry-point.js';
+import { findFramework } from './frameworks.js';
+import { ensureIgnored } from './ignore-file.js';
+import { findNativeModules } from './native-modules.js';
+import { isFile } from './node-command.js';
+import { packageApp, type PackagedApp } from './package-app.js';
+import { readInstallation, type Installation, type Package } from './packages.js';
+import type { BuildRequest, ProjectBuild } from './project-build.js';
+import { describeRelease } from './release-notices.js';
+import { hasLegacyStaging } from './release.js';
+import { hashFiles, stageFiles } from './ship-files.js';
+import { checkEngine, checkPlatforms, findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
+import { judgeEnvFiles, judgeValues } from './value-warnings.js';
+
+/** Builds a project and hashes its files. It only reads from the region. */
+export async function buildProject(
+  session: Session,
+  app: AppState,
+  project: Package,
+  request: BuildRequest,
+): Promise<ProjectBuild> {
+  const { client, report } = session;
+  const { settings: chosen, values: given, environment, isStaged = false } = request;
+  const warn = messagesTo(report, 'warning');
+  checkSettings(chosen);
+  if (app.job !== undefined && app.spec === undefined && request.replacesJob !== true && !isStaged)
+    throw appError(
+      'APP_REFUSED',
+      `The job "${app.name}" exists, and \`steppe deploy\` did not create it. Choose another -name, or replace it with -force.`,
+    );
+  const volumes = planVolumes(app, chosen.volumes ?? {});
+  const file = Object.keys(volumes.links).find((path) => isFile(join(project.directory, path)));
+  if (file !== undefined)
+    throw appError(
+      'APP_PROJECT_INVALID',
+      `A volume is a directory, but ${file} is a file. Move it into a directory, and name that.`,
+    );
+  const installation = readInstallation(project);
+  const commit = await readCommit(project.directory, environment);
+  if (request.valuesFile !== undefined) ignoreValuesFile(installation, request.valuesFile, report);
+  const targets = await readTargets(session, settingsOf(chosen, app.spec), request);
+  if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
+    throw appError('APP_REFUSED', 'Volumes need the sandbox. Without it, the app can use any directory of its node.');
+  checkEngine(project, targets, warn);
+
+  const { earlier, isLegacy } = findRules(app, project, request);
+  const isNew = earlier === undefined;
+  const entry = (chosen.entry ?? (chosen.web === undefined ? app.spec?.entry : '')) || undefined;
+  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, isLegacy });
+  const domains = [chosen.domain ?? []].flat();
+  if (domains.length > 0 && !commands.hasWeb) throw appError('APP_PROJECT_INVALID', 'A domain needs a web process.');
+  const framework = findFramework(project);
+  const values = given ?? valuesAt(app, currentKeys(app));
+  const allowed = chosen.buildEnv ?? (isLegacy ? [] : ['*']);
+  if (values === undefined && allowed.length > 0)
+    warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
+  const notes = [
+    ...commands.warnings,
+    ...judgeValues(given ?? new Map()),
+    ...(values === undefined ? [] : judgeEnvFiles(project.directory, values, framework)),
+  ];
+  notes.forEach(warn);
+  if (!request.skipsBuild)
+    await runBuilds(installation, {
+      ...session,
+      values: values ?? new Map(),
+      allowed,
+      steps: commands.buildSteps,
+      environment,
+    });
+
+  const hasNodeOptions = given?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
+  const replaced = Object.keys(volumes.links);
+  const packaged = packageApp(installation, commands, { entry, isLegacy, replaced, hasNodeOptions });
+  if (isLegacy && !isNew && chosen.legacy === undefined) requireLegacyHistory(packaged, app);
+  const isProgram = isNew && !isLegacy && isKnownProgram(packaged, entry === undefined ? commands.start : undefined);
+  const setsRun = isProgram && targets.nodes.length > 0 && targets.nodes.every(knowsRun);
+  const settings = settingsOf({ ...chosen, run: chosen.run ?? (setsRun ? 'program' : undefined) }, app.spec);
+  if (settings.isolation === 'process' && chosen.isolation === undefined)
+    warn('the app keeps running without isolation, as its job does; -isolation=sandbox changes that');
+  const subject = { app, project, packaged, commands, settings, volumes, isLegacy };
+  describeRelease({ ...subject, hasNodeOptions, isNew }, report);
+  const platform = await checkPlatforms(client, targets, { modules: findNativeModules(packaged.release), warn });
+  if (earlier?.isLegacy === true && !isLegacy && packaged.release.localData.length > 0)
+    warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
+  return {
+    ...subject,
+    ...(isStaged ? stageFiles(subject) : await hashFiles(subject, request)),
+    scope: request.scope,
+    target: request.target,
+    isolation: targets.isolation,
+    host: targets.nodes.some(({ Address }) => Address?.includes(':')) ? '::' : '0.0.0.0',
+    platform,
+    framework,
+    domains,
+    entry,
+    commit,
+    isStaged,
+    values: given && (() => given),
+    forgetDigests: () => forgetDigests(environment),
+  };
+}
+
+/** The release that a build succeeds, and whether it follows the rules of 0.3.0. */
+export function findRules(
+  { job, spec }: AppState,
+  project: Package,
+  { settings, isStaged = false }: BuildRequest,
+): { readonly earlier: AppSpec | undefined; readonly isLegacy: boolean } {
+  // A job that is replaced is another app, but one with staged files is this one.
+  const earlier = spec ?? (isStaged && job !== undefined ? specOfJob(job) : undefined);
+  return {
+    earlier,
+    isLegacy: settings.legacy ?? earlier?.isLegacy ?? (isStaged && hasLegacyStaging(project.directory)),
+  };
+}
+
+/** Whoever may submit the job can make it look like one of 0.3.0, whose releases include the keys and databases of this machine. */
+function requireLegacyHistory({ release }: PackagedApp, { name, versions }: AppState): void {
+  if (release.localData.length === 0 || versions.every((job) => specOfJob(job).isLegacy)) return;
+  throw appError(
+    'APP_REFUSED',
+    `The job "${name}" has gone back to the rules of 0.3.0, which would upload keys or databases such as ${release.localData[0]?.path}. Pass -legacy=false to leave them out, or -legacy to upload them.`,
+  );
+}
+
+/** A module that no command starts may be written for the node driver, and rely on the call of its default export. */
+const isKnownProgram = ({ entry }: PackagedApp, start: Start | undefined): boolean =>
+  entry === undefined ||
+  entry.isSite ||
+  entry.isBuiltServer ||
+  start !== undefined ||
+  !readFileSync(entry.module).includes('export');
+
+function ignoreValuesFile({ local }: Installation, path: string, report: Report): void {
+  if (!statSync(path).isFile()) return;
+  for (const file of local.flatMap(({ directory }) => ensureIgnored(directory, realpathSync(path)) ?? []))
+    report({ type: 'notice', message: `Added ${path} to ${file}, so that no release includes it` });
+}
+
+async function readTargets(
+  { client, report }: Session,
+  { isolation, run }: Settings,
+  { isOffline }: BuildRequest,
+): Promise<Targets> {
+  if (isOffline === true) return { isolation: isolation ?? 'sandbox', nodes: [] };
+  const targets = await findTargets(client, isolation, messagesTo(report, 'warning'));
+  return run === undefined ? targets : withRunSetting(targets);
+}

@@ -1,0 +1,158 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { appError } from '../errors.js';
+import { findFramework, findOutput, type Framework } from './frameworks.js';
+import {
+  capitalized,
+  findFile,
+  findTools,
+  isFile,
+  readNodeCommand,
+  requireFile,
+  type NodeCommand,
+} from './node-command.js';
+import { findPackage, isWorkspaceRoot, type Package } from './packages.js';
+import { readLine, readScript, type Step } from './start-script.js';
+
+/** What answers the requests of an app. */
+export interface EntryPoint extends NodeCommand {
+  /** Whether `module` is the `index.html` of a site without a server. */
+  readonly isSite: boolean;
+  /** Whether it is the server that its framework has built. */
+  readonly isBuiltServer: boolean;
+  /** The paths of the packages that its command names. */
+  readonly tools: readonly string[];
+}
+
+/** The command that starts an app. */
+export interface Start {
+  /** Where it is written, for messages. */
+  readonly subject: string;
+  /** The last one keeps running. */
+  readonly steps: readonly Step[];
+}
+
+interface EntryOptions {
+  readonly start?: Start | undefined;
+  /** Whether the choices of 0.3.0 apply. */
+  readonly isLegacy?: boolean;
+}
+
+const ADVICE = 'Name the file to run with -entry.';
+const IN_WORKSPACE = 'This is the root of a workspace. Name the directory of a package: steppe deploy DIRECTORY';
+const DEFAULT_FILES = ['server.js', 'index.js', 'app.js', 'dist/server.js', 'dist/index.js', 'dist/main.js'];
+const SITES = ['dist', 'build', 'out', '_site', 'public'];
+const PLAIN = { args: [], env: {}, directory: '.', warnings: [], isSite: false, isBuiltServer: false, tools: [] };
+
+/** @param line - a command that replaces the start script */
+export function readStart(project: Package, line?: string): Start | undefined {
+  if (line !== undefined) return { subject: `the command "${line}"`, steps: readLine(project, line) };
+  const { scripts } = project.manifest;
+  const name = ['start:prod', 'start'].find((each) => Boolean(scripts[each]));
+  return name === undefined ? undefined : { subject: `the script "${name}"`, steps: readScript(project, name) };
+}
+
+/** Whether the command only develops or previews the app, so that what precedes it is not meant for production. */
+export const isForDevelopment = (project: Package, { steps }: Start): boolean => {
+  const [program = '', action = ''] = steps.at(-1)?.words ?? [];
+  const isLauncher = findFramework(project)?.launchers?.includes(program) === true;
+  return isLauncher && (!/^(?:start|preview)$/.test(action) || program === 'react-scripts');
+};
+
+/** The directory in which the commands of a project run, relative to it. */
+export function commandDirectory(project: Package, isLegacy: boolean): string {
+  const { directory } = findFramework(project) ?? {};
+  const isBuilt = directory !== undefined && existsSync(join(project.directory, directory, 'package.json'));
+  return isBuilt && !isLegacy ? directory : '.';
+}
+
+/** Moves a command into the directory that its framework requires, unless it goes there itself. */
+export function inDirectory(step: Step, directory: string): Step {
+  const isThere =
+    step.directory !== '.' || step.words?.some((word) => posix.normalize(word).startsWith(`${directory}/`));
+  return isThere === true ? step : { ...step, directory };
+}
+
+/** Call it after the build. @param given - the value of `-entry` */
+export function findEntryPoint(
+  project: Package,
+  given?: string,
+  { start = readStart(project), isLegacy = false }: EntryOptions = {},
+): EntryPoint {
+  const framework = findFramework(project);
+  const entry = given === undefined ? chooseEntry(project, framework, { start, isLegacy }) : givenEntry(project, given);
+  const server = findOutput(project, framework?.servers?.(project.directory));
+  const needed = Object.entries(framework?.tools ?? {}).filter(([file]) => existsSync(join(project.directory, file)));
+  const isBuiltServer = server !== undefined && realpathSync(server) === entry.module;
+  const tools =
+    isBuiltServer || entry.isSite ? [] : needed.flatMap(([, name]) => findPackage(name, project.directory) ?? []);
+  return { ...entry, isBuiltServer, tools: [...entry.tools, ...tools] };
+}
+
+function givenEntry({ directory }: Package, given: string): EntryPoint {
+  const site = findFile(directory, given) === undefined ? findSite(directory, [given]) : undefined;
+  if (site !== undefined && dirname(site.module) === directory)
+    throw appError('APP_PROJECT_INVALID', 'A site needs a directory of its own, because all files in it are public.');
+  return site ?? { ...PLAIN, module: requireFile(directory, given, '-entry, which lasts until -entry= resets it,') };
+}
+
+function chooseEntry(
+  project: Package,
+  framework: Framework | undefined,
+  { start, isLegacy = false }: EntryOptions,
+): EntryPoint {
+  const { directory, manifest } = project;
+  const server = findOutput(project, framework?.servers?.(directory));
+  const built = server === undefined ? undefined : { ...PLAIN, module: realpathSync(server) };
+  const isStale = framework?.hasStaleSite?.(directory) === true;
+  const site = findSite(directory, framework?.site === undefined || isStale ? [] : [framework.site]);
+  const last = start?.steps.at(-1);
+  if (start !== undefined && last !== undefined) {
+    const isLauncher = framework?.launchers?.includes(last.words?.[0] ?? '') === true;
+    const output = isLauncher && !isLegacy ? (built ?? site) : undefined;
+    if (output !== undefined) return { ...output, env: last.env };
+    if (!isLegacy && isForDevelopment(project, start))
+      throw appError(
+        'APP_PROJECT_INVALID',
+        `${capitalized(start.subject)} runs a development server. ${framework?.advice ?? ADVICE}`,
+      );
+    const step = inDirectory(last, commandDirectory(project, isLegacy));
+    const command = readNodeCommand(project, step, { subject: start.subject, keepsLauncher: isLegacy });
+    if (command === undefined) throw appError('APP_PROJECT_INVALID', refusal(project, start.subject, step));
+    return { ...PLAIN, ...command, tools: findTools(project, [step]) };
+  }
+  // `npm init` writes a `main` whether or not that file exists.
+  const files = [manifest.main, ...DEFAULT_FILES].filter((file) => file !== '');
+  const module = files.map((file) => findFile(directory, file)).find((path) => path !== undefined);
+  const main = module === undefined ? undefined : { ...PLAIN, module };
+  const found = (isLegacy ? (main ?? built) : (built ?? main)) ?? site;
+  if (found !== undefined) return found;
+  if (framework?.advice !== undefined)
+    throw appError(
+      'APP_PROJECT_INVALID',
+      `The build of ${framework.name} has written neither a server nor a site. ${framework.advice}`,
+    );
+  const plain = isStale ? undefined : findSite(directory, SITES);
+  if (plain !== undefined) return plain;
+  if (isWorkspaceRoot(directory)) throw appError('APP_PROJECT_INVALID', IN_WORKSPACE);
+  throw appError(
+    'APP_PROJECT_INVALID',
+    `package.json has no start script, and none of ${files.join(', ')} exists. ${ADVICE}`,
+  );
+}
+
+function findSite(project: string, directories: readonly string[]): EntryPoint | undefined {
+  const pages = directories.flatMap((each) => ['index.html', '200.html'].map((name) => join(project, each, name)));
+  const index = pages.find(isFile);
+  return index === undefined ? undefined : { ...PLAIN, module: realpathSync(index), isSite: true };
+}
+
+function refusal({ directory }: Package, subject: string, { text, words }: Step): string {
+  const start = `${capitalized(subject)} runs \`${text}\`, which`;
+  if (words === undefined) return `${start} needs a shell, but the service runs a single module. ${ADVICE}`;
+  const [program = ''] = words;
+  if (/^(?:bun|deno)$/.test(program))
+    return `${start} needs ${program}, but nodes run Node.js. Use node or tsx. ${ADVICE}`;
+  const advice = isWorkspaceRoot(directory) && /^(?:p?npm|yarn|turbo)$/.test(program) ? IN_WORKSPACE : ADVICE;
+  return `${start} needs ${program}, and that is neither node nor an installed dependency. ${advice}`;
+}

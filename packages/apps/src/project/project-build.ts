@@ -1,0 +1,68 @@
+import type { Environment } from '@steppe/runtime/internal';
+import type { ShippedHelper } from '../jobs/batch-jobs.js';
+import type { AppSpec, Artifact, Runtime, Strings } from '../record/app-spec.js';
+import type { AppState } from '../record/app-state.js';
+import type { Settings } from '../record/settings.js';
+import type { Values } from '../record/stored-values.js';
+import type { Upload } from '../uploads/upload.js';
+import type { VolumePlan } from '../volumes/app-volumes.js';
+import type { AppCommands } from './app-commands.js';
+import type { Framework } from './frameworks.js';
+import type { PackagedApp } from './package-app.js';
+import type { PackageSettings } from './package-settings.js';
+import type { Package } from './packages.js';
+
+export interface BuildRequest {
+  /** Those of `package.json`, with what overrides them. */
+  readonly settings: PackageSettings;
+  /** The `region` and `namespace` for the jobs, if the user has chosen them. */
+  readonly scope: Strings;
+  /** Replace all values of the app. */
+  readonly values: Values | undefined;
+  /** The file of these values, which no release may include. */
+  readonly valuesFile?: string | undefined;
+  /** The target to record. */
+  readonly target?: string | undefined;
+  /** That of the build scripts. */
+  readonly environment: Environment;
+  readonly skipsBuild: boolean;
+  /** Whether a job that is no app may be replaced. */
+  readonly replacesJob?: boolean;
+  /** Whether the files are copied into the project, instead of uploaded. */
+  readonly isStaged?: boolean;
+  /** Whether no agent answers. */
+  readonly isOffline?: boolean;
+  /** Names the program that packs, so that it can keep the digests of dependencies. */
+  readonly cacheKey?: string;
+}
+
+/** Where the tasks of a release get their files. */
+export interface ShippedFiles {
+  readonly sources: readonly string[];
+  /** The hashed files of earlier releases. */
+  readonly previous: readonly Artifact[];
+  readonly helper: ShippedHelper;
+  readonly uploads: readonly Upload[];
+}
+
+/** A project that is ready to be planned. */
+export interface ProjectBuild
+  extends ShippedFiles,
+    Pick<Runtime, 'scope' | 'isolation' | 'platform'>,
+    Pick<AppSpec, 'domains' | 'entry' | 'target' | 'isLegacy'> {
+  /** The state that it was built for. */
+  readonly app: AppState;
+  readonly project: Package;
+  readonly framework: Framework | undefined;
+  readonly commands: AppCommands;
+  readonly packaged: PackagedApp;
+  readonly settings: Settings;
+  readonly volumes: VolumePlan;
+  /** The wildcard address of the nodes. */
+  readonly host: string;
+  readonly commit: string;
+  readonly isStaged: boolean;
+  /** A function, so that no log of a build shows them. */
+  readonly values: (() => Values) | undefined;
+  forgetDigests(): Promise<void>;
+}

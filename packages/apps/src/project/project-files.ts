@@ -1,0 +1,67 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { isPrivateName, isWithin, listTree, type Listing } from '../uploads/file-tree.js';
+import { readIgnoreFile, readWanted } from './ignore-file.js';
+import { belongsTo, findLocalData, type LocalData } from './local-data.js';
+import { readPackage } from './packages.js';
+
+export const STAGING = '.steppe-release';
+/** `steppe profile` saves these in the current directory. */
+const PROFILE = /^steppe-(?:cpu|heap)-\d{8}-\d+\./;
+/** Yarn's copies of the packages and of itself. */
+const YARN_FILES = /[\\/]\.yarn[\\/](?:cache|unplugged|releases|install-state\.gz)$/;
+
+export interface OwnFiles extends Listing {
+  /** What belongs to this machine, and was not asked for. It is among the entries only for a release of the old rules. */
+  readonly localData: readonly LocalData[];
+}
+
+export interface FileRules {
+  /** The directories of the project and its workspace dependencies. */
+  readonly packages: readonly string[];
+  /** The entry point. */
+  readonly module: string;
+  /** Paths that are left out unless the user asks for them. */
+  readonly unneeded: readonly string[];
+  /** Paths that are always left out. */
+  readonly replaced: readonly string[];
+  readonly isLegacy: boolean;
+}
+
+/** Lists a package's directory, or another path that the user has added, without its installed packages. */
+export function listOwnFiles(path: string, { packages, module, unneeded, replaced, isLegacy }: FileRules): OwnFiles {
+  const ignores = packages.map(readIgnoreFile);
+  const wants = packages.map(readWanted);
+  const isWanted = (each: string): boolean => each === path || wants.some((wanted) => wanted(each));
+  const isOwnedByManager = (each: string): boolean =>
+    basename(each) === 'node_modules' &&
+    (packages.includes(dirname(each)) || (isPackage(dirname(each)) && !isWithin(dirname(each), module)));
+  const isIgnored = (each: string, isDirectory: boolean): boolean =>
+    basename(each) === STAGING ||
+    PROFILE.test(basename(each)) ||
+    isOwnedByManager(each) ||
+    replaced.includes(each) ||
+    ((unneeded.includes(each) || (!isLegacy && YARN_FILES.test(each))) && !isWanted(each)) ||
+    ignores.some((ignored) => ignored(each, isDirectory));
+  // Releases of the old rules never had private files, whatever the ignore file says.
+  const listing = statSync(path).isDirectory()
+    ? listTree(path, isIgnored, (each) => !isLegacy && isWanted(each))
+    : listTree(dirname(path), (each) => each !== path, isWanted);
+  const found = findLocalData(listing.entries).filter(
+    (each) => !isWanted(each.path) && !isPrivateName(basename(each.path)),
+  );
+  const localData = found.filter((each) => !found.some((other) => other !== each && belongsTo(other, each.path)));
+  const entries = listing.entries.filter((entry) => isLegacy || !localData.some((each) => belongsTo(each, entry.path)));
+  return { ...listing, entries, localData };
+}
+
+/** Bundlers write a `package.json` that only sets the module format, beside a `node_modules` of their own. */
+function isPackage(directory: string): boolean {
+  if (!existsSync(join(directory, 'package.json'))) return false;
+  try {
+    const { type, name, dependencies, devDependencies } = readPackage(directory).manifest;
+    return type === '' || name !== '' || Object.keys({ ...dependencies, ...devDependencies }).length > 0;
+  } catch {
+    return true;
+  }
+}

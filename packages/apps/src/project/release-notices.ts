@@ -1,0 +1,65 @@
+import { dirname } from 'node:path';
+import { messagesTo, type Report } from '../events.js';
+import { relativeName } from '../uploads/file-tree.js';
+import { listingText } from '../uploads/listing-text.js';
+import type { LocalData } from './local-data.js';
+import type { ProjectBuild } from './project-build.js';
+
+export const PORT_IGNORED = 'the value for PORT is ignored, because the job sets it; -port chooses a static port';
+const MAX_NAMES = 10;
+
+interface Subject
+  extends Pick<ProjectBuild, 'project' | 'packaged' | 'commands' | 'settings' | 'volumes' | 'isLegacy'> {
+  readonly isNew: boolean;
+  readonly hasNodeOptions: boolean;
+}
+
+/** Tells the user what the release runs and contains. */
+export function describeRelease(subject: Subject, report: Report): void {
+  const { project, packaged, commands, settings, volumes, isLegacy } = subject;
+  const { entry, workers, release } = packaged;
+  const say = messagesTo(report, 'notice');
+  const detail = messagesTo(report, 'detail');
+  const warn = messagesTo(report, 'warning');
+  const nameOf = (path: string): string => relativeName(project.directory, path);
+  if (entry !== undefined)
+    say(entry.isSite ? `Site: ${nameOf(dirname(entry.module))}` : `Entry point: ${nameOf(entry.module)}`);
+  if (commands.release.length > 0) say(`Release step: ${commands.release.join(' && ')}`);
+  for (const { name, run } of workers) detail(`Process ${name}: ${run}`);
+  for (const [name, { at, run }] of Object.entries(commands.cron)) detail(`Cron task ${name}, at ${at}: ${run}`);
+  for (const warning of [entry, ...workers.map(({ command }) => command)].flatMap((each) => each?.warnings ?? []))
+    warn(warning);
+  for (const [part, listing] of release.parts) (part === 'app' ? say : detail)(listingText(part, listing).trimEnd());
+
+  const namesOf = (kind: LocalData['kind']): string => {
+    const names = release.localData.filter((each) => each.kind === kind).map(({ path }) => nameOf(path));
+    return (
+      names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '')
+    );
+  };
+  const [databases, credentials] = [namesOf('database'), namesOf('credentials')];
+  const remedy = isLegacy
+    ? 'To leave a file out, list it in .steppeignore'
+    : 'To ship a file, add the line !PATH to .steppeignore';
+  if (databases !== '' && isLegacy)
+    warn(`each release replaces the app's database with the one of this machine: ${databases}. ${remedy}`);
+  else if (databases !== '') warn(`the release leaves out the database of this machine: ${databases}. ${remedy}`);
+  if (credentials !== '' && isLegacy)
+    warn(`uploads are stored unencrypted, and a key or token is in ${credentials}. ${remedy}`);
+  else if (credentials !== '') warn(`the release leaves out files with a key or token: ${credentials}. ${remedy}`);
+  if (isLegacy && !subject.isNew)
+    warn(
+      'the app keeps the entry point and the files that 0.3.0 chose; -legacy=false switches it to the present rules',
+    );
+  if ((subject.isNew || databases !== '') && volumes.mounts.length === 0 && entry?.isSite !== true)
+    say(
+      'Files that the app writes do not outlast a release. To keep a directory, add it to "volumes" under "steppe" in package.json.',
+    );
+
+  if (entry === undefined) return;
+  if (/^\d/.test(entry.env['PORT'] ?? '')) warn(PORT_IGNORED);
+  if (isLegacy && subject.hasNodeOptions && 'NODE_OPTIONS' in entry.env)
+    warn('the stored NODE_OPTIONS replaces the options of the start script');
+  if (!settings.hasCanary && settings.count === 1)
+    warn('with one instance and no canary, the service is down during each update');
+}

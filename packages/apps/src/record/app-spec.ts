@@ -1,0 +1,87 @@
+// What a release consists of. The servers store it, so a new member must be optional.
+import * as v from 'valibot';
+import { CRON_TASKS } from '../project/package-settings.js';
+
+const listOf = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
+const STRINGS = v.record(v.string(), v.string());
+const MOUNT = v.object({ source: v.string(), destination: v.string() });
+const RESOURCES = { cpu: v.number(), memory: v.number() };
+
+const RUNTIME = v.object({
+  name: v.string(),
+  /** The `region` and `namespace`, if the user has chosen them. */
+  scope: STRINGS,
+  isolation: v.string(),
+  /** Whether the app is only for nodes that know the setting `run`. */
+  knowsRun: v.boolean(),
+  /** Such as `linux/amd64`; missing for any. */
+  platform: v.optional(v.string()),
+  artifacts: listOf(MOUNT),
+  /** The working directory of commands, as the task sees it. */
+  workDir: v.string(),
+  env: STRINGS,
+  /** For each further environment variable, the key of its item. */
+  storedKeys: STRINGS,
+  volumes: listOf(MOUNT),
+  stopTimeoutMs: v.number(),
+  ...RESOURCES,
+});
+
+const COMMAND = v.object({
+  /** Relative to the task's directory. */
+  module: v.string(),
+  args: listOf(v.string()),
+  env: STRINGS,
+  workDir: v.string(),
+  heartbeat: v.string(),
+  run: v.optional(v.string()),
+  ...RESOURCES,
+});
+
+const PROCESS = v.object({ ...COMMAND.entries, name: v.string(), count: v.number() });
+
+const SETTINGS = v.object({
+  port: v.number(),
+  tags: listOf(v.string()),
+  checkPath: v.string(),
+  healthyDeadlineMs: v.number(),
+  heartbeat: v.string(),
+  hasCanary: v.boolean(),
+  workersWait: v.boolean(),
+  /** Missing lets the node decide. Nodes of 0.3.0 refuse the setting. */
+  run: v.optional(v.string()),
+});
+
+export const APP_SPEC = v.object({
+  format: v.literal(1),
+  runtime: RUNTIME,
+  settings: SETTINGS,
+  domains: listOf(v.string()),
+  processes: listOf(PROCESS),
+  cron: CRON_TASKS,
+  /** The value of `-entry`. */
+  entry: v.optional(v.string()),
+  /** The value of `-target`, if the name of the app does not show it. */
+  target: v.optional(v.string()),
+  /** A framework that embeds values in its pages. */
+  framework: v.optional(v.string()),
+  /** Whether the entry point and the files are chosen as 0.3.0 did. */
+  isLegacy: v.boolean(),
+});
+
+export type Strings = Readonly<Record<string, string>>;
+export type AppSpec = Readonly<v.InferOutput<typeof APP_SPEC>>;
+/** What all tasks of a release share. */
+export type Runtime = Readonly<v.InferOutput<typeof RUNTIME>>;
+/** What differs between them. */
+export type TaskCommand = Readonly<v.InferOutput<typeof COMMAND>>;
+/** A command that keeps running. `web` gets a port and a service. */
+export type Process = Readonly<v.InferOutput<typeof PROCESS>>;
+/** How the processes are checked and updated. */
+export type ServiceSettings = Readonly<v.InferOutput<typeof SETTINGS>>;
+export type Artifact = Readonly<v.InferOutput<typeof MOUNT>>;
+/** Its source is the name of a host volume. */
+export type VolumeMount = Artifact;
+
+export const processNamed = (spec: AppSpec | undefined, name: string): Process | undefined =>
+  spec?.processes.find((each) => each.name === name);

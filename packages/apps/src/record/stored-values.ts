@@ -1,0 +1,70 @@
+// Each value is an item of the app's variable, whose key never gets another value. So every release keeps its own.
+import { Secret } from '@steppe/values';
+import { appError } from '../errors.js';
+import { splitStored } from '../jobs/task-env.js';
+import type { Strings } from './app-spec.js';
+import type { AppState } from './app-state.js';
+import { variablePath } from './deployed-job.js';
+
+/** An item's key is the name of the environment variable, and the time at which it got this value. */
+export const ITEM_KEY = /^([\w.-]+)-(\d{13})$/;
+
+export type Values = ReadonlyMap<string, string>;
+export type Items = Readonly<Record<string, Secret>>;
+
+/** For each value that the app has now, the key of its item. */
+export function currentKeys({ name, job, spec, record }: AppState): Strings {
+  if (spec !== undefined) return spec.runtime.storedKeys;
+  if (job === undefined)
+    return Object.fromEntries(
+      Object.entries(record.InitialValues).filter(([each, key]) => ITEM_KEY.exec(key)?.[1] === each),
+    );
+  // A job file of the user's may have further tasks.
+  const tasks = job.TaskGroups?.flatMap(({ Tasks }) => Tasks ?? []) ?? [];
+  return splitStored(tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))?.Env).keys;
+}
+
+/** Gives each changed value a new item. @throws APP_SETTING_INVALID */
+export function assignItems(
+  { items: stored = {}, readAtMs }: Pick<AppState, 'items' | 'readAtMs'>,
+  values: Values,
+): { readonly keys: Strings; readonly items: Items } {
+  const known = new Map(
+    Object.entries(stored)
+      .toReversed()
+      .map(([key, value]) => [`${ITEM_KEY.exec(key)?.[1]}=${value.reveal()}`, key]),
+  );
+  const all = Array.from(values, ([name, value]) => {
+    if (name === 'PORT')
+      throw appError('APP_SETTING_INVALID', 'The job sets PORT. `steppe deploy -port` chooses a static port');
+    if (!/^[\w.-]+$/.test(name) || typeof value !== 'string')
+      throw appError(
+        'APP_SETTING_INVALID',
+        'Each value must be a string, with a name of letters, digits and underscores',
+      );
+    return { name, value, key: known.get(`${name}=${value}`) ?? `${name}-${readAtMs}` };
+  });
+  return {
+    keys: Object.fromEntries(all.map(({ name, key }) => [name, key])),
+    items: Object.fromEntries(all.map(({ key, value }) => [key, new Secret(value)])),
+  };
+}
+
+/** The values with these keys; `undefined` if the token may not read them. @throws APP_REFUSED if the variable has lost some */
+export function valuesAt({ name, items }: AppState, keys: Strings): Values | undefined {
+  if (items === undefined) return Object.keys(keys).length === 0 ? new Map() : undefined;
+  const lost = Object.entries(keys).flatMap(([each, key]) => (Object.hasOwn(items, key) ? [] : each));
+  if (lost.length > 0)
+    throw appError(
+      'APP_REFUSED',
+      `The variable ${variablePath(name)} has lost the stored ${lost.join(', ')}. Pass all values with -env-file.`,
+    );
+  return new Map(Object.entries(keys).map(([each, key]) => [each, items[key]?.reveal() ?? '']));
+}
+
+/** @throws APP_REFUSED */
+export function requireValues(app: AppState, keys: Strings): Values {
+  const values = valuesAt(app, keys);
+  if (values !== undefined) return values;
+  throw appError('APP_REFUSED', `Error reading the variable ${variablePath(app.name)}: Permission denied`);
+}

@@ -1,0 +1,41 @@
+import type { ApiClient } from '@steppe/api';
+import { programFile } from '@steppe/runtime';
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { ShippedHelper } from '../jobs/batch-jobs.js';
+import { findPackage, readInstallation, readPackage } from '../project/packages.js';
+import { commonDirectory, listDependencies } from '../project/release.js';
+import { listTree, relativeName, type FileTree } from './file-tree.js';
+import { sendUploads } from './send-uploads.js';
+import { hashTree, uploadSource } from './upload.js';
+
+/** The program in `helper`, which runs beside an app. */
+interface Helper extends FileTree {
+  /** Its entry point, relative to the root. */
+  readonly module: string;
+}
+
+export function listHelper(): Helper {
+  const file = realpathSync(programFile({ packageName: '@steppe/apps', name: 'app-helper', from: import.meta.url }));
+  const directory = dirname(file);
+  const only = (path: string): FileTree => listTree(dirname(path), (each) => each !== path);
+  if (file.endsWith('.mjs')) return { ...only(file), module: relativeName(directory, file) };
+  // Outside of a bundle, it has several modules and a dependency.
+  const own = readPackage(join(directory, '../..'));
+  const project = { ...own, manifest: { ...own.manifest, dependencies: {}, peerDependencies: {} } };
+  const installation = readInstallation(project, [findPackage('mrmime', own.directory) ?? 'mrmime']);
+  const root = commonDirectory(own.directory, [
+    ...installation.installed.map((each) => each.directory),
+    ...installation.links.keys(),
+  ]);
+  const trees = [only(join(own.directory, 'package.json')), listTree(directory), listDependencies(root, installation)];
+  return { root, entries: trees.flatMap(({ entries }) => entries), module: relativeName(root, file) };
+}
+
+/** Uploads the helper, unless the region has it. */
+export async function sendHelper(client: ApiClient): Promise<ShippedHelper> {
+  const files = listHelper();
+  const upload = await hashTree('helper', files);
+  await sendUploads({ client, report: () => undefined }, [upload]);
+  return { source: uploadSource(upload), module: files.module };
+}

@@ -1,0 +1,58 @@
+import type { AppEvent, Report } from '@steppe/apps/internal';
+import { oneLine } from '@steppe/values/internal';
+import { LiveText } from '../deployment/live-text.js';
+import { printWarnings } from '../job/job-warnings.js';
+import type { CliIo } from '../shared/cli-io.js';
+
+const BAR_WIDTH = 30;
+
+export const warnTo =
+  (io: CliIo) =>
+  (text: string): void =>
+    io.writeError(`Warning: ${oneLine(text)}\n`);
+
+/** @param isVerbose - false leaves out details and the output of builds, and shows uploads only on a terminal */
+export function eventPrinter(io: CliIo, isVerbose = true): Report {
+  const printUpload = uploadPrinter(io, isVerbose);
+  return (event) => {
+    switch (event.type) {
+      case 'warning':
+        return warnTo(io)(event.message);
+      case 'notice':
+      case 'detail':
+        return isVerbose || event.type === 'notice' ? io.writeError(`${oneLine(event.message)}\n`) : undefined;
+      case 'build-output':
+        return isVerbose ? io.writeError(event.bytes) : undefined;
+      case 'upload':
+        return printUpload(event);
+      case 'step':
+        return io.writeOut(
+          event.state === 'started'
+            ? '==> Running the release step\n'
+            : 'The release step has already succeeded for this release.\n',
+        );
+      case 'step-output':
+        return (event.stream === 'stdout' ? io.writeOut : io.writeError)(event.bytes);
+      default:
+        return printWarnings({ Warnings: event.warnings }, io);
+    }
+  };
+}
+
+function uploadPrinter(io: CliIo, isVerbose: boolean): (event: Extract<AppEvent, { type: 'upload' }>) => void {
+  let live: LiveText | undefined;
+  let shown = '';
+  return ({ label, state, share }) => {
+    const bar = `[${'='.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH)}] ${Math.floor(share * 100)}%`;
+    if (state === 'skipped' && isVerbose) io.writeOut(`Skipping ${label}: the region has it\n`);
+    if (state === 'sending') {
+      if (io.isTerminal && bar !== shown) (live ??= new LiveText(io)).show(`Uploading ${label}`, bar);
+      else if (shown === '' && isVerbose) io.writeOut(`Uploading ${label}\n`);
+      shown = bar;
+      return;
+    }
+    if (state === 'sent') live?.end('✓', `Uploaded ${label}`, bar);
+    live?.stop();
+    [live, shown] = [undefined, ''];
+  };
+}

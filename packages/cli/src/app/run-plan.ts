@@ -1,0 +1,88 @@
+import type { ApiClient } from '@steppe/api';
+import {
+  applyAppPlan,
+  checkDomains,
+  planAppChange,
+  type AppEvent,
+  type ChangeOf,
+  type FullPlan,
+  type Outcome,
+} from '@steppe/apps/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { buildFailureReport, explainFailure } from '../deploy/failure-report.js';
+import { reportEvaluation } from '../eval/report-evaluation.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { eventPrinter, warnTo } from './event-printer.js';
+import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
+
+export const CHANGE_FLAGS = {
+  ...COMMON_FLAGS,
+  detach: { kind: 'bool', usage: 'do not wait for the rollout, which the servers finish' },
+  verbose: { kind: 'bool', usage: 'show every step, evaluation and deployment' },
+  'dry-run': { kind: 'bool', usage: 'print the changes, and write nothing to the cluster' },
+} as const satisfies FlagTable;
+
+interface Context {
+  readonly flags: FlagValues<typeof CHANGE_FLAGS>;
+  readonly io: CliIo;
+}
+
+/** Changes the app that the flags name. @returns the exit code */
+export async function changeApp(change: ChangeOf<never>, { flags, io }: Context): Promise<number> {
+  const identity = chooseApp(flags, io);
+  return runPlan(identity.client, planAppChange(await readChosenApp(identity, io), change), { flags, io });
+}
+
+/** Prints a plan, applies it, and prints the outcome. @returns the exit code */
+export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: Context): Promise<number> {
+  const { app, action, changes, warnings, remark } = plan;
+  const { detach = false, verbose = false } = flags;
+  if (remark !== undefined && action.type === 'release') io.writeOut(`${remark}\n`);
+  if (changes.length > 0)
+    io.writeOut(`Changes to ${app.name}:\n${changes.map((line) => `  ${oneLine(line)}\n`).join('')}`);
+  else if (flags['dry-run'] === true || remark === undefined)
+    io.writeOut(`No changes to the code, values or settings of ${app.name}.\n`);
+  warnings.forEach(warnTo(io));
+  const print = eventPrinter(io, verbose);
+  if (flags['dry-run'] === true) {
+    if (action.type === 'release') await checkDomains({ client, report: print }, app, action);
+    io.writeOut('This was a dry run, which has written nothing to the cluster.\n');
+    return 0;
+  }
+  let monitor: Promise<unknown> | undefined;
+  const report = (event: AppEvent): void => {
+    print(event);
+    if (event.type !== 'submitted') return;
+    if (detach || verbose) {
+      const options = { flags, io, isDeploying: action.type !== 'stop', success: 'Job registration successful' };
+      // The outcome has any failure that matters.
+      monitor = reportEvaluation(client, { EvalID: event.evaluationId }, options).catch(() => undefined);
+    } else if (action.type === 'start' || !app.record.Stopped)
+      io.writeOut('==> Waiting for the servers, which go on after Ctrl-C\n');
+  };
+  const { GITHUB_ACTOR, GITLAB_USER_LOGIN, SUDO_USER, USER, USERNAME } = io.environment;
+  const author = GITHUB_ACTOR || GITLAB_USER_LOGIN || SUDO_USER || USER || USERNAME;
+  const outcome = await applyAppPlan(plan, { client, report, detach, author });
+  await monitor;
+  return detach && outcome.status === 'pending' ? 0 : printOutcome(client, app.name, outcome, io);
+}
+
+async function printOutcome(client: ApiClient, name: string, outcome: Outcome, io: CliIo): Promise<number> {
+  const { status, message, addresses, deployment, allocation } = outcome;
+  const places = addresses === undefined ? '' : addressesText(name, addresses);
+  if (status === 'stored') io.writeOut(`${message}\n`);
+  else if (status === 'deployed') io.writeOut(`\n${message}${places === '' ? '\n' : ` ${places}`}`);
+  else {
+    if (deployment !== undefined) io.writeError(await buildFailureReport(client, deployment));
+    if (allocation !== undefined) io.writeError(`\n${await explainFailure(client, allocation)}`);
+    io.writeError(`\n${message}\n${places}`);
+    return 1;
+  }
+  return 0;
+}
+
+const addressesText = (name: string, urls: readonly string[]): string =>
+  urls.length === 0
+    ? `${name} has no healthy instance.\n`
+    : `${name} is running at:\n${urls.map((url) => `  ${oneLine(url)}\n`).join('')}`;

@@ -1,0 +1,62 @@
+import type { PackageSettings } from '@steppe/apps/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { UsageError } from '../shared/command.js';
+
+/** Flags whose values last until a later deployment changes them. */
+export const SETTING_FLAGS = {
+  count: { kind: 'int', usage: 'number of instances; initially 1' },
+  cpu: { kind: 'int', usage: 'CPU of an instance in MHz; initially 100' },
+  memory: { kind: 'int', usage: 'memory of an instance in MiB; initially 256' },
+  port: { kind: 'int', usage: 'static port; initially 0, which gives each instance a free one' },
+  tag: { kind: 'strings', usage: 'tag of the service, as for Traefik; an empty one removes all' },
+  'check-path': { kind: 'string', usage: 'path for an HTTP health check; initially empty, for a TCP check' },
+  'healthy-deadline': { kind: 'string', usage: 'time for a new instance to become healthy; initially 1m' },
+  heartbeat: { kind: 'string', usage: 'time for which the app may block its event loop; initially 10s' },
+  'stop-timeout': { kind: 'string', usage: 'time between SIGTERM and SIGKILL; initially 30s' },
+  canary: { kind: 'bool', usage: 'start a new instance before an old one stops; initially true without -port' },
+  isolation: { kind: 'string', usage: 'sandbox, or process to run without isolation; initially sandbox' },
+  run: {
+    kind: 'string',
+    usage:
+      'program, function to call the default export, or empty to let the node decide; initially program for most apps',
+  },
+  entry: {
+    kind: 'string',
+    value: 'file',
+    usage: 'module to run, or directory of a site; initially empty, for what the project names or builds',
+  },
+  legacy: {
+    kind: 'bool',
+    usage: 'choose the entry point and the files as 0.3.0 did; initially true for an app that it has deployed',
+  },
+} as const satisfies FlagTable;
+
+/** The settings of `package.json`, overridden by the flags. @throws UsageError */
+export function withFlags(settings: PackageSettings, flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings {
+  const { count, cpu, memory, port, heartbeat, canary, isolation, run, entry, legacy } = flags;
+  if (!['sandbox', 'process', undefined].includes(isolation))
+    throw new UsageError(`-isolation must be sandbox or process, got ${isolation}`);
+  if (!['', 'program', 'function', undefined].includes(run))
+    throw new UsageError(`-run must be program, function or empty, got ${run}`);
+  const {
+    tag: tags,
+    'check-path': checkPath,
+    'healthy-deadline': healthyDeadline,
+    'stop-timeout': stopTimeout,
+  } = flags;
+  const renamed = { tags, checkPath, healthyDeadline, stopTimeout };
+  const given = Object.entries({
+    count,
+    cpu,
+    memory,
+    port,
+    heartbeat,
+    canary,
+    isolation,
+    run,
+    entry,
+    legacy,
+    ...renamed,
+  });
+  return { ...settings, ...Object.fromEntries(given.filter(([, value]) => value !== undefined)) };
+}
