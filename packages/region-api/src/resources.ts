@@ -1,5 +1,6 @@
 import { aclModule } from './acl/module.js';
 import { allocationsModule } from './allocations/module.js';
+import { appsModule } from './apps/module.js';
 import { authMethodsModule } from './auth-methods/module.js';
 import { backupsModule } from './backups/module.js';
 import { csiModule } from './csi/module.js';
@@ -34,6 +35,7 @@ import type { ContainerModule } from 'inversify';
 export const RESOURCE_MODULES: readonly ContainerModule[] = [
   aclModule,
   allocationsModule,
+  appsModule,
   authMethodsModule,
   backupsModule,
   csiModule,

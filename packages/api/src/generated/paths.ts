@@ -641,6 +641,60 @@ export interface AllocationProblem {
   Until?: string;
 }
 
+export interface App {
+  CreateIndex: number;
+  CronTasks: readonly {
+    Name: string;
+    Paused: boolean;
+    /** Why its job does not follow the release that serves. */
+    Problem: string;
+    /** The release of its job; null if that is edited or unknown. */
+    Release: number | null;
+  }[];
+  Domains: readonly string[];
+  /** The item keys of values that precede the first release. */
+  InitialValues: Readonly<Record<string, string>>;
+  /** Whether new releases are stored stopped. */
+  KeepStopped: boolean;
+  ModifyIndex: number;
+  Name: string;
+  Namespace: string;
+  /** The newest first. */
+  Releases: readonly AppRelease[];
+  /** The version of the release that serves. */
+  Serving: number | null;
+  Stopped: boolean;
+  SucceededSteps: readonly string[];
+  Volumes: readonly AppVolume[];
+}
+
+export interface AppRelease {
+  Author: string;
+  /** Whether it is the revert after a failed rollout. */
+  Automatic: boolean;
+  Commit: string;
+  /** The cause of a failure. */
+  Description: string;
+  Kind: 'code' | 'values' | 'revert';
+  /** For a revert, the origin of the release that it repeats; else its version. */
+  Origin: number;
+  Outcome: 'pending' | 'deployed' | 'failed' | 'cancelled';
+  Revertible: boolean;
+  /** What the submitter has recorded. The servers do not read it. */
+  Spec: Readonly<Record<string, unknown>> | null;
+  /** Unix nanoseconds. */
+  Time: number;
+  /** The version of the service job that began it. */
+  Version: number;
+}
+
+export interface AppVolume {
+  ID: string;
+  Name: string;
+  NodeID: string;
+  Source: string;
+}
+
 export interface AutopilotConfiguration {
   CleanupDeadServers: boolean;
   CreateIndex: number;
@@ -5078,6 +5132,122 @@ export interface Paths {
         reverse?: boolean;
       };
       reply: readonly AllocationListStub[];
+    };
+  };
+  '/v1/app/{name}': {
+    /** Read an app with its releases. */
+    get: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: App;
+    };
+    /** Record the volumes or the initial values of an app. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Writes only if the object still has this index. */
+        cas?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: {
+        /** The item keys of values that precede the first release. */ InitialValues?: Readonly<Record<string, string>>;
+        Volumes?: readonly AppVolume[];
+      };
+      reply: App;
+    };
+    /** Delete the record of an app that has no service job. */
+    delete: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/app/{name}/releases': {
+    /** Register the service job of an app, with the cron jobs that follow once it serves. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: {
+        Author?: string;
+        Commit?: string;
+        CronJobs: readonly JobInput[];
+        Job: JobInput;
+        JobModifyIndex: number;
+        Kind: 'code' | 'values' | 'revert';
+        RevertOf?: number;
+        /** What the submitter has recorded. The servers do not read it. */
+        Spec: Readonly<Record<string, unknown>> | null;
+        Submission?: JobSubmissionInput | null;
+      };
+      reply: JobRegisterResponse;
+    };
+  };
+  '/v1/app/{name}/start': {
+    /** Start an app, and resume its cron jobs. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: JobRegisterResponse;
+    };
+  };
+  '/v1/app/{name}/stop': {
+    /** Stop an app with its cron jobs and their launches, and keep it stopped. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: JobRegisterResponse;
+    };
+  };
+  '/v1/apps': {
+    /** List apps, each with its newest release. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly App[];
     };
   };
   '/v1/client/accept-region': {

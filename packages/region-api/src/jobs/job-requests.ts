@@ -51,7 +51,7 @@ const REGISTER_WIRE = wireSchema({
 });
 
 /** A job with its registration options. */
-interface RegisterRequest {
+export interface RegisterRequest {
   readonly job: Job;
   /** Warnings about parts of the request that the decoded job no longer shows. */
   readonly warnings: readonly string[];
@@ -117,11 +117,7 @@ export const SELECTION_BODY = decodedBody(SELECTION_REQUEST, (body): readonly Jo
 /** A body with a complete job. Reading it throws JOB_TOO_LARGE, and as {@link decodeRegister}. */
 function jobBody(shape: Shape, options: DecodeOptions): RequestBody<RegisterRequest> {
   const read = async (request: ApiRequest): Promise<RegisterRequest> => {
-    const body = await request.body(JOB_LIMITS).catch((error: unknown) => {
-      throw isSteppeError(error, 'BODY_TOO_LARGE') ? jobError('JOB_TOO_LARGE', JOB_LIMITS.maxBytes) : error;
-    });
-    await throttleLargeBody(body);
-    const decoded = decodeRegister(body, request.query, options);
+    const decoded = decodeRegister(await readJobJson(request), request.query, options);
     if (decoded.job.taskGroups.length >= MANY_GROUPS) await nextTurn();
     options.checkId?.(decoded.job, request.path['id']);
     return decoded;
@@ -129,13 +125,25 @@ function jobBody(shape: Shape, options: DecodeOptions): RequestBody<RegisterRequ
   return new RequestBody({ shape, read });
 }
 
+/** @throws JOB_TOO_LARGE, BODY_EMPTY, BODY_INVALID, JOB_REQUEST_INVALID */
+export async function readJobJson(request: ApiRequest): Promise<unknown> {
+  const body = await request.body(JOB_LIMITS).catch((error: unknown) => {
+    throw isSteppeError(error, 'BODY_TOO_LARGE') ? jobError('JOB_TOO_LARGE', JOB_LIMITS.maxBytes) : error;
+  });
+  await throttleLargeBody(body);
+  return boundedJsonBody(body);
+}
+
 /**
  * Decodes the body of requests that contain a complete job. The region and namespace of the request take precedence
  * over those of the job.
- * @throws BODY_EMPTY, BODY_INVALID, FIELD_INVALID, JOB_MISSING, JOB_GROUPS_TOO_MANY, JOB_REQUEST_INVALID
+ * @throws FIELD_INVALID, JOB_MISSING, JOB_GROUPS_TOO_MANY, JOB_REQUEST_INVALID
  */
-function decodeRegister(body: Buffer, query: Query, { prefersJobNamespace = false }: DecodeOptions): RegisterRequest {
-  const json = boundedJsonBody(body);
+export function decodeRegister(
+  json: unknown,
+  query: Query,
+  { prefersJobNamespace = false }: DecodeOptions,
+): RegisterRequest {
   const { region, namespace, submission, enforceIndex, jobModifyIndex, ...rest } = REGISTER_WIRE.decode(
     json,
     'Request',

@@ -1,0 +1,77 @@
+import { defineContract, inNamespace } from '@steppe/http';
+import { inRequestedNamespace, inSomeNamespace } from '@steppe/http/internal';
+import { listOf, NAMESPACE, PREFIX } from '@steppe/http/schema';
+import { REGISTER_JOB } from '../jobs/collection-contract.js';
+import { COMMON } from '../jobs/common-contract.js';
+import { JOB_WRITTEN } from '../jobs/schemas.js';
+import { withVolumeChecks } from '../jobs/volume-checks.js';
+import { defineResource } from '../resource.js';
+import { CAS, casParameter } from '../shared/cas-parameter.js';
+import { READ_JOBS } from '../shared/permissions.js';
+import { APP_ERRORS } from './errors.js';
+import { RELEASE_BODY, UPDATE_BODY } from './requests.js';
+import { APP } from './schemas.js';
+
+const REGISTER = inNamespace('submit-job', 'register-job');
+const JOB_WRITE = { ...COMMON, methods: ['PUT', 'POST'], describes: { query: NAMESPACE, reply: JOB_WRITTEN } } as const;
+
+/** The records of the apps that `steppe deploy` creates. Specific to Steppe. */
+export const APPS_API = defineResource({
+  name: 'apps',
+  errors: APP_ERRORS,
+  routes: () => ({
+    list: defineContract({
+      ...COMMON,
+      path: '/v1/apps',
+      methods: ['GET'],
+      summary: 'List apps, each with its newest release.',
+      describes: { query: { ...NAMESPACE, ...PREFIX }, blocks: true, reply: listOf(APP) },
+      acl: inRequestedNamespace(READ_JOBS),
+    }),
+    read: defineContract({
+      ...COMMON,
+      path: '/v1/app/:name',
+      methods: ['GET'],
+      summary: 'Read an app with its releases.',
+      describes: { query: NAMESPACE, blocks: true, reply: APP },
+      acl: inNamespace('read-job'),
+    }),
+    update: defineContract({
+      ...COMMON,
+      path: '/v1/app/:name',
+      methods: ['PUT', 'POST'],
+      summary: 'Record the volumes or the initial values of an app.',
+      body: UPDATE_BODY,
+      describes: { query: { ...NAMESPACE, ...CAS }, reply: APP },
+      parameters: (query) => ({ cas: casParameter(query) }),
+      acl: REGISTER,
+    }),
+    delete: defineContract({
+      ...COMMON,
+      path: '/v1/app/:name',
+      methods: ['DELETE'],
+      summary: 'Delete the record of an app that has no service job.',
+      describes: { query: NAMESPACE },
+      acl: inNamespace('submit-job', 'purge-job'),
+    }),
+    release: defineContract({
+      ...JOB_WRITE,
+      path: '/v1/app/:name/releases',
+      summary: 'Register the service job of an app, with the cron jobs that follow once it serves.',
+      body: RELEASE_BODY,
+      acl: withVolumeChecks(inSomeNamespace(REGISTER_JOB)),
+    }),
+    stop: defineContract({
+      ...JOB_WRITE,
+      path: '/v1/app/:name/stop',
+      summary: 'Stop an app with its cron jobs and their launches, and keep it stopped.',
+      acl: inNamespace('submit-job', 'purge-job', 'deregister-job'),
+    }),
+    start: defineContract({
+      ...JOB_WRITE,
+      path: '/v1/app/:name/start',
+      summary: 'Start an app, and resume its cron jobs.',
+      acl: withVolumeChecks(REGISTER),
+    }),
+  }),
+});

@@ -1,0 +1,72 @@
+import { JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
+import {
+  accepted,
+  ANYTHING,
+  FLAG,
+  INTEGER,
+  listOf,
+  mapOf,
+  named,
+  objectOf,
+  oneOf,
+  orNull,
+  TEXT,
+} from '@steppe/http/schema';
+
+const KIND = oneOf('code', 'values', 'revert');
+const SPEC = {
+  ...orNull(mapOf(ANYTHING)),
+  description: 'What the submitter has recorded. The servers do not read it.',
+};
+const VOLUMES = listOf(named('AppVolume', objectOf({ ID: TEXT, Name: TEXT, NodeID: TEXT, Source: TEXT })));
+const INITIAL_VALUES = { ...mapOf(TEXT), description: 'The item keys of values that precede the first release.' };
+
+const RELEASE = named(
+  'AppRelease',
+  objectOf({
+    Author: TEXT,
+    Automatic: { ...FLAG, description: 'Whether it is the revert after a failed rollout.' },
+    Commit: TEXT,
+    Description: { ...TEXT, description: 'The cause of a failure.' },
+    Kind: KIND,
+    Origin: { ...INTEGER, description: 'For a revert, the origin of the release that it repeats; else its version.' },
+    Outcome: oneOf('pending', 'deployed', 'failed', 'cancelled'),
+    Revertible: FLAG,
+    Spec: SPEC,
+    Time: { ...INTEGER, description: 'Unix nanoseconds.' },
+    Version: { ...INTEGER, description: 'The version of the service job that began it.' },
+  }),
+);
+
+const CRON_TASK = objectOf({
+  Name: TEXT,
+  Paused: FLAG,
+  Problem: { ...TEXT, description: 'Why its job does not follow the release that serves.' },
+  Release: { ...orNull(INTEGER), description: 'The release of its job; null if that is edited or unknown.' },
+});
+
+export const APP = named(
+  'App',
+  objectOf({
+    CreateIndex: INTEGER,
+    CronTasks: listOf(CRON_TASK),
+    Domains: listOf(TEXT),
+    InitialValues: INITIAL_VALUES,
+    KeepStopped: { ...FLAG, description: 'Whether new releases are stored stopped.' },
+    ModifyIndex: INTEGER,
+    Name: TEXT,
+    Namespace: TEXT,
+    Releases: { ...listOf(RELEASE), description: 'The newest first.' },
+    Serving: { ...orNull(INTEGER), description: 'The version of the release that serves.' },
+    Stopped: FLAG,
+    SucceededSteps: listOf(TEXT),
+    Volumes: VOLUMES,
+  }),
+);
+
+export const UPDATE_REQUEST = objectOf({}, { InitialValues: INITIAL_VALUES, Volumes: VOLUMES });
+
+export const RELEASE_REQUEST = objectOf(
+  { CronJobs: listOf(accepted(JOB_WIRE)), Job: accepted(JOB_WIRE), JobModifyIndex: INTEGER, Kind: KIND, Spec: SPEC },
+  { Author: TEXT, Commit: TEXT, RevertOf: INTEGER, Submission: orNull(accepted(JOB_SUBMISSION_WIRE)) },
+);
