@@ -84,11 +84,23 @@ function watchApp({ agent }: TestAgent): string[] {
   return paths;
 }
 
-test('only the routes of /v1 bypass the app', async () => {
+test('a tool that wraps the app sees every request', async () => {
   const started = await stoppedAfterTest(startDevAgent());
   const paths = watchApp(started);
-  for (const path of ['/v1/regions', '/ui/', '/debug/pprof/', '/nothing']) await send(started.url, { path });
-  expect(paths).toEqual(['/ui/', '/debug/pprof/', '/nothing']);
+  const sent = ['/v1/regions', '/ui/', '/debug/pprof/', '/nothing'];
+  for (const path of sent) await send(started.url, { path });
+  expect(paths).toEqual(sent);
+});
+
+test('without middleware, the routes of /v1 do not pay for Express', async () => {
+  const { agent } = await stoppedAfterTest(startServerAgent());
+  const entered: boolean[] = [];
+  const url = await serve((incoming, response) => {
+    agent.requestHandler(incoming, response);
+    entered.push('app' in incoming);
+  });
+  for (const path of ['/v1/regions', '/ui/']) await send(url, { path });
+  expect(entered).toEqual([false, true]);
 });
 
 test('the token gives services the app of the agent', async () => {

@@ -8,12 +8,13 @@ import type {
   ReplyHeaders,
   RequestHandler,
   TargetResolver,
-  UpgradeHandler,
 } from '@steppe/http';
 import {
   ApiDispatcher,
   ExpressHost,
+  HostedUpgrades,
   HttpListener,
+  LateLayers,
   loadTlsOptions,
   MiddlewareWatch,
   MountedApi,
@@ -88,8 +89,8 @@ export class HttpApi implements Startable, Reloadable {
   /** All mounted routes. */
   readonly table: RouteTable;
   readonly mounted: MountedApi;
-  /** @param path - where the API is mounted, such as `/cluster` */
-  readonly upgradeHandlerAt: (path: string) => UpgradeHandler;
+  readonly upgrades: HostedUpgrades;
+  readonly #late: LateLayers;
   readonly #host: ExpressHost;
   readonly #added: AddedRoutes;
   /** The routes on the Express app, which a program can serve itself while the agent is not running. */
@@ -113,10 +114,11 @@ export class HttpApi implements Startable, Reloadable {
     const guarded = (handler: RequestHandler): MountedApi =>
       new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock, logger });
     this.#routes = guarded((request, response, next) => {
-      if (!dispatcher.handle(request, response)) next?.();
+      if (!dispatcher.handle(request, response, this.#host.hostOf(response))) next?.();
     });
     // Before the table, because routes of Express can have the paths of newer built-in ones too.
     const watch = new MiddlewareWatch({ originOf, clock, logger });
+    this.#late = new LateLayers(() => table, deps.logger);
     this.#host = new ExpressHost({
       app: deps.app,
       contributions: deps.express,
@@ -124,6 +126,7 @@ export class HttpApi implements Startable, Reloadable {
       shortcut: (request, response) => dispatcher.handleRoute(request, response),
       notFoundText: identity.roles.server ? undefined : NO_ROUTE_ON_CLIENT,
       watch,
+      late: this.#late,
       logger,
     });
     const yielded = new YieldedRoutes(deps.routes, deps.added, (methods, path) => watch.ownerOf(methods, path));
@@ -154,12 +157,20 @@ export class HttpApi implements Startable, Reloadable {
     );
     relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);
-    const dispatcher: ApiDispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
-    const sockets: WebSocketCalls = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
-    this.upgradeHandlerAt = (path) => yielded.redirecting(sockets.createHandlerAt(path));
+    const origins = new OriginGuard(options);
+    const sockets: WebSocketCalls = new WebSocketCalls({
+      table,
+      pipeline,
+      origins,
+      servedUrl: yielded.servedUrl,
+      clock,
+    });
+    const dispatcher: ApiDispatcher = new ApiDispatcher(options, { table, pipeline, sockets, clock, logger, metrics });
     const handler = yielded.redirecting(this.#host.handler);
     this.mounted = guarded(handler);
     deps.mounted.handler = this.mounted.handler;
+    const isOwnApp = (app: unknown): boolean => this.#host.isOwnApp(app);
+    this.upgrades = new HostedUpgrades({ sockets, api: this.mounted, isOwnApp, logger });
     if (!listens) return;
     const parseErrors = new ParseErrors({ responseHeaders }, { rejectMethod: (path) => dispatcher.rejectMethod(path) });
     this.#listener = new HttpListener(
@@ -173,7 +184,11 @@ export class HttpApi implements Startable, Reloadable {
       },
       {
         handler,
-        onUpgrade: this.upgradeHandlerAt(''),
+        onUpgrade: (request, socket, head) => {
+          const isHandshake = sockets.isHandshake(request, request.url ?? '');
+          if (isHandshake) sockets.begin(request, socket, head, this.mounted.handler);
+          return isHandshake;
+        },
         onClientCertificate: deps.certificateCheck,
         onParseError: parseErrors.respond,
         onStop,
@@ -195,6 +210,7 @@ export class HttpApi implements Startable, Reloadable {
 
   async start(): Promise<void> {
     this.#added.warnOfOpenRoutes();
+    this.#late.start();
     // Before the listener, which accepts requests as soon as its first address is bound.
     this.#routes.start();
     try {

@@ -1,5 +1,5 @@
-import type { AnyHttpRoute, HttpRouteContribution } from '@steppe/http';
-import { ANY_VALUE, RouteTable } from '@steppe/http/internal';
+import type { AnyHttpRoute, HttpRouteContribution, RequestHandler } from '@steppe/http';
+import { RouteTable, samplePath } from '@steppe/http/internal';
 import { BUILT_IN_HEADER, viewOf } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import type { AddedServices } from '../di/wiring/added-services.js';
@@ -42,7 +42,7 @@ export class YieldedRoutes {
     }
     for (const route of newer.values()) {
       const methods = route.methods as readonly string[];
-      const sample = route.path.replaceAll(/:\w+\+?|\*/g, ANY_VALUE);
+      const sample = samplePath(route.path);
       const rival = others.find(([, table]) => competes(table.match(sample)?.entry.routes[0], route));
       const origin = rival?.[0] ?? expressOwner(methods, sample);
       if (origin === undefined) continue;
@@ -57,15 +57,16 @@ export class YieldedRoutes {
     this.#moved.has(route) ? viewOf(route, new Map([['path', reservedPath(route.path)]])) : route;
 
   /** Steppe's commands and its console say that they mean the built-in route, so they keep working. */
-  redirecting<Rest extends unknown[], Result>(
-    handler: (request: IncomingMessage, ...rest: Rest) => Result,
-  ): (request: IncomingMessage, ...rest: Rest) => Result {
+  readonly servedUrl = ({ method = '', headers }: IncomingMessage, url: string): string => {
+    const match = BUILT_IN_HEADER in headers ? this.#table.match(url.split('?', 1).join('')) : undefined;
+    return match?.entry.byMethod.has(method) === true ? reservedPath(url) : url;
+  };
+
+  redirecting(handler: RequestHandler): RequestHandler {
     if (this.#moved.size === 0) return handler;
-    return (request, ...rest) => {
-      const { url = '', method = '', headers } = request;
-      const match = BUILT_IN_HEADER in headers ? this.#table.match(url.split('?', 1).join('')) : undefined;
-      if (match?.entry.byMethod.has(method) === true) request.url = reservedPath(url);
-      return handler(request, ...rest);
+    return (request, response, next) => {
+      request.url = this.servedUrl(request, request.url ?? '');
+      handler(request, response, next);
     };
   }
 }

@@ -5,7 +5,7 @@ import type { LogHub } from '@steppe/log-stream';
 import type { Lifecycle, Logger } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { Express } from 'express';
+import type { Express, RequestHandler as Middleware } from 'express';
 import type { HttpApi } from '../api/http-api.js';
 import type { ShutdownDrain } from '../client/shutdown-drain.js';
 import type { AgentIdentity } from '../identity/agent-identity.js';
@@ -91,12 +91,13 @@ export class Agent {
 
   /**
    * Serves the WebSockets of the API, such as those of `alloc exec`, in another application's server:
-   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster'))`. The handler returns whether a request was for the API,
-   * and ignores all others.
+   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster', app))`. The handler returns whether a request was for the
+   * API. It leaves other upgrades to other listeners; if there are none, the server answers them as ordinary requests.
    * @param path - where the API is mounted; default: at the root
+   * @param app - an Express app or middleware that gets each handshake first, and can refuse it
    */
-  upgradeHandlerAt(path = ''): UpgradeHandler {
-    return this.#deps.api.upgradeHandlerAt(path);
+  upgradeHandlerAt(path = '', app?: Middleware): UpgradeHandler {
+    return this.#deps.api.upgrades.handlerAt(path, app);
   }
 
   /** The routes of the HTTP API, as data. */

@@ -2,15 +2,19 @@ import { inOrder, type Contribution, type LogFields, type Logger } from '@steppe
 import { errorMessage } from '@steppe/values';
 import type { ErrorRequestHandler, Express } from 'express';
 import { STATUS_CODES, type IncomingMessage, type ServerResponse } from 'node:http';
+import { routerOf } from './express-layers.js';
+import { HostApp } from './host-app.js';
+import type { LateLayers } from './late-layers.js';
 import loadExpress from './load-express.cjs';
 import type { MiddlewareWatch } from './middleware-watch.js';
-import type { RequestHandler } from './request-handler.js';
+import { named, type RequestHandler } from './request-handler.js';
+import { traceRoutes } from './traced-routes.js';
 
 /**
  * Contribution point: additional middleware and routes on the Express app that hosts the API. Called once while the
- * agent is composed. With an `order` below 0 it is mounted before the API and sees every request; with the default, 0,
- * it comes after the API and sees only requests without a matching API route. If `mount` throws, the agent does not
- * start.
+ * agent is composed. With an `order` below 0 it is mounted before the API and sees every request, including WebSocket
+ * handshakes; with the default, 0, it comes after the API and sees only requests without a matching API route. If
+ * `mount` throws, the agent does not start.
  */
 export interface ExpressContribution extends Contribution {
   mount(app: Express): void;
@@ -27,6 +31,7 @@ export interface ExpressHostDeps {
   /** The text of the 404 for a path below `/v1`. Default: none. */
   readonly notFoundText?: string | undefined;
   readonly watch?: MiddlewareWatch;
+  readonly late?: LateLayers;
   readonly logger: Logger;
 }
 
@@ -36,16 +41,17 @@ export function createExpressApp(): Express {
 }
 
 /**
- * Mounts the routes, the contributions, the 404 and an error handler on an Express app. While no middleware precedes the routes, requests
+ * Mounts the routes, the contributions, the 404 and an error handler on an Express app. While nothing could notice it, requests
  * for `/v1` bypass the app: Express changes the prototype of each request and response, which costs several times as
  * much as the rest of the processing.
  */
 export class ExpressHost {
   readonly #deps: ExpressHostDeps;
   #app: Express | undefined;
-  #hasShortcut = true;
-  /** By response: whether an unmatched request falls through to a host application. */
-  readonly #hasNext = new WeakMap<object, boolean>();
+  #hasShortcut = (): boolean => true;
+  /** By response: the application to which an unmatched request falls through, if there is one. */
+  readonly #hosts = new WeakMap<object, HostApp | undefined>();
+  readonly #fallbacks = new Set<unknown>();
 
   constructor(deps: ExpressHostDeps) {
     this.#deps = deps;
@@ -57,16 +63,26 @@ export class ExpressHost {
     return (this.#app ??= this.#mount(createExpressApp()));
   }
 
+  isOwnApp(app: unknown): boolean {
+    return app === this.#app;
+  }
+
+  hostOf(response: ServerResponse): HostApp | undefined {
+    return this.#hosts.get(response);
+  }
+
   readonly handler: RequestHandler = (request, response, next) => {
     const { shortcut, routes } = this.#deps;
-    if (this.#hasShortcut && request.url?.startsWith('/v1/') === true && shortcut(request, response)) return;
-    const fallThrough = next ?? ((): void => this.#sendNotFound(request, response));
-    if (this.#app === undefined) {
-      routes(request, response, fallThrough);
-      return;
-    }
-    this.#hasNext.set(response, next !== undefined);
-    handleAsSubApp(this.#app, request, response, fallThrough);
+    if (request.url?.startsWith('/v1/') === true && this.#hasShortcut() && shortcut(request, response)) return;
+    const host = next && new HostApp(request, response, Reflect.get(request, 'app'));
+    this.#hosts.set(response, host);
+    if (this.#app !== undefined) host?.lendTrust(this.#app);
+    const serve: RequestHandler = this.#app ?? routes;
+    serve(request, response, (error) => {
+      host?.restore();
+      if (next === undefined) this.#sendNotFound(request, response);
+      else next(error);
+    });
   };
 
   #sendNotFound({ url }: IncomingMessage, response: ServerResponse): void {
@@ -83,11 +99,44 @@ export class ExpressHost {
     const mount = (each: ExpressContribution): void =>
       watch === undefined ? each.mount(app) : watch.mount(app, each, each === inFront[0]);
     for (const contribution of inFront) mount(contribution);
-    this.#hasShortcut = app.router.stack.length === 0;
-    app.use(this.#deps.routes);
+    const router = routerOf(app);
+    app.use(this.#apiLayer(app));
+    const api = router.stack.at(-1);
+    const entry = app as Express & { handle: RequestHandler };
+    const handle = this.#entering(entry.handle.bind(app));
+    entry.handle = handle;
+    const settings = app.settings as Readonly<Record<string, unknown>>;
+    // Programs and monitoring tools can change each of these at any time.
+    this.#hasShortcut = () => router.stack[0] === api && entry.handle === handle && !settings['x-powered-by'];
     for (const contribution of ordered.slice(inFront.length)) mount(contribution);
     this.#mountFallbacks(app);
+    this.#deps.late?.watch(app, (middleware) => this.#fallbacks.has(middleware));
     return app;
+  }
+
+  /** Every request enters the app through `handle`, also if a program serves or mounts the app itself. */
+  #entering(handle: RequestHandler): RequestHandler {
+    return (request, response, next) => {
+      if (next !== undefined && !this.#hosts.has(response))
+        this.#hosts.set(response, new HostApp(request, response, Reflect.get(request, 'app')));
+      const endTrace = traceRoutes(request);
+      const leave = (error?: unknown): void => {
+        endTrace?.();
+        next?.(error);
+      };
+      handle(request, response, next && leave);
+    };
+  }
+
+  #apiLayer(app: Express): RequestHandler {
+    return named((request, response, next) => {
+      this.hostOf(response)?.restoreIfExpress();
+      this.#deps.routes(request, response, (error) => {
+        Object.setPrototypeOf(request, app.request);
+        Object.setPrototypeOf(response, app.response);
+        next?.(error);
+      });
+    });
   }
 
   /**
@@ -95,7 +144,7 @@ export class ExpressHost {
    * them, and are mounted again at the end.
    */
   #mountFallbacks(app: Express): void {
-    const { stack } = app.router;
+    const { stack } = routerOf(app);
     const end = stack.length + 2;
     let isSuperseded = false;
     const shouldYield = (response: ServerResponse): boolean => {
@@ -103,24 +152,24 @@ export class ExpressHost {
         isSuperseded = true;
         this.#mountFallbacks(app);
       }
-      // Express sets `parent` on an app that another one mounts.
-      return isSuperseded || (this.#hasNext.get(response) ?? 'parent' in app);
+      return isSuperseded || this.hostOf(response) !== undefined;
     };
-    app.use((request, response, next) => {
+    const notFound: RequestHandler = (request, response, next) => {
       // Express answers OPTIONS for its own routes once no layer is left.
-      if (shouldYield(response) || request.method === 'OPTIONS') next();
+      if (shouldYield(response) || request.method === 'OPTIONS') next?.();
       else this.#sendNotFound(request, response);
-    });
+    };
     const onError: ErrorRequestHandler = (error, _request, response, next) => {
       if (shouldYield(response)) next(error);
       else sendError(response, error, this.#deps.logger, this.#deps.watch?.failureOf(response, error));
     };
-    app.use(onError);
+    this.#fallbacks.add(notFound);
+    app.use(notFound, onError);
   }
 }
 
 /** Replaces the default of Express, which sends the stack to any caller and prints the error with the request body. */
-function sendError(response: ServerResponse, error: unknown, logger: Logger, fields?: LogFields): void {
+export function sendError(response: ServerResponse, error: unknown, logger: Logger, fields?: LogFields): void {
   const { status } = Object(error) as { readonly status?: unknown };
   const code = typeof status === 'number' && Number.isInteger(status) && status >= 400 && status < 600 ? status : 500;
   // The messages of body parsers quote the body.
@@ -130,14 +179,3 @@ function sendError(response: ServerResponse, error: unknown, logger: Logger, fie
   for (const name of ['Content-Encoding', 'Content-Length']) response.removeHeader(name);
   response.writeHead(code, { 'Content-Type': 'text/plain; charset=utf-8' }).end(STATUS_CODES[code]);
 }
-
-/** Runs an Express app. Before a request falls through to the host application, its prototypes are restored. */
-function handleAsSubApp(app: RequestHandler, ...[request, response, next]: Required<Parameters<RequestHandler>>): void {
-  const before = [request, response].map((message) => ({ message, prototype: prototypeOf(message) }));
-  app(request, response, (error) => {
-    for (const { message, prototype } of before) Object.setPrototypeOf(message, prototype);
-    next(error);
-  });
-}
-
-const prototypeOf = (value: object): object | null => Object.getPrototypeOf(value) as object | null;

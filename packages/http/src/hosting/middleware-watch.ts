@@ -1,7 +1,7 @@
 import type { Clock, Contribution, LogFields, Logger } from '@steppe/runtime';
 import type { ErrorRequestHandler, Express, Request, RequestHandler, Response } from 'express';
 import { failureFields } from '../errors/failure-fields.js';
-import { isMeantFor, type Layer } from './express-layers.js';
+import { isMeantFor, routerOf, type Layer } from './express-layers.js';
 
 /** After this time without a reply, the extension that holds a request is named in the log. */
 export const SLOW_REPLY_MS = 30_000;
@@ -39,16 +39,15 @@ export class MiddlewareWatch {
   mount(app: Express, contribution: Contribution & { mount(app: Express): void }, isFirst: boolean): void {
     const origin = this.#deps.originOf(contribution);
     if (origin === undefined) return contribution.mount(app);
-    const start = isFirst ? 0 : app.router.stack.length;
+    const start = isFirst ? 0 : routerOf(app).stack.length;
     contribution.mount(app);
-    const { stack } = app.router;
+    const { stack } = routerOf(app);
     // Any layer would cost the API its shortcut.
     if (stack.length === start) return;
-    // The types of Express leave out how a layer matches.
-    if ((contribution.order ?? 0) >= 0)
-      this.#behindApi.push({ origin, layers: stack.slice(start) as unknown as Layer[] });
+    if ((contribution.order ?? 0) >= 0) this.#behindApi.push({ origin, layers: stack.slice(start) });
     const enter: RequestHandler = (request, response, next) => {
-      const visit = { origin, path: request.path };
+      // In Express 4, the first layer has no `request.path` yet.
+      const visit = { origin, path: request.url.split('?', 1).join('') };
       this.#visits.set(response, visit);
       next();
       if (this.#visits.get(response) === visit) this.#warnLater(visit, request, response);

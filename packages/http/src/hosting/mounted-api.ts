@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { apiError } from '../errors/api-error.js';
 import { ConnectionGuard } from '../listener/connection-guard.js';
-import { mountPath, type RequestHandler } from './request-handler.js';
+import { mountPath, named, withoutTrailingSlashes, type RequestHandler } from './request-handler.js';
 
 export interface MountedApiDeps {
   readonly handler: RequestHandler;
@@ -31,10 +31,10 @@ export class MountedApi {
   }
 
   /** For servers that remove the path of the API from the URL, or serve the API at the root. */
-  readonly handler: RequestHandler = (request, response, next) => {
+  readonly handler: RequestHandler = named((request, response, next) => {
     if (this.#unavailable !== undefined || this.#isForApplication(request, next)) this.#serve(request, response, next);
     else this.#guard.serve(request, response, () => this.#serve(request, response, next));
-  };
+  });
 
   #isForApplication({ url = '' }: IncomingMessage, next: unknown): boolean {
     return next !== undefined && !this.#deps.hasRoute(url.split('?', 1)[0] ?? '');
@@ -56,8 +56,8 @@ export class MountedApi {
 
   /** For servers that leave the path of the API in the URL. @param path - such as `/cluster` */
   handlerAt(path: string): RequestHandler {
-    const prefix = path.replace(/(?<!\/)\/+$/, '');
-    return (request, response, next) => {
+    const prefix = withoutTrailingSlashes(path);
+    return named((request, response, next) => {
       const { url = '' } = request;
       const rest = url.slice(prefix.length);
       const isBelow = url.startsWith(prefix) && /^([/?]|$)/.test(rest);
@@ -66,6 +66,7 @@ export class MountedApi {
         else response.writeHead(404).end();
         return;
       }
+      if (!('originalUrl' in request)) Object.assign(request, { originalUrl: url });
       const above = mountPath(request);
       const moveTo = (baseUrl: string, to: string): void => void Object.assign(request, { baseUrl, url: to });
       moveTo(above + prefix, rest.startsWith('/') ? rest : `/${rest}`);
@@ -74,7 +75,7 @@ export class MountedApi {
         next?.(error);
       };
       this.handler(request, response, next && restoreAndNext);
-    };
+    });
   }
 
   start(): void {
@@ -104,7 +105,7 @@ export class MountedApi {
   }
 }
 
-function respondUnavailable(response: ServerResponse, reason: string): void {
+export function respondUnavailable(response: ServerResponse, reason: string): void {
   const { detail, message } = apiError('AGENT_NOT_RUNNING', reason);
   response.writeHead(detail.status, { 'Content-Type': 'text/plain; charset=utf-8' }).end(message);
 }

@@ -20,6 +20,8 @@ export { OriginGuard } from '../access/origin-guard.js';
 export { createExpressApp, ExpressHost } from '../hosting/express-host.js';
 export { MiddlewareWatch, SLOW_REPLY_MS } from '../hosting/middleware-watch.js';
 export { failureFields } from '../errors/failure-fields.js';
+export { HostedUpgrades } from '../hosting/hosted-upgrades.js';
+export { LateLayers } from '../hosting/late-layers.js';
 export { MountedApi } from '../hosting/mounted-api.js';
 export { HttpListener } from '../listener/http-listener.js';
 export { ParseErrors } from '../listener/parse-errors.js';
@@ -51,4 +53,4 @@ export { bodyText, decodeJsonObject, fieldsByLowerCaseName, SMALL_BODY } from '.
 export { flagParameter } from '../request/flag-parameter.js';
 export { encodePageToken } from '../request/page-token.js';
 export { MountedRoutes } from '../routing/mounted-routes.js';
-export { ANY_VALUE } from '../hosting/express-layers.js';
+export { samplePath } from '../hosting/express-layers.js';

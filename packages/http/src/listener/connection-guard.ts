@@ -1,4 +1,5 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { AsyncResource } from 'node:async_hooks';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { headBytes, InputQuota } from './input-quota.js';
@@ -100,7 +101,9 @@ export class ConnectionGuard {
     if (open.length > MAX_OPEN_REQUESTS || waiting.reduce((sum, { req }) => sum + headBytes(req), 0) > MAX_HEAD_BYTES) {
       return this.#refuse(socket, PIPELINE_FULL);
     }
-    response.once('socket', () => queueMicrotask(() => void (socket.destroyed || handle())));
+    // The event comes in the async context of the previous request.
+    const proceed = AsyncResource.bind(() => void (socket.destroyed || handle()));
+    response.once('socket', () => queueMicrotask(proceed));
   }
 
   /** Forgets all connections, and leaves them open. */

@@ -249,10 +249,10 @@ export class HttpListener implements Startable {
     if (tls?.requestCert === true)
       server.on('secureConnection', (socket: TLSSocket) => this.#deps.onClientCertificate?.(socket));
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      this.#endHandshake(socket as Socket);
+      this.#endHandshake(request.socket);
       if (hasTooManyHeaders(request)) return void socket.destroy();
-      this.#guard.setExclusive(socket as Socket, false);
-      if (this.#deps.onUpgrade?.(request, socket, head) !== true) declineUpgrade(server, request, socket, head);
+      if (this.#deps.onUpgrade?.(request, socket, head) === true) this.#guard.setExclusive(request.socket, false);
+      else declineUpgrade(server, request, socket, head);
     });
     server.on('clientError', (error, socket) => this.#rejectMalformed(error, socket));
     server.on('connect', (request, socket) => this.#rejectMalformed(new UnsupportedMethod(request.url ?? ''), socket));

@@ -1,6 +1,7 @@
 import { isJoinQuery } from '@steppe/config/internal';
 import type { Clock, Logger, MetricLabels, Metrics } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import { viewOf } from '@steppe/values/internal';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HTTP_METRICS } from '../metrics.js';
 import type { RequestPipeline } from './request-pipeline.js';
@@ -8,8 +9,11 @@ import { apiError } from '../errors/api-error.js';
 import { corsHeaders, isPreflight } from '../access/cors.js';
 import { OriginGuard } from '../access/origin-guard.js';
 import { isCanonical, redirectTarget, redirectTo } from '../routing/redirect.js';
+import type { HostApp } from '../hosting/host-app.js';
+import { exposeRoute } from '../hosting/matched-route.js';
 import { mountPath } from '../hosting/request-handler.js';
 import { chooseEncoding } from '../reply/content-encoding.js';
+import { addToList, MiddlewareHeaders } from '../reply/middleware-headers.js';
 import { empty, type Reply, type ReplyHeaders } from '../reply/reply.js';
 import { ReplyBatch } from '../reply/reply-batch.js';
 import { discardHeaders, setHeaders, writeReply, type WriteOptions } from '../reply/reply-writer.js';
@@ -17,6 +21,7 @@ import { HttpCall } from '../request/api-call.js';
 import { Query } from '../request/query.js';
 import { RequestSignals } from '../request/request-signals.js';
 import { routeFor, type PathMatch, type RouteTable } from '../routing/route-table.js';
+import type { WebSocketCalls } from '../socket/web-socket-calls.js';
 
 export interface ApiDispatcherOptions {
   /** `http_api_response_headers`: added to every reply of a route, including errors. */
@@ -28,9 +33,14 @@ export interface ApiDispatcherOptions {
 export interface ApiDispatcherDeps {
   readonly table: RouteTable;
   readonly pipeline: RequestPipeline;
+  readonly sockets?: WebSocketCalls;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
+}
+
+interface SendOptions extends WriteOptions {
+  readonly preset?: MiddlewareHeaders | undefined;
 }
 
 /**
@@ -62,17 +72,26 @@ export class ApiDispatcher {
 
   /**
    * Handles a request, or redirects it to its canonical path.
+   * @param host - keeps its own paths and headers
    * @returns false, without writing anything, if no route matches
    */
-  handle(incoming: IncomingMessage, res: ServerResponse): boolean {
+  handle(incoming: IncomingMessage, res: ServerResponse, host?: HostApp): boolean {
     if (this.handleRoute(incoming, res)) return true;
     const { path, search } = splitUrl(incoming);
-    addVary(res, 'Accept-Encoding');
-    const target = redirectTarget(path, (candidate) => this.#deps.table.isSubtreeRoot(candidate));
+    const target = this.#redirectTarget(path, host);
+    if (host === undefined || target !== undefined) addToList(res, 'Vary', 'Accept-Encoding');
     if (target === undefined) return false;
     const reply = redirectTo(incoming.method ?? '', mountPath(incoming) + target, search);
     this.#write(incoming, res, { query: Query.EMPTY, headers: {} }, reply);
     return true;
+  }
+
+  #redirectTarget(path: string, host: HostApp | undefined): string | undefined {
+    const { table } = this.#deps;
+    const target = redirectTarget(path, (candidate) => table.isSubtreeRoot(candidate));
+    if (target === undefined || host === undefined) return target;
+    const leadsToRoute = (table.match(target) ?? this.#redirectTarget(target, host)) !== undefined;
+    return leadsToRoute && !host.claims(path) ? target : undefined;
   }
 
   /** @returns false, with no side effect, if no route matches the path */
@@ -81,13 +100,16 @@ export class ApiDispatcher {
     // A path that is not normalized is redirected, even if a subtree would match it.
     const match = isCanonical(path) ? this.#deps.table.match(path) : undefined;
     if (match === undefined) return false;
+    exposeRoute(incoming, match);
+    if (incoming.headers.upgrade !== undefined && this.#deps.sockets?.accept(incoming, match) === true) return true;
     const started = this.#deps.clock.monotonic();
     const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
     const route = routeFor(match, call.method);
     const isCorsPreflight = match.entry.cors && isPreflight(incoming);
     const rejection = route === undefined || isCorsPreflight ? undefined : this.#origins.check(incoming, route, call);
-    const cors = match.entry.cors && rejection === undefined;
-    const headers = this.#commonHeaders(incoming, res, cors);
+    const preset = MiddlewareHeaders.of(res);
+    const cors = match.entry.cors && rejection === undefined && preset?.decidesCors !== true;
+    const headers = this.#commonHeaders(incoming, res, cors, preset);
     res.on('close', () => this.#complete(incoming, path, search, match, started));
     if (isCorsPreflight) {
       this.#write(incoming, res, { query: Query.EMPTY, headers }, empty(204));
@@ -98,7 +120,7 @@ export class ApiDispatcher {
     const { pipeline } = this.#deps;
     const reply =
       rejection === undefined ? pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
-    this.#write(incoming, res, { query, headers, batch }, reply);
+    this.#write(incoming, res, { query, headers, batch, preset }, reply);
     return true;
   }
 
@@ -109,15 +131,19 @@ export class ApiDispatcher {
   }
 
   /** The headers of every reply. Those that must be combined with others are set on the response, which is slower. */
-  #commonHeaders(incoming: IncomingMessage, res: ServerResponse, cors: boolean): ReplyHeaders {
-    // Set by middleware of an application that hosts the API.
-    const hasVary = res.hasHeader('Vary');
-    if (!cors && !hasVary && !this.#hasResponseHeaders) return VARY;
+  #commonHeaders(
+    incoming: IncomingMessage,
+    res: ServerResponse,
+    cors: boolean,
+    preset?: MiddlewareHeaders,
+  ): ReplyHeaders {
+    if (!cors && preset === undefined && !this.#hasResponseHeaders) return VARY;
     const { Vary = '', ...headers } = cors ? corsHeaders(incoming) : VARY;
-    addVary(res, Vary);
+    addToList(res, 'Vary', Vary);
     setHeaders(res, headers);
     // The operator's headers take precedence.
-    setHeaders(res, this.#options.responseHeaders);
+    const { responseHeaders } = this.#options;
+    setHeaders(res, preset?.merge(responseHeaders) ?? responseHeaders);
     return {};
   }
 
@@ -129,12 +155,13 @@ export class ApiDispatcher {
   #write(
     incoming: IncomingMessage,
     res: ServerResponse,
-    { query, headers, batch }: { readonly query: Query } & Pick<WriteOptions, 'headers' | 'batch'>,
+    { query, headers, batch, preset }: { readonly query: Query } & Pick<SendOptions, 'headers' | 'batch' | 'preset'>,
     reply: Reply | Promise<Reply>,
   ): void {
     const options = {
       headers,
       batch,
+      preset,
       pretty: query.pretty,
       encoding: chooseEncoding(incoming.headers),
       signal: () => this.#signals.of(res),
@@ -144,17 +171,23 @@ export class ApiDispatcher {
   }
 
   /** Sends a reply, or an error in its place, for example if a header is invalid: the caller must not be left waiting. */
-  #send(res: ServerResponse, reply: Reply, options: WriteOptions): void {
+  #send(res: ServerResponse, reply: Reply, options: SendOptions): void {
+    const { preset } = options;
+    // Middleware has answered meanwhile, for example after a timeout.
+    const isAnswered = res.headersSent;
     const onFailure = (error: unknown): void => {
+      if (isAnswered) return;
       const match = this.#deps.table.match(splitUrl(res.req).path);
       const route = match && routeFor(match, res.req.method ?? '');
       const failure = this.#deps.pipeline.fail(apiError('REPLY_UNWRITABLE', errorMessage(error)), undefined, route);
       if (res.headersSent) return void res.destroy();
       discardHeaders(res, reply);
+      preset?.restore();
       void writeReply(res, failure, { ...options, encoding: undefined });
     };
     try {
-      void writeReply(res, reply, options)?.catch(onFailure);
+      const merged = preset && reply.headers && viewOf(reply, new Map([['headers', preset.merge(reply.headers)]]));
+      void writeReply(res, merged ?? reply, options)?.catch(onFailure);
     } catch (error) {
       onFailure(error);
     }
@@ -186,11 +219,6 @@ function splitUrl({ url = '/' }: IncomingMessage): { readonly path: string; read
 }
 
 const VARY: ReplyHeaders = { Vary: 'Accept-Encoding' };
-
-function addVary(res: ServerResponse, names: string): void {
-  const before = res.getHeader('Vary');
-  res.setHeader('Vary', before === undefined ? names : `${before.toString()}, ${names}`);
-}
 
 /** People try their entries of `retry_join` as addresses, with the credentials in them. */
 const hasJoinQuery = (search: string): boolean =>

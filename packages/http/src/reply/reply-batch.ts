@@ -1,7 +1,15 @@
+import { AsyncResource } from 'node:async_hooks';
 import type { ServerResponse } from 'node:http';
 
 /** A batch takes requests for this long, so that slow ones delay few others. */
 const MAX_AGE_MS = 2;
+
+interface HeldReply {
+  readonly res: ServerResponse;
+  readonly body: string | Uint8Array;
+  /** The async context of its request, which listeners of the response may read. */
+  readonly scope: AsyncResource;
+}
 
 /**
  * Sends the replies to requests that arrived together one right after another, at the end of the event loop's turn.
@@ -10,7 +18,7 @@ const MAX_AGE_MS = 2;
  */
 export class ReplyBatch {
   readonly #openedMs: number;
-  readonly #held: { readonly res: ServerResponse; readonly body: string | Uint8Array }[] = [];
+  readonly #held: HeldReply[] = [];
   #state: 'empty' | 'holding' | 'sent' = 'empty';
 
   constructor(nowMs: number) {
@@ -25,7 +33,7 @@ export class ReplyBatch {
   }
 
   end(res: ServerResponse, body: string | Uint8Array): void {
-    if (this.#state === 'holding') return void this.#held.push({ res, body });
+    if (this.#state === 'holding') return void this.#held.push({ res, body, scope: new AsyncResource('HeldReply') });
     if (this.#state === 'empty') {
       this.#state = 'holding';
       // TLS completes writes just before the immediates run. Later ones would still be open when the next requests of
@@ -37,9 +45,9 @@ export class ReplyBatch {
 
   #flush(): void {
     this.#state = 'sent';
-    for (const { res, body } of this.#held.splice(0)) {
+    for (const { res, body, scope } of this.#held.splice(0)) {
       try {
-        res.end(body);
+        scope.runInAsyncScope(() => res.end(body));
       } catch {
         // Middleware may have replaced `end`, and its failure must not affect other replies.
         res.destroy();

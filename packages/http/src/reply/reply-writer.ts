@@ -1,7 +1,9 @@
 import { encodeJson, errorMessage, isSteppeError, JsonSnapshot } from '@steppe/values';
+import { AsyncResource } from 'node:async_hooks';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import { compress, compressOnce, createStreamCompressor, type ContentEncoding } from './content-encoding.js';
+import { addToList } from './middleware-headers.js';
 import { JSON_TYPE, type ByteSink, type ChunkedReply, type Reply, type ReplyHeaders } from './reply.js';
 import type { ReplyBatch } from './reply-batch.js';
 import { SharedCompressor } from './shared-compressor.js';
@@ -179,6 +181,8 @@ function openBody(
 ): Writable {
   setHeaders(res, common);
   setHeaders(res, headers);
+  // Middleware and proxies that compress would hold data back until their buffer is full.
+  addToList(res, 'Cache-Control', 'no-transform');
   res.statusCode = status;
   if (encoding === undefined) {
     res.flushHeaders();
@@ -195,10 +199,14 @@ function openBody(
   return out;
 }
 
-const createSink = (out: Writable): ByteSink => ({
-  write: (chunk) => out.destroyed || out.write(chunk),
-  onDrain: (callback) => void out.once('drain', callback),
-});
+function createSink(out: Writable): ByteSink {
+  // A log line or an event is written in the async context of the request that has caused it.
+  const scope = new AsyncResource('ReplyStream');
+  return {
+    write: (chunk) => out.destroyed || scope.runInAsyncScope(() => out.write(chunk)),
+    onDrain: (callback) => void out.once('drain', callback),
+  };
+}
 
 /** Removes what a failed attempt to send a reply has left on the response. */
 export function discardHeaders(res: ServerResponse, { headers = {} }: Reply): void {

@@ -136,10 +136,12 @@ function endOfFirstObject(text: string): number | undefined {
  * @throws BODY_READ_BEFORE if the parser left nothing that can be encoded
  */
 function preParsedBody(request: IncomingMessage): Buffer | undefined {
-  if (!request.readableDidRead && !request.readableEnded) return undefined;
+  if (!request.readableDidRead) return request.readableEnded ? Buffer.alloc(0) : undefined;
   const body: unknown = 'body' in request ? request.body : undefined;
   if (typeof body === 'string' || body instanceof Uint8Array) return Buffer.from(body);
   const isJson = JSON_TYPE.test(request.headers['content-type'] ?? '');
-  if (body === undefined || !isJson) throw apiError('BODY_READ_BEFORE');
-  return Buffer.from(JSON.stringify(body));
+  if (body !== undefined && isJson) return Buffer.from(JSON.stringify(body));
+  // NestJS can keep the bytes here, and so do many `verify` functions of body parsers.
+  if ('rawBody' in request && request.rawBody instanceof Uint8Array) return Buffer.from(request.rawBody);
+  throw apiError('BODY_READ_BEFORE');
 }

@@ -2,18 +2,20 @@ import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
 import type { BrowserRequest, OriginGuard } from '../access/origin-guard.js';
+import { respondUnavailable } from '../hosting/mounted-api.js';
+import type { RequestHandler } from '../hosting/request-handler.js';
 import { encodeReply } from '../reply/encode-reply.js';
 import { connectionOf, type ReceivedCall } from '../request/api-call.js';
 import { presentedToken } from '../request/presented-token.js';
 import { Query } from '../request/query.js';
 import { routeFor, type PathMatch, type RouteTable } from '../routing/route-table.js';
 import type { MessageQueue } from './message-queue.js';
-import type { UpgradeHandler } from './upgrade-handler.js';
+import { afterEarlierResponses, ignoreErrors, UpgradeResponse } from './upgrade-response.js';
 import { WebSocketInput } from './web-socket-input.js';
 import loadWs from './load-ws.cjs';
 
@@ -21,7 +23,16 @@ export interface WebSocketCallsDeps {
   readonly table: RouteTable;
   readonly pipeline: RequestPipeline;
   readonly origins: OriginGuard;
+  /** The URL under which the table has the route that a request means. */
+  readonly servedUrl: (request: IncomingMessage, url: string) => string;
   readonly clock: Clock;
+}
+
+/** A handshake on its way through middleware. */
+interface Handshake {
+  readonly reply: UpgradeResponse;
+  readonly socket: Duplex;
+  readonly head: Buffer;
 }
 
 type UpgradeRequest = BrowserRequest & Pick<IncomingMessage, 'socket'> & { readonly url: string };
@@ -43,29 +54,62 @@ export class WebSocketCalls {
   readonly #deps: WebSocketCallsDeps;
   #server: WebSocketServer | undefined;
   readonly #open = new Set<AbortController>();
+  readonly #handshakes = new WeakMap<IncomingMessage, Handshake>();
+  #isStopped = false;
 
   constructor(deps: WebSocketCallsDeps) {
     this.#deps = deps;
   }
 
-  /** @param prefix - where the API is mounted; empty for the root */
-  createHandlerAt(prefix: string): UpgradeHandler {
-    const mountedAt = prefix.replace(/(?<!\/)\/+$/, '');
-    return (request, socket, head) => {
-      const whole = request.url ?? '/';
-      const url = whole.startsWith(`${mountedAt}/`) ? whole.slice(mountedAt.length) : undefined;
-      const match = url === undefined ? undefined : this.#deps.table.match(pathOf(url));
-      const isWebSocket = request.headers.upgrade?.toLowerCase() === 'websocket';
-      if (url === undefined || match === undefined || !isWebSocket) return false;
-      if (match.entry.routes.every(({ webSocket = false }) => !webSocket)) return false;
-      const upgrade = { url, method: 'GET', headers: request.headers, socket: request.socket };
-      this.#server ??= createServer();
+  /** Whether an upgrade asks for a WebSocket of the API. @param url - without the path at which the API is mounted */
+  isHandshake(request: IncomingMessage, url: string): boolean {
+    const { table, servedUrl } = this.#deps;
+    const isWebSocket = request.headers.upgrade?.toLowerCase() === 'websocket';
+    return isWebSocket && takesWebSockets(table.match(pathOf(servedUrl(request, url))));
+  }
+
+  /** Passes a handshake to `handler` as an ordinary request, which middleware can answer before it reaches {@link accept}. */
+  begin(request: IncomingMessage, socket: Duplex, head: Buffer, handler: RequestHandler): void {
+    ignoreErrors(socket);
+    afterEarlierResponses(request.socket, () => {
+      const reply = new UpgradeResponse(request, socket);
+      this.#handshakes.set(request, { reply, socket, head });
+      handler(request, reply.response);
+    });
+  }
+
+  /** Answers a handshake that has reached its route. @returns false, with no side effect, for any other request */
+  accept(request: IncomingMessage, match: PathMatch): boolean {
+    const handshake = this.#handshakes.get(request);
+    if (handshake === undefined || !takesWebSockets(match)) return false;
+    const { reply, socket, head } = handshake;
+    const { url = '/', headers } = request;
+    // Middleware has refused it, and called `next` all the same.
+    if (reply.response.headersSent) return true;
+    if (this.#isStopped) respondUnavailable(reply.response, 'has stopped');
+    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
+    else if (!isSameOrigin(headers.origin ?? headers['sec-websocket-origin']?.toString(), headers.host))
+      refuse(reply.response, 403, 'cross-origin WebSocket connections are not allowed');
+    else {
+      const upgrade = { url, method: 'GET', headers, socket: request.socket };
+      this.#server ??= this.#createServer();
       this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(upgrade, match, client, socket));
-      return true;
-    };
+    }
+    return true;
+  }
+
+  #createServer(): WebSocketServer {
+    const options = { noServer: true, maxPayload: MAX_MESSAGE, perMessageDeflate: false, autoPong: false };
+    return new (loadWs().WebSocketServer)(options)
+      .on('headers', (lines, request) => lines.push(...(this.#handshakes.get(request)?.reply.switchProtocols() ?? [])))
+      .on('wsClientError', ({ message }, _socket, request) => {
+        const response = this.#handshakes.get(request)?.reply.response.setHeader('Sec-WebSocket-Version', '13, 8');
+        if (response !== undefined) refuse(response, request.method === 'GET' ? 400 : 405, message);
+      });
   }
 
   stop(): void {
+    this.#isStopped = true;
     for (const end of this.#open) end.abort(new Error('the agent is stopping'));
   }
 
@@ -83,7 +127,9 @@ export class WebSocketCalls {
     client.on('error', () => undefined);
     try {
       const query = new Query(url.slice(pathOf(url).length + 1));
-      const token = query.get('ws_handshake') === 'true' ? await this.#handshake(messages) : presentedToken(headers);
+      const sent = query.get('ws_handshake') === 'true' ? await this.#handshake(messages) : undefined;
+      // Middleware with a login of its own sets the header for browsers too.
+      const token = sent ?? presentedToken(headers);
       const call = { ...callOf(url, { token, messages, signal: end.signal }), connection };
       const route = routeFor(match, call.method);
       const rejection = route && origins.check(upgrade, route, call);
@@ -172,14 +218,10 @@ function close(client: WebSocket, code: number, reason: string): void {
   if (client.readyState === client.OPEN) client.close(code, text);
 }
 
-function createServer(): WebSocketServer {
-  return new (loadWs().WebSocketServer)({
-    noServer: true,
-    maxPayload: MAX_MESSAGE,
-    perMessageDeflate: false,
-    autoPong: false,
-    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
-    verifyClient: ({ origin, req }, decide) =>
-      decide(isSameOrigin(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),
-  });
+const takesWebSockets = (match: PathMatch | undefined): boolean =>
+  match?.entry.routes.some(({ webSocket = false }) => webSocket) === true;
+
+function refuse(response: ServerResponse, status: number, text: string): void {
+  response.statusCode = status;
+  response.setHeader('Content-Type', 'text/plain; charset=utf-8').end(text);
 }

@@ -1,0 +1,112 @@
+import type { Logger } from '@steppe/runtime';
+import type { RequestHandler as Middleware } from 'express';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { headBytes } from '../listener/input-quota.js';
+import { declineUpgrade } from '../socket/decline-upgrade.js';
+import type { UpgradeHandler } from '../socket/upgrade-handler.js';
+import { currentResponse, ignoreErrors } from '../socket/upgrade-response.js';
+import type { WebSocketCalls } from '../socket/web-socket-calls.js';
+import { createExpressApp, sendError } from './express-host.js';
+import { isExpressApp } from './express-layers.js';
+import type { MountedApi } from './mounted-api.js';
+import { withoutTrailingSlashes, type RequestHandler } from './request-handler.js';
+
+export interface HostedUpgradesDeps {
+  readonly sockets: WebSocketCalls;
+  readonly api: MountedApi;
+  readonly isOwnApp: (app: unknown) => boolean;
+  readonly logger: Logger;
+}
+
+/** Marks the listeners of agents, and the requests that one has taken. Several copies of this package can share a server. */
+const OF_AGENT = Symbol.for('steppe.upgrade');
+
+const SKIPPED = {
+  message: 'WebSockets of the API skip the middleware of the application',
+  hint: 'pass the application too: agent.upgradeHandlerAt(path, app)',
+};
+const ANSWERED = {
+  message: 'another upgrade listener has answered a WebSocket of the API',
+  hint: 'let it ignore the paths of the API; a WebSocketServer of ws needs noServer for that',
+};
+
+/** Shares the `upgrade` event of a server with the application that owns it. */
+export class HostedUpgrades {
+  readonly #deps: HostedUpgradesDeps;
+  readonly #warned = new Set<object>();
+
+  constructor(deps: HostedUpgradesDeps) {
+    this.#deps = deps;
+  }
+
+  /** @param first - gets each handshake before the API does */
+  handlerAt(path: string, first?: Middleware): UpgradeHandler {
+    const { sockets, api, isOwnApp } = this.#deps;
+    const prefix = withoutTrailingSlashes(path);
+    const atPath = api.handlerAt(prefix);
+    const serve = first === undefined || isOwnApp(first) ? atPath : this.#behind(first, atPath);
+    const handler: UpgradeHandler = (request, socket, head) => {
+      const { url = '' } = request;
+      const { server } = request.socket as { readonly server?: Server | null };
+      if (!url.startsWith(`${prefix}/`) || !sockets.isHandshake(request, url.slice(prefix.length))) {
+        if (server) declineIfLeft(server, request, socket, head);
+        return false;
+      }
+      if (!take(request)) return true;
+      if (first === undefined && server?.listeners('request').some((each) => isExpressApp(each) && !isOwnApp(each)))
+        this.#warnOnce(SKIPPED);
+      ignoreErrors(socket);
+      afterOtherListeners(request, head, (isAnswered) => {
+        if (isAnswered) this.#warnOnce(ANSWERED);
+        else sockets.begin(request, socket, head, serve);
+      });
+      return true;
+    };
+    return Object.assign(handler, { [OF_AGENT]: true });
+  }
+
+  #behind(first: Middleware, api: RequestHandler): RequestHandler {
+    if (typeof first !== 'function')
+      throw new TypeError('the second argument of upgradeHandlerAt must be an Express app or a middleware function');
+    const app: RequestHandler = isExpressApp(first) ? first : createExpressApp().use(first);
+    return (request: IncomingMessage, response: ServerResponse) =>
+      app(request, response, (error) => {
+        if (error) sendError(response, error, this.#deps.logger);
+        else api(request, response);
+      });
+  }
+
+  #warnOnce(warning: typeof SKIPPED): void {
+    if (!this.#warned.has(warning)) this.#deps.logger.warn(warning.message, { hint: warning.hint });
+    this.#warned.add(warning);
+  }
+}
+
+/** @returns false if an agent has taken the request before */
+const take = (request: IncomingMessage): boolean => !(OF_AGENT in request) && Reflect.set(request, OF_AGENT, true);
+
+/**
+ * A server without `upgrade` listeners answers upgrades as ordinary requests, and an agent must not change that. Another
+ * listener may take a WebSocket at any later time, so beside one, only untouched offers of HTTP/2 are declined.
+ */
+function declineIfLeft(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  const listeners = server.listeners('upgrade');
+  const isAlone = listeners.length > 0 && listeners.every((each) => OF_AGENT in each);
+  if (!isAlone && request.headers.upgrade?.toLowerCase() !== 'h2c') return;
+  afterOtherListeners(request, head, (isAnswered) => {
+    const isTouched = isAnswered || socket.readableFlowing !== null || currentResponse(socket)?.req === request;
+    if ((isAlone || !isTouched) && take(request)) declineUpgrade(server, request, socket, head);
+  });
+}
+
+/** Bytes of a request line and of the empty line, apart from the method and the URL. */
+const LINE_BYTES = '  HTTP/1.1\r\n\r\n'.length;
+
+function afterOtherListeners(request: IncomingMessage, head: Buffer, proceed: (isAnswered: boolean) => void): void {
+  const { socket, method = '', rawHeaders } = request;
+  const requestBytes = method.length + LINE_BYTES + headBytes(request) + 2 * rawHeaders.length + head.length;
+  // Unless the connection has had other requests, whatever was written comes from an earlier listener.
+  const before = socket.bytesRead > requestBytes ? socket.bytesWritten : 0;
+  process.nextTick(() => proceed(socket.bytesWritten > before && currentResponse(socket) === undefined));
+}

@@ -1,0 +1,313 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { ExpressApp } from '@steppe/agent/di';
+import { eventually, MockServer } from '@steppe/testing';
+import type { ErrorRequestHandler, Express, RequestHandler } from 'express';
+import { ContainerModule } from 'inversify';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { WebSocketServer } from 'ws';
+import { startServerAgent, type TestAgent } from '../kit/test-agent.js';
+import {
+  ask,
+  beforeApi,
+  EXPRESSES,
+  H2C,
+  middleware,
+  openReply,
+  shakeHands,
+  sinks,
+  SOCKET,
+  testRoutes,
+} from './hosted-agent.js';
+
+const [[, express4], [, express5]] = EXPRESSES;
+const says =
+  (body: string): RequestHandler =>
+  (_request, response) =>
+    void response.send(body);
+const guard: RequestHandler = (request, response, next) => {
+  if (request.get('x-guard') === 'refuse') response.status(401).send(`no entry for ${request.ip}`);
+  else next(request.get('x-guard') === 'fail' ? new Error('the guard has failed') : undefined);
+};
+const REFUSE = { 'x-guard': 'refuse' };
+const HANDSHAKE = `Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${'A'.repeat(22)}==\r\n`;
+
+/** Resolves when the server has closed the connection. */
+function exchange(url: string, sent: string): Promise<string> {
+  const socket = connect(Number(new URL(url).port), '127.0.0.1');
+  socket.write(sent);
+  return text(socket);
+}
+
+let plain: TestAgent;
+let guarded: TestAgent;
+beforeAll(async () => {
+  plain = await startServerAgent({ modules: [testRoutes] });
+  guarded = await startServerAgent({ modules: [testRoutes, beforeApi(guard)] });
+});
+afterAll(() => Promise.all([plain.stop(), guarded.stop()]));
+
+const MOUNTS = [
+  ['the handler', () => [plain.agent, plain.agent.requestHandler] as const],
+  ['the handler and a contribution', () => [guarded.agent, guarded.agent.requestHandler] as const],
+  ['the app', () => [plain.agent, plain.agent.app] as const],
+] as const;
+
+describe.each(EXPRESSES.flatMap(([name, express]) => MOUNTS.map(([how, mount]) => ({ name, express, how, mount }))))(
+  '$name with $how',
+  ({ express, mount }) => {
+    async function host(app: Express, path = '/cluster'): Promise<MockServer & { readonly api: string }> {
+      const [agent, handler] = mount();
+      const server = await MockServer.start(app.use(path || '/', handler));
+      server.raw.on('upgrade', agent.upgradeHandlerAt(path, app));
+      return Object.assign(server, { api: server.url + path });
+    }
+
+    test('a session login guards requests and WebSockets, whose 101 has the headers of middleware', async () => {
+      const lines: string[] = [];
+      const session = { secret: 'a', resave: false, saveUninitialized: false, rolling: true, cookie: { secure: true } };
+      const app = express().set('trust proxy', 1);
+      app.use(middleware('pino-http', {}, { write: (line: string) => lines.push(line) }));
+      app.use(middleware('helmet'), middleware('compression'), middleware('express-session', session));
+      app.use(middleware('express-rate-limit', { limit: 5 }), (request, response, next) => {
+        const state = Reflect.get(request, 'session') as { user?: string };
+        if (request.path === '/login') response.send((state.user = 'ada'));
+        else if (state.user === undefined) response.sendStatus(401);
+        else next(void (request.headers['x-nomad-token'] = 'of-ada'));
+      });
+      const { url, api } = await host(app);
+      expect((await ask(`${api}/v1/regions`)).status).toBe(401);
+      expect(await shakeHands(api + SOCKET)).toMatchObject({ status: 401, body: 'Unauthorized' });
+      const proxied = { 'X-Forwarded-Proto': 'https' };
+      const cookies = (await ask(`${url}/login`, { headers: proxied })).headers['set-cookie'];
+      const headers = { ...proxied, Cookie: cookies?.[0]?.split(';')[0] ?? '' };
+      const added = { 'set-cookie': cookies, 'x-frame-options': 'SAMEORIGIN', 'x-ratelimit-limit': '5' };
+      expect(await ask(`${api}/v1/regions`, { headers })).toMatchObject({ body: '["global"]', headers: added });
+      const accepted = await shakeHands(`${api}${SOCKET}?ws_handshake=true`, headers, { version: 1 });
+      expect(accepted).toMatchObject({ status: 101, body: 'token', headers: added });
+      await eventually(() => expect(lines).toHaveLength(5));
+      expect((await shakeHands(api + SOCKET, headers)).status).toBe(429);
+      const logged = [401, 401, 200, 200, 101, 429].map((statusCode) => ({
+        msg: 'request completed',
+        res: { statusCode },
+      }));
+      await eventually(() => expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject(logged));
+    });
+
+    test('finished requests have their route, their parameters and the app of the host', async () => {
+      const seen: unknown[] = [];
+      const app: Express = express().use((request, response, next) => {
+        response.on('finish', () => {
+          const { path } = request.route as { readonly path: string };
+          seen.push([response.statusCode, request.baseUrl + path, request.params, request.app === app]);
+        });
+        next();
+      });
+      const { api } = await host(app);
+      for (const path of ['/v1/regions', '/v1/job/a%20b', '/ui/jobs']) await ask(api + path);
+      await shakeHands(api + SOCKET);
+      await shakeHands(api + SOCKET, { Origin: 'http://elsewhere.example' });
+      await eventually(() => expect(seen).toHaveLength(5));
+      expect(seen).toEqual([
+        [200, '/cluster/v1/regions', {}, true],
+        [404, '/cluster/v1/job/:id+', { id: 'a b' }, true],
+        [200, '/cluster/ui/*', { '*': 'jobs' }, true],
+        [101, '/cluster/v1/ext/test/socket/:name', { name: 'a' }, true],
+        [403, '/cluster/v1/ext/test/socket/:name', { name: 'a' }, true],
+      ]);
+    });
+
+    test.each(['', '/cluster'])('below "%s", the host keeps its pages and its 404', async (path) => {
+      const app = express();
+      const { api } = await host(app, path);
+      app.get(`${path}/own`, says('own'));
+      expect((await ask(`${api}/`)).headers.location).toBe(`${path}/ui/`);
+      app.get(`${path}/`, says('home')).use(says('not found'));
+      const answers = await Promise.all(['/', '/own', '/a//b', '/v1/nothing'].map((each) => ask(api + each)));
+      expect(answers.map(({ body }) => body)).toEqual(['home', 'own', 'not found', 'not found']);
+      expect(answers.flatMap(({ headers }) => headers.vary ?? [])).toEqual([]);
+      expect((await ask(`${api}/v1//jobs`)).headers.location).toBe(`${path}/v1/jobs`);
+      expect((await ask(`${api}/ui`)).headers.location).toBe(`${path}/ui/`);
+    });
+
+    test('the host keeps its origins, cookies and limits on caching', async () => {
+      const app = express().use(middleware('cors', { origin: ['http://a.example'] }), (_request, response, next) => {
+        response.set({ 'Cache-Control': 'private', 'Set-Cookie': 'host=1' });
+        next();
+      });
+      const { api } = await host(app);
+      const allowed = async (Origin: string): Promise<unknown> =>
+        Object.entries((await ask(`${api}/v1/client/stats`, { headers: { Origin } })).headers).filter(([name]) =>
+          name.startsWith('access-'),
+        );
+      expect(await allowed('http://a.example')).toEqual([['access-control-allow-origin', 'http://a.example']]);
+      expect(await allowed('http://b.example')).toEqual([]);
+      expect((await ask(`${api}/v1/ext/test/headers`)).headers).toMatchObject({
+        vary: 'Origin, Accept-Encoding, Accept',
+        'set-cookie': ['host=1', 'route=1'],
+        'cache-control': 'private',
+      });
+    });
+
+    test.each(['br', 'gzip;q=1.0'])('streams flow behind compression to callers that accept %s', async (accepted) => {
+      const { api } = await host(express().use(middleware('compression')));
+      for (const kind of ['stream', 'chunks']) {
+        const reply = await openReply(`${api}/v1/ext/test/${kind}`, { headers: { 'Accept-Encoding': accepted } });
+        expect(reply.headers['content-encoding']).toBeUndefined();
+        expect(String(await once(reply, 'data'))).toBe('first\n');
+        reply.destroy();
+      }
+    });
+
+    test('replies are written in the async context of their request', async () => {
+      const context = new AsyncLocalStorage<object>();
+      const foreign: string[] = [];
+      const app = express().use((request, response, next) => {
+        const check = (): unknown => context.getStore() === request || foreign.push(request.url);
+        const write = response.write.bind(response);
+        response.on('finish', check).write = (chunk: unknown) => Boolean(check()) && write(chunk);
+        context.run(request, next);
+      });
+      const { api } = await host(app);
+      const many = (path: string): Promise<unknown> => Promise.all(Array.from({ length: 8 }, () => ask(api + path)));
+      const put = (): ReturnType<typeof ask> =>
+        ask(`${api}/v1/var/a`, { method: 'PUT' }, `{"Items":{"a":"${api}${sinks.length}"}}`);
+      const blocked = many(`/v1/vars?index=${String((await put()).headers['x-nomad-index'])}`);
+      for (let round = 0; round < 3; round += 1) await many('/v1/regions');
+      const get = 'GET /cluster/v1/regions HTTP/1.1\r\nHost: a\r\n';
+      await exchange(api, `${get}\r\n${get}Connection: close\r\n\r\n`);
+      const reply = await openReply(`${api}/v1/ext/test/stream`);
+      sinks.at(-1)?.write(Buffer.from('from elsewhere'));
+      await Promise.all([blocked, put()]);
+      expect(foreign).toEqual([]);
+      reply.destroy();
+    });
+
+    test('offers of HTTP/2 and WebSockets that nobody takes are ordinary requests', async () => {
+      const app = express().use(express.json({ limit: '1mb' }));
+      app.put('/echo', (request, response) => void response.json(request.body));
+      const { url, api, raw } = await host(app);
+      raw.on('upgrade', guarded.agent.upgradeHandlerAt('/second', app));
+      const connections: unknown[] = [];
+      raw.on('connection', (socket) => connections.push(socket));
+      const options = { method: 'PUT', headers: { ...H2C, 'Content-Type': 'application/json' } };
+      for (const body of ['[1]', JSON.stringify(['a'.repeat(200_000)])])
+        expect((await ask(`${url}/echo`, options, body)).body).toBe(body);
+      expect((await ask(`${api}/v1/var/b`, options, '{"Items":{"a":"b"}}')).status).toBe(200);
+      expect((await shakeHands(`${url}/nothing`)).status).toBe(404);
+      expect((await shakeHands(`${url}/second${SOCKET}`)).body).toBe('hello');
+      expect(connections).toHaveLength(new Set(connections).size);
+    });
+  },
+);
+
+describe('upgrades', () => {
+  test('pass through contributions, and a refusal closes the connection', async () => {
+    const server = await MockServer.start(express5().use(guarded.agent.requestHandler));
+    server.raw.on('upgrade', guarded.agent.upgradeHandlerAt());
+    for (const { url } of [guarded, server]) {
+      expect((await shakeHands(url + SOCKET)).body).toBe('hello');
+      expect((await shakeHands(url + SOCKET, { 'x-guard': 'fail' })).status).toBe(500);
+      const refused = `GET ${SOCKET} HTTP/1.1\r\n${HANDSHAKE}x-guard: refuse\r\n\r\n`;
+      const both = await exchange(url, `GET /v1/jobs HTTP/1.1\r\nHost: a\r\n\r\n${refused}`);
+      expect(both.match(/HTTP\/1.1 \d+|no entry/g)).toEqual(['HTTP/1.1 200', 'HTTP/1.1 401', 'no entry']);
+      expect(await exchange(url, `GET ${SOCKET} HTTP/1.1\r\n${HANDSHAKE.replace('==', '')}\r\n`)).toMatch(
+        /^HTTP\/1.1 400/,
+      );
+    }
+    expect(guarded.log.filter((line) => line.includes('upgradeHandlerAt(path, app)'))).toHaveLength(1);
+  });
+
+  test('can have a middleware of their own', async () => {
+    const { url, raw } = await MockServer.start();
+    raw.on('upgrade', plain.agent.upgradeHandlerAt('/cluster/', guard));
+    const answers = ['pass', 'refuse', 'fail'].map((each) =>
+      shakeHands(`${url}/cluster${SOCKET}`, { 'x-guard': each }),
+    );
+    expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([101, 401, 500]);
+  });
+
+  test.each(['end', 'resetAndDestroy'] as const)(
+    'close if the caller leaves with %s while middleware waits',
+    async (leave) => {
+      const { port, raw } = await MockServer.start();
+      const caller = connect(port, '127.0.0.1');
+      caller.write(`GET ${SOCKET} HTTP/1.1\r\n${HANDSHAKE}\r\n`);
+      const next = await new Promise<() => void>((resolve) => {
+        const waits: RequestHandler = (_request, response, proceed) => {
+          response.on('close', () => resolve(proceed));
+          caller[leave]();
+        };
+        raw.on('upgrade', plain.agent.upgradeHandlerAt('', waits));
+      });
+      expect(next).not.toThrow();
+    },
+  );
+
+  test.each(['on', 'prependListener'] as const)('are shared with a listener that is added with %s', async (add) => {
+    const app = express5().get('/own', says('own'));
+    const { url, raw } = await MockServer.start(app);
+    const chat = new WebSocketServer({ noServer: true });
+    raw.on('upgrade', plain.agent.upgradeHandlerAt('', app));
+    raw[add]('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+      if (request.url === '/chat')
+        setImmediate(() => chat.handleUpgrade(request, socket, head, (client) => client.send('chat')));
+      if (request.url?.endsWith('?mine') === true) socket.write('HTTP/1.1 418 Mine\r\nContent-Length: 0\r\n\r\n');
+    });
+    expect((await shakeHands(`${url}/chat`)).body).toBe('chat');
+    expect((await shakeHands(url + SOCKET)).body).toBe('hello');
+    for (const headers of [{}, H2C, H2C]) expect((await ask(`${url}/own`, { headers })).body).toBe('own');
+    expect((await shakeHands(`${url}${SOCKET}?mine`)).status).toBe(418);
+    expect(plain.log.join('')).toContain('noServer');
+  });
+
+  test('with more headers than the server keeps are not parsed again', async () => {
+    const { url, raw } = await MockServer.start(express5());
+    raw.on('upgrade', plain.agent.upgradeHandlerAt()).maxHeadersCount = 4;
+    expect(await exchange(url, `GET / HTTP/1.1\r\n${HANDSHAKE}Connection: close\r\n\r\n`)).toBe('');
+  });
+});
+
+test("contributions trust the host's proxy, but not on the agent's own port", async () => {
+  const { url } = await MockServer.start(express5().set('trust proxy', 1).use(guarded.agent.requestHandler));
+  const headers = { ...REFUSE, 'X-Forwarded-For': '192.0.2.1' };
+  expect((await ask(`${url}/v1/jobs`, { headers })).body).toBe('no entry for 192.0.2.1');
+  expect((await ask(`${guarded.url}/v1/jobs`, { headers })).body).toBe('no entry for 127.0.0.1');
+});
+
+test('an app of Express 4 can replace that of the agent', async () => {
+  const replaced = new ContainerModule(({ rebind }) => void rebind(ExpressApp).toConstantValue(express4()));
+  const started = await startServerAgent({ modules: [replaced, testRoutes, beforeApi(guard)] });
+  const answers = await Promise.all([{}, REFUSE].map((headers) => shakeHands(started.url + SOCKET, headers)));
+  await started.stop();
+  expect(answers.map(({ status }) => status)).toEqual([101, 401]);
+});
+
+describe('agent.app', () => {
+  const onError: ErrorRequestHandler = (error, _request, _response, next) => next(error);
+  test.each<[warnings: number, what: string, add: (app: Express) => unknown]>([
+    [1, 'middleware', (app) => app.use(guard)],
+    [1, 'middleware for one job', (app) => app.use('/v1/job/payroll', guard)],
+    [1, 'a route for all paths', (app) => app.all('/v1/*rest', guard)],
+    [1, 'a router with a route of the API', (app) => app.use('/v1', express5.Router().get('/jobs', guard))],
+    [0, 'a router with other routes', (app) => app.use(express5.Router().get('/hello', guard))],
+    [0, 'middleware for other paths', (app) => app.use('/hello', guard)],
+    [0, 'an error handler', (app) => app.use(onError)],
+  ])('logs %i warnings about %s, which stays behind the API', async (warnings, _, add) => {
+    const before = plain.log.length;
+    add(plain.agent.app);
+    expect((await plain.request('/v1/jobs', { headers: REFUSE })).status).toBe(200);
+    expect((await plain.request('/nothing')).status).toBe(404);
+    expect(plain.log.slice(before).filter((line) => line.includes('ExpressContribution'))).toHaveLength(warnings);
+  });
+
+  test('heeds its settings', async () => {
+    plain.agent.app.enable('x-powered-by').enable('strict routing').get('/strict', says('strict'));
+    expect((await plain.request('/v1/regions')).headers.get('x-powered-by')).toBe('Express');
+    expect((await plain.request('/strict/')).status).toBe(404);
+  });
+});
