@@ -1,6 +1,6 @@
 import type { Logger } from '@steppe/runtime';
 import type { RequestHandler as Middleware } from 'express';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { headBytes } from '../listener/input-quota.js';
 import { declineUpgrade } from '../socket/decline-upgrade.js';
@@ -10,7 +10,7 @@ import type { WebSocketCalls } from '../socket/web-socket-calls.js';
 import { createExpressApp, sendError } from './express-host.js';
 import { isExpressApp } from './express-layers.js';
 import type { MountedApi } from './mounted-api.js';
-import { withoutTrailingSlashes, type RequestHandler } from './request-handler.js';
+import { HANDLER_NAME, withoutTrailingSlashes, type RequestHandler } from './request-handler.js';
 
 export interface HostedUpgradesDeps {
   readonly sockets: WebSocketCalls;
@@ -24,7 +24,7 @@ const OF_AGENT = Symbol.for('steppe.upgrade');
 
 const SKIPPED = {
   message: 'WebSockets of the API skip the middleware of the application',
-  hint: 'pass the application too: agent.upgradeHandlerAt(path, app)',
+  hint: 'pass the Express app or a middleware function: agent.upgradeHandlerAt(path, app)',
 };
 const ANSWERED = {
   message: 'another upgrade listener has answered a WebSocket of the API',
@@ -54,7 +54,10 @@ export class HostedUpgrades {
         return false;
       }
       if (!take(request)) return true;
-      if (first === undefined && server?.listeners('request').some((each) => isExpressApp(each) && !isOwnApp(each)))
+      if (
+        first === undefined &&
+        server?.listeners('request').some((each) => each.name !== HANDLER_NAME && !isOwnApp(each))
+      )
         this.#warnOnce(SKIPPED);
       ignoreErrors(socket);
       afterOtherListeners(request, head, (isAnswered) => {
@@ -70,7 +73,7 @@ export class HostedUpgrades {
     if (typeof first !== 'function')
       throw new TypeError('the second argument of upgradeHandlerAt must be an Express app or a middleware function');
     const app: RequestHandler = isExpressApp(first) ? first : createExpressApp().use(first);
-    return (request: IncomingMessage, response: ServerResponse) =>
+    return (request, response) =>
       app(request, response, (error) => {
         if (error) sendError(response, error, this.#deps.logger);
         else api(request, response);
