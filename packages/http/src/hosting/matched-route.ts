@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { PathEntry, PathMatch } from '../routing/route-table.js';
+import { NO_PARAMETERS, type PathEntry, type PathMatch } from '../routing/route-table.js';
 import { traceRoutes } from './traced-routes.js';
 
 /** What Express leaves on a request that has reached a route. */
@@ -16,7 +16,7 @@ export function exposeRoute(request: RoutedRequest, { entry, parameters }: PathM
   traceRoutes(request);
   request.baseUrl ??= '';
   request.route = ROUTES.get(entry) ?? createRoute(entry);
-  request.params = { ...parameters };
+  request.params = parameters === NO_PARAMETERS ? {} : { ...parameters };
 }
 
 function createRoute(entry: PathEntry): object {

@@ -46,7 +46,7 @@ export class MountedApi {
     if (response.destroyed) return;
     if (this.#unavailable === undefined) {
       this.#inFlight.add(response);
-      response.once('close', () => this.#inFlight.delete(response));
+      response.on('close', () => this.#inFlight.delete(response));
       this.#deps.handler(request, response, next && this.#wrapNext(response, next));
       return;
     }

@@ -97,9 +97,9 @@ export class ApiDispatcher {
   /** @returns false, with no side effect, if no route matches the path */
   handleRoute(incoming: IncomingMessage, res: ServerResponse): boolean {
     const { path, search } = splitUrl(incoming);
-    // A path that is not normalized is redirected, even if a subtree would match it.
-    const match = isCanonical(path) ? this.#deps.table.match(path) : undefined;
-    if (match === undefined) return false;
+    const match = this.#deps.table.match(path);
+    // A path that is not normalized is redirected, even if a pattern matches it.
+    if (match === undefined || (match.entry.path !== path && !isCanonical(path))) return false;
     exposeRoute(incoming, match);
     if (incoming.headers.upgrade !== undefined && this.#deps.sockets?.accept(incoming, match) === true) return true;
     const started = this.#deps.clock.monotonic();

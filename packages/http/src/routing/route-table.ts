@@ -18,7 +18,10 @@ export interface PathMatch {
   readonly parameters: PathParameters;
 }
 
-const NO_PARAMETERS: PathParameters = Object.freeze({});
+export const NO_PARAMETERS: PathParameters = Object.freeze({});
+
+/** The first position at which most paths differ. */
+const KEY_AT = '/v1/'.length;
 
 interface MutableEntry {
   readonly path: string;
@@ -56,6 +59,8 @@ export class RouteTable {
   readonly routes: readonly AnyHttpRoute[];
   readonly #exact = new Map<string, PathMatch>();
   readonly #segments: Segment[] = [];
+  /** The segments that can match a path, by its character at {@link KEY_AT}. */
+  readonly #candidates = new Map<string | undefined, readonly Segment[]>();
   readonly #subtrees: Prefix[] = [];
 
   /** @throws an `Error` naming method and path if two contributions share them */
@@ -69,12 +74,17 @@ export class RouteTable {
     }
     for (const entry of entries.values()) this.#index(entry);
     this.#segments.sort(bySpecificity);
+    for (const key of new Set(this.#segments.map(({ prefix }) => prefix[KEY_AT])))
+      this.#candidates.set(
+        key,
+        this.#segments.filter(({ prefix }) => (prefix[KEY_AT] ?? key) === key),
+      );
   }
 
   match(path: string): PathMatch | undefined {
     const exact = this.#exact.get(path);
     if (exact !== undefined) return exact;
-    for (const segment of this.#segments) {
+    for (const segment of this.#candidates.get(path[KEY_AT]) ?? this.#segments) {
       const { prefix, suffix, entry } = segment;
       if (!path.startsWith(prefix) || !path.endsWith(suffix)) continue;
       const parameters = parametersIn(path.slice(prefix.length, path.length - suffix.length), segment);
@@ -152,6 +162,7 @@ function parametersIn(text: string, { name, allowsSlashes, second }: Segment): P
 
 /** Decodes a segment; invalid percent-encoding is kept as it is. */
 function decode(segment: string): string {
+  if (!segment.includes('%')) return segment;
   try {
     return decodeURIComponent(segment);
   } catch {
