@@ -268,7 +268,8 @@ describe('upgrades', () => {
   test('with more headers than the server keeps are not parsed again', async () => {
     const { url, raw } = await MockServer.start(express5());
     raw.on('upgrade', plain.agent.upgradeHandlerAt()).maxHeadersCount = 4;
-    expect(await exchange(url, `GET / HTTP/1.1\r\n${HANDSHAKE}Connection: close\r\n\r\n`)).toBe('');
+    // Newer versions of Node.js refuse them first.
+    expect(await exchange(url, `GET / HTTP/1.1\r\n${HANDSHAKE}Connection: close\r\n\r\n`)).toMatch(/^$|^HTTP\/1.1 431/);
   });
 });
 
