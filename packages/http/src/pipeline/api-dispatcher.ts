@@ -174,7 +174,7 @@ export class ApiDispatcher {
   #send(res: ServerResponse, reply: Reply, options: SendOptions): void {
     const { preset } = options;
     // Middleware has answered meanwhile, for example after a timeout.
-    const isAnswered = res.headersSent;
+    const isAnswered = res.writableEnded;
     const onFailure = (error: unknown): void => {
       if (isAnswered) return;
       const match = this.#deps.table.match(splitUrl(res.req).path);
