@@ -338,9 +338,6 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../../packages/api
-      '@steppe/apps':
-        specifier: workspace:*
-        version: link:../../packages/apps
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain

@@ -1,4 +1,4 @@
-import type { ApiClient, Deployment, Job } from '@steppe/api';
+import type { ApiClient, Deployment, Evaluation, Job } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { parseRollback } from '@steppe/domain/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
@@ -17,8 +17,13 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
   const { client, report } = session;
   const { ID: name, Version: version } = job;
   const warn = messagesTo(report, 'warning');
-  const problem = evaluationId === '' ? undefined : await awaitPlacement(session, evaluationId);
-  if (problem !== undefined) warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
+  const evaluation = evaluationId === '' ? undefined : await awaitEvaluation(session, evaluationId);
+  const problem = evaluation && placementProblem(evaluation);
+  if (problem !== undefined) {
+    if (!evaluation?.DeploymentID)
+      return { status: 'unplaced', version, message: `Version ${version} is not fully placed:\n${problem}` };
+    warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
+  }
   const own = await awaitDeployment(session, name, version);
   const stable = own?.Status === 'failed' ? parseRollback(own.StatusDescription)?.version : undefined;
   if (stable !== undefined) {
@@ -40,7 +45,7 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
       version,
       message: oneLine(failureText(own, next)),
       ...instances,
-      ...(status === 'failed' && { deployment: own }),
+      deployment: own,
     };
   }
   if (own === undefined) {
@@ -48,7 +53,6 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
     const current = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
     if (current?.Version !== version)
       return { status: 'cancelled', version, message: `Another change has replaced version ${version}.` };
-    if (problem !== undefined) return { status: 'pending', version, message: `Version ${version} is not placed yet.` };
   }
   const deployed = { status: 'deployed', version, message: `Version ${version} is deployed.` } as const;
   if (web?.Count === 0)
@@ -65,15 +69,20 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
 }
 
 /** @returns why not everything was placed */
-export async function awaitPlacement(session: Session, id: string): Promise<string | undefined> {
-  const { Status, StatusDescription, FailedTGAllocs } = await watchUntil(
+export const awaitPlacement = async (session: Session, id: string): Promise<string | undefined> =>
+  placementProblem(await awaitEvaluation(session, id));
+
+const awaitEvaluation = (session: Session, id: string): Promise<Evaluation> =>
+  watchUntil(
     session,
     (options) => session.client.watch('/v1/evaluation/{id}', { id }, options),
-    (evaluation) => evaluation.Status !== 'pending',
+    ({ Status }) => Status !== 'pending',
   );
-  if (Status === 'failed') return `the evaluation has failed: ${StatusDescription}`;
-  return placementFailures(FailedTGAllocs ?? {}) || undefined;
-}
+
+const placementProblem = ({ Status, StatusDescription, FailedTGAllocs }: Evaluation): string | undefined =>
+  Status === 'failed'
+    ? `The evaluation has failed: ${StatusDescription}`
+    : placementFailures(FailedTGAllocs ?? {}) || undefined;
 
 /** @returns `undefined` if the version needs none */
 async function awaitDeployment(session: Session, id: string, version: number): Promise<Deployment | undefined> {

@@ -17,6 +17,7 @@ import {
 } from '../record/app-state.js';
 import { isFromDeploy, META, runningProcesses, variablePath } from '../record/deployed-job.js';
 import { requireDerivable, requireProcesses } from '../record/job-rights.js';
+import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { judgeVolumes } from '../volumes/app-volumes.js';
 import { chooseRevert } from './choose-revert.js';
@@ -27,6 +28,8 @@ import { specOfBuild } from './spec-of-build.js';
 type Change = ChangeOf<ProjectBuild>;
 type Draft = Pick<FullPlan, 'action'> & Partial<FullPlan>;
 
+const LONG_STOP =
+  'a node cuts stopTimeout to its client.max_kill_timeout, which is 30s unless its operator has raised it';
 const STARTS = 'The stopped app starts again';
 
 /** Decides what a change does, without any effect. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
@@ -48,6 +51,9 @@ export function planAppChange(app: AppState, change: Change): FullPlan {
       ...warnings,
       ...(typeof job !== 'string' && Object.keys(spec.cron).length > 0 ? requireDerivable(job) : []),
       ...judgeVolumes(app, spec, { allowsNew: change.kind === 'code' && change.newVolumes === true }),
+      ...(spec.runtime.stopTimeoutMs > Math.max(STOP_TIMEOUT_MS, app.spec?.runtime.stopTimeoutMs ?? 0)
+        ? [LONG_STOP]
+        : []),
       ...paused.map(
         ({ Name }) => `somebody has stopped the cron task ${Name}, and it stays so until \`steppe app start\``,
       ),

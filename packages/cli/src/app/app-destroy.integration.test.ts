@@ -12,7 +12,7 @@ test('the parts go first and the service last, and the volumes stay', async () =
   expect(changes).toEqual([
     'purge shop/release',
     'purge shop/cron-sums',
-    ...['web/app', 'release', 'mail/app', 'cron-sums', 'run'].map((path) => `delete nomad/jobs/shop/${path}`),
+    ...['web/app', 'mail/app', 'release', 'cron-sums', 'run'].map((path) => `delete nomad/jobs/shop/${path}`),
     'purge shop',
   ]);
   expect(out).toBe(`Destroyed the app shop.\nIts data stays in ${DATA}. To delete it, run this again with -volumes.\n`);

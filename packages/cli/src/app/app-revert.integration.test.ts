@@ -60,7 +60,7 @@ test('an app with only cron tasks goes back, although no version is stable', asy
 test('a missing version and a failed rollout are failures', async () => {
   const shop = await Shop.deployed();
   expect(await shop.run('app revert')).toMatchObject(refusal('no earlier stable version'));
-  expect(await shop.run('app revert gold')).toMatchObject(refusal('tag gold not found'));
+  expect(await shop.run('app revert gold')).toMatchObject(refusal('no version with the tag "gold"'));
   await shop.succeed('app env unset KEY');
   shop.region.rollout = 'failed';
   expect(await shop.run('app revert')).toMatchObject(refusal('version 2 failed', ['revert shop to 0']));

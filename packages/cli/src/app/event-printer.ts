@@ -11,7 +11,7 @@ export const warnTo =
   (text: string): void =>
     io.writeError(`Warning: ${oneLine(text)}\n`);
 
-/** @param isVerbose - false leaves out details and the output of builds, and shows uploads only on a terminal */
+/** @param isVerbose - false leaves out details, and shows uploads only on a terminal */
 export function eventPrinter(io: CliIo, isVerbose = true): Report {
   const printUpload = uploadPrinter(io, isVerbose);
   return (event) => {
@@ -22,7 +22,7 @@ export function eventPrinter(io: CliIo, isVerbose = true): Report {
       case 'detail':
         return isVerbose || event.type === 'notice' ? io.writeError(`${oneLine(event.message)}\n`) : undefined;
       case 'build-output':
-        return isVerbose ? io.writeError(event.bytes) : undefined;
+        return io.writeError(event.bytes);
       case 'upload':
         return printUpload(event);
       case 'step':

@@ -50,12 +50,21 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
     io.writeOut('This was a dry run, which has written nothing to the cluster.\n');
     return 0;
   }
+  const interrupt = new AbortController();
+  let stopListening: (() => void) | undefined;
   let monitor: Promise<unknown> | undefined;
   const report = (event: AppEvent): void => {
     print(event);
     if (event.type !== 'submitted') return;
+    stopListening = io.onInterrupt(() => interrupt.abort());
     if (detach || verbose) {
-      const options = { flags, io, isDeploying: action.type !== 'stop', success: 'Job registration successful' };
+      const isBuilt = action.type === 'release' && action.build !== undefined;
+      const options = {
+        flags,
+        io,
+        isDeploying: action.type !== 'stop',
+        ...(isBuilt && { success: 'Job registration successful' }),
+      };
       // The outcome has any failure that matters.
       monitor = reportEvaluation(client, { EvalID: event.evaluationId }, options).catch(() => undefined);
     } else if (action.type === 'start' || !app.record.Stopped)
@@ -63,7 +72,15 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
   };
   const { GITHUB_ACTOR, GITLAB_USER_LOGIN, SUDO_USER, USER, USERNAME } = io.environment;
   const author = GITHUB_ACTOR || GITLAB_USER_LOGIN || SUDO_USER || USER || USERNAME;
-  const outcome = await applyAppPlan(plan, { client, report, detach, author });
+  const outcome = await applyAppPlan(plan, { client, report, detach, author, signal: interrupt.signal })
+    .catch((error: unknown): Outcome => {
+      if (!interrupt.signal.aborted) throw error;
+      return {
+        status: 'pending',
+        message: 'The change is still running on the servers. `steppe app status` shows its outcome.',
+      };
+    })
+    .finally(() => stopListening?.());
   await monitor;
   return detach && outcome.status === 'pending' ? 0 : printOutcome(client, app.name, outcome, io);
 }
@@ -74,10 +91,10 @@ async function printOutcome(client: ApiClient, name: string, outcome: Outcome, i
   if (status === 'stored') io.writeOut(`${message}\n`);
   else if (status === 'deployed') io.writeOut(`\n${message}${places === '' ? '\n' : ` ${places}`}`);
   else {
-    if (deployment !== undefined) io.writeError(await buildFailureReport(client, deployment));
+    if (deployment?.Status === 'failed') io.writeError(await buildFailureReport(client, deployment));
     if (allocation !== undefined) io.writeError(`\n${await explainFailure(client, allocation)}`);
     io.writeError(`\n${message}\n${places}`);
-    return 1;
+    return status === 'unplaced' ? 2 : 1;
   }
   return 0;
 }

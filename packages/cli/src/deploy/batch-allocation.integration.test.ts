@@ -32,7 +32,7 @@ test.each([
 ])('the wait ends when a job without an allocation is %s', async (_name, job) => {
   const script = { 'GET /v1/job/a/allocations': versions([]), 'GET /v1/job/a/evaluations': versions([]) };
   const { result } = await wait({ ...script, 'GET /v1/job/a': job });
-  expect(result).toBe('Error: The job "a" was stopped before it had run.');
+  expect(result).toBe('SteppeError: The job "a" was stopped before it had run.');
 });
 
 test('a blocked job is reported once', async () => {

@@ -43,7 +43,7 @@ test('values that control the tools of this machine stay out of the build', asyn
   const shop = await create();
   shop.environment['ALL'] = '1';
   const { error } = await shop.succeed(
-    'deploy -env-file=-',
+    'deploy -verbose -env-file=-',
     names
       .split(/\s+/)
       .map((name) => `${name}=stored`)

@@ -14,18 +14,18 @@ import {
   readPackage,
   variablePath,
   type BuildRequest,
-  type Report,
   type Values,
 } from '@steppe/apps/internal';
 import type { FlagTable } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { resolve } from 'node:path';
-import { eventPrinter, warnTo } from '../app/event-printer.js';
+import { warnTo } from '../app/event-printer.js';
 import { CHANGE_FLAGS, runPlan } from '../app/run-plan.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
 import { checkOwnData, identifyApp, requireTarget } from './app-identity.js';
+import { printBuild } from './print-build.js';
 import { SETTING_FLAGS, withFlags } from './setting-flags.js';
 
 const FLAGS = {
@@ -37,9 +37,6 @@ const FLAGS = {
   force: { kind: 'bool', usage: 'replace a job that this command did not create, or not for this -target' },
   output: { kind: 'bool', usage: 'copy the files to .steppe-release, and print the jobs instead of running them' },
 } as const satisfies FlagTable;
-
-/** Of the output of a build, which is shown only if it fails. */
-const KEPT_CHUNKS = 1_000;
 
 export const deploy = defineCommand({
   flags: FLAGS,
@@ -104,18 +101,4 @@ async function readEnvFile(path: string, io: CliIo): Promise<Values> {
   const values = await withErrorPrefix(`Error reading ${path}: `, () => Promise.resolve(parseDotenv(text)));
   if (values.delete('PORT')) warnTo(io)(PORT_IGNORED);
   return values;
-}
-
-async function printBuild<T>(io: CliIo, isVerbose: boolean, build: (report: Report) => Promise<T>): Promise<T> {
-  const print = eventPrinter(io, isVerbose);
-  const hidden: Uint8Array[] = [];
-  try {
-    return await build((event) => {
-      print(event);
-      if (event.type === 'build-output' && !isVerbose && hidden.push(event.bytes) > KEPT_CHUNKS) hidden.shift();
-    });
-  } catch (error) {
-    io.writeError(Buffer.concat(hidden));
-    throw error;
-  }
 }

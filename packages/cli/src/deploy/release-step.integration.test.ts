@@ -92,7 +92,8 @@ test('its output is printed once, and is not needed for its success', async () =
   const { out, error } = await shop.succeed('deploy');
   expect([out, error].map((text) => text.match(/<\w+>/g))).toEqual([['<stdout>'], ['<stderr>']]);
   shop.script[LOGS] = denied;
-  expect((await shop.succeed('deploy -cpu=7')).error).toContain('cannot read the output');
+  shop.write({ 'server.js': '// 2' });
+  expect((await shop.succeed('deploy')).error).toContain('cannot read the output');
 });
 
 test('a step that is being stopped is awaited, and then repeated', async () => {

@@ -1,19 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { routeTags } from '@steppe/apps/internal';
 import { allocOf, EVAL_ID, evalOf } from '../testing/job-shapes.js';
-import { ALL_PARTS, broken, CRON, denied, refusal, Shop, VALUES } from '../testing/shop.js';
+import { ALL_PARTS, broken, CRON, denied, refusal, Shop } from '../testing/shop.js';
 
 test('each part is ready before the next needs it, and a repetition changes nothing', async () => {
   const shop = await Shop.create({ ...ALL_PARTS, domain: 'shop.example.com' });
   const { changes, out, error, requests } = await shop.succeed('deploy -env-file=-', 'KEY=sesame');
   expect(changes).toEqual([
-    `write ${VALUES}`,
     'create steppe-shop--data',
-    'write nomad/jobs/shop/release',
+    ...['web/app', 'mail/app', 'release', 'cron-sums'].map((path) => `write nomad/jobs/shop/${path}`),
     'register shop/release',
-    'write nomad/jobs/shop/mail/app',
     'register shop',
-    'write nomad/jobs/shop/cron-sums',
     'register shop/cron-sums',
   ]);
   const first = requests.findIndex(({ method, path }) => method === 'PUT' && path === '/v1/jobs');
@@ -64,11 +61,11 @@ test('a revert that has not succeeded is named, and the cron tasks follow it', a
   const shop = await Shop.deployed(CRON);
   shop.region.rollout = 'failed';
   shop.region.jobs.delete('shop/cron-sums');
-  shop.before('GET /v1/job/shop/deployments', () =>
-    Object.assign(shop.region.deployments.at(-1) ?? {}, { Status: 'running' }),
+  shop.before(`GET /v1/evaluation/${EVAL_ID}`, () =>
+    Object.assign(shop.region.deployments.at(-1) ?? {}, { Status: 'paused' }),
   );
   expect(await shop.run('deploy -cpu=7')).toMatchObject(
-    refusal('The revert to version 0 has the status "running"', ['register shop', 'register shop/cron-sums']),
+    refusal('The revert to version 0 has the status "paused"', ['register shop', 'register shop/cron-sums']),
   );
 });
 
@@ -121,7 +118,7 @@ test.each([
 test('a file replaces all values, an empty one removes them, and lost ones stop a deployment', async () => {
   const shop = await Shop.deployed();
   const { error } = await shop.write({ '.env': 'B=1' }).succeed('deploy -env-file=-', 'A=localhost\nPORT=1');
-  expect(error).toMatch(/PORT is ignored[^]*localhost in A[^]*will not have B of .env[^]*Stored A in[^]*loses KEY,/);
+  expect(error).toMatch(/PORT is ignored[^]*localhost in A[^]*will not have B of .env[^]*loses KEY,/);
   expect(shop.values()).toEqual({ A: 'localhost' });
   shop.region.variables.clear();
   expect(await shop.run('deploy')).toMatchObject(refusal('has lost the stored A'));
@@ -252,6 +249,8 @@ test('healthy instances do not hide a failed evaluation, or the warnings of the 
 test('a command reports its own version, although a later one has succeeded', async () => {
   const shop = await Shop.deployed();
   shop.region.rollout = 'cancelled';
-  shop.before('GET /v1/job/shop/versions', () => shop.region.store(shop.region.job(), 'successful'));
+  shop.before('PUT /v1/jobs', () =>
+    shop.before('GET /v1/job/shop/versions', () => shop.region.store(shop.region.job(), 'successful')),
+  );
   expect(await shop.run('deploy -cpu=7')).toMatchObject(refusal('version 1 was cancelled', ['register shop']));
 });
