@@ -10,7 +10,7 @@ import {
   type StateSnapshot,
 } from '@steppe/state';
 import { CSI_ATTACHMENTS, CSI_VOLUMES, RESTART_SLOTS, type CsiAttachmentRow } from '@steppe/state/internal';
-import { isCanary, jobIn } from './rows.js';
+import { awaitsPromotion, isCanary, jobIn } from './rows.js';
 
 type Signs<Row> = readonly (readonly [branch: string, shows: (row: Row, state: StateSnapshot) => boolean])[];
 
@@ -25,6 +25,13 @@ const OF_ALLOCATIONS: Signs<Allocation> = [
   [
     'old version placed',
     (each, state) => each.createIndex === state.index && each.jobVersion !== jobIn(state, each.jobId)?.version,
+  ],
+  [
+    'allocation of a waiting group replaced',
+    ({ taskGroup, createIndex, jobId }, state) => {
+      const job = taskGroup === 'aux' && createIndex === state.index ? jobIn(state, jobId) : undefined;
+      return job !== undefined && awaitsPromotion(state, job, taskGroup);
+    },
   ],
 ];
 

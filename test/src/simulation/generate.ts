@@ -7,6 +7,7 @@ import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 import type { Machine } from './machine.js';
 import { RARE_FEATURES, withRareInputs } from './rare-inputs.js';
 import { SCENES, type Scene } from './scenes.js';
+import { withWaitingGroup } from './waiting-group-inputs.js';
 
 const USUAL_FEATURES = [
   'batch',
@@ -55,7 +56,7 @@ const USUAL_FEATURES = [
 
 type Feature = (typeof USUAL_FEATURES)[number];
 
-export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress'];
+export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress', 'waiting-group'];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
 const THEMES: readonly (readonly Feature[])[] = [
@@ -85,6 +86,8 @@ const WAITS = [0, 0, 0.01, 0.3, 2, 8, 15, 15, 40, 40, 90, 90, 400, 700, 1_500, 5
 const RARE_REMAINDER = 2;
 /** Every eleventh has the ingress. */
 const INGRESS_REMAINDER = 3;
+/** Every thirteenth has a group that waits for canaries. */
+const WAITING_REMAINDER = 5;
 
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */
 export function generate(seed: number): History & { readonly features: readonly string[] } {
@@ -92,9 +95,16 @@ export function generate(seed: number): History & { readonly features: readonly 
   const steps = generator.steps();
   const rare = seed % 7 === RARE_REMAINDER ? withRareInputs(steps, new SeededRandom(seed)) : { features: [], steps };
   const features = [...generator.features, ...rare.features];
-  return seed % 11 === INGRESS_REMAINDER
-    ? { seed, features: [...features, 'ingress'], steps: withIngress(rare.steps, new SeededRandom(seed)) }
-    : { seed, features, steps: rare.steps };
+  const history =
+    seed % 11 === INGRESS_REMAINDER
+      ? { seed, features: [...features, 'ingress'], steps: withIngress(rare.steps, new SeededRandom(seed)) }
+      : { seed, features, steps: rare.steps };
+  if (seed % 13 !== WAITING_REMAINDER) return history;
+  return {
+    seed,
+    features: [...history.features, 'waiting-group'],
+    steps: withWaitingGroup(history.steps, new SeededRandom(seed)),
+  };
 }
 
 class Generator {

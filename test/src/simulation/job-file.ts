@@ -15,6 +15,8 @@ export const JOB_FILE = v.strictObject({
   type: v.exactOptional(v.picklist(['service', 'batch', 'system', 'sysbatch'])),
   count: amount,
   twoGroups: flag,
+  /** The count of the second group, which then waits for the canaries of the first. */
+  waitingCount: amount,
   /** A change replaces the allocations. */
   release: amount,
   /** A change applies in place. */
@@ -194,10 +196,11 @@ function withinVolumeLimits(file: JobFile): JobFile {
 }
 
 /** A group without features, which every other release changes. */
-const auxiliary = ({ type = 'service', release = 0, autoPromote = false }: JobFile): JobFile => ({
+const auxiliary = ({ type = 'service', release = 0, autoPromote = false, waitingCount }: JobFile): JobFile => ({
   type,
   autoPromote,
   release: Math.floor(release / 2),
+  ...(waitingCount !== undefined && { waitingCount, count: waitingCount }),
 });
 
 function groupOf(name: string, file: JobFile): object {
@@ -216,7 +219,10 @@ function groupOf(name: string, file: JobFile): object {
     Count: file.count ?? 1,
     Constraints: constraintsOf(file),
     Affinities: file.aversion && [{ ...wireOf(file.aversion), Weight: -25 }],
-    Meta: { META: String(file.meta ?? 0) },
+    Meta: {
+      META: String(file.meta ?? 0),
+      ...(name === 'aux' && 'waitingCount' in file && { steppe_update_after: 'app' }),
+    },
     Tasks: [
       { ...taskOf(file), Constraints: ownConstraint(file, 'task') },
       ...(file.sidecar ? [{ ...taskOf({ cpu: 50, memory: 50 }), Name: 'sidecar' }] : []),

@@ -80,10 +80,18 @@ export const isRestarting = (allocation: Allocation): boolean =>
 export const label = ({ name, id, jobVersion: version, nodeName }: Allocation): string =>
   `${name} ${id.slice(0, 4)} v${version} on ${nodeName}`;
 
-/** Whether the current version has canaries that were not promoted, also if its deployment has failed. */
-export function awaitsPromotion(state: StateReader, job: Job, group: string): boolean {
-  const { desiredCanaries = 0, promoted } = deploymentOf(state, job)?.taskGroups[group] ?? {};
+/** Whether a group has not begun its update, and follows one whose canaries were not promoted. */
+export function waitsForCanaries(group: TaskGroup | undefined, deployment?: Pick<Deployment, 'taskGroups'>): boolean {
+  if (group === undefined || deployment === undefined || group.name in deployment.taskGroups) return false;
+  const { desiredCanaries = 0, promoted } = deployment.taskGroups[group.meta['steppe_update_after'] ?? ''] ?? {};
   return desiredCanaries > 0 && !promoted;
+}
+
+/** Whether a group has or follows canaries that were not promoted, also if its deployment has failed. */
+export function awaitsPromotion(state: StateReader, job: Job, group: string): boolean {
+  const deployment = deploymentOf(state, job);
+  const { desiredCanaries = 0, promoted } = deployment?.taskGroups[group] ?? {};
+  return (desiredCanaries > 0 && !promoted) || waitsForCanaries(groupIn(job, group), deployment);
 }
 
 export const isActive = ({ status }: Deployment): boolean => status === 'running' || status === 'paused';

@@ -142,6 +142,7 @@ export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts } from '../values/version.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
+export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';
 export { INGRESS_JOB, isIngress } from '../job/ingress.js';

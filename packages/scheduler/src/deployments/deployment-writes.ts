@@ -77,8 +77,12 @@ function withDesired(existing: Deployment, planned: Deployment): Deployment {
   });
   const merged = { ...existing, taskGroups: { ...existing.taskGroups, ...Object.fromEntries(taskGroups) } };
   // A system job drops the canaries that no node can take.
-  const hasDropped = existing.status === 'running' && awaitsPromotion(existing) && !awaitsPromotion(merged);
-  return hasDropped ? { ...merged, statusDescription: runningText(merged) } : merged;
+  const hasDropped = awaitsPromotion(existing) && !awaitsPromotion(merged);
+  // A group that has waited for a promotion may have canaries of its own.
+  const hasMore = Object.values(existing.taskGroups).some(({ promoted }) => promoted) && awaitsPromotion(merged);
+  return existing.status === 'running' && (hasDropped || hasMore)
+    ? { ...merged, statusDescription: runningText(merged) }
+    : merged;
 }
 
 const awaitsPromotion = ({ taskGroups }: Deployment): boolean => Object.values(taskGroups).some(isCanarying);

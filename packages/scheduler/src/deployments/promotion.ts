@@ -1,4 +1,5 @@
 import { isCanarying, isServerTerminal, isTerminalAllocation, type Allocation, type Deployment } from '@steppe/domain';
+import { updateOrder } from '@steppe/domain/internal';
 import type { DeploymentChange, DeploymentView } from './deployment-store.js';
 import { withResetDeadline } from './progress-deadline.js';
 import { runningText } from './running-deployment.js';
@@ -12,18 +13,24 @@ export interface Promotion {
 
 /** Promotes the canaries of groups, so that the other allocations of these groups are updated as well. */
 export function promotion(
-  { deployment, allocations }: Pick<DeploymentView, 'deployment' | 'allocations'>,
+  {
+    deployment,
+    allocations,
+    job,
+  }: Pick<DeploymentView, 'deployment' | 'allocations'> & Partial<Pick<DeploymentView, 'job'>>,
   { groups, nowMs }: { readonly groups: readonly string[] | 'all'; readonly nowMs: number },
 ): Promotion {
   const taskGroups: Record<string, Deployment['taskGroups'][string]> = { ...deployment.taskGroups };
   const canaries: Allocation[] = [];
   const problems: string[] = [];
+  // Groups that wait for each other are promoted in turn, and the earlier canaries may be gone by then.
+  const takesTurns = job !== undefined && updateOrder(job).size > 0;
   for (const [name, group] of Object.entries(deployment.taskGroups)) {
     if (groups !== 'all' && !groups.includes(name)) continue;
     const placed = new Set(group.placedCanaries);
     const own = allocations.filter((each) => placed.has(each.id) && !isServerTerminal(each));
     const healthy = own.filter(isHealthy);
-    if (healthy.length < group.desiredCanaries) {
+    if (healthy.length < group.desiredCanaries && !(takesTurns && group.promoted)) {
       problems.push(`Task group "${name}" has ${healthy.length}/${group.desiredCanaries} healthy allocations`);
     }
     canaries.push(...own.filter(({ deploymentStatus }) => deploymentStatus?.canary === true));

@@ -24,27 +24,28 @@ export class GenericAttempt {
   /** By version of a group. */
   readonly #failedSearches = new Map<TaskGroup, number>();
   readonly #triedAlternatives = new Set<Wanted>();
+  #laterFailures: Readonly<Record<string, FailedMetric>> = {};
 
   /** Reconciles the job's allocations and finds nodes for the missing ones. */
-  constructor(options: AttemptOptions, { random }: { readonly random: Random }) {
+  constructor(options: AttemptOptions, { random }: { readonly random: Random }, skipsCanaries = false) {
     this.books = new Attempt(options);
     this.#random = random;
     const { job } = this.books;
     // The job was stopped and registered again with another type, whose scheduler has its own evaluation.
     const isForOthers = job?.stop === false && job.type !== 'service' && job.type !== 'batch';
-    if (!isForOthers) this.#make();
+    if (!isForOthers) this.#make(skipsCanaries);
   }
 
   /** Why allocations could not be placed, by group. */
   get failures(): Readonly<Record<string, FailedMetric>> {
-    return Object.fromEntries(this.#failures);
+    return { ...this.#laterFailures, ...Object.fromEntries(this.#failures) };
   }
 
-  #make(): void {
+  #make(skipsCanaries: boolean): void {
     const { books } = this;
     const { state, evaluation, nowMs, followUps } = books.options;
     const { job, context } = books;
-    const { stops, notes, inPlace, wanted, deployed, deploymentUpdates, success } = reconcile({
+    const { stops, notes, inPlace, wanted, deployed, deploymentUpdates, success, hasWaitingGroup } = reconcile({
       job,
       allocations: books.allocations,
       deployments: books.deployments,
@@ -55,6 +56,7 @@ export class GenericAttempt {
       jobOf: (allocation) => books.jobOf(allocation),
       canStay: (allocation, group) => books.canStay(allocation, group),
       followUps,
+      skipsCanaries,
     });
     for (const { allocation, stop } of stops) context.stop(allocation, stop);
     for (const allocation of notes) if (allocation.clientStatus === 'unknown') context.place(allocation);
@@ -71,6 +73,9 @@ export class GenericAttempt {
     // These come last, because an update may have stopped them.
     for (const each of notes) if (each.clientStatus !== 'unknown' && !context.isStopped(each)) context.place(each);
     if (this.#failures.size === 0) books.endDeployments(success);
+    // A dry run also says whether the waiting groups will find room.
+    if (hasWaitingGroup && evaluation.annotatePlan && !skipsCanaries)
+      this.#laterFailures = new GenericAttempt(books.options, { random: this.#random }, true).failures;
   }
 
   /** Canaries are spread for the time after their promotion, when the old allocations with their names are gone. */

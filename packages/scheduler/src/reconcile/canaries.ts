@@ -89,7 +89,7 @@ const failedOf = ({ leaving }: ClassifiedAllocations): readonly Allocation[] =>
  */
 export function lackingCanaries(input: GroupInput, canaries: ClassifiedAllocations, outdated: number): number {
   const progress = input.deployments.current?.taskGroups[input.group.name];
-  if (progress?.promoted === true) return 0;
+  if (progress?.promoted === true || input.isWaiting || input.skipsCanaries === true) return 0;
   // Once there are canaries, the promotion needs all of them, even if nothing of the old version is left.
   if (outdated === 0 && !isCanarying(progress)) return 0;
   return Math.max(0, canaryCount(input) - canaries.kept.length - failedOf(canaries).length);

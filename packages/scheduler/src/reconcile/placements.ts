@@ -143,6 +143,7 @@ const predates = (allocation: Allocation, deployment: Deployment | undefined): b
   (!isServerTerminal(allocation) || allocation.allocModifyIndex > deployment.createIndex);
 
 function groupStep(input: GroupInput, needs: GroupNeeds): GroupStep {
+  if (input.isWaiting) return { progress: undefined, isCanarying: true, isHeld: true };
   const { updates, missing, lacking } = needs;
   const desiredTotal = Math.min(updates + missing, input.group.count ?? 1);
   const desired = { desiredTotal, desiredCanaries: lacking > 0 ? canaryCount(input) : 0 };

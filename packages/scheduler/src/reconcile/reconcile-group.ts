@@ -18,9 +18,9 @@ export interface GroupChanges extends AllocationChanges {
 
 /** Reconciles a group's allocations with its desired state. The job must not be stopped. */
 export function reconcileGroup(input: GroupInput): GroupChanges {
-  const { group, node } = input;
+  const { group, node, isWaiting } = input;
   const count = group.count ?? 1;
-  if (count === 0) return stopAll(input);
+  if (count === 0 && !isWaiting) return stopAll(input);
   const split = splitCanaries(input);
   const canaries = withoutExtraCanaries(classifyAllocations(split.canaries, input), input);
   const others = classifyAllocations(split.others, input);
@@ -28,12 +28,12 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
   const fill = (room: number) => {
     const { kept, stops: surplus } = withoutSurplus(single.kept, { room, migrating }, input);
-    const versions = withOwnNames(versionChanges(kept, input), kept);
+    const versions = withOwnNames(versionChanges(isWaiting ? [] : kept, input), kept);
     return { kept, surplus, versions, ...placements(input, { canaries, others, kept, versions, room }) };
   };
   const promoted = fill(count);
   // Differs from Nomad: a lower count applies at the promotion, so that a failed canary costs nothing.
-  const room = isCanarying(promoted.progress) ? countBeforePromotion(others, input) : count;
+  const room = isWaiting || isCanarying(promoted.progress) ? countBeforePromotion(others, input) : count;
   const { kept, surplus, versions, wanted, names, progress, isDone } = room > count ? fill(room) : promoted;
 
   const away = awayAllocations(others.away, names, input);

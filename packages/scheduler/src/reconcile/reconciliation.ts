@@ -67,6 +67,8 @@ export interface Reconciliation extends AllocationChanges {
   readonly deploymentUpdates: readonly DeploymentUpdate[];
   /** The deployment that succeeds if all wanted allocations are placed. */
   readonly success: readonly DeploymentUpdate[];
+  /** Whether a group waits for the canaries of another. */
+  readonly hasWaitingGroup: boolean;
 }
 
 /** The fields that identify an allocation's job version. */
@@ -84,6 +86,8 @@ export interface ReconcileInput extends RescheduleContext {
   /** Whether an allocation can stay on its node under the current version of the job. */
   readonly canStay: (allocation: Allocation, group: TaskGroup) => boolean;
   readonly followUps: FollowUps;
+  /** Updates without canaries, to foresee what follows their promotion. */
+  readonly skipsCanaries?: boolean;
 }
 
 /** Input for reconciling one group. */
@@ -93,6 +97,8 @@ export interface GroupInput extends ReconcileInput {
   /** All allocations of the group, including terminal ones. */
   readonly allocations: readonly Allocation[];
   readonly history: ReplacementHistory;
+  /** Whether it waits for the canaries of another group. It stays out of the deployment, and so has no deadline. */
+  readonly isWaiting: boolean;
 }
 
 /** How to stop an allocation that is no longer needed. If its node is gone, the allocation is lost. */

@@ -38,7 +38,7 @@ export function isScaledAway(allocation: Allocation, input: GroupInput): boolean
 
 /** Sticky volumes belong to names, and a start takes the lowest ones, so those are the ones that scaling in keeps. */
 export const losesVolume = (allocation: Allocation, input: GroupInput): boolean =>
-  hasStickyVolume(input.group) && isScaledAway(allocation, input);
+  !input.isWaiting && hasStickyVolume(input.group) && isScaledAway(allocation, input);
 
 function stopPriority(allocation: Allocation, { disconnect, reschedulePolicy }: TaskGroup): number {
   const { clientStatus, deploymentStatus } = allocation;

@@ -14,6 +14,7 @@ import {
   isLive,
   isRunning,
   label,
+  waitsForCanaries,
 } from '../rows.js';
 import { groupKey, versionKey, Violation, workKey, type View } from './ledger.js';
 import {
@@ -73,6 +74,7 @@ function holdOf({ state, ledger }: View, { job, group }: Spec, deployment: Deplo
   if (group.update?.maxParallel === 0) return undefined;
   if (ledger.rejectedAtMs.has(versionKey(job)) || deployment?.status === 'failed') return 'failed deployment';
   if (deployment?.status === 'paused') return 'paused deployment';
+  if (waitsForCanaries(group, deployment)) return 'awaits promotion';
   const isUnjudged = (each: Allocation): boolean =>
     each.deploymentId === deployment?.id && isRunning(each) && each.deploymentStatus?.healthy === undefined;
   const isManual = group.update?.healthCheck === 'manual' && deployment?.status === 'running';

@@ -16,6 +16,7 @@ import {
   jobIn,
   keyOf,
   label,
+  waitsForCanaries,
 } from '../rows.js';
 import { SECOND } from '../time.js';
 import { expectThat, PLAN_AGE_MS, versionKey, type View } from './ledger.js';
@@ -129,7 +130,7 @@ function checkGoals(decision: Decision, spec: Spec, canaries: number): void {
         !each.desiredTransition?.migrate &&
         state.rows(NODES).some((node) => node.id === each.nodeId && isOpen(node)),
     );
-  if (!isCalm || maxParallel === 0 || group.count === 0) return;
+  if (!isCalm || maxParallel === 0 || group.count === 0 || waitsForCanaries(group, plan.deployment)) return;
   const { desiredTotal = 0, desiredCanaries = 0 } = plan.deployment?.taskGroups[group.name] ?? {};
   const changing = holders.filter(
     (each) => differs(specOf(decision, each).group, group) && !stops.get(each.id)?.includes('not needed'),

@@ -15,6 +15,7 @@ import {
   isRunning,
   jobIn,
   label,
+  waitsForCanaries,
 } from '../rows.js';
 import { expectThat } from './ledger.js';
 import type { Decision } from './plans.js';
@@ -62,7 +63,7 @@ function isComplete({ state, stops, added }: Decision, job: Job, name: string): 
 }
 
 function checkEnd(
-  { state }: Decision,
+  { state, plan }: Decision,
   { allocationId, clientStatus, desiredDescription, followupEvalId }: AllocationStop,
 ): void {
   const stopped = state.get(ALLOCATIONS, allocationId) as Allocation;
@@ -84,6 +85,8 @@ function checkEnd(
     stopped.desiredStatus === 'stop' &&
     (stopped.nextAllocation !== '' || !/migrated|is lost/.test(stopped.desiredDescription));
   expectThat(!needsNoReplacement || !followupEvalId, 'a follow-up is needed', label(stopped));
-  const isUnwanted = job?.stop !== false || !groupIn(job, stopped.taskGroup)?.count;
+  const group = groupIn(job, stopped.taskGroup);
+  const isUnwanted =
+    job?.stop !== false || !(group?.count || waitsForCanaries(group, plan.deployment ?? deploymentOf(state, job)));
   expectThat(!isUnwanted || isLive(stopped) || clientStatus === 'lost', 'an allocation stops once', label(stopped));
 }

@@ -14,6 +14,7 @@ import { checkEvictionSpread, checkPreemption } from './preemption.js';
 import { checkReschedule } from './rescheduling.js';
 import { checkScores } from './scores.js';
 import { checkInPlace, checkStop } from './stops.js';
+import { checkUpdateOrder } from './update-order.js';
 import { checkVersion } from './versions.js';
 
 /** A plan, with the state on which it rests. */
@@ -52,6 +53,7 @@ export function checkPlan(view: View, plan: Plan): void {
     'a plan writes an allocation once',
     plan.job.id,
   );
+  checkUpdateOrder(decision);
   for (const id of decision.stops.keys()) checkStop(decision, state.get(ALLOCATIONS, id) as Allocation);
   for (const each of written) {
     const old = state.get(ALLOCATIONS, each.id);

@@ -21,6 +21,7 @@ import {
   jobsIn,
   label,
   unknownSinceMs,
+  waitsForCanaries,
 } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { checkDetaching } from './csi-volumes.js';
@@ -91,7 +92,8 @@ function checkNode(view: View, node: Node, pastMs: number): void {
   for (const each of present.filter(isLive)) {
     const job = jobIn(state, each.jobId);
     const group = groupIn(job, each.taskGroup);
-    expectThat(job?.stop === false && group !== undefined, 'a stopped job does not run', label(each));
+    const isKept = group !== undefined || waitsForCanaries(specOf(view, each).group, job && deploymentOf(state, job));
+    expectThat(job?.stop === false && isKept, 'a stopped job does not run', label(each));
     const isUnknown = each.clientStatus === 'unknown';
     const { lostAfterMs = 0, replace } = group?.disconnect ?? {};
     const isAway = node.status === 'down' || node.status === 'disconnected';

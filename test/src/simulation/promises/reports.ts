@@ -4,7 +4,17 @@ import { groupSummaries } from '@steppe/region';
 import { ALLOCATIONS, EVALUATIONS, NODES, SCALING_POLICIES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode, VOLUME } from '../job-file.js';
-import { allocationsOf, deploymentOf, hasEnded, holdsSlot, isActive, isLive, isRunning, jobIn } from '../rows.js';
+import {
+  allocationsOf,
+  awaitsPromotion,
+  deploymentOf,
+  hasEnded,
+  holdsSlot,
+  isActive,
+  isLive,
+  isRunning,
+  jobIn,
+} from '../rows.js';
 import { expectThat, type View } from './ledger.js';
 import { hasStaticPort } from './ports.js';
 import {
@@ -72,7 +82,8 @@ export function checkSummary({ state }: View, job: Job): void {
       .filter(holdsSlot)
       .every((each) => current.includes(each) && isRunning(each) && !each.deploymentStatus?.canary);
     const isCut = own.some((each) => each.clientStatus === 'lost' || each.desiredDescription.includes('tainted'));
-    if (!isPlain || isCut || deployment?.taskGroups[name]?.desiredCanaries) continue;
+    if (!isPlain || isCut || deployment?.taskGroups[name]?.desiredCanaries || awaitsPromotion(state, job, name))
+      continue;
     expectThat(Queued === count - current.length, 'the summary is true', detail);
   }
 }

@@ -8,6 +8,7 @@ import { LAUNCH_PERIOD_MS } from '../job-file.js';
 import {
   allocationsOf,
   allocationsOn,
+  deploymentOf,
   groupIn,
   hasEnded,
   isLive,
@@ -16,6 +17,8 @@ import {
   jobIn,
   jobsIn,
   label,
+  versionOf,
+  waitsForCanaries,
 } from '../rows.js';
 import type { Server } from '../server.js';
 import { HOUR } from '../time.js';
@@ -54,7 +57,8 @@ function checkTasks({ state, region }: View): void {
   for (const { allocation, restart } of region.runningTasks) {
     if (region.nodes.get(allocation.nodeId)?.isConnected !== true) continue;
     const [job, stored] = [jobIn(state, allocation.jobId), state.get(ALLOCATIONS, allocation.id)];
-    if (job?.stop !== false || !groupIn(job, allocation.taskGroup))
+    const own = groupIn(versionOf(state, allocation), allocation.taskGroup);
+    if (job?.stop !== false || !(groupIn(job, allocation.taskGroup) ?? waitsForCanaries(own, deploymentOf(state, job))))
       throw new Violation('a stopped job does not run', label(allocation));
     if (stored === undefined || !isRunning(stored))
       throw new Violation('the servers know what runs', label(allocation));

@@ -107,7 +107,7 @@ function isSurplus(stop: Stop): boolean {
     return !isWanted || left.length >= (taskGroups?.[group.name]?.desiredCanaries ?? 0);
   }
   const { count = 1 } = group;
-  if (hasStickyVolume(group) && indexOf(stopped) >= count) return true;
+  if (count === 0 || (hasStickyVolume(group) && indexOf(stopped) >= count)) return true;
   // Allocations that leave are replaced only if there is room, and finished or abandoned batch work keeps its slot.
   const reserved = own.filter(
     (each) =>

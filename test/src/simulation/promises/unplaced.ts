@@ -70,7 +70,10 @@ export function checkQueued(view: View, { queuedAllocations, failedTgAllocs }: E
     checkOwnVolumes(view, spec);
   const hasOwnVolumes = hasStickyVolume(group) || group.volumes[CSI_LABEL]?.perAlloc === true;
   if (!queuedAllocations[group.name] || hasOwnVolumes || group.update?.canary || own.some(isCanary)) return;
-  const isFull = own.length >= (group.count ?? 1) && own.every((each) => outdated.includes(each) || isHealthy(each));
+  // A waiting group queues only replacements, which cannot take the place of another allocation.
+  const mayWait = 'steppe_update_after' in group.meta && taskGroups?.[group.name] === undefined;
+  const isFull =
+    !mayWait && own.length >= (group.count ?? 1) && own.every((each) => outdated.includes(each) || isHealthy(each));
   const fits =
     nodesWithRoom(view, spec).length > 0 ||
     (isFull && outdated.some((old) => nodesWithRoom(view, spec, old).length > 0));

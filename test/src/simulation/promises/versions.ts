@@ -16,6 +16,7 @@ import {
   jobIn,
   label,
   versionOf,
+  waitsForCanaries,
 } from '../rows.js';
 import { expectThat, versionKey } from './ledger.js';
 import type { Decision } from './plans.js';
@@ -33,7 +34,8 @@ export function checkVersion(decision: Decision, placed: Allocation): void {
   const previous = state.get(ALLOCATIONS, placed.previousAllocation);
   if (isRolling && deployment !== undefined) checkHeld(decision, placed, deployment);
   if (placed.jobModifyIndex !== job.jobModifyIndex) {
-    const isHeld = isHalted || isCanarying || (progress?.unhealthyAllocs ?? 0) > 0;
+    const waits = waitsForCanaries(groupIn(job, placed.taskGroup), deployment);
+    const isHeld = waits || isHalted || isCanarying || (progress?.unhealthyAllocs ?? 0) > 0;
     const isSame = isOnEveryNode(job) || previous?.jobModifyIndex === placed.jobModifyIndex;
     return expectThat(isHeld && isSame, 'an old version is placed only while its update is held', label(placed));
   }

@@ -5,6 +5,7 @@ import type { Job } from '../job.js';
 import type { Service } from '../service.js';
 import type { Task } from '../task.js';
 import type { TaskGroup } from '../task-group.js';
+import { updateOrderWarnings } from '../update-order.js';
 import { VAULT_IDENTITY } from './integrations.js';
 import { abridged, partProblems } from './problem-text.js';
 
@@ -20,6 +21,7 @@ export const jobWarnings = (job: Job, options: JobWarningOptions): readonly stri
   ),
   ...job.taskGroups.flatMap(shutdownWarnings),
   ...promotionWarnings(job),
+  ...updateOrderWarnings(job),
   ...(job.type === 'service' ? job.taskGroups.flatMap(canaryDataWarnings) : []),
   ...((job.periodic?.spec ?? '') === ''
     ? []
