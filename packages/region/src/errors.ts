@@ -1,5 +1,6 @@
 import { SteppeError } from '@steppe/values';
 import { ACL_ERROR_TEXTS } from './acl/errors.js';
+import { APP_ERROR_TEXTS } from './apps/errors.js';
 import { AUTH_METHOD_ERROR_TEXTS } from './auth-methods/errors.js';
 import { BACKUP_ERROR_TEXTS } from './backups/errors.js';
 import { DEPLOYMENT_ERROR_TEXTS } from './deployments/errors.js';
@@ -19,6 +20,7 @@ export const REGION_ERRORS = {
   NO_LEADER: 'No cluster leader',
   PERMISSION_DENIED: 'Permission denied',
   ...ACL_ERROR_TEXTS,
+  ...APP_ERROR_TEXTS,
   ...AUTH_METHOD_ERROR_TEXTS,
   ...BACKUP_ERROR_TEXTS,
   ...DEPLOYMENT_ERROR_TEXTS,

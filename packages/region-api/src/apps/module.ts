@@ -1,16 +1,35 @@
+import { TokenResolver } from '@steppe/acl/di';
+import { JobRegistry, StateReads } from '@steppe/region';
+import { AppKeeper, Apps, CronFollower, JobAdmissions } from '@steppe/region/internal';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { JobSettings } from '../shared/tokens.js';
 import { APPS_API } from './contract.js';
-
-const absent = (): Promise<never> => Promise.reject(new Error('apps are not recorded yet'));
+import { appHandlers } from './handlers.js';
 
 export const appsModule = new ContainerModule(({ bind }) => {
-  bind(APPS_API.handlers).toConstantValue({
-    list: absent,
-    read: absent,
-    update: absent,
-    delete: absent,
-    release: absent,
-    stop: absent,
-    start: absent,
-  });
+  const common = { settings: JobSettings, state: StateStore, admissions: JobAdmissions, clock: Clock };
+  provide(
+    bind(CronFollower),
+    { ...common, resolver: TokenResolver },
+    ({ settings, ...deps }) => new CronFollower(settings, deps),
+  );
+  provide(
+    bind(Apps),
+    { ...common, jobs: JobRegistry, follower: CronFollower },
+    ({ settings, ...deps }) => new Apps(settings, deps),
+  );
+  provide(
+    bind(Startable),
+    {
+      state: StateStore,
+      leadership: Leadership,
+      follower: CronFollower,
+      clock: Clock,
+      logger: namedLogger('nomad.apps'),
+    },
+    (deps) => new AppKeeper(deps),
+  );
+  provide(bind(APPS_API.handlers), { apps: Apps, reads: StateReads, state: StateStore }, appHandlers);
 });

@@ -51,7 +51,7 @@ const REGISTER_WIRE = wireSchema({
 });
 
 /** A job with its registration options. */
-export interface RegisterRequest {
+interface RegisterRequest {
   readonly job: Job;
   /** Warnings about parts of the request that the decoded job no longer shows. */
   readonly warnings: readonly string[];

@@ -1,6 +1,7 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import type { DeploymentView } from '@steppe/scheduler';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
+import { recordRollout } from '../apps/app-rows.js';
 import { revertibleVersions } from '../jobs/stable-versions.js';
 import { newestDeployments } from '../scheduling/job-activity.js';
 import { allocationsOfJob, evaluationsOfJob, readJob, refreshJobStatus } from '../scheduling/job-rows.js';
@@ -45,6 +46,7 @@ export function putDeployments(tx: StateTransaction, deployments: readonly Deplo
   for (const deployment of deployments) {
     const before = tx.get(DEPLOYMENTS, deployment.id);
     tx.put(DEPLOYMENTS, deployment);
+    if (deployment.status === 'successful' || deployment.status === 'failed') recordRollout(tx, jobOf(deployment));
     if (deployment.status !== 'successful' || before?.status === 'successful') continue;
     markVersion(tx, jobOf(deployment), deployment.jobVersion, { stable: true });
   }

@@ -85,3 +85,8 @@ export { versionsWith, type Upload } from '../uploads/upload-rows.js';
 export { deleteUploadsOf } from '../uploads/upload-rows.js';
 export { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';
 export { WaitRepair } from '../time/wait-repair.js';
+export { AppKeeper } from '../apps/app-keeper.js';
+export { Apps, requireApp } from '../apps/apps.js';
+export { CronFollower } from '../apps/cron-follower.js';
+export { readContent } from '../apps/read-app.js';
+export { servingRelease } from '../apps/releases.js';

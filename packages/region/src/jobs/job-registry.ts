@@ -20,10 +20,13 @@ import { limitProblems, priorityProblem, scalingProblem } from '@steppe/domain/i
 import type { Clock, Random } from '@steppe/runtime';
 import { ALLOCATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
 import { goQuote, isSteppeError } from '@steppe/values';
+import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from '../apps/handed-release.js';
+import { stoppedCronWarnings } from '../apps/record-write.js';
+import { recordPurge } from '../apps/stop-cron-jobs.js';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
-import { allocationsOfJob, jobVersions, readJob } from '../scheduling/job-rows.js';
+import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
 import { withReview, type WithAdmissions } from './admission/job-admissions.js';
@@ -54,6 +57,8 @@ export interface RegisterOptions extends PreservedParts, JobAuthor {
   readonly submission?: JobSubmission | undefined;
   /** Warnings about the request, returned after those about the job. */
   readonly warnings?: readonly string[];
+  /** Set by the route for the releases of apps. */
+  readonly release?: HandedRelease;
 }
 
 export interface DeregisterOptions {
@@ -117,7 +122,7 @@ export class JobRegistry {
    * @throws JOB_INVALID, JOB_INDEX_ENFORCED, JOB_REGISTRATION_REJECTED, JOB_ADMISSION_*, and what a transaction throws
    */
   async register(given: Job, options: RegisterOptions): Promise<JobWrite> {
-    const { evalPriority, enforceIndex, submission } = options;
+    const { evalPriority, enforceIndex, submission, release } = options;
     this.#requirePriority(given, evalPriority);
     assertScalable(given);
     const sourceWarnings = this.#sourceWarnings(submission);
@@ -127,9 +132,13 @@ export class JobRegistry {
       const existing = readJob(tx, admitted);
       requireIndex(existing, enforceIndex);
       const preserved = withPreserved(admitted, existing, options);
-      const { job, warnings: ofRules } = requireAdmitted(reviewSubmission(review, tx, preserved, 'register'));
-      const source = submission === undefined ? sourceOf(tx, existing) : undefined;
+      const earlier = release?.revertOf === undefined ? undefined : requireVersion(tx, admitted, release.revertOf);
+      const operation = isTrueRevert(preserved, earlier, existing) ? 'revert' : 'register';
+      const { job, warnings: ofRules } = requireAdmitted(reviewSubmission(review, tx, preserved, operation));
+      if (release !== undefined) acceptRelease(tx, job, release, options);
+      const source = submission === undefined ? sourceOf(tx, earlier ?? existing) : undefined;
       const jobModifyIndex = this.#put(tx, job, existing, {
+        release,
         author: options,
         nowMs: stamp.nowMs,
         source,
@@ -140,7 +149,7 @@ export class JobRegistry {
       return {
         jobModifyIndex,
         evaluation: evaluationOf({ ...job, priority, jobModifyIndex }, stamp.of('job-register')),
-        warnings: [...warnings, ...ofRules, ...(options.warnings ?? []), ...sourceWarnings, ...holdWarnings(tx, job)],
+        warnings: [...warnings, ...ofRules, ...(options.warnings ?? []), ...sourceWarnings, ...idleWarnings(tx, job)],
       };
     });
   }
@@ -171,6 +180,7 @@ export class JobRegistry {
       if (job === undefined) return { jobModifyIndex: 0, evaluation: undefined };
       const { trackedVersions } = this.#settings;
       const jobModifyIndex = purge ? tx.index : stopJob(tx, job, { nowMs: stamp.nowMs, trackedVersions });
+      if (purge) recordPurge(tx, job, { nowMs: stamp.nowMs, trackedVersions });
       if (purge) purgeJob(tx, job, stamp.nowMs);
       const priority = evalPriority || job.priority || UNSET_PRIORITY;
       const evaluated = { ...job, type: STOPPING_TYPE, priority, jobModifyIndex };
@@ -265,19 +275,19 @@ export class JobRegistry {
         );
       }
       if (version === existing.version) throw regionError('JOB_REVERT_REFUSED', "can't revert to current version");
-      const earlier = jobVersions(tx, key).find((each) => each.version === version);
-      if (earlier === undefined) throw regionError('JOB_VERSION_UNKNOWN', key, version);
+      const earlier = requireVersion(tx, existing, version);
       const { job: valid } = admitJob(tx, { ...earlier, stop: false }, this.#settings);
       const { job, warnings } = requireAdmitted(review(tx, valid, 'revert'));
       const source = sourceOf(tx, earlier);
       const jobModifyIndex = this.#put(tx, job, existing, {
+        revertOf: version,
         author: options,
         nowMs: stamp.nowMs,
         source,
         retries: true,
       });
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-register'));
-      return { jobModifyIndex, evaluation, warnings: [...warnings, ...holdWarnings(tx, job)] };
+      return { jobModifyIndex, evaluation, warnings: [...warnings, ...idleWarnings(tx, job)] };
     });
   }
 
@@ -392,6 +402,10 @@ interface JobChange {
   readonly evaluation: Evaluation | undefined;
   readonly warnings?: readonly string[];
 }
+
+/** Why a job that was just stored does not run. */
+const idleWarnings = (reader: StateReader, job: Job): readonly string[] =>
+  holdWarnings(reader, job).concat(stoppedCronWarnings(reader, job));
 
 /** Creates the evaluation of a changed job; `undefined` for periodic and parameterized jobs. */
 const evaluationOf = (job: Job, details: NewEvaluation): Evaluation | undefined =>

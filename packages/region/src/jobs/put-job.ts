@@ -1,11 +1,12 @@
 import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
+import { recordWrite, type WriteCause } from '../apps/record-write.js';
 import { adoptUploads } from '../uploads/upload-rows.js';
 import { isUnchanged } from './admit-job.js';
 import { isStalled } from './is-stalled.js';
 import { checkJobWrite, storeJob, storeStoppedJob, type JobAuthor } from './store-job.js';
 
-export interface PutJobOptions {
+export interface PutJobOptions extends WriteCause {
   readonly author: JobAuthor;
   readonly nowMs: number;
   /** `server.job_tracked_versions`. */
@@ -23,38 +24,39 @@ const SERVER_OWNED_FIELDS = {
 };
 
 /** Writes a new version with its source, unless the job is unchanged. @returns the index of the current version */
-export function putJob(
-  tx: StateTransaction,
-  job: Job,
-  existing: Job | undefined,
-  { author, nowMs, trackedVersions, source, retries = false }: PutJobOptions,
-): number {
-  if (existing !== undefined && isUnchanged(existing, job) && !(retries && isStalled(tx, existing))) {
-    // The job is evaluated again, and may get a new source.
-    checkJobWrite(tx, job, author);
-    adoptUploads(tx, job);
-    return existing.jobModifyIndex;
-  }
-  // A launched job keeps its parent.
-  const { parentId = '', dispatchIdempotencyToken = '' } = existing ?? {};
-  const serverFields = { ...SERVER_OWNED_FIELDS, parentId, dispatchIdempotencyToken, submitTimeMs: nowMs };
-  storeJob(tx, { ...job, ...serverFields }, author, { keep: trackedVersions });
-  adoptUploads(tx, job);
-  if (source !== undefined) putSubmission(tx, job, source);
-  return tx.index;
+export function putJob(tx: StateTransaction, given: Job, existing: Job | undefined, options: PutJobOptions): number {
+  const { author, nowMs, trackedVersions, source, retries = false } = options;
+  let { index } = tx;
+  recordWrite(tx, given, options, (job, pinned) => {
+    if (existing !== undefined && isUnchanged(existing, job) && !(retries && isStalled(tx, existing))) {
+      // The job is evaluated again, and may get a new source.
+      checkJobWrite(tx, job, author);
+      index = existing.jobModifyIndex;
+      return;
+    }
+    // A launched job keeps its parent.
+    const { parentId = '', dispatchIdempotencyToken = '' } = existing ?? {};
+    const serverFields = { ...SERVER_OWNED_FIELDS, parentId, dispatchIdempotencyToken, submitTimeMs: nowMs };
+    storeJob(tx, { ...job, ...serverFields }, author, { keep: trackedVersions, pinned });
+    if (source !== undefined) putSubmission(tx, job, source);
+  });
+  adoptUploads(tx, given);
+  return index;
 }
 
 /** Writes the stopped version of a job, unless it is stopped already. @returns the index of the current version */
 export function stopJob(
   tx: StateTransaction,
   job: Job,
-  { nowMs, trackedVersions }: Pick<PutJobOptions, 'nowMs' | 'trackedVersions'>,
+  { nowMs, trackedVersions, isAutomatic = false }: Pick<PutJobOptions, 'nowMs' | 'trackedVersions' | 'isAutomatic'>,
 ): number {
-  if (job.stop) return job.jobModifyIndex;
-  const source = sourceOf(tx, job);
-  storeStoppedJob(tx, { ...job, ...SERVER_OWNED_FIELDS, submitTimeMs: nowMs }, { keep: trackedVersions });
-  if (source !== undefined) putSubmission(tx, job, source);
-  return tx.index;
+  recordWrite(tx, { ...job, stop: true }, { isAutomatic }, (stopped, pinned) => {
+    if (job.stop) return;
+    const source = sourceOf(tx, job);
+    storeStoppedJob(tx, { ...stopped, ...SERVER_OWNED_FIELDS, submitTimeMs: nowMs }, { keep: trackedVersions, pinned });
+    if (source !== undefined) putSubmission(tx, job, source);
+  });
+  return job.stop ? job.jobModifyIndex : tx.index;
 }
 
 /** Registers an older version again as a new, stable version. @returns the job with its new index */
@@ -64,7 +66,9 @@ export function revertToVersion(
   { author, nowMs, trackedVersions }: Omit<PutJobOptions, 'source'>,
 ): Job {
   const source = sourceOf(tx, earlier);
-  storeJob(tx, { ...earlier, submitTimeMs: nowMs }, author, { keep: trackedVersions, isStable: true });
+  recordWrite(tx, earlier, { author, revertOf: earlier.version, isAutomatic: true }, (job, pinned) =>
+    storeJob(tx, { ...job, submitTimeMs: nowMs }, author, { keep: trackedVersions, pinned, isStable: true }),
+  );
   if (source !== undefined) putSubmission(tx, earlier, source);
   return { ...earlier, jobModifyIndex: tx.index };
 }

@@ -1,5 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
+import { authorizeRevertTarget } from '../apps/record-write.js';
 import { regionError } from '../errors.js';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
@@ -25,6 +26,9 @@ export function markStable(tx: StateTransaction, key: JobKey, { version, isStabl
   const [newest, next] = revertibleVersions(tx, key).filter(({ stable, stop }) => stable && !stop);
   const successor = newest?.version === version ? next : undefined;
   const chosen = isStable ? marked : successor;
-  if (chosen !== undefined) authorize?.(chosen);
+  if (chosen !== undefined) {
+    authorize?.(chosen);
+    authorizeRevertTarget(tx, chosen, { authorize });
+  }
   markVersion(tx, key, version, { stable: isStable });
 }

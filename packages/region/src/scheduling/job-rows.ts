@@ -106,17 +106,23 @@ export const deploymentsOfJob = (reader: StateReader, key: JobKey): Iterable<Dep
 
 /**
  * Writes a new version of a job and assigns its number.
- * @param options - `keep`: number of versions kept, besides those with a tag; `isStable`: default false; `first`: number
- * of the first version, default 0
+ * @param options - `keep`: number of versions kept, besides those with a tag and the `pinned` ones; `isStable`: default
+ * false; `first`: number of the first version, default 0
  */
 export function putJobVersion(
   tx: StateTransaction,
   job: Job,
   {
     keep,
+    pinned,
     isStable = false,
     first = 0,
-  }: { readonly keep: number; readonly isStable?: boolean; readonly first?: number },
+  }: {
+    readonly keep: number;
+    readonly pinned?: ReadonlySet<number> | undefined;
+    readonly isStable?: boolean;
+    readonly first?: number;
+  },
 ): void {
   const before = tx.get(JOBS, jobKey(job));
   // A job that an earlier version of Steppe purged may have left versions that allocations still use.
@@ -124,7 +130,7 @@ export function putJobVersion(
   const version = last + 1;
   tx.put(JOB_VERSIONS, { ...job, version, status: '', stable: false, versionTag: undefined });
   const { namespace, id } = job;
-  const dropped = dropVersions(tx, job, keep);
+  const dropped = dropVersions(tx, job, keep, pinned);
   const row = { namespace, id, version, ...keptMarks(before, tx.find(JOB_VERSIONS, 'job', jobKey(job))) };
   // Only a release ends a hold: the job may still run on Nomad.
   const hold = isHold(before?.imported) ? ({ imported: 'held' } as const) : undefined;
@@ -175,12 +181,17 @@ export function deletePurgedVersions(tx: StateTransaction, key: JobKey): void {
 }
 
 /** Drops excess versions. @returns those that allocations still use, which are deleted later */
-function dropVersions(tx: StateTransaction, key: JobKey, keep: number): readonly number[] {
+function dropVersions(
+  tx: StateTransaction,
+  key: JobKey,
+  keep: number,
+  pinned?: ReadonlySet<number>,
+): readonly number[] {
   const row = tx.get(JOBS, jobKey(key));
   const stored = [...tx.find(JOB_VERSIONS, 'job', jobKey(key))];
   const gone = new Set(row?.dropped);
   const listed = stored.filter(({ version }) => !gone.has(version)).map((version) => withMarks(version, row));
-  for (const version of versionsToDrop(listed, keep)) gone.add(version);
+  for (const version of versionsToDrop(listed, keep)) if (pinned?.has(version) !== true) gone.add(version);
   return deleteUnused(
     tx,
     key,

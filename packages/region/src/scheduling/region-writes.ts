@@ -11,6 +11,7 @@ import {
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { recordStep } from '../apps/app-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { waitingEvaluations } from './job-activity.js';
@@ -56,6 +57,7 @@ export function putReportedAllocations(tx: StateTransaction, allocations: readon
   const decisive = allocations.filter((each) => affectsJobStatus(tx, each));
   for (const allocation of allocations) {
     tx.put(ALLOCATIONS, allocation);
+    recordStep(tx, allocation);
     if (isClientTerminal(allocation)) deleteServices(tx, allocation.id);
   }
   refreshJobsOf(tx, decisive);

@@ -25,6 +25,7 @@ import {
   type StateReader,
 } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
+import { isKeptForApp } from '../apps/kept-jobs.js';
 import { claimsOfJob } from '../volumes/volume-claims.js';
 import { groupOn, readIngressPlace, type IngressPlace } from './ingress-place.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
@@ -146,9 +147,10 @@ export class SchedulingStateView implements SchedulingState, CoreState {
     return coreLookup(this.#reader);
   }
 
+  /** An app keeps its jobs as a tag does. */
   hasTag(job: JobKey): boolean {
     const marks = this.#reader.get(JOBS, jobKey(job))?.marks ?? {};
-    return Object.values(marks).some(({ versionTag }) => versionTag !== undefined);
+    return Object.values(marks).some(({ versionTag }) => versionTag !== undefined) || isKeptForApp(this.#reader, job);
   }
 
   hasClaims(job: JobKey): boolean {

@@ -64,6 +64,7 @@ export class RegionFixture {
   readonly state: EngineStateStore;
   readonly store: StateBackedSchedulingStore;
   readonly scheduling: RegionScheduling;
+  readonly broker: EvalBroker;
   readonly #leadership = new SingleServerLeadership();
   readonly leadership: Leadership = this.#leadership;
   readonly nodes: NodeRegistry;
@@ -98,6 +99,7 @@ export class RegionFixture {
     const { state, leadership } = this;
     this.store = new StateBackedSchedulingStore({ state, clock, random });
     const broker = new EvalBroker({}, { clock, random, jobEvalIndex: (...job) => this.store.jobEvalIndex(...job) });
+    this.broker = broker;
     this.scheduling = new RegionScheduling({ broker, store: this.store, clock, random, logger, metrics: noMetrics });
     const { entrance, leader } = this.scheduling;
     this.threads = new SchedulerThreads({ state, spawn, rules, clock, logger });

@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { uploadDigestsOf } from '@steppe/domain/internal';
 import { JOB_VERSIONS, type StateReader, type StateTransaction } from '@steppe/state';
-import { uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
+import { APP_CONTENTS, uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 
@@ -13,15 +13,17 @@ const MAX_ENDED_LEASES = 16;
 
 export type Upload = Pick<UploadRow, 'namespace' | 'digest' | 'size'>;
 
-/** The job versions that name an upload. */
-export const versionsWith = (reader: StateReader, upload: Upload): Iterable<Job> =>
-  reader.find(JOB_VERSIONS, 'upload', uploadKey(upload));
+/** The job versions that name an upload, themselves or in the cron jobs of their release. */
+export function* versionsWith(reader: StateReader, upload: Upload): Iterable<Pick<Job, 'id' | 'version'>> {
+  yield* reader.find(JOB_VERSIONS, 'upload', uploadKey(upload));
+  yield* reader.find(APP_CONTENTS, 'upload', uploadKey(upload));
+}
 
 /** Whether a job version names an upload. An unreadable one may name any of its namespace. */
 export function isInUse(reader: StateReader, upload: Upload): boolean {
   const [version] = versionsWith(reader, upload);
-  const unreadable = reader.unreadable?.(JOB_VERSIONS).keys() ?? [];
-  return version !== undefined || [...unreadable].some((key) => key.startsWith(`${upload.namespace}/`));
+  const unreadable = [JOB_VERSIONS, APP_CONTENTS].flatMap((table) => [...(reader.unreadable?.(table).keys() ?? [])]);
+  return version !== undefined || unreadable.some((key) => key.startsWith(`${upload.namespace}/`));
 }
 
 /** @throws JOB_INVALID if the job's namespace lacks one of its uploads */

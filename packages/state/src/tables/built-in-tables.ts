@@ -2,6 +2,7 @@ import type { Table } from '../table/table.js';
 import { ACL_BOOTSTRAP, ACL_POLICIES, ACL_ROLES, ACL_TOKENS, ONE_TIME_TOKENS } from './acl.js';
 import { ALLOC_TOMBSTONES } from './alloc-tombstones.js';
 import { ALLOCATIONS } from './allocations.js';
+import { APP_CONTENTS, APPS } from './apps.js';
 import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
 import { CSI_ATTACHMENTS, CSI_VOLUMES } from './csi.js';
@@ -65,4 +66,6 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   CSI_VOLUMES,
   CSI_ATTACHMENTS,
   ALLOC_TOMBSTONES,
+  APPS,
+  APP_CONTENTS,
 ];

@@ -49,6 +49,8 @@ export const LARGEST_WRITES: Readonly<Record<string, readonly [key: number, valu
   acl_binding_rules: [UUID, BODY],
   import_records: [JOB, MIB],
   'steppe.uploads': [NAME + 72, KIB, 16],
+  'steppe.apps': [JOB, 6 * MIB],
+  'steppe.app_contents': [JOB, 4 * MIB + 256 * KIB],
   'steppe.csi_volumes': [2 * NAME + 1, MIB],
   'steppe.csi_attachments': [UUID + 2 * NAME + 2, MIB],
 };

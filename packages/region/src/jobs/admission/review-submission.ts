@@ -9,7 +9,7 @@ export function reviewSubmission(
   review: Review,
   reader: StateReader,
   given: Job,
-  operation: 'register' | 'plan' | 'validate',
+  operation: 'register' | 'revert' | 'plan' | 'validate',
 ): Verdict {
   const stored = given.stop ? readJob(reader, given) : undefined;
   const onlyStops = (job: Job): boolean => stored !== undefined && isUnchanged({ ...stored, stop: true }, job);

@@ -1,0 +1,68 @@
+import type { Job } from '@steppe/domain';
+import { uploadDigestsOf } from '@steppe/domain/internal';
+import { jobVersions, readJob } from '@steppe/region';
+import { readContent, servingRelease } from '@steppe/region/internal';
+import { jobKey, type StateReader } from '@steppe/state';
+import { APPS, uploadKey, UPLOADS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
+
+/** @param options - a stub has only the newest release, without its `Spec` */
+export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false } = {}): object {
+  const row = reader.get(APPS, jobKey(app));
+  const job = app.releases.length === 0 ? undefined : readJob(reader, app);
+  const versions = jobVersions(reader, app);
+  const serving = servingRelease(app.releases);
+  const hasUploads = ({ namespace, taskGroups }: Job): boolean =>
+    uploadDigestsOf(taskGroups).every((digest) => reader.get(UPLOADS, uploadKey({ namespace, digest })) !== undefined);
+  const encodeRelease = (release: StoredRelease): object => {
+    const { spec, cronJobs } = readContent(reader, app, release);
+    const first = versions.find(({ version }) => version === release.version);
+    return {
+      Author: release.author,
+      Automatic: release.isAutomatic,
+      Commit: release.commit,
+      Description: release.description,
+      Kind: release.kind,
+      Origin: release.origin,
+      Outcome: release.outcome,
+      Revertible: first !== undefined && [first, ...cronJobs].every(hasUploads),
+      Spec: isStub || spec === '' ? null : (JSON.parse(spec) as unknown),
+      Time: Math.round(release.timeMs * 1_000) * 1_000,
+      Version: release.version,
+    };
+  };
+  return {
+    CreateIndex: row?.createIndex ?? 0,
+    CronTasks: app.cronTasks
+      .filter(({ name, state }) => state !== 'removed' || serving?.cronNames.includes(name) === true)
+      .map(({ name, state, problem, release }) => ({
+        Name: name,
+        Paused: state === 'paused',
+        Problem: problem,
+        Release: release < 0 ? null : release,
+      })),
+    Domains: job === undefined ? [] : domainsOf(job),
+    InitialValues: app.initialValues,
+    KeepStopped: app.keepStopped,
+    ModifyIndex: row?.modifyIndex ?? 0,
+    Name: app.id,
+    Namespace: app.namespace,
+    Releases: app.releases.slice(0, isStub ? 1 : undefined).map(encodeRelease),
+    Serving: serving?.version ?? null,
+    Stopped: job?.stop === true,
+    SucceededSteps: app.succeededSteps,
+    Volumes: app.volumes.map(({ id, name, nodeId, source }) => ({
+      ID: id,
+      Name: name,
+      NodeID: nodeId,
+      Source: source,
+    })),
+  };
+}
+
+function domainsOf({ taskGroups }: Job): readonly string[] {
+  const domains = taskGroups
+    .flatMap(({ services, tasks }) => [...services, ...tasks.flatMap((task) => task.services)])
+    .flatMap(({ tags }) => tags.filter((tag) => tag.startsWith('traefik.http.routers.steppe_')))
+    .flatMap((tag) => Array.from(tag.matchAll(/Host\(`([a-z\d.-]{1,253})`\)/g), ([, domain = '']) => domain));
+  return [...new Set(domains)];
+}

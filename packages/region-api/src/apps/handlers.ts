@@ -1,0 +1,71 @@
+import { empty, json, namespaceOf } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import { requireApp, type Apps } from '@steppe/region/internal';
+import { jobKey, type StateStore } from '@steppe/state';
+import { APP_CONTENTS, APPS } from '@steppe/state/internal';
+import { REGISTER_JOB } from '../jobs/collection-contract.js';
+import { writeAsAuthor } from '../jobs/job-author.js';
+import { jobWritten } from '../jobs/job-shapes.js';
+import { jobRow } from '../jobs/job-targets.js';
+import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
+import { READ_JOBS } from '../shared/permissions.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
+import { inNamespace, ofJob } from '../shared/watch-targets.js';
+import { encodeApp } from './app-shapes.js';
+import type { APPS_API } from './contract.js';
+import { appKeyOf, RELEASE_BODY, UPDATE_BODY } from './requests.js';
+
+interface AppHandlersDeps {
+  readonly apps: Apps;
+  readonly reads: StateReads;
+  readonly state: StateStore;
+}
+
+export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf<typeof APPS_API> => ({
+  list: async (request) => {
+    const named = namespaceOf(request.query);
+    const read = await readRows(reads, request, [inNamespace({ table: APPS }, named)]);
+    const isVisible = await resolveVisibleNamespaces(request, READ_JOBS);
+    const rows = rowsWhere(
+      read.value.range(APPS, { prefix: named === '*' ? '' : `${named}/` }),
+      ({ namespace, id }) => isVisible(namespace) && id.startsWith(request.common.prefix),
+    );
+    return jsonList(
+      request,
+      read,
+      shownAs(rows, (app) => encodeApp(read.value, app, { isStub: true })),
+    );
+  },
+
+  read: async (request) => {
+    const key = appKeyOf(request);
+    const targets = [{ table: APPS, key: jobKey(key) }, ofJob({ table: APP_CONTENTS }, key), jobRow(key)];
+    const read = await readRows(reads, request, targets);
+    return json(encodeApp(read.value, requireApp(read.value, key)), readHeaders(read));
+  },
+
+  update: async (request) => {
+    const key = appKeyOf(request);
+    await apps.update(key, await UPDATE_BODY.read(request), request.parameters.cas);
+    const snapshot = state.snapshot();
+    return json(encodeApp(snapshot, requireApp(snapshot, key)), { 'X-Nomad-Index': `${snapshot.index}` });
+  },
+
+  delete: async (request) => {
+    await apps.delete(appKeyOf(request));
+    return empty();
+  },
+
+  release: async (request) => {
+    const { job, ...options } = await RELEASE_BODY.read(request);
+    await REGISTER_JOB.authorize(request, job.namespace);
+    return jobWritten(await writeAsAuthor(request, (author) => apps.release(job, { ...options, ...author })));
+  },
+
+  stop: async (request) => jobWritten(await apps.stop(appKeyOf(request))),
+
+  start: async (request) => jobWritten(await writeAsAuthor(request, (author) => apps.start(appKeyOf(request), author))),
+});

@@ -1,0 +1,176 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { canonicalJob, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
+import { APP_CONTENTS } from '@steppe/state/internal';
+import { PeriodicJobs } from '../launches/periodic-jobs.js';
+import { deleteJob, jobVersions, putJobVersion } from '../scheduling/job-rows.js';
+import { putReportedAllocations } from '../scheduling/region-writes.js';
+import { AppRegion, cronJob, serviceJob, SHOP, USER } from '../testing/app-region.js';
+
+const CRON = 'shop/cron-a';
+let region: AppRegion;
+let refused: string;
+let operations: string[];
+
+beforeEach(() => {
+  [refused, operations] = ['', []];
+  region = new AppRegion([
+    {
+      name: 'rule',
+      admit: ({ job, operation }) => {
+        if (job.id === 'shop') operations.push(operation);
+        return job.id === refused ? { refusals: ['not now'] } : {};
+      },
+    },
+  ]);
+  return region.start();
+});
+afterEach(() => region.stop());
+
+const history = () => region.record?.releases.map(({ version, kind, outcome }) => `${version} ${kind} ${outcome}`);
+
+/** Writes as a leader of 0.4.0 does. */
+const writeUnrecorded = (job: Job) =>
+  region.state.transact((tx) => putJobVersion(tx, canonicalJob(job, { priority: 50, region: 'global' }), { keep: 6 }));
+
+async function deployAsOldCommand(code: string): Promise<string> {
+  await region.jobs.register(serviceJob(code), USER);
+  await region.finish();
+  return (await region.jobs.register(cronJob('a', code), USER)).warnings;
+}
+
+test('ten deployed releases outlast scaling, failures and collection, in a bounded record', async () => {
+  for (let at = 0; at < 27; at += 1) {
+    await region.release(`v${at}`);
+    await region.finish(at < 11);
+    await region.finish();
+  }
+  for (const count of [2, 1, 2, 1, 2, 1, 0]) await region.scale(count);
+  await region.apps.stop(SHOP);
+  await region.collect();
+  const versions = jobVersions(region.state.snapshot(), SHOP).map(({ version }) => version);
+  expect(versions.slice(-10)).toEqual([10, 9, 8, 7, 6, 5, 4, 3, 2, 1]);
+  expect(region.record?.releases).toHaveLength(40);
+  expect(region.state.snapshot().count(APP_CONTENTS)).toBe(15);
+  await region.jobs.revert(SHOP, { ...USER, version: 1 });
+  await region.finish();
+  expect(region.codeOf(CRON)).toBe('v1');
+});
+
+test('an unchanged job is a release only after a failure, and a change of env is one of values', async () => {
+  await region.release('one');
+  await region.finish(false);
+  await region.release('one');
+  await region.finish();
+  await region.release('one', {}, { cronJobs: [cronJob('a', 'other')] });
+  await region.jobs.register(serviceJob('one', { task: { Env: { A: 'b' } } }), USER);
+  await region.finish();
+  expect(history()).toEqual(['2 values deployed', '1 code deployed', '0 code failed']);
+  expect(region.codeOf(CRON)).toBe('other');
+});
+
+test('a refused cron job has a problem until the rule relents', async () => {
+  await region.release('one', { crons: [...'abcdefghijkl'] });
+  refused = CRON;
+  await expect(region.release('two')).rejects.toThrow('not now');
+  await region.finish();
+  expect([region.codeOf(CRON), region.codeOf('shop/cron-l')]).toEqual([undefined, 'one']);
+  expect(region.record?.cronTasks[0]?.problem).toContain('not now');
+  refused = '';
+  await region.settle(16_000);
+  expect([region.codeOf(CRON), region.record?.cronTasks[0]?.problem]).toEqual(['one', '']);
+});
+
+test('a job that takes the name of a cron job during the rollout stays', async () => {
+  await region.release('one');
+  await region.jobs.register({ ...cronJob('a', 'foreign'), meta: {} }, USER);
+  await region.finish();
+  expect([region.codeOf(CRON), region.record?.cronTasks[0]?.problem]).toEqual([
+    'foreign',
+    expect.stringContaining('exists'),
+  ]);
+});
+
+test('rules see a revert only if the job is the earlier one', async () => {
+  await region.release('one');
+  await region.release('two', {}, { kind: 'revert', revertOf: 0 });
+  await region.release('one', {}, { kind: 'revert', revertOf: 0 });
+  expect(operations).toEqual(['register', 'register', 'revert']);
+});
+
+test('a caller cannot bring back cron jobs that it may not register', async () => {
+  const authorize = ({ id }: Job): void => {
+    if (id === CRON) throw new Error('denied');
+  };
+  await region.release('one', { count: 0 });
+  await region.apps.stop(SHOP);
+  await expect(region.jobs.register(serviceJob('one'), { ...USER, authorize })).rejects.toThrow('denied');
+  await region.release('two', { count: 0, crons: [] });
+  await region.apps.start(SHOP, USER);
+  await expect(region.jobs.revert(SHOP, { ...USER, version: 0, authorize })).rejects.toThrow('denied');
+  await expect(region.jobs.setStable(SHOP, { version: 0, isStable: true, authorize })).rejects.toThrow('denied');
+});
+
+test('the cron jobs of old command lines return with a revert, and stay stopped', async () => {
+  await deployAsOldCommand('one');
+  await deployAsOldCommand('two');
+  await region.jobs.revert(SHOP, { ...USER, version: 0 });
+  await region.finish();
+  expect(region.codeOf(CRON)).toBe('one');
+  await region.stopJob('shop');
+  expect((await region.jobs.register(cronJob('a', 'one'), USER)).warnings).toContain('its app is stopped');
+  await region.stopJob(CRON);
+  expect(await deployAsOldCommand('three')).toContain('it is paused');
+  await region.apps.start(SHOP, USER);
+  expect(region.codeOf(CRON)).toBe('three');
+});
+
+test('the record catches up with a leader that does not know it', async () => {
+  await region.keeper.stop();
+  for (const code of ['one', 'two']) {
+    await writeUnrecorded(serviceJob(code, { count: 0 }));
+    await writeUnrecorded(cronJob('a', code));
+  }
+  await region.keeper.start();
+  await region.settle();
+  expect(history()).toEqual(['1 code deployed', '0 code deployed']);
+  await region.jobs.revert(SHOP, { ...USER, version: 0 });
+  await region.settle();
+  expect(region.codeOf(CRON)).toBe('one');
+  await region.keeper.stop();
+  await region.state.transact((tx) => deleteJob(tx, SHOP));
+  await writeUnrecorded(serviceJob('new', { count: 0 }));
+  await region.keeper.start();
+  await region.settle();
+  expect([history(), region.state.snapshot().count(APP_CONTENTS)]).toEqual([['0 code deployed'], 0]);
+});
+
+test('stopping an app ends its launches, and purging it stops its cron jobs', async () => {
+  await region.release('one', { count: 0 });
+  await new PeriodicJobs({ trackedVersions: 6 }, region).force({ ...SHOP, id: CRON });
+  await region.apps.stop(SHOP);
+  expect(region.job(`${CRON}/periodic-${Math.floor(region.clock.now() / 1_000)}`)?.stop).toBe(true);
+  await region.apps.start(SHOP, USER);
+  await region.stopJob('shop', true);
+  expect([region.record, region.codeOf(CRON)]).toEqual([undefined, undefined]);
+  await region.release('two', { count: 0 });
+  expect(region.codeOf(CRON)).toBe('two');
+});
+
+test.each([
+  [['Started', 'Terminated'], ['digest']],
+  [['Started', 'Killing'], undefined],
+])('a release step with the events %j leaves %j', async (types, steps) => {
+  const meta = { steppe_deploy_app: 'shop', steppe_deploy_release: 'digest' };
+  await region.jobs.register({ ...cronJob('a', 'migrate'), id: 'shop/release', periodic: undefined, meta }, USER);
+  await region.settle();
+  const { taskStates } = STORED_ALLOCATION_WIRE.decode(
+    { TaskStates: { app: { Events: types.map((Type) => ({ Type })) } } },
+    'Allocation',
+  );
+  const ended = region
+    .allocations('shop/release')
+    .map((each) => ({ ...each, clientStatus: 'complete' as const, taskStates }));
+  await region.state.transact((tx) => putReportedAllocations(tx, ended));
+  await region.collect();
+  expect([region.job('shop/release'), region.record?.succeededSteps]).toEqual([undefined, steps]);
+});

@@ -1,0 +1,17 @@
+import { DEFAULT_NAMESPACE, type JobKey } from '@steppe/domain';
+import { jobKey, NAMESPACES, type StateReader } from '@steppe/state';
+import { APPS } from '@steppe/state/internal';
+import { readJob } from '../scheduling/job-rows.js';
+import { appKeyOf, cronNameOf, isAppService } from './app-jobs.js';
+
+/** Whether garbage collection must leave a job, because its app can be started again. */
+export function isKeptForApp(reader: StateReader, key: JobKey): boolean {
+  const [job, app] = [readJob(reader, key), appKeyOf(key)];
+  if (job === undefined || !isAppService(readJob(reader, app))) return false;
+  if (key.namespace !== DEFAULT_NAMESPACE && reader.get(NAMESPACES, key.namespace) === undefined) return false;
+  const name = cronNameOf(job);
+  if (name === undefined) return key.id === app.id;
+  return (
+    reader.get(APPS, jobKey(app))?.cronTasks.some((task) => task.name === name && task.state !== 'removed') ?? true
+  );
+}
