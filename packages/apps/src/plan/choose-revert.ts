@@ -1,6 +1,7 @@
-import type { AppRelease, Job } from '@steppe/api';
+import type { Job } from '@steppe/api';
 import { appError } from '../errors.js';
-import type { DeployedApp } from '../record/app-state.js';
+import { releaseAt, type DeployedApp } from '../record/app-state.js';
+import { isSameRelease } from '../record/unrecorded-releases.js';
 
 interface Choice {
   readonly version: Job;
@@ -18,7 +19,7 @@ export function chooseRevert(app: DeployedApp, to: number | string | undefined):
     const remark = `The app has already been reverted from version ${previous?.Version} to version ${newest.Origin}. For another one, name it; ${LIST}.`;
     return { version: job, remark };
   }
-  const wanted = to ?? lastGoodRelease(record.Releases);
+  const wanted = to ?? lastGoodRelease(app);
   if (wanted === undefined)
     throw appError(
       'APP_REFUSED',
@@ -38,8 +39,10 @@ export function chooseRevert(app: DeployedApp, to: number | string | undefined):
 }
 
 /** The newest deployed release that differs from the current one, and from which no user has gone back since. */
-function lastGoodRelease(releases: readonly AppRelease[]): number | undefined {
-  const unwanted = new Set([releases[0]?.Origin]);
+function lastGoodRelease({ job, record, versions }: DeployedApp): number | undefined {
+  const releases = record.Releases;
+  const same = [job, ...versions.filter((each) => isSameRelease(each, job))];
+  const unwanted = new Set(same.map(({ Version }) => releaseAt(record, Version)?.Origin));
   for (const [at, { Origin, Outcome }] of releases.entries()) {
     const next = releases[at - 1];
     if (next?.Kind === 'revert' && !next.Automatic && next.Outcome !== 'failed' && next.Origin < Origin)

@@ -1,6 +1,7 @@
 import type { ApiClient, AppRelease, Job } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { JOB_WIRE, sameSpecification } from '@steppe/domain';
+import { META } from './deployed-job.js';
 
 /** Servers of 0.4.0 and earlier keep no releases, so the versions of the job stand in. Both lists begin with the newest. */
 export async function readUnrecordedReleases(client: ApiClient, versions: readonly Job[]): Promise<AppRelease[]> {
@@ -35,9 +36,9 @@ export async function readUnrecordedReleases(client: ApiClient, versions: readon
   return releases;
 }
 
-/** Whether two versions of a job differ in nothing but their counts. */
+/** Whether two versions of a job differ in nothing but their counts, and the restarts of an app. */
 export function isSameRelease(a: Job, b: Job): boolean {
   const withoutCounts = (job: Job): ReturnType<typeof JOB_WIRE.decode> =>
-    JOB_WIRE.decode({ ...job, TaskGroups: job.TaskGroups?.map((group) => ({ ...group, Count: 0 })) }, 'Job');
+    JOB_WIRE.decode({ ...job, Meta: { ...job.Meta, [META.restarted]: '' }, TaskGroups: job.TaskGroups?.map((group) => ({ ...group, Count: 0 })) }, 'Job');
   return sameSpecification(withoutCounts(a), withoutCounts(b));
 }
