@@ -65,7 +65,9 @@ export async function mergeModules(directory, entries, target) {
   const inputs = Object.fromEntries(Object.keys(metafile.inputs).map((input) => [join(directory, input), {}]));
   const ofLoaders = await Promise.all([...loaders].map((file) => writeLoader(file, join(target, 'dist/cjs/vendor'))));
   return {
-    files: new Map(outputFiles.map(({ path, text }) => [relative(directory, path), withPureConstants(withClassNames(text))])),
+    files: new Map(
+      outputFiles.map(({ path, text }) => [relative(directory, path), withPureConstants(withClassNames(text))]),
+    ),
     metafiles: [{ inputs }, ...ofLoaders.flat()],
   };
 }

@@ -43,7 +43,7 @@ export function partsOf(directory) {
   const owner = basename(directory);
   return Object.keys(PARTS[owner] ?? {}).map((part) => {
     const lines = readUses().flatMap(({ specifier, line }) => (specifier === specifierOf(owner, part) ? line : []));
-    const text = [...new Set(lines)].toSorted().join('');
+    const text = [...new Set(lines)].join('');
     return [`./${part}/internal`, { types: `./dist/${part}.d.ts`, default: `./dist/${part}.js`, text }];
   });
 }

@@ -7,7 +7,7 @@ export interface Workload {
   readonly operations: readonly Operation[];
 }
 
-export interface Operation {
+interface Operation {
   /** `N` stands for the size. */
   readonly title: string;
   /** It also runs with ten times this. */
