@@ -44,7 +44,10 @@ test('ten deployed releases outlast scaling, failures and collection, in a bound
     await region.finish(at < 11);
     await region.finish();
   }
-  for (const count of [2, 1, 2, 1, 2, 1, 0]) await region.scale(count);
+  for (const count of [2, 1, 2, 1, 2, 1, 0]) {
+    await region.scale(count);
+    await region.finish();
+  }
   await region.apps.stop(SHOP);
   await region.collect();
   const versions = jobVersions(region.state.snapshot(), SHOP).map(({ version }) => version);

@@ -94,7 +94,10 @@ export function planCronTask({ app, isAppStopped, task, existing, wanted }: Cron
     !serving.cronNames.includes(task.name) &&
     (serving.isHandedIn || serving.kind === 'revert');
   const job = takesWanted ? wanted : existing;
-  const staysAway = task.state === 'removed' || (task.state === 'held' && !isAppStopped && isDropped(app, task.name));
+  const isOutdated =
+    serving?.isHandedIn === true && wanted === undefined && task.release !== NONE && task.release <= serving.version;
+  const staysAway =
+    task.state === 'removed' || (task.state === 'held' && !isAppStopped && (isOutdated || isDropped(app, task.name)));
   const isRemoved = job === undefined || isLacking || (staysAway && !takesWanted);
   const state = isPaused ? 'paused' : isRemoved ? 'removed' : isAppStopped ? 'held' : 'scheduled';
   const version = serving?.version ?? NONE;

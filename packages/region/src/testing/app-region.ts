@@ -32,6 +32,7 @@ const SETTINGS = {
 const taskOf = (code: string, more: object): object => ({
   Name: 'app',
   Driver: 'raw_exec',
+  Resources: { CPU: 10, MemoryMB: 10 },
   Config: { command: code },
   ...more,
 });
@@ -44,7 +45,7 @@ export function serviceJob(code: string, { count = 1, crons = ['a'], task = {} }
   const group = {
     Name: 'web',
     Count: count,
-    Update: { MaxParallel: 9, AutoRevert: true, HealthCheck: 'checks', HealthyDeadline: 3e11 },
+    Update: { MaxParallel: 9, AutoRevert: true, ProgressDeadline: 0 },
     Tasks: [taskOf(code, task)],
   };
   return JOB_WIRE.decode(
@@ -96,7 +97,7 @@ export class AppRegion extends RegionFixture {
     await Promise.all([this.keeper.stop(), super.stop()]);
   }
 
-  override async settle(ms?: number): Promise<void> {
+  override async settle(ms = 3_000): Promise<void> {
     await this.beat('n1');
     await super.settle(ms);
   }
@@ -130,7 +131,7 @@ export class AppRegion extends RegionFixture {
     await this.settle();
     const open = this.live('shop').filter((each) => each.deploymentStatus?.healthy === undefined);
     for (const each of open.slice(0, isHealthy ? undefined : 1))
-      await this.report(each, 'running', { isHealthy, atMs: this.clock.now() });
+      await this.report(each, 'running', { isHealthy, atMs: this.clock.now(), deploymentId: each.deploymentId });
     await this.settle();
   }
 
