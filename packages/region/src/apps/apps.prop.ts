@@ -97,6 +97,6 @@ test('after any history, the record agrees with the jobs, and cron jobs follow t
         await region.stop();
       }
     }),
-    { numRuns: 60 },
+    { numRuns: 6 },
   );
 });

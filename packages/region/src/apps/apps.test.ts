@@ -18,7 +18,7 @@ beforeEach(() => {
       name: 'rule',
       admit: ({ job, operation }) => {
         if (job.id === 'shop') operations.push(operation);
-        return job.id === refused ? { refusals: ['not now'] } : {};
+        return job.id === refused ? { refusals: [`not now: ${region.random.uuid()}`] } : {};
       },
     },
   ]);

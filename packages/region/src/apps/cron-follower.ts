@@ -1,9 +1,10 @@
 import { DENY_ALL_ACL, type TokenResolver } from '@steppe/acl';
 import type { Job, JobKey } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { ACL_TOKENS, type StateStore, type StateTransaction } from '@steppe/state';
+import { ACL_TOKENS, jobKey, type StateStore, type StateTransaction } from '@steppe/state';
 import type { AppRecord, StoredCronTask, StoredRelease } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
+import { LRUCache } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
 import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
@@ -13,7 +14,7 @@ import type { JobSettings } from '../jobs/job-settings.js';
 import { putJob, sourceOf, stopJob } from '../jobs/put-job.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
-import { cronNameOf, isSameJob } from './app-jobs.js';
+import { cronKey, cronNameOf, isSameJob } from './app-jobs.js';
 import { putApp, syncApp } from './app-rows.js';
 import { cronTaskOf, NONE, planCronTask, withCronTask } from './cron-tasks.js';
 import { requireOwnJob } from './handed-release.js';
@@ -31,11 +32,15 @@ type Submitter = StoredRelease['submitter'];
 
 /** The codes of errors that concern the job, and not the storage. */
 const REFUSAL = /^(?:JOB|APP)_/;
+/** Each write causes another attempt, and a rule may word each refusal differently. */
+const REWORD_MS = 10_000;
 
 /** Makes the cron jobs of an app those of the release that serves, on behalf of its submitter. */
 export class CronFollower {
   readonly #settings: JobSettings;
   readonly #deps: CronFollowerDeps;
+  /** When the problem of a cron job was written, in monotonic time. */
+  readonly #wordedAtMs = new LRUCache<string, number>({ max: 1_000 });
 
   constructor(settings: JobSettings, deps: CronFollowerDeps) {
     this.#settings = settings;
@@ -61,6 +66,9 @@ export class CronFollower {
         if (!isSteppeError(error) || !REFUSAL.test(error.code)) throw error;
         const problem = errorMessage(error).trim().slice(0, MAX_DESCRIPTION_LENGTH);
         problems.push(`cron task ${task.name}: ${problem}`);
+        const id = jobKey(cronKey(app, task.name));
+        if (task.problem !== '' && clock.monotonic() - (this.#wordedAtMs.get(id) ?? -Infinity) < REWORD_MS) continue;
+        this.#wordedAtMs.set(id, clock.monotonic());
         await this.#changeTask(app, (_tx, current) => ({ ...cronTaskOf(current, task.name), problem }));
       }
     }

@@ -24,7 +24,7 @@ export const withCronTask = (app: AppRecord, task: StoredCronTask): AppRecord =>
 });
 
 /** Whether only earlier releases have the task. */
-export function isDropped({ releases }: AppRecord, name: string): boolean {
+function isDropped({ releases }: AppRecord, name: string): boolean {
   const [newest] = releases;
   const having = releases.filter(({ cronNames }) => cronNames.includes(name));
   const serving = newest?.isHandedIn === true ? servingRelease(releases) : undefined;
