@@ -157,7 +157,8 @@ async function recordChecks(method: string, path: string): Promise<ReadonlySet<s
 }
 
 /** Writes that may store a job ask for Mgmt, which overrides `RejectJobRegistration`. The manual says so above its table. */
-const REGISTRATION_OVERRIDE = /^PUT \/v1\/(jobs|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
+const REGISTRATION_OVERRIDE =
+  /^PUT \/v1\/(jobs|app\/:name\/(releases|start)|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
 
 /** These need a variable's event, a stored job with volumes, a plugin, a failed placement, or a node with allocations, which other tests set up. */
 const UNREACHED = [
@@ -166,6 +167,8 @@ const UNREACHED = [
   'PUT /v1/job/:id+/plan: read-job',
   'PUT /v1/node/:id/evict: read-job list',
   ...[
+    'app/:name/releases',
+    'app/:name/start',
     'deployment/fail/:id',
     'deployment/allocation-health/:id',
     ...['revert', 'scale', 'stable', 'periodic/force', 'dispatch', 'dispatch/payload'].map(

@@ -72,7 +72,7 @@ test('an unchanged job is a release only after a failure, and a change of env is
 });
 
 test('a refused cron job has a problem until the rule relents', async () => {
-  await region.release('one', { crons: [...'abcdefghijkl'] });
+  await region.release('one', { crons: 'abcdefghijkl'.split('') });
   refused = CRON;
   await expect(region.release('two')).rejects.toThrow('not now');
   await region.finish();
