@@ -18,7 +18,7 @@ beforeEach(() => {
       name: 'rule',
       admit: ({ job, operation }) => {
         if (job.id === 'shop') operations.push(operation);
-        return job.id === refused ? { refusals: ['not now'] } : {};
+        return job.id === refused ? { refusals: [`not now: ${region.random.uuid()}`] } : {};
       },
     },
   ]);
@@ -44,7 +44,10 @@ test('ten deployed releases outlast scaling, failures and collection, in a bound
     await region.finish(at < 11);
     await region.finish();
   }
-  for (const count of [2, 1, 2, 1, 2, 1, 0]) await region.scale(count);
+  for (const count of [2, 1, 2, 1, 2, 1, 0]) {
+    await region.scale(count);
+    await region.finish();
+  }
   await region.apps.stop(SHOP);
   await region.collect();
   const versions = jobVersions(region.state.snapshot(), SHOP).map(({ version }) => version);
@@ -69,7 +72,7 @@ test('an unchanged job is a release only after a failure, and a change of env is
 });
 
 test('a refused cron job has a problem until the rule relents', async () => {
-  await region.release('one', { crons: [...'abcdefghijkl'] });
+  await region.release('one', { crons: 'abcdefghijkl'.split('') });
   refused = CRON;
   await expect(region.release('two')).rejects.toThrow('not now');
   await region.finish();

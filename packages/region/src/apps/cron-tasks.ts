@@ -24,7 +24,7 @@ export const withCronTask = (app: AppRecord, task: StoredCronTask): AppRecord =>
 });
 
 /** Whether only earlier releases have the task. */
-export function isDropped({ releases }: AppRecord, name: string): boolean {
+function isDropped({ releases }: AppRecord, name: string): boolean {
   const [newest] = releases;
   const having = releases.filter(({ cronNames }) => cronNames.includes(name));
   const serving = newest?.isHandedIn === true ? servingRelease(releases) : undefined;
@@ -94,7 +94,10 @@ export function planCronTask({ app, isAppStopped, task, existing, wanted }: Cron
     !serving.cronNames.includes(task.name) &&
     (serving.isHandedIn || serving.kind === 'revert');
   const job = takesWanted ? wanted : existing;
-  const staysAway = task.state === 'removed' || (task.state === 'held' && !isAppStopped && isDropped(app, task.name));
+  const isOutdated =
+    serving?.isHandedIn === true && wanted === undefined && task.release !== NONE && task.release <= serving.version;
+  const staysAway =
+    task.state === 'removed' || (task.state === 'held' && !isAppStopped && (isOutdated || isDropped(app, task.name)));
   const isRemoved = job === undefined || isLacking || (staysAway && !takesWanted);
   const state = isPaused ? 'paused' : isRemoved ? 'removed' : isAppStopped ? 'held' : 'scheduled';
   const version = serving?.version ?? NONE;
