@@ -12,6 +12,7 @@ import {
   LayoutDashboard,
   ListChecks,
   Puzzle,
+  Rocket,
   Server,
   Waypoints,
   type LucideIcon,
@@ -96,6 +97,17 @@ export const BUILT_IN: readonly Section[] = [
     key: 'm',
     aliases: ['Monitor', 'Profile', 'Configuration'],
     page: later(async () => (await import('./pages/agent.js')).Agent),
+  },
+  {
+    group: 'Work',
+    title: 'Apps',
+    icon: Rocket,
+    href: '/apps',
+    aliases: ['Releases'],
+    page: later(async () => (await import('./pages/apps.js')).Apps),
+    more: {
+      '/apps/:id': later(async () => (await import('./pages/app.js')).App),
+    },
   },
   {
     group: 'Work',

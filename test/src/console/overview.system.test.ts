@@ -13,6 +13,7 @@ const SECTIONS = [
   'Topology',
   'Servers',
   'Agent',
+  'Apps',
   'Jobs',
   'Services',
   'Evaluations',

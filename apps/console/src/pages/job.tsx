@@ -1,5 +1,6 @@
 import type { Job as JobObject, JobHealth } from '@steppe/api';
 import type { ComponentChildren } from 'preact';
+import { Link } from 'wouter-preact';
 import { usePathname } from 'wouter-preact/use-browser-location';
 import { jobLink } from '../data/job-link.js';
 import type { Live } from '../data/live-query.js';
@@ -12,6 +13,7 @@ import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
 import { Tabs, useTab, type Tab } from '../parts/tabs.js';
+import { appLink } from './app/app-link.js';
 import { Allocations } from './job/allocations.js';
 import { Definition } from './job/definition.js';
 import { Deployments } from './job/deployments.js';
@@ -106,7 +108,16 @@ function Loaded({ of, job, live, health }: LoadedProps) {
 function factsOf(job: JobObject): readonly Fact[] {
   const { ID, Name, Type, Periodic, Namespace, NodePool, Version, Priority, SubmitTime, ParentID } = job;
   const kinds = [Type, ...(Periodic === null ? [] : ['periodic']), ...(isParameterized(job) ? ['parameterized'] : [])];
+  const app = job.Meta?.['steppe_deploy'] === 'true' ? ID : job.Meta?.['steppe_deploy_app'];
   return [
+    [
+      'App',
+      app && (
+        <Link key="app" href={appLink({ Name: app, Namespace })}>
+          {app}
+        </Link>
+      ),
+    ],
     ['ID', ID === Name ? undefined : ID],
     ['Type', kinds.join(', ')],
     ['Namespace', Namespace],

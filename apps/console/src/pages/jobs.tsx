@@ -11,8 +11,10 @@ import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
 import { UsageKey } from '../parts/usage/usage-bar.js';
+import { useApps } from './app/use-apps.js';
 import { healthIn, healthQuery, plainQuery, TYPES, type Asked } from './jobs/job-query.js';
 import { JobTable, type JobRow } from './jobs/job-table.js';
+import { withApps } from './jobs/with-apps.js';
 import { HEALTHS, NEEDS_ATTENTION } from './overview/job-problems.js';
 
 const STATUSES = ['running', 'pending', 'dead'];
@@ -36,7 +38,13 @@ export function Jobs() {
   const { text = '', status = '', type = '', namespace = '' } = asked;
   const { jobs, hasHealth } = useJobs(asked);
   const namespaces = useLive('/v1/namespaces');
-  const isStale = useOutage() !== undefined || jobs.problem !== undefined;
+  const apps = useApps(hasHealth ? namespace || '*' : undefined);
+  // Servers of earlier releases record no apps, and some tokens may only list jobs.
+  const knowsApps =
+    apps.status === 404 || apps.status === 403 || (apps.value !== undefined && apps.problem === undefined);
+  const isStale = useOutage() !== undefined || jobs.problem !== undefined || !knowsApps;
+  const isAsked = ({ app, Status }: JobRow): boolean =>
+    app === undefined || healthIn(asked) !== 'healthy' || Status === 'healthy';
   /** Changes a filter and returns to the first page. */
   const filterBy = (name: string) => (value: string) => change({ [name]: value, from: '' }, { replace: true });
   return (
@@ -83,7 +91,7 @@ export function Jobs() {
         {(rows) => (
           <>
             <JobTable
-              rows={rows}
+              rows={withApps(rows, apps.value).filter(isAsked)}
               hasHealth={hasHealth}
               isStale={isStale}
               isFiltered={FILTERS.some((name) => asked[name] !== undefined)}

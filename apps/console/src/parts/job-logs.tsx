@@ -23,11 +23,17 @@ const optionsOf = (names: readonly string[], chosen: string): readonly string[] 
 const hasFailed = ({ allocation }: LogSource<AllocationListStub>): boolean =>
   allocationStatus(allocation).tone === 'danger';
 
-const describe = (allocation: AllocationListStub): string =>
-  `${allocation.ID.slice(0, 8)} ${allocationStatus(allocation).label}, version ${allocation.JobVersion}, on ${allocation.NodeName}`;
+const describe = (allocation: AllocationListStub, label = `version ${allocation.JobVersion}`): string =>
+  `${allocation.ID.slice(0, 8)} ${allocationStatus(allocation).label}, ${label}, on ${allocation.NodeName}`;
+
+interface JobLogsProps {
+  readonly allocations: readonly AllocationListStub[];
+  /** For an app: the process and the release of each allocation, by its ID. */
+  readonly labels?: ReadonlyMap<string, string>;
+}
 
 /** The logs of a job's allocations in one view, in a card of its own. Its filters are in the address. */
-export function JobLogs({ allocations }: { readonly allocations: readonly AllocationListStub[] }) {
+export function JobLogs({ allocations, labels }: JobLogsProps) {
   const [{ log_group: group = '', log: task = '', log_alloc: allocationId = '' }, change] = useQuery();
   const [first, setFirst] = useState(0);
   const choose = (parts: Readonly<Record<string, string>>): void => {
@@ -56,7 +62,7 @@ export function JobLogs({ allocations }: { readonly allocations: readonly Alloca
     <>
       {groups.length === 0 ? null : (
         <Choice
-          name="Task group"
+          name={labels === undefined ? 'Task group' : 'Process'}
           options={groups}
           chosen={group}
           choose={(name) => choose({ log_group: name, log: '', log_alloc: '' })}
@@ -74,7 +80,7 @@ export function JobLogs({ allocations }: { readonly allocations: readonly Alloca
           )}
           {offered.map((allocation) => (
             <option key={allocation.ID} value={allocation.ID}>
-              {describe(allocation)}
+              {describe(allocation, labels?.get(allocation.ID))}
             </option>
           ))}
         </select>
@@ -102,8 +108,9 @@ export function JobLogs({ allocations }: { readonly allocations: readonly Alloca
   return (
     <Card title="Logs" isWide actions={paging ?? <span class="quiet">{counted(sources.length, 'task')}</span>}>
       <TaskLogs
-        name="Logs of the job"
-        view={JSON.stringify([allocations[0]?.JobID, allocations[0]?.Namespace, group, task, allocationId, from])}
+        name={labels === undefined ? 'Logs of the job' : 'Logs of the app'}
+        labels={labels}
+        view={JSON.stringify([allocations[0]?.Namespace, group, task, allocationId, from])}
         sources={shown.toReversed().toSorted((a, b) => Number(hasFailed(a)) - Number(hasFailed(b)))}
         showsSources
         filters={filters}

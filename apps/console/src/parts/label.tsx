@@ -6,7 +6,7 @@ const STATUSES: Readonly<Record<Tone, readonly string[]>> = {
   info: ['deploying', 'initializing', 'pending'],
   warning: ['blocked', 'degraded', 'disconnected', 'draining', 'ineligible', 'leaving', 'paused', 'unknown'],
   danger: ['down', 'failed', 'failing', 'failure', 'lost', 'unavailable', 'unhealthy'],
-  neutral: ['canceled', 'cancelled', 'complete', 'dead', 'left', 'stopped'],
+  neutral: ['canceled', 'cancelled', 'complete', 'dead', 'left', 'not deployed', 'stopped'],
 };
 const TONES = new Map(
   Object.entries(STATUSES).flatMap(([tone, statuses]) => statuses.map((status) => [status, tone as Tone])),

@@ -22,13 +22,17 @@ interface LogTailProps {
   readonly lines?: number;
 }
 
+/** The stack frames of Node.js itself would push the message of an error out of view. */
+const isInternalFrame = (text: string): boolean =>
+  text.trimStart().startsWith('at ') && text.includes('node:internal/');
+
 async function readTail(allocationId: string, task: string, signal: AbortSignal): Promise<readonly Line<LogType>[]> {
   for (const type of ['stderr', 'stdout'] as const) {
     const cursor = new LogCursor(TAIL_BYTES);
     const { text } = await cursor.advance((bytes) => readLogEnd({ allocationId, task, type }, bytes, signal));
     const buffer = new LineBuffer<LogType>();
     buffer.write(type, text);
-    const lines = buffer.lines.filter((line) => line.text.trim() !== '');
+    const lines = buffer.lines.filter((line) => line.text.trim() !== '' && !isInternalFrame(line.text));
     if (lines.length > 0) return lines;
   }
   return [];

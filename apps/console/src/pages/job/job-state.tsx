@@ -67,7 +67,7 @@ const idLink = (kind: string, id: string | undefined) =>
     </Link>
   );
 
-function Reason({ health }: { readonly health: JobHealth }) {
+export function Reason({ health }: { readonly health: JobHealth }) {
   const { Status, Reason: reason, Namespace, Since, AllocID, Task, EvalID, ChildID } = health;
   const child = ChildID && <Link href={jobLink({ ID: ChildID, Namespace })}>{ChildID}</Link>;
   const facts: readonly Fact[] = [

@@ -1,10 +1,10 @@
 import type { JobListStub } from '@steppe/api';
 import { CalendarClock } from 'lucide-preact';
-import { useEffect, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { equals } from '../../data/filter.js';
 import { jobLink } from '../../data/job-link.js';
+import { useEachOnce } from '../../data/use-each-once.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { Card } from '../../parts/card.js';
@@ -23,8 +23,16 @@ const PER_PAGE = 20;
 /** The allocations of larger jobs are too much to read for one number. */
 const MAX_ALLOCATIONS = 100;
 
+interface LaunchesProps {
+  readonly view: Pick<JobView, 'of' | 'job' | 'health'>;
+  readonly title?: string;
+}
+
 /** The jobs that a periodic or parameterized job has launched, with their results. */
-export function Launches({ view: { of, job, health } }: { readonly view: JobView }) {
+export function Launches({
+  view: { of, job, health },
+  title = isParameterized(job) ? 'Dispatched jobs' : 'Launches',
+}: LaunchesProps) {
   const [{ from = '' }] = useQuery();
   // The IDs of children sort by the time of their launch.
   const page = {
@@ -76,7 +84,6 @@ export function Launches({ view: { of, job, health } }: { readonly view: JobView
       },
     },
   ];
-  const title = isParameterized(job) ? 'Dispatched jobs' : 'Launches';
   return (
     <>
       <Card title={title}>
@@ -107,17 +114,8 @@ const runOf = ({ ID, ModifyIndex }: JobListStub): string => `${ModifyIndex} ${ID
 
 /** How long ended jobs have run, in milliseconds. Each is read once, one after another. */
 function useRunTimes(jobs: readonly JobListStub[]): (job: JobListStub) => number | undefined {
-  const [times, setTimes] = useState<ReadonlyMap<string, number | undefined>>(new Map());
-  const unread = jobs.find((job) => job.Status === 'dead' && sizeOf(job) <= MAX_ALLOCATIONS && !times.has(runOf(job)));
-  useEffect(() => {
-    if (unread === undefined) return;
-    const leave = new AbortController();
-    const { signal } = leave;
-    void client
-      .get('/v1/job/{id}/allocations', { id: unread.ID, namespace: unread.Namespace }, { signal })
-      .then(runTimeOf, () => undefined)
-      .then((ms) => signal.aborted || setTimes((before) => new Map(before).set(runOf(unread), ms)));
-    return () => leave.abort();
-  }, [unread && runOf(unread)]);
-  return (job) => times.get(runOf(job));
+  const ended = jobs.filter((job) => job.Status === 'dead' && sizeOf(job) <= MAX_ALLOCATIONS);
+  return useEachOnce(ended, runOf, ({ ID: id, Namespace: namespace }, signal) =>
+    client.get('/v1/job/{id}/allocations', { id, namespace }, { signal }).then(runTimeOf),
+  );
 }

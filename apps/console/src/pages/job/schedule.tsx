@@ -5,6 +5,7 @@ import { Moment } from '../../parts/moment.js';
 import { isParameterized } from './job-kind.js';
 
 interface ScheduleProps {
+  readonly title?: string;
   readonly job: Job;
   readonly config: PeriodicConfig;
   /** The next launch, in the job's time zone. */
@@ -28,7 +29,7 @@ export function Schedule(props: ScheduleProps) {
   const { Spec, Specs, TimeZone, ProhibitOverlap } = props.config;
   const expressions = [Spec, ...(Specs ?? [])].filter((text) => text !== '');
   return (
-    <Card title="Schedule">
+    <Card title={props.title ?? 'Schedule'}>
       <div class="job-schedule">
         <Facts
           isInline

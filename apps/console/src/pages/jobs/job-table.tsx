@@ -1,4 +1,4 @@
-import type { JobHealth } from '@steppe/api';
+import type { App, JobHealth } from '@steppe/api';
 import { Boxes } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { jobLink } from '../../data/job-link.js';
@@ -7,10 +7,17 @@ import { Label, toneOf } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { UsageBar } from '../../parts/usage/usage-bar.js';
 import { useJobUsage } from '../../parts/usage/use-usage.js';
+import { appLink } from '../app/app-link.js';
 import { HEALTHS } from '../overview/job-problems.js';
 
 /** A job with its health, or from a server of an earlier release with its plain status. */
-export type JobRow = Omit<JobHealth, 'Status' | 'Reason'> & { readonly Status: string; readonly Reason?: string };
+export type JobRow = Omit<JobHealth, 'Status' | 'Reason'> & {
+  readonly Status: string;
+  readonly Reason?: string;
+  readonly app?: App;
+};
+
+type Judged = Pick<JobRow, 'Status' | 'Reason' | 'Periodic' | 'ParameterizedJob'>;
 
 interface JobTableProps {
   readonly rows: readonly JobRow[];
@@ -24,7 +31,7 @@ const DEFAULT_PRIORITY = 50;
 const SETTLED: ReadonlySet<string> = new Set(['healthy', 'complete', 'stopped']);
 
 const nameOf = ({ Name, ID }: JobRow): string => Name ?? ID;
-const launches = ({ Periodic, ParameterizedJob }: JobRow): boolean => Periodic === true || ParameterizedJob === true;
+const launches = ({ Periodic, ParameterizedJob }: Judged): boolean => Periodic === true || ParameterizedJob === true;
 
 function typeOf({ Type, Periodic, ParameterizedJob }: JobRow): string {
   const traits = [...(Periodic === true ? ['periodic'] : []), ...(ParameterizedJob === true ? ['parameterized'] : [])];
@@ -32,7 +39,7 @@ function typeOf({ Type, Periodic, ParameterizedJob }: JobRow): string {
   return (Type === 'batch' && traits.length > 0 ? traits : [Type, ...traits]).join(', ');
 }
 
-function Health({ of: job, mayBeGreen }: { readonly of: JobRow; readonly mayBeGreen: boolean }) {
+export function Health({ of: job, mayBeGreen }: { readonly of: Judged; readonly mayBeGreen: boolean }) {
   const { Status, Reason = '' } = job;
   const tone = toneOf(Status);
   const isPlain = Reason === '' || (SETTLED.has(Status) && !launches(job));
@@ -62,6 +69,19 @@ const PRIORITY: Column<JobRow> = {
   isMinor: true,
 };
 
+const APP: Column<JobRow> = {
+  name: 'App',
+  by: ({ app }) => app?.Name ?? '',
+  show: ({ app }) =>
+    app === undefined ? (
+      <span class="quiet">{'\u2013'}</span>
+    ) : (
+      <Link href={appLink(app)} class="job-namespace" aria-label={`App ${app.Name}`}>
+        {app.Name}
+      </Link>
+    ),
+};
+
 export function JobTable({ rows, hasHealth, isStale, isFiltered }: JobTableProps) {
   const usageOf = useJobUsage(rows);
   const usage = (resource: 'CPU' | 'Memory'): Column<JobRow> => ({
@@ -85,6 +105,7 @@ export function JobTable({ rows, hasHealth, isStale, isFiltered }: JobTableProps
       by: ({ Status }) => (hasHealth ? HEALTHS.indexOf(Status) : Status),
       show: (job) => <Health of={job} mayBeGreen={hasHealth && !isStale} />,
     },
+    ...(rows.some(({ app }) => app !== undefined) ? [APP] : []),
     { name: 'Running', by: (job) => -(job.Running ?? 0), show: (job) => <Running of={job} />, isNumber: true },
     usage('CPU'),
     usage('Memory'),

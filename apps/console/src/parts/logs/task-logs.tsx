@@ -1,7 +1,7 @@
 import { UnexpectedResponse } from '@steppe/api';
 import { Lock } from 'lucide-preact';
-import type { ComponentChildren } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { createContext, type ComponentChildren } from 'preact';
+import { useContext, useEffect, useMemo, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { counted } from '../../data/units.js';
 import { problemOf } from '../../data/problem-of.js';
@@ -30,6 +30,8 @@ interface TaskLogsProps {
   readonly sources: readonly LogSource[];
   /** Whether each line names its allocation and task. */
   readonly showsSources?: boolean;
+  /** What a line shows in place of its task, by the ID of its allocation. */
+  readonly labels?: ReadonlyMap<string, string> | undefined;
   readonly filters: ComponentChildren;
   /** Shown without sources. */
   readonly nothing: string;
@@ -38,6 +40,21 @@ interface TaskLogsProps {
 }
 
 const Stream = ({ type }: FedLog) => <span class={`line-stream ${type}`}>{type}</span>;
+
+/** A label may become known after its lines have been drawn. */
+const Labels = createContext<TaskLogsProps['labels']>(undefined);
+
+function Source({ allocationId, task }: FedLog) {
+  const label = useContext(Labels)?.get(allocationId);
+  const id = allocationId.slice(0, 8);
+  // Phones show only the first part.
+  return (
+    <>
+      {label ?? id}
+      <span> {label === undefined ? task : id}</span>
+    </>
+  );
+}
 
 const SourceAndStream = (log: FedLog) => (
   <>
@@ -48,8 +65,7 @@ const SourceAndStream = (log: FedLog) => (
       title={`Task ${log.task} of allocation ${log.allocationId}`}
       tabIndex={-1}
     >
-      {log.allocationId.slice(0, 8)}
-      <span> {log.task}</span>
+      <Source {...log} />
     </Link>
     <Stream {...log} />
   </>
@@ -77,11 +93,27 @@ function problemsOf(failures: FeedState['failures']): readonly string[] {
 }
 
 /** Follows the logs of tasks. `?output=` selects stdout or stderr. */
-export function TaskLogs({ name, view, sources, showsSources = false, filters, nothing, children }: TaskLogsProps) {
+export function TaskLogs({
+  name,
+  view,
+  sources,
+  showsSources = false,
+  labels,
+  filters,
+  nothing,
+  children,
+}: TaskLogsProps) {
   const [{ output: asked }, change] = useQuery();
   const output = asked === 'stdout' || asked === 'stderr' ? asked : '';
   const key = `${view} ${output}`;
   const { lines, failures, isLoading } = useLogs(key, sources, output);
+  // Lines outlast their allocations, and each new map would draw all of them again.
+  const known = useMemo(() => new Map<string, string>(), [key]);
+  const followed = sources.map(({ allocation: { ID } }) => [ID, labels?.get(ID)] as const);
+  const shownLabels = useMemo(() => {
+    for (const [id, label] of followed) if (label !== undefined) known.set(id, label);
+    return labels && new Map(known);
+  }, [known, followed.join()]);
   if (failures.some(({ error }) => hasStatus(error, 403))) {
     return (
       <Empty icon={Lock} title="Your token does not allow reading logs.">
@@ -91,35 +123,40 @@ export function TaskLogs({ name, view, sources, showsSources = false, filters, n
       </Empty>
     );
   }
-  const longestTask = Math.max(0, ...sources.map(({ task }) => task.length));
+  const longestTask = Math.max(
+    0,
+    ...sources.map(({ allocation, task }) => (labels?.get(allocation.ID) ?? task).length),
+  );
   return (
     <div style={{ '--task-length': longestTask }}>
-      <LineView
-        name={name}
-        view={key}
-        lines={lines}
-        prefix={showsSources ? SourceAndStream : Stream}
-        marksLive={showsSources || output === ''}
-        folds={sources.length > 1}
-        problems={problemsOf(failures)}
-        nothing={sources.length === 0 ? nothing : isLoading ? 'Loading…' : 'No output yet.'}
-        filters={
-          <>
-            {filters}
-            <label>
-              Output{' '}
-              <select
-                value={output}
-                onChange={({ currentTarget }) => change({ output: currentTarget.value }, { replace: true })}
-              >
-                <option value="">both</option>
-                <option>stdout</option>
-                <option>stderr</option>
-              </select>
-            </label>
-          </>
-        }
-      />
+      <Labels.Provider value={shownLabels}>
+        <LineView
+          name={name}
+          view={key}
+          lines={lines}
+          prefix={showsSources ? SourceAndStream : Stream}
+          marksLive={showsSources || output === ''}
+          folds={sources.length > 1}
+          problems={problemsOf(failures)}
+          nothing={sources.length === 0 ? nothing : isLoading ? 'Loading…' : 'No output yet.'}
+          filters={
+            <>
+              {filters}
+              <label>
+                Output{' '}
+                <select
+                  value={output}
+                  onChange={({ currentTarget }) => change({ output: currentTarget.value }, { replace: true })}
+                >
+                  <option value="">both</option>
+                  <option>stdout</option>
+                  <option>stderr</option>
+                </select>
+              </label>
+            </>
+          }
+        />
+      </Labels.Provider>
       {children}
     </div>
   );

@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import type { App, JobHealth } from '@steppe/api';
+import { appHealth, healthFinder } from './app-health.js';
+
+const RELEASE = { Version: 3, Time: 10, Outcome: 'deployed' };
+const TASK = { Name: 'report', Problem: '' };
+const FAILING = { Status: 'failing', Reason: 'Exit Code: 1' };
+
+test.each<[string, string, object, object]>([
+  ['healthy', '', {}, { 'shop/run': FAILING, 'shop/release': { ...FAILING, SubmitTime: 9 } }],
+  ['failing', 'Exit Code: 1', {}, { shop: FAILING }],
+  ['degraded', 'Cron task "report": Exit Code: 1', {}, { 'shop/cron-report': FAILING }],
+  ['degraded', 'Cron task "report": refused', { CronTasks: [{ ...TASK, Problem: 'refused' }] }, {}],
+  ['degraded', 'Release step: Exit Code: 1', {}, { 'shop/release': { ...FAILING, SubmitTime: 11 } }],
+  ['degraded', 'The last release failed and was reverted', { Releases: [{ ...RELEASE, Automatic: true }] }, {}],
+  ['unknown', 'The health of one of its jobs is not known', {}, { 'shop/cron-report': { Namespace: 'other' } }],
+  ['not deployed', '', { Releases: [] }, {}],
+  ['stopped', '', { Stopped: true }, {}],
+])('an app is %s: %s', (status, reason, changes, jobs) => {
+  const app = { Name: 'shop', Namespace: 'default', Releases: [RELEASE], CronTasks: [TASK], ...changes };
+  const healths = Object.entries({ shop: {}, 'shop/cron-report': {}, ...jobs }).map(
+    ([ID, health]) => ({ ID, Namespace: 'default', Status: 'healthy', ...health }) as JobHealth,
+  );
+  expect(appHealth(app as unknown as App, healthFinder(healths))).toMatchObject({ status, reason });
+});

@@ -1,0 +1,4 @@
+import type { App } from '@steppe/api';
+
+export const appLink = ({ Name, Namespace }: Pick<App, 'Name' | 'Namespace'>): string =>
+  `/apps/${encodeURIComponent(Name)}@${encodeURIComponent(Namespace)}`;

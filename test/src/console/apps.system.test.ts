@@ -1,0 +1,118 @@
+import { beforeAll, expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
+import type { Locator, Page } from 'playwright-core';
+import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
+import { finished, runProgram, steppePath, type CommandResult } from '../kit/programs.js';
+import { setUpConsole } from './console-agent.js';
+import { PHONE } from './console-page.js';
+import { heading } from './page-actions.js';
+
+/** The console asks for what the user may see, and browsers report each refusal. */
+const expected = /status of 403/;
+
+const FILES = {
+  'package.json': JSON.stringify({
+    name: 'shop',
+    steppe: {
+      domain: 'shop.example.com',
+      release: 'echo migrated',
+      processes: { worker: 'node worker.js' },
+      cron: { report: { at: '0 3 29 2 *', run: 'echo no database >&2; exit 3' } },
+    },
+  }),
+  'server.js': `require('http').createServer((_, response) => response.end()).listen(process.env.PORT, () => console.log('listening'));`,
+  'worker.js': `console.log('working'); setInterval(() => {}, 1000);`,
+};
+
+const row = (page: Page, hasText: RegExp): Locator => page.getByRole('row').filter({ hasText });
+const open = (page: Page, name: string): Promise<void> => page.getByRole('link', { name, exact: true }).first().click();
+
+describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () => {
+  const { agent, visit } = setUpConsole({ flags: ['-acl-enabled'], jobs: [] });
+  const project = writeFiles(createTempDirectory(), FILES);
+  const steppe = (token: string, ...args: readonly string[]): Promise<CommandResult> =>
+    finished(
+      runProgram(steppePath, args, { cwd: project, environment: { STEPPE_ADDR: agent.url, STEPPE_TOKEN: token } }),
+    );
+  const secretOf = async (path: string, body?: object): Promise<string> =>
+    (await agent.put<{ readonly SecretID: string }>(path, body)).SecretID;
+  let ci = '';
+  const deploy = (): Promise<CommandResult> => steppe(ci, 'deploy', '-isolation=process', '-healthy-deadline=4m');
+
+  beforeAll(async () => {
+    const root = await secretOf('/v1/acl/bootstrap');
+    agent.token = root;
+    await agent.waitForNodes(1);
+    const { text } = await steppe(root, 'connection', 'export', '-app=shop');
+    ci = /"token": "(.+)"/.exec(text)?.[1] ?? text;
+    expect(await deploy()).toEqual({ code: 0, text: expect.any(String) });
+  });
+
+  const visitAs = (secret: string, path: string, use: (page: Page) => Promise<void>, options = {}): Promise<void> =>
+    visit(
+      path,
+      async (page) => {
+        await page.getByLabel('Secret ID').fill(secret);
+        await page.getByRole('button', { name: 'Sign in' }).click();
+        await use(page);
+      },
+      { ...options, expected },
+    );
+
+  test('is healthy until its cron task fails, in both lists and on its page', () =>
+    visitAs(ci, 'apps', async (page) => {
+      await row(page, /shop.*healthy.*shop\.example\.com.*v0/).waitFor();
+      await agent.put('/v1/job/shop%2Fcron-report/periodic/force');
+      await row(page, /^shop.*degraded.*Cron task "report".*Exit Code: 3/).waitFor();
+      await open(page, 'Jobs');
+      await heading(page, 'Jobs').waitFor();
+      await row(page, /degraded.*Cron task "report"/)
+        .getByRole('link', { name: 'App shop' })
+        .click();
+      await page.getByText('no database').waitFor();
+      await row(page, /^worker1 of 1/).waitFor();
+      await open(page, 'Cron tasks');
+      await row(page, /periodic-.*failing.*Exit Code: 3/).waitFor();
+    }));
+
+  test('names the process and the release in the logs of all its jobs, also on a phone', () =>
+    visitAs(
+      ci,
+      'apps/shop@default?tab=logs',
+      async (page) => {
+        const line = (hasText: RegExp): Locator => page.locator('.line-source').locator('..').filter({ hasText });
+        for (const text of [
+          /web v0.*listening/,
+          /worker v0.*working/,
+          /release v0.*migrated/,
+          /cron-report v0.*no database/,
+        ])
+          await line(text).waitFor();
+        await page.getByRole('combobox', { name: 'Process' }).selectOption('worker');
+        await line(/listening/).waitFor({ state: 'detached' });
+      },
+      PHONE,
+    ));
+
+  test('shows a failed release as it happens', () =>
+    visitAs(ci, 'apps/shop@default?tab=releases', async (page) => {
+      await row(page, /^v0.*serving/).waitFor();
+      writeFiles(project, { 'server.js': `throw new Error('broken')` });
+      expect((await deploy()).code).toBe(1);
+      await row(page, /^v1.*failed/).waitFor();
+      await row(page, /^v2.*automatic revert to v0/).waitFor();
+      await page.getByText(/1 (failed and )?was reverted/).waitFor();
+      await page.getByText(/Error: broken/).waitFor();
+    }));
+
+  test.each([
+    ['list-jobs', 'apps', /Your token does not allow this/],
+    ['list-jobs', 'apps/shop@default', /does not allow reading this app/],
+    ['read-job', 'apps/shop@default', /needs the capability list-jobs/],
+    ['read-job', 'apps/shop@default?tab=logs', /Your token does not allow reading logs/],
+  ])('says what a token with only %s may not see at %s', async (Name, path, text) => {
+    await agent.put(`/v1/acl/policy/${Name}`, { Name, Rules: `namespace "default" { capabilities = ["${Name}"] }` });
+    const secret = await secretOf('/v1/acl/token', { Type: 'client', Policies: [Name] });
+    await visitAs(secret, path, (page) => page.getByText(text).waitFor());
+  });
+});
