@@ -10,19 +10,22 @@ import type { DeployedApp } from '../record/app-state.js';
 import { META } from '../record/deployed-job.js';
 import { requireDerivable } from '../record/job-rights.js';
 import { sendHelper } from '../uploads/helper-files.js';
+import { requireVolumes } from '../volumes/own-volumes.js';
 import { awaitPlacement } from './await-rollout.js';
 import { awaitAllocation, hasEnded, hasStarted } from './batch-allocation.js';
 import { registerPart } from './register-job.js';
 import { copyValues } from './stored-env.js';
 
 /** The shell of the task knows where its files are. */
-const IN_TASK = 'helper=$1; shift; exec node "$NOMAD_TASK_DIR/$helper" run "$@"';
+const IN_TASK = 'helper=$1; shift; exec node "$NOMAD_TASK_DIR/$helper" "$@"';
 
 export interface OneOff {
   /** It has ended if it could not start. */
   readonly allocation: AllocationListStub;
   /** The command that runs these words in it, with `alloc exec`. A single word is a line for the shell. */
   readonly commandOf: (words: readonly string[]) => readonly string[];
+  /** The same for a role of the helper. It lacks the preloads of the app, which could write to its output. */
+  readonly helperCommandOf: (args: readonly string[]) => readonly string[];
 }
 
 /** Holds an allocation with the code, values and volumes of an app while `use` runs. @param memory - default: that of an instance */
@@ -34,6 +37,7 @@ export async function withOneOff<T>(
 ): Promise<T> {
   const { client, report } = session;
   requireDerivable(app.job).forEach(messagesTo(report, 'warning'));
+  requireVolumes(app, app.spec);
   const runtime = { ...app.spec.runtime, ...(memory !== undefined && { memory }) };
   const helper = await sendHelper(client);
   const parent = oneOffJob(runtime, helper);
@@ -46,7 +50,11 @@ export async function withOneOff<T>(
       all.find((each) => hasStarted(each) || hasEnded(each)),
     );
     const module = posix.relative('local', posix.join(HELPER_DIRECTORY, helper.module));
-    return await use({ allocation, commandOf: (words) => ['/bin/sh', '-c', IN_TASK, 'sh', module, ...words] });
+    return await use({
+      allocation,
+      commandOf: (words) => ['/bin/sh', '-c', IN_TASK, 'sh', module, 'run', ...words],
+      helperCommandOf: (args) => ['/bin/sh', '-c', `unset NODE_OPTIONS; ${IN_TASK}`, 'sh', module, ...args],
+    });
   } finally {
     // A failed command must not stay as a failing job. Without this, the task ends by itself.
     await client.delete('/v1/job/{id}', { id }).catch(() => undefined);

@@ -24,10 +24,13 @@ export function holdAllocation(): void {
 }
 
 /** @param words - a program with its arguments, or one line for the shell */
-export async function runHeld(helper: string, [program = '', ...args]: readonly string[]): Promise<number> {
-  const socket = await connectToTask();
-  const code = await (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args));
+export const runHeld = (helper: string, [program = '', ...args]: readonly string[]): Promise<number> =>
+  whileHeld(() => (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args)));
 
+/** @param work - returns an exit code */
+export async function whileHeld(work: () => number | Promise<number>): Promise<number> {
+  const socket = await connectToTask();
+  const code = await work();
   await new Promise((resolve) => socket.write(`${code}`, resolve));
   return code;
 }

@@ -1,10 +1,11 @@
 // The helper that `steppe deploy` uploads beside an app that needs it. As a preload, it prepares the app's process. As the main
 // module, it serves a site or runs a command. It runs on the node, so it may import only this directory and `mrmime`.
 import { fileURLToPath } from 'node:url';
-import { holdAllocation, runHeld } from './held-allocation.js';
+import { holdAllocation, runHeld, whileHeld } from './held-allocation.js';
 import { servePreviousAssets } from './previous-assets.js';
 import { runManager, runShell } from './run-command.js';
 import { serveSite } from './serve-site.js';
+import { transferVolume } from './volume-files.js';
 import { linkVolumes } from './volume-links.js';
 
 const { NOMAD_TASK_DIR: local = '.', STEPPE_APP_LINKS: links, STEPPE_APP_ASSETS: assets } = process.env;
@@ -22,4 +23,5 @@ if (main === self) {
   else if (role === 'manager') void runManager(self, first, rest).then(exit);
   else if (role === 'hold') holdAllocation();
   else if (role === 'run') void runHeld(self, args).then(exit);
+  else if (role === 'save' || role === 'restore') void whileHeld(() => transferVolume(role, first, rest)).then(exit);
 }

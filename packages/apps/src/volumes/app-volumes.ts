@@ -1,19 +1,25 @@
 import type { ApiClient, HostVolumeStub } from '@steppe/api';
+import { statusOf } from '@steppe/api/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 import { attributes, block, constraint } from '../jobs/hcl-text.js';
-import type { AppSpec, Runtime, Strings, VolumeMount } from '../record/app-spec.js';
+import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { untilReady } from './host-volumes.js';
+import { problemText, volumeProblem } from './own-volumes.js';
+import { chooseSource, keyOf, volumePrefix, volumesNamed } from './volume-names.js';
+
+export { judgeVolumes } from './own-volumes.js';
+export { volumePrefix } from './volume-names.js';
 
 /** The user of sandboxed tasks. */
 const NOBODY = '65534';
+/** How many volumes that an app no longer mounts stay in its record. */
+const MAX_FORMER = 20;
 const OF_THE_SANDBOX = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
-
-/** Policies can name only letters, digits and hyphens. The names after it have no `--`, so no two apps share a volume. */
-export const volumePrefix = (app: string): string => `steppe-${app}--`;
 
 export interface VolumePlan {
   readonly mounts: readonly VolumeMount[];
@@ -23,7 +29,7 @@ export interface VolumePlan {
 }
 
 /** @param volumes - the setting: absolute paths, directories of the project or `~`, by name */
-export function planVolumes({ name: app }: Pick<AppState, 'name'>, volumes: Strings): VolumePlan {
+export function planVolumes(app: AppState, volumes: Strings, isStaged = false): VolumePlan {
   const all = Object.entries(volumes).map(([name, given]) => {
     const path = posix.normalize(given).replace(/\/$/, '');
     if (name.includes('--'))
@@ -36,7 +42,7 @@ export function planVolumes({ name: app }: Pick<AppState, 'name'>, volumes: Stri
     return {
       name,
       path,
-      source: `${volumePrefix(app)}${name}`,
+      source: chooseSource(app, name, isStaged),
       destination: path.startsWith('/') ? path : `/volumes/${name}`,
     };
   });
@@ -94,30 +100,67 @@ export function createVolume(client: ApiClient, { name, requirements, nodeId }: 
   });
 }
 
-/** Creates those of an app's volumes that do not exist, all on one node. */
-export async function ensureVolumes({ client, report }: Session, _app: AppState, runtime: Runtime): Promise<void> {
-  if (runtime.volumes.length === 0) return;
-  const list = (): Promise<readonly HostVolumeStub[]> =>
-    withErrorPrefix('Error listing the volumes: ', () => listAppVolumes(client, volumePrefix(runtime.name)));
-  const known = await list();
-  let nodeId = known.find(({ Name }) => runtime.volumes.some(({ source }) => source === Name))?.NodeID;
-  for (const { source: name } of runtime.volumes.filter(({ source }) => !known.some(({ Name }) => Name === source))) {
+/** Creates the volumes that an app lacks, all on one node, and records them. Its plan has allowed the losses that `app` shows. */
+export async function ensureVolumes(session: Session, app: AppState, runtime: Runtime): Promise<void> {
+  const { client, report } = session;
+  const sources = runtime.volumes.map(({ source }) => source);
+  if (sources.length === 0) return;
+  // A build can take minutes.
+  let now = await withCurrentVolumes(client, app);
+  const lost = sources.flatMap((source) => {
+    const problem = volumeProblem(now, source);
+    if (problem !== undefined && (problem.kind === 'duplicate' || volumeProblem(app, source) === undefined))
+      throw appError('APP_REFUSED', problemText(problem));
+    return problem?.kind === 'unavailable' ? volumesNamed(now, source) : [];
+  });
+  for (const volume of lost) await giveUp(session, volume);
+  now = await recordVolumes(client, { ...now, volumes: now.volumes?.filter((each) => !lost.includes(each)) }, sources);
+  const absent = sources.filter((source) => volumesNamed(now, source).length === 0);
+  if (absent.length === 0) return;
+  let nodeId = now.volumes?.find(({ Name }) => sources.includes(Name))?.NodeID;
+  for (const name of absent) {
     nodeId = await createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
-    messagesTo(
-      report,
-      'notice',
-    )(
-      `Created the empty volume ${name} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`,
-    );
+    const message = `Created the empty volume ${name} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`;
+    report({ type: 'notice', message });
   }
-  const all = await list();
-  const twice = runtime.volumes.find(({ source }) => all.filter(({ Name }) => Name === source).length > 1);
-  // Two first deployments at once can cause this.
-  if (twice !== undefined)
+  now = await withCurrentVolumes(client, now);
+  // Servers without records let two first deployments create one each.
+  const [problem] = sources.flatMap((source) => volumeProblem(now, source) ?? []);
+  if (problem !== undefined) throw appError('APP_REFUSED', problemText(problem));
+  await recordVolumes(client, now, sources);
+}
+
+const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
+  ...app,
+  volumes: await withErrorPrefix('Error listing the volumes: ', () => listAppVolumes(client, volumePrefix(app.name))),
+});
+
+/** An entry without an ID lets the servers create that volume. */
+async function recordVolumes(client: ApiClient, app: AppState, sources: readonly string[]): Promise<AppState> {
+  const Volumes = [
+    ...sources.map((Source) => {
+      const { ID = '', NodeID = '' } = volumesNamed(app, Source)[0] ?? {};
+      return { Name: keyOf(Source), Source, ID, NodeID };
+    }),
+    ...app.record.Volumes.filter(({ Source, ID }) => ID !== '' && !sources.includes(Source)).slice(0, MAX_FORMER),
+  ];
+  if (!app.isRecorded || isDeepStrictEqual(Volumes, app.record.Volumes)) return app;
+  await client.put('/v1/app/{name}', { name: app.name }, { Volumes });
+  return { ...app, record: { ...app.record, Volumes } };
+}
+
+/** Its node may return, and must not offer it then. With `force`, no file is deleted. */
+async function giveUp({ client, report }: Session, { ID: id, Name, Namespace, NodeID }: HostVolumeStub): Promise<void> {
+  const { HostPath } = await client.get('/v1/volume/host/{id}', { id });
+  await client.delete('/v1/volume/host/{id}', { id, force: true }).catch((cause: unknown) => {
+    if (statusOf(cause) !== 403) throw cause;
     throw appError(
       'APP_REFUSED',
-      `Several nodes have a volume ${twice.source}, so the data would be split. Find them with \`steppe volume status -type=host\`, and delete the spare ones.`,
+      `This token may not give up the volume ${Name}. Run \`steppe volume delete -type=host -force -namespace=${Namespace} ${id}\` with another, and deploy again.`,
     );
+  });
+  const message = `Gave up the volume ${Name} on node ${NodeID.slice(0, 8)}. Any files stay in ${HostPath} there.`;
+  report({ type: 'notice', message });
 }
 
 /** A volume as a file for `steppe volume create`. */
@@ -128,16 +171,3 @@ export const volumeText = (name: string, requirements: Requirements): string =>
     block('capability', attributes({ access_mode: 'single-node-multi-writer', attachment_mode: 'file-system' })),
     block('parameters', attributes({ mode: '0700', uid: NOBODY, gid: NOBODY })),
   ].join('\n\n')}\n`;
-
-/** Part of a plan. @returns warnings */
-export const judgeVolumes = (
-  app: AppState,
-  { runtime }: AppSpec,
-  _options: { readonly allowsNew: boolean },
-): readonly string[] =>
-  (app.spec?.runtime.volumes ?? [])
-    .filter((old) => !runtime.volumes.some(({ source }) => source === old.source))
-    .map(
-      ({ source }) =>
-        `the app no longer mounts the volume ${source}. Its data stays until you delete it with \`steppe volume delete\``,
-    );

@@ -1,126 +1,100 @@
-import type { AllocationListStub, ApiClient, Job } from '@steppe/api';
-import { unlessDenied } from '@steppe/api/internal';
-import {
-  codeOf,
-  CRON_PREFIX,
-  listAddresses,
-  listAppVolumes,
-  listParts,
-  partId,
-  rightsOf,
-  runningProcesses,
-  specOfJob,
-  volumePrefix,
-  warnOfFaultyHelper,
-  warnUnlessServed,
-  type Part,
-} from '@steppe/apps/internal';
-import { isDeepStrictEqual } from 'node:util';
+import type { ApiClient, Job } from '@steppe/api';
+import { readAppStatus, warnOfFaultyHelper, warnUnlessServed, type AppStatus } from '@steppe/apps/internal';
+import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
+import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
+import { buildJobFailureSections } from '../job/job-failures.js';
 import { defineCommand } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
-import { COMMON_FLAGS, findApp } from './find-app.js';
+import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
 
 export const appStatus = defineCommand({
-  flags: COMMON_FLAGS,
+  flags: { ...COMMON_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
-  help: 'Shows the version, addresses, processes, release step, cron tasks and volumes of an app.',
+  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, processes, release step, cron tasks and volumes.',
   run: async ({ flags, io }) => {
-    const {
-      client,
-      name,
-      app: { job, spec },
-    } = await findApp(flags, io);
-    const [allocs, deployment, parts, addresses] = await Promise.all([
-      client.get('/v1/job/{id}/allocations', { id: name }),
-      client.get('/v1/job/{id}/deployment', { id: name }),
-      listParts(client, name),
-      listAddresses(client, name),
-    ]);
-    const domains = spec.domains.map((domain) => `https://${domain}`);
-    const step = parts.find(({ ID }) => ID === partId(name, 'release'));
-    const facts = [
-      ['Name', name],
-      ['Namespace', job.Namespace],
-      ['Version', `${job.Version}, submitted ${formatTime(job.SubmitTime)}`],
-      [
-        'Rollout',
-        job.Stop ? 'The app is stopped' : deployment?.JobVersion === job.Version ? deployment.StatusDescription : '',
-      ],
-      ['Addresses', [...domains, ...addresses].join(', ')],
-      ['Release Step', step === undefined ? '' : await describeRun(client, step)],
-    ] as const;
-    const sections = [
-      formatKeyValues(facts.filter(([, value]) => value !== '')),
-      formatTable(
-        ['Process', 'Running', 'Desired', 'Versions'],
-        runningProcesses(spec).length === 0 ? [] : processRows(job, allocs),
-      ),
-      formatTable(['Cron Task', 'Schedule', 'Release', 'Last Run'], await cronRows(client, job, parts)),
-      formatTable(['Volume', 'Mounted At', 'Node', 'State'], await volumeRows(client, job)),
-    ];
-    io.writeOut(`${sections.filter((section) => section !== '').join('\n\n')}\n`);
-    warnOfFaultyHelper(job, warnTo(io));
-    if (domains.length > 0) await warnUnlessServed(client, job.Namespace, warnTo(io));
+    const identity = chooseApp(flags, io);
+    const { client } = identity;
+    const app = await readChosenApp(identity, io);
+    const { job } = app;
+    const status = await readAppStatus(client, app);
+    const sections =
+      flags.json === true
+        ? [JSON.stringify(status, null, 4)]
+        : job === undefined
+          ? [factsOf(status, []), ...tablesOf(status)]
+          : await describeDeployed(client, status, job);
+    io.writeOut(`${sections.filter((text) => text !== '').join('\n\n')}\n`);
+    if (job !== undefined) warnOfFaultyHelper(job, warnTo(io));
+    if (status.Domains.length > 0) await warnUnlessServed(client, app.namespace, warnTo(io));
     return 0;
   },
 });
 
-const processRows = ({ TaskGroups, Stop }: Job, allocs: readonly AllocationListStub[]): readonly string[][] =>
-  (TaskGroups ?? []).map(({ Name, Count }) => {
-    const running = allocs.filter(
-      (each) =>
-        each.TaskGroup === Name && each.DesiredStatus === 'run' && each.TaskStates?.['app']?.State === 'running',
-    );
-    return [
+/** Adds the rollout and the failures of the service, as `job status` shows them. */
+async function describeDeployed(client: ApiClient, status: AppStatus, job: Job): Promise<readonly string[]> {
+  const [allocs, evals, deployment] = await Promise.all([
+    client.get('/v1/job/{id}/allocations', { id: job.ID }),
+    client.get('/v1/job/{id}/evaluations', { id: job.ID }),
+    client.get('/v1/job/{id}/deployment', { id: job.ID }),
+  ]);
+  const rollout = deployment?.JobVersion === job.Version ? deployment.StatusDescription : '';
+  return [
+    factsOf(status, [
+      ['Version', `${job.Version}, submitted ${formatTime(job.SubmitTime)}`],
+      ['Rollout', job.Stop ? 'The app is stopped' : rollout],
+    ]),
+    ...tablesOf(status),
+    ...(await buildJobFailureSections(
+      client,
+      { job, allocs, evals, deployment },
+      { isVerbose: false, nowMs: Date.now() },
+    )),
+  ];
+}
+
+function factsOf(status: AppStatus, ofJob: readonly (readonly [string, string])[]): string {
+  const { Serving, NewestRelease: newest, Stopped, ReleaseStep } = status;
+  const other =
+    newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
+  const facts = [
+    ['Name', status.Name],
+    ['Namespace', status.Namespace],
+    ['Health', status.Health],
+    ['Release', `${Serving ?? 'none'} serves${other}`],
+    ...ofJob,
+    ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...status.Addresses].join(', ')],
+    ['Release Step', ReleaseStep === null ? '' : runText(ReleaseStep)],
+  ] as const;
+  return formatKeyValues(facts.filter(([, value]) => value !== ''));
+}
+
+const tablesOf = ({ Processes, CronTasks, Volumes, Problems }: AppStatus): readonly string[] => [
+  formatTable(
+    ['Process', 'Running', 'Desired', 'Releases'],
+    Processes.map(({ Name, Running, Desired, Releases }) => [
       Name,
-      `${running.length}`,
-      `${Stop ? 0 : Count}`,
-      [...new Set(running.map(({ JobVersion }) => JobVersion))].join(', ') || '-',
-    ];
-  });
+      `${Running}`,
+      `${Desired}`,
+      Releases.map((each) => each ?? 'unknown').join(', ') || '-',
+    ]),
+  ),
+  formatTable(
+    ['Cron Task', 'Schedule', 'Release', 'Last Run'],
+    CronTasks.map(({ Name, Schedule, Release, Paused, LastRun }) => [
+      Name,
+      Paused ? 'paused' : Schedule || '-',
+      `${Release ?? 'unknown'}`,
+      runText(LastRun),
+    ]),
+  ),
+  formatTable(
+    ['Volume', 'Mounted At', 'Node', 'State'],
+    Volumes.map(({ Source, Path, NodeID, State }) => [Source, Path, NodeID.slice(0, 8) || '-', State]),
+  ),
+  Problems.length === 0 ? '' : section('Problems', Problems.map(({ Message }) => `* ${oneLine(Message)}`).join('\n')),
+];
 
-function cronRows(client: ApiClient, job: Job, parts: readonly Part[]): Promise<readonly string[][]> {
-  const prefix = partId(job.ID, CRON_PREFIX);
-  const registered = parts.filter(({ ID, ParentID, Stop }) => ID.startsWith(prefix) && ParentID === '' && !Stop);
-  const names = new Set([...Object.keys(specOfJob(job).cron), ...registered.map(({ ID }) => ID.slice(prefix.length))]);
-  return Promise.all(
-    [...names].map(async (name) => {
-      const id = `${prefix}${name}`;
-      if (!registered.some(({ ID }) => ID === id)) return [name, '-', 'not registered; deploy again', '-'];
-      const cron = await client.get('/v1/job/{id}', { id });
-      const [last] = parts.filter(({ ParentID }) => ParentID === id).toSorted((a, b) => b.CreateIndex - a.CreateIndex);
-      const release = isDeepStrictEqual(releaseOf(cron), releaseOf(job)) ? 'current' : 'another; deploy again';
-      return [
-        name,
-        cron.Periodic?.Specs?.join(', ') ?? '',
-        release,
-        last === undefined ? '-' : await describeRun(client, last),
-      ];
-    }),
-  );
-}
-
-async function describeRun(client: ApiClient, { ID: id, SubmitTime, Status }: Part): Promise<string> {
-  const [last] = (await client.get('/v1/job/{id}/allocations', { id })).toSorted(
-    (a, b) => b.CreateIndex - a.CreateIndex,
-  );
-  return `${Status === 'pending' ? Status : (last?.ClientStatus ?? Status)}, started ${formatTime(SubmitTime)}`;
-}
-
-async function volumeRows(client: ApiClient, job: Job): Promise<readonly string[][]> {
-  const volumes = rightsOf(job).volumes;
-  const known = volumes.length === 0 ? [] : await unlessDenied(listAppVolumes(client, volumePrefix(job.ID)));
-  return volumes.map(({ source, destination }) => {
-    const volume = known?.find(({ Name }) => Name === source);
-    return [
-      source,
-      destination,
-      volume?.NodeID.slice(0, 8) ?? '-',
-      volume?.State ?? (known === undefined ? 'unknown' : 'missing'),
-    ];
-  });
-}
-
-const releaseOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];
+const runText = (run: AppStatus['ReleaseStep']): string =>
+  run === null ? '-' : `${run.Status}, started ${formatTime(run.Time)}`;

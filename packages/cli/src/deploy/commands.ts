@@ -4,6 +4,7 @@ export const DEPLOY_GROUP: CommandGroup = {
   synopses: {
     app: 'manage an app that `steppe deploy` has created',
     'app env': 'manage the stored environment of an app',
+    'app volume': 'move the files of the volumes of an app',
     ingress: 'manage the proxy that serves the domains of apps',
   },
   commands: [
@@ -31,6 +32,16 @@ export const DEPLOY_GROUP: CommandGroup = {
       name: 'app env unset',
       synopsis: 'remove values, and roll that out',
       load: async () => (await import('../app/app-env.js')).appEnvUnset,
+    },
+    {
+      name: 'app list',
+      synopsis: 'list apps with their health',
+      load: async () => (await import('../app/app-list.js')).appList,
+    },
+    {
+      name: 'app logs',
+      synopsis: 'show the output of all jobs of an app',
+      load: async () => (await import('../app/app-logs.js')).appLogs,
     },
     {
       name: 'app releases',
@@ -69,13 +80,23 @@ export const DEPLOY_GROUP: CommandGroup = {
     },
     {
       name: 'app status',
-      synopsis: 'show the processes, cron tasks, volumes and addresses of an app',
+      synopsis: 'show the health, processes, cron tasks, volumes and addresses of an app',
       load: async () => (await import('../app/app-status.js')).appStatus,
     },
     {
       name: 'app stop',
       synopsis: 'stop all processes and cron tasks of an app',
       load: async () => (await import('../app/app-changes.js')).appStop,
+    },
+    {
+      name: 'app volume restore',
+      synopsis: 'fill a volume from an archive',
+      load: async () => (await import('../app/app-volume.js')).appVolumeRestore,
+    },
+    {
+      name: 'app volume save',
+      synopsis: 'save the files of a volume as an archive',
+      load: async () => (await import('../app/app-volume.js')).appVolumeSave,
     },
     {
       name: 'ingress disable',

@@ -1,5 +1,5 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
-import { distinctCapabilities } from '@steppe/domain/internal';
+import { distinctCapabilities, parseAppVolume } from '@steppe/domain/internal';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { makeDirectoryDurably, rateLimitedLogger, replaceFile, requireMounts } from '@steppe/runtime/internal';
@@ -164,6 +164,8 @@ export class HostVolumeManager {
     const plugin = this.#deps.plugins.find(({ id }) => id === pluginId);
     if (plugin === undefined) throw new Error(`this node has no volume plugin "${pluginId}"`);
     if (step === 'keep' && (await stat(hostPath).catch(() => undefined)) === undefined) {
+      if (pluginId === 'mkdir' && parseAppVolume(name) !== undefined)
+        throw new Error(`the directory ${hostPath} is missing, and an app must not start on an empty one`);
       this.#deps.logger.warn('volume data is missing; recreating the volume empty', {
         volume_id: volume.id,
         path: hostPath,

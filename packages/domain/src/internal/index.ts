@@ -145,6 +145,7 @@ export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.j
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';
+export { parseAppVolume } from '../volume/app-volume-name.js';
 export { INGRESS_JOB, isIngress } from '../job/ingress.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { encodeNamespace } from '../namespace/namespace.js';

@@ -26,6 +26,7 @@ import {
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
+import { appVolumeProblem } from './app-volume-guard.js';
 import { deleteVolume } from './volume-claims.js';
 import { roomProblem } from './volume-limits.js';
 import { updateProblem, volumeProblem } from './volume-problems.js';
@@ -133,6 +134,8 @@ export class HostVolumes {
         throw refused(`volume ${goQuote(volume.name)} is in nonexistent namespace ${goQuote(volume.namespace)}`);
       }
       if (known !== undefined) requireUpdate(tx, known, volume);
+      const danger = known ? undefined : appVolumeProblem(tx, volume, (node) => isUp(tx.get(NODES, node)));
+      if (danger !== undefined) throw refused(danger);
       const { nodeId, nodePool } = known ?? nodeForVolume(tx, volume);
       const row = {
         ...volume,

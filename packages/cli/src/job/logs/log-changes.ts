@@ -19,8 +19,9 @@ interface NodeChanges {
 }
 
 const nameOf = ({ query: { id, task, type } }: LogSource): string => `${id}/${task}.${type}`;
+const streamOf = ({ nodeId, jobId }: LogSource): string => `${nodeId} ${jobId}`;
 
-/** Learns from one stream for each node which logs have changed, so that silent logs need no requests. */
+/** Learns from one stream for each node and job which logs have changed, so that silent logs need no requests. */
 export class LogChanges {
   readonly #requests: Requests;
   readonly #clock: Clock;
@@ -33,12 +34,12 @@ export class LogChanges {
 
   /** Opens the node's stream if it can. @param onChange - is also called when the reports begin and when they end */
   listen(source: LogSource, onChange: () => void): void {
-    const node: NodeChanges = this.#nodes.get(source.nodeId) ?? {
+    const node: NodeChanges = this.#nodes.get(streamOf(source)) ?? {
       listeners: new Map(),
       reported: new Set(),
       nextAttemptMs: 0,
     };
-    this.#nodes.set(source.nodeId, node);
+    this.#nodes.set(streamOf(source), node);
     const name = nameOf(source);
     // A change may have been reported between the caller's last read and this call.
     if (!node.listeners.has(name) && node.reported.has(name)) onChange();
@@ -48,15 +49,15 @@ export class LogChanges {
 
   /** Closes the node's stream if this was its last log. */
   forget(source: LogSource): void {
-    const node = this.#nodes.get(source.nodeId);
+    const node = this.#nodes.get(streamOf(source));
     node?.listeners.delete(nameOf(source));
     if (node?.listeners.size !== 0) return;
     node.stream?.abort();
-    this.#nodes.delete(source.nodeId);
+    this.#nodes.delete(streamOf(source));
   }
 
   isReported(source: LogSource): boolean {
-    return this.#nodes.get(source.nodeId)?.reported.has(nameOf(source)) === true;
+    return this.#nodes.get(streamOf(source))?.reported.has(nameOf(source)) === true;
   }
 
   async #follow(node: NodeChanges, { query: { id, namespace } }: LogSource): Promise<void> {

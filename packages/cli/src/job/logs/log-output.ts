@@ -15,8 +15,24 @@ export interface LogOutput {
 const ESCAPE = '\u001b';
 const TASK_COLOURS = new RegExp(`${ESCAPE}\\[[\\d;]{0,64}m`, 'g');
 
-export function createLogOutput({ query }: LogSource, io: CliIo, isColoured: boolean): LogOutput {
-  const name = oneLine(`${query.id.slice(0, 8)} ${query.task}${query.type === 'stderr' ? ' stderr' : ''}`);
+export function createLogOutput(source: LogSource, io: CliIo, isColoured: boolean): LogOutput {
+  let name = source.name();
+  let output = namedOutput(source, io, isColoured);
+  return {
+    write: (bytes) => {
+      if (source.name() !== name) {
+        output.flush();
+        [name, output] = [source.name(), namedOutput(source, io, isColoured)];
+      }
+      return output.write(bytes);
+    },
+    flush: () => output.flush(),
+    notify: (text) => output.notify(text),
+  };
+}
+
+function namedOutput({ query, name: currentName }: LogSource, io: CliIo, isColoured: boolean): LogOutput {
+  const name = oneLine(`${currentName()}${query.type === 'stderr' ? ' stderr' : ''}`);
   const tags = new OriginTags(name, { isJson: false });
   // Green to cyan: red would look like an error.
   const coloured = `${ESCAPE}[${32 + (Number.parseInt(query.id.slice(0, 8), 16) % 5)}m[${name}]${ESCAPE}[0m`;

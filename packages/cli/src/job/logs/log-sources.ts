@@ -5,6 +5,9 @@ type LogType = 'stdout' | 'stderr';
 
 export interface LogSource {
   readonly query: { readonly id: string; readonly namespace: string; readonly task: string; readonly type: LogType };
+  /** What its lines begin with. It can change, as when an update keeps the allocation. */
+  readonly name: () => string;
+  readonly jobId: string;
   readonly nodeId: string;
   readonly nodeName: string;
   /** Empty while the task may write. Otherwise it differs for each time that the task has ended. */
@@ -14,6 +17,7 @@ export interface LogSource {
 export interface LogSelection {
   readonly task: string | undefined;
   readonly types: readonly LogType[];
+  readonly nameOf: (alloc: AllocationListStub, task: string) => string;
 }
 
 /** The logs of the tasks that have started, by a unique key; those of older allocations first. */
@@ -23,13 +27,21 @@ export function logSources(
 ): ReadonlyMap<string, LogSource> {
   const sources = new Map<string, LogSource>();
   for (const alloc of allocs.toSorted((a, b) => a.CreateIndex - b.CreateIndex)) {
-    const { ID: id, Namespace: namespace, NodeID: nodeId, NodeName: nodeName } = alloc;
+    const { ID: id, Namespace: namespace, JobID: jobId, NodeID: nodeId, NodeName: nodeName } = alloc;
     for (const [task, { State, StartedAt, FinishedAt }] of Object.entries(alloc.TaskStates ?? {})) {
       const hasStarted = State === 'running' || Date.parse(StartedAt ?? '') > 0;
       if (!hasStarted || (wanted.task ?? task) !== task) continue;
       const end = State === 'dead' || isClientTerminal(alloc) ? `${State} ${FinishedAt}` : '';
+      const name = (): string => wanted.nameOf(alloc, task);
       for (const type of wanted.types) {
-        sources.set(`${id} ${type} ${task}`, { query: { id, namespace, task, type }, nodeId, nodeName, end });
+        sources.set(`${id} ${type} ${task}`, {
+          query: { id, namespace, task, type },
+          name,
+          jobId,
+          nodeId,
+          nodeName,
+          end,
+        });
       }
     }
   }

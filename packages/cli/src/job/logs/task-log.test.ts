@@ -42,7 +42,11 @@ function follow({ isOldNode = false } = {}) {
   const deps = { requests, changes: new LogChanges(requests, clock), clock, output, signal: stop.signal };
   for (const id of ids) {
     const query = { id, namespace: 'default', task: 'main', type: 'stdout' } as const;
-    void new TaskLog({ query, nodeId: 'n', nodeName: 'n', end: '' }, undefined, deps).follow();
+    void new TaskLog(
+      { query, name: () => '', jobId: 'j', nodeId: 'n', nodeName: 'n', end: '' },
+      undefined,
+      deps,
+    ).follow();
   }
   /** Counts the requests of the next seconds, and the streams that are open afterwards. */
   const during = async (seconds: number) => {

@@ -1,0 +1,21 @@
+import type { AllocationListStub, ApiClient } from '@steppe/api';
+
+type Allocs = readonly AllocationListStub[];
+
+/** The name of an app has no character that a pattern would take for more. */
+const queryOf = (app: string): { readonly filter: string } => ({
+  filter: `JobID matches "^${app}($|/release$|/run/|/cron-)"`,
+});
+
+/** Those of all jobs of an app. It needs only `read-job`. */
+export const listAppAllocations = (client: ApiClient, app: string): Promise<Allocs> =>
+  client.get('/v1/allocations', queryOf(app));
+
+export const watchAppAllocations = (
+  client: ApiClient,
+  app: string,
+  options: { readonly signal: AbortSignal },
+): AsyncIterable<Allocs> => client.watch('/v1/allocations', queryOf(app), options);
+
+/** Such as `web`, `cron-report`, `release` or `run`. */
+export const processOf = ({ JobID, TaskGroup }: AllocationListStub): string => JobID.split('/')[1] ?? TaskGroup;

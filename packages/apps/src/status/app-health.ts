@@ -1,0 +1,48 @@
+import type { App, JobHealth } from '@steppe/api';
+import { CRON_PREFIX, partId } from '../record/deployed-job.js';
+
+export interface AppProblem {
+  readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron';
+  readonly Message: string;
+}
+
+export interface AppHealth {
+  /** That of its service, but `degraded` if only another part has a problem. */
+  readonly Health: string;
+  readonly Problems: readonly AppProblem[];
+}
+
+const needsAttention = (health: JobHealth | undefined): health is JobHealth =>
+  ['degraded', 'failing', 'blocked'].includes(health?.Status ?? '');
+
+/** @param jobs - the health of the jobs in its namespace, as far as it is known @param others - problems that only the caller sees */
+export function judgeApp(
+  record: App,
+  jobs: ReadonlyMap<string, JobHealth>,
+  others: readonly AppProblem[] = [],
+): AppHealth {
+  const { Name: name, Releases, Stopped, CronTasks } = record;
+  const Problems = [...others];
+  const add = (Kind: AppProblem['Kind'], Message: string): void => void Problems.push({ Kind, Message });
+  const [service, step] = [jobs.get(name), jobs.get(partId(name, 'release'))];
+  if (needsAttention(service)) add('process', service.Reason);
+  const [newest, previous] = Releases;
+  const tried = newest?.Automatic === true && newest.Outcome !== 'failed' ? previous : newest;
+  if (tried?.Outcome === 'failed')
+    add('release', `Release ${tried.Version} has failed${tried.Description && `: ${tried.Description}`}`);
+  else if (newest?.Automatic === true) add('release', 'The last release has failed, and was reverted');
+  // A later release outdates the failure.
+  if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
+    add('release-step', `The release step is ${step.Status}: ${step.Reason}`);
+  for (const { Name, Paused, Problem } of Stopped ? [] : CronTasks) {
+    const health = jobs.get(partId(name, `${CRON_PREFIX}${Name}`));
+    if (Problem !== '') add('cron', `The cron task ${Name} does not follow the release: ${Problem}`);
+    if (Paused) add('cron', `The cron task ${Name} is paused. \`steppe app start\` resumes it`);
+    else if (needsAttention(health)) add('cron', `The cron task ${Name} is ${health.Status}: ${health.Reason}`);
+  }
+  if (Stopped || newest === undefined) return { Health: Stopped ? 'stopped' : 'undeployed', Problems };
+  // An app with nothing but cron tasks has a service without instances.
+  const isIdle = CronTasks.length > 0 && ['stopped', 'complete'].includes(service?.Status ?? '');
+  const status = isIdle ? 'healthy' : (service?.Status ?? 'unknown');
+  return { Health: status === 'healthy' && Problems.length > 0 ? 'degraded' : status, Problems };
+}

@@ -1,0 +1,128 @@
+import type { AllocationListStub, ApiClient, App, AppRelease, JobHealth } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import { listAddresses } from '../apply/await-rollout.js';
+import { hasEnded } from '../apply/batch-allocation.js';
+import { noSuchApp, releaseAt, specOf, type AppState } from '../record/app-state.js';
+import { CRON_PREFIX, partId, runningProcesses } from '../record/deployed-job.js';
+import { problemText, volumeProblem } from '../volumes/own-volumes.js';
+import { keyOf, volumesNamed } from '../volumes/volume-names.js';
+import { listAppAllocations, processOf } from './app-allocations.js';
+import { judgeApp, type AppHealth, type AppProblem } from './app-health.js';
+
+type Allocs = readonly AllocationListStub[];
+type Run = Readonly<{ AllocID: string; Status: string; Time: number }>;
+type Release = Omit<AppRelease, 'Spec'>;
+
+/** As `app status -json` prints it. */
+export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serving' | 'Domains'> {
+  readonly NewestRelease: Release | null;
+  readonly Addresses: readonly string[];
+  readonly ReleaseStep: Run | null;
+  readonly Processes: readonly Readonly<{
+    Name: string;
+    Running: number;
+    Desired: number;
+    Releases: readonly (number | null)[];
+  }>[];
+  readonly CronTasks: readonly (App['CronTasks'][number] & Readonly<{ Schedule: string; LastRun: Run | null }>)[];
+  readonly Volumes: readonly Readonly<{ Name: string; Source: string; Path: string; NodeID: string; State: string }>[];
+}
+
+/** @throws APP_NOT_FOUND */
+export async function readAppStatus(client: ApiClient, app: AppState): Promise<AppStatus> {
+  const { name, spec } = app;
+  if (spec === undefined && app.record.ModifyIndex === 0) throw noSuchApp(app);
+  const [allocs, Addresses, jobs] = await Promise.all([
+    listAppAllocations(client, name),
+    spec === undefined ? [] : listAddresses(client, name),
+    readHealth(client, app),
+  ]);
+  const record = app.isRecorded ? app.record : completeRecord(app, jobs);
+  const { Name, Namespace, Stopped, Serving, Domains } = record;
+  const instances = allocs.filter((each) => each.JobID === name && !hasEnded(each));
+  const mounts = (spec?.runtime.volumes ?? []).map((mount) => ({
+    ...mount,
+    problem: volumeProblem(app, mount.source),
+  }));
+  const lost = mounts.flatMap(({ problem }): AppProblem[] =>
+    problem ? [{ Kind: 'volume', Message: problemText(problem) }] : [],
+  );
+  const runs = allocs.filter(({ JobID }) => JobID !== name);
+  return {
+    Name,
+    Namespace,
+    ...judgeApp(record, jobs, [...lost, ...drainsOf(instances)]),
+    Stopped,
+    Serving: Stopped ? null : Serving,
+    NewestRelease: record.Releases.map(({ Spec: _, ...release }) => release)[0] ?? null,
+    Domains,
+    Addresses,
+    ReleaseStep: lastRun(runs, 'release'),
+    Processes: (spec === undefined ? [] : runningProcesses(spec)).map((process) => {
+      const running = instances.filter((each) => each.TaskGroup === process.name && isRunning(each));
+      const Releases = [...new Set(running.map(({ JobVersion }) => releaseAt(record, JobVersion)?.Version ?? null))];
+      return { Name: process.name, Running: running.length, Desired: Stopped ? 0 : process.count, Releases };
+    }),
+    CronTasks: record.CronTasks.map((task) => ({
+      ...task,
+      Schedule: scheduleOf(app, task),
+      LastRun: lastRun(runs, `${CRON_PREFIX}${task.Name}`),
+    })),
+    Volumes: mounts.map(({ source, destination, problem }) => {
+      const [volume] = volumesNamed(app, source);
+      const State = problem?.kind ?? volume?.State ?? 'unknown';
+      return { Name: keyOf(source), Source: source, Path: destination, NodeID: volume?.NodeID ?? '', State };
+    }),
+  };
+}
+
+async function readHealth(
+  client: ApiClient,
+  { name, record, spec }: AppState,
+): Promise<ReadonlyMap<string, JobHealth>> {
+  const crons = new Set([...record.CronTasks.map(({ Name }) => Name), ...Object.keys(spec?.cron ?? {})]);
+  const jobs = new Map<string, JobHealth>();
+  for (const id of [
+    name,
+    partId(name, 'release'),
+    ...[...crons].map((cron) => partId(name, `${CRON_PREFIX}${cron}`)),
+  ]) {
+    const health = await unlessMissing(client.get('/v1/job/{id}/health', { id }));
+    if (health?.Reason !== undefined) jobs.set(id, health);
+  }
+  return jobs;
+}
+
+/** Servers without records do not know which release a cron task has. */
+const completeRecord = ({ name, record, spec }: AppState, jobs: ReadonlyMap<string, JobHealth>): App => ({
+  ...record,
+  Serving: record.Releases.find(({ Outcome }) => Outcome === 'deployed')?.Version ?? null,
+  Domains: [...(spec?.domains ?? [])],
+  CronTasks: Object.keys(spec?.cron ?? {}).map((Name) => {
+    const isOff =
+      jobs.has(name) && (jobs.get(partId(name, `${CRON_PREFIX}${Name}`))?.Status ?? 'stopped') === 'stopped';
+    return { Name, Release: null, Paused: false, Problem: isOff ? 'it is not scheduled; deploy again' : '' };
+  }),
+});
+
+/** During a rollout, a task still has the schedule of the release that serves. */
+function scheduleOf({ record, versions, spec }: AppState, { Name, Release }: App['CronTasks'][number]): string {
+  const job = versions.find(({ Version }) => releaseAt(record, Version)?.Version === Release);
+  return (job === undefined ? spec : specOf(record, job))?.cron[Name]?.at ?? '';
+}
+
+const isRunning = ({ DesiredStatus, ClientStatus, TaskStates }: AllocationListStub): boolean =>
+  DesiredStatus === 'run' && ClientStatus === 'running' && TaskStates?.['app']?.State === 'running';
+
+const drainsOf = (instances: Allocs): readonly AppProblem[] =>
+  instances
+    .filter(({ DesiredTransition }) => DesiredTransition?.Migrate === true)
+    .map(({ TaskGroup, NodeID }) => ({
+      Kind: 'drain',
+      Message: `An instance of ${TaskGroup} is leaving the node ${NodeID.slice(0, 8)}, because of a drain or \`alloc stop\``,
+    }));
+
+function lastRun(runs: Allocs, process: string): Run | null {
+  const [last] = runs.filter((each) => processOf(each) === process).toSorted((a, b) => b.CreateIndex - a.CreateIndex);
+  return last === undefined ? null : { AllocID: last.ID, Status: last.ClientStatus, Time: last.CreateTime };
+}

@@ -1,0 +1,98 @@
+// Whether the volumes that an app would start on are those that hold its data.
+import { appError } from '../errors.js';
+import type { AppSpec } from '../record/app-spec.js';
+import type { AppState } from '../record/app-state.js';
+import { isFromDeploy } from '../record/deployed-job.js';
+import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
+
+export interface VolumeProblem {
+  readonly kind: 'missing' | 'unavailable' | 'replaced' | 'duplicate';
+  /** Continues "The volume". */
+  readonly cause: string;
+  readonly remedy: string;
+}
+
+/** `undefined` if the volume is in order or new, or if the token may not list volumes. */
+export function volumeProblem(app: AppState, source: string): VolumeProblem | undefined {
+  if (app.volumes === undefined) return undefined;
+  const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
+  const [volume, ...others] = volumesNamed(app, source);
+  const restore = `\`steppe app volume restore -replace ${keyOf(source)} FILE\``;
+  const anew =
+    app.isRecorded && app.spec !== undefined
+      ? `To continue from a saved archive, run \`steppe app stop\`, \`steppe deploy -new-volumes\`, ${restore} and \`steppe app start\`. To start without the data, run only \`steppe deploy -new-volumes\`.`
+      : 'To start without the data, run `steppe deploy -new-volumes`.';
+  if (volume === undefined) {
+    const wasMounted = app.versions.some((job) => isFromDeploy(job) && sourcesOf(job).includes(source));
+    if (recorded === undefined && !wasMounted) return undefined;
+    return { kind: 'missing', cause: `${source} no longer exists`, remedy: anew };
+  }
+  if (others.length > 0)
+    return {
+      kind: 'duplicate',
+      cause: `${source} exists on several nodes, so the data could be split`,
+      remedy: `Find them with \`steppe volume status -type=host -namespace=${app.namespace}\`, and delete the spare ones.`,
+    };
+  const node = volume.NodeID.slice(0, 8);
+  if (volume.State === 'unavailable')
+    return {
+      kind: 'unavailable',
+      cause: `${source} is on the node ${node}, which is down or has been removed`,
+      remedy: `Bring that node back if you can. ${anew}`,
+    };
+  if (volume.State !== 'ready')
+    return {
+      kind: 'unavailable',
+      cause: `${source} is not offered by its node ${node}`,
+      remedy: `If the log of that node says that its directory is missing, put that back if you can. ${anew}`,
+    };
+  // Whoever registers a directory has put the data there.
+  if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
+  return {
+    kind: 'replaced',
+    cause: `${source} has been replaced by another of that name, on the node ${node}`,
+    remedy: 'To use that one with whatever it holds, run `steppe deploy -new-volumes`.',
+  };
+}
+
+export const problemText = ({ cause, remedy }: VolumeProblem): string => `The volume ${cause}. ${remedy}`;
+
+/** For whatever starts tasks. @throws APP_REFUSED */
+export function requireVolumes(app: AppState, { runtime }: AppSpec): void {
+  const problems = runtime.volumes.flatMap(({ source }) => volumeProblem(app, source) ?? []);
+  if (problems.length > 0) throw appError('APP_REFUSED', problems.map(problemText).join('\n'));
+}
+
+/** Part of a plan. @returns warnings @throws APP_REFUSED */
+export function judgeVolumes(
+  app: AppState,
+  spec: AppSpec,
+  { allowsNew }: { readonly allowsNew: boolean },
+): readonly string[] {
+  if (!allowsNew) requireVolumes(app, spec);
+  const wanted = spec.runtime.volumes.map(({ source }) => source);
+  const isAbsent = (source: string): boolean => app.volumes !== undefined && volumesNamed(app, source).length === 0;
+  // A destroyed app has left its volumes.
+  const before = app.spec?.runtime.volumes.map(({ source }) => source) ?? app.volumes?.map(({ Name }) => Name) ?? [];
+  const dropped = before.filter((source) => !wanted.includes(source));
+  const [[old], added] = [dropped, wanted.find(isAbsent)];
+  if (!allowsNew && old !== undefined && added !== undefined)
+    throw appError(
+      'APP_REFUSED',
+      `The app would get the empty volume "${keyOf(added)}" in place of "${keyOf(old)}". Data belongs to the name of a volume, so keep "${keyOf(old)}", whose path may change. To start without the data, run \`steppe deploy -new-volumes\`.`,
+    );
+  return [
+    ...wanted
+      .flatMap((source) => volumeProblem(app, source) ?? [])
+      .map(({ kind, cause }) => {
+        const isLost = kind === 'missing' || kind === 'unavailable';
+        return `the volume ${cause}${isLost ? '. A deployment with -new-volumes gets an empty one in its place' : ''}`;
+      }),
+    ...dropped
+      .filter((source) => !isAbsent(source))
+      .map(
+        (source) =>
+          `the app no longer mounts the volume ${source}. Its data stays until you delete it with \`steppe volume delete\``,
+      ),
+  ];
+}

@@ -1,0 +1,149 @@
+import { abortable } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
+import { hasEnded } from '../apply/batch-allocation.js';
+import { withOneOff, type OneOff } from '../apply/one-off-command.js';
+import { appError } from '../errors.js';
+import { messagesTo, type Session } from '../events.js';
+import type { VolumeMount } from '../record/app-spec.js';
+import type { DeployedApp } from '../record/app-state.js';
+import { partId } from '../record/deployed-job.js';
+import { listAppAllocations } from '../status/app-allocations.js';
+import { compressWithLabel, readLabel, type Chunks } from './archive-label.js';
+import { keyOf } from './volume-names.js';
+
+const MEMORY_MB = 128;
+/** Proxies close idle connections. */
+const HEARTBEAT_MS = 10_000;
+const MAX_MESSAGES = 2_000;
+
+/** @param write - gets the archive, which throws instead of ending if it is incomplete */
+export async function saveVolume(
+  session: Session,
+  app: DeployedApp,
+  name: string,
+  write: (archive: Chunks) => Promise<void>,
+): Promise<void> {
+  const { destination } = mountNamed(app, name);
+  await withOneOff(session, app, MEMORY_MB, (oneOff) =>
+    write(compressWithLabel(runHelper(session, oneOff, ['save', destination], []), labelOf(app, name))),
+  );
+  if (!app.job.Stop)
+    session.report({
+      type: 'warning',
+      message: 'the app was not stopped, so files that it wrote meanwhile, as of a database, may not fit together',
+    });
+}
+
+interface Restoring {
+  readonly archive: Chunks;
+  /** Allows a volume that has files, and deletes them. */
+  readonly replaces: boolean;
+  /** Allows that also with an archive that was not saved from this volume. */
+  readonly allowsForeign: boolean;
+}
+
+/** Changes the volume only after the whole archive has been unpacked. */
+export async function restoreVolume(
+  session: Session,
+  app: DeployedApp,
+  name: string,
+  { archive, replaces, allowsForeign }: Restoring,
+): Promise<void> {
+  const { destination } = mountNamed(app, name);
+  await requireUnused(session, app);
+  const { label, chunks } = await (session.signal ? abortable(readLabel(archive), session.signal) : readLabel(archive));
+  if (label !== labelOf(app, name) && !allowsForeign) {
+    const origin =
+      label === undefined ? 'not from `steppe app volume save`' : `from ${oneLine(label)}, not ${labelOf(app, name)}`;
+    if (replaces)
+      throw appError('APP_REFUSED', `The archive is ${origin}. To replace the files with it anyway, add -foreign.`);
+    session.report({ type: 'warning', message: `the archive is ${origin}` });
+  }
+  const args = ['restore', destination, ...(replaces ? ['replace'] : []), ...(label === undefined ? [] : ['saved'])];
+  await withOneOff(session, app, MEMORY_MB, async (oneOff) => {
+    // Somebody may start the app during a long transfer.
+    const input = beforeLast(chunks, () => requireUnused(session, app, oneOff.allocation.ID));
+    for await (const _ of runHelper(session, oneOff, args, input));
+  });
+}
+
+const labelOf = (app: DeployedApp, name: string): string => `${app.namespace}/${app.name}/${name}`;
+
+function mountNamed({ spec: { runtime } }: DeployedApp, name: string): VolumeMount {
+  const mount = runtime.volumes.find(({ source }) => keyOf(source) === name);
+  if (mount !== undefined) return mount;
+  const names = runtime.volumes.map(({ source }) => keyOf(source)).join(', ');
+  throw appError('APP_SETTING_INVALID', `The app has no volume "${name}"; it has ${names || 'none'}`);
+}
+
+async function requireUnused({ client }: Session, { name, isRecorded }: DeployedApp, own?: string): Promise<void> {
+  if (!(await client.get('/v1/job/{id}', { id: name })).Stop)
+    throw appError(
+      'APP_REFUSED',
+      `Files cannot be restored under a running app. Stop it with \`steppe ${isRecorded ? 'app stop' : `job stop ${name}`}\` first.`,
+    );
+  for (const { ID, JobID, ClientStatus } of await listAppAllocations(client, name)) {
+    if (ID === own || !['pending', 'running'].includes(ClientStatus)) continue;
+    // The allocation of a command outlasts it for a moment.
+    if (JobID.startsWith(partId(name, 'run/')) && (await client.get('/v1/job/{id}', { id: JobID })).Stop) continue;
+    throw appError('APP_REFUSED', `The job "${JobID}" still uses the volume. Try again when it has ended.`);
+  }
+}
+
+async function* beforeLast(chunks: Chunks, check: () => Promise<void>): Chunks {
+  let held: Uint8Array | undefined;
+  for await (const chunk of chunks) {
+    if (held !== undefined) yield held;
+    held = chunk;
+  }
+  await check();
+  if (held !== undefined) yield held;
+}
+
+/** Yields its standard output, and throws unless it succeeds. */
+async function* runHelper(
+  { client, report, signal }: Session,
+  { allocation, helperCommandOf }: OneOff,
+  args: readonly string[],
+  input: Chunks | readonly never[],
+): Chunks {
+  const { ID: id, Namespace } = allocation;
+  if (hasEnded(allocation))
+    throw new Error(`Its allocation could not start; see \`steppe alloc status -namespace=${Namespace} ${id}\`.`);
+  const command = JSON.stringify(helperCommandOf(args));
+  const socket = await client.socket('/v1/client/allocation/{id}/exec', { id, task: 'app', command, tty: false });
+  const close = (): void => socket.close();
+  const heartbeat = setInterval(() => void socket.send({}), HEARTBEAT_MS);
+  signal?.addEventListener('abort', close);
+  let inputError: unknown;
+  let isOver = false;
+  const send = async (): Promise<void> => {
+    for await (const chunk of input) {
+      if (isOver) return;
+      await socket.send({ stdin: { data: Buffer.from(chunk).toString('base64') } });
+    }
+  };
+  let messages = '';
+  try {
+    signal?.throwIfAborted();
+    // After an error, the helper finds its input cut, and cleans up.
+    send()
+      .catch((error: unknown) => void (inputError = error))
+      .then(() => socket.send({ stdin: { close: true } }))
+      .catch(close);
+    for await (const { stdout, stderr, exited, result } of socket.messages()) {
+      if (stdout?.data !== undefined) yield Buffer.from(stdout.data, 'base64');
+      messages = `${messages}${Buffer.from(stderr?.data ?? '', 'base64').toString()}`.slice(-MAX_MESSAGES);
+      if (exited !== true) continue;
+      const code = result?.exit_code ?? 0;
+      if (code !== 0) throw inputError ?? new Error(messages.trim() || `The transfer has ended with the code ${code}.`);
+      return messages.split('\n').filter(Boolean).forEach(messagesTo(report, 'warning'));
+    }
+    throw new Error('The connection closed before the transfer had ended.');
+  } finally {
+    isOver = true;
+    signal?.removeEventListener('abort', close);
+    clearInterval(heartbeat);
+    close();
+  }
+}

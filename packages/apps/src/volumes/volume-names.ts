@@ -1,0 +1,30 @@
+import type { HostVolumeStub, Job } from '@steppe/api';
+import { parseAppVolume } from '@steppe/domain/internal';
+import { createHash } from 'node:crypto';
+import type { AppState } from '../record/app-state.js';
+
+/** Policies can name only letters, digits and hyphens. The names after it have no `--`, so no two apps share a volume. */
+export const volumePrefix = (app: string): string => `steppe-${app}--`;
+
+/** The name that a host volume has in the settings of its app. */
+export const keyOf = (source: string): string => parseAppVolume(source)?.name ?? source;
+
+export const sourcesOf = ({ TaskGroups }: Job): readonly string[] =>
+  (TaskGroups ?? []).flatMap(({ Volumes }) => Object.values(Volumes ?? {}).map(({ Source }) => Source));
+
+export const volumesNamed = ({ volumes = [] }: AppState, source: string): readonly HostVolumeStub[] =>
+  volumes.filter(({ Name }) => Name === source);
+
+/** The host volume for a name in the settings. Names are unique on a node, so new ones include their namespace. */
+export function chooseSource(app: AppState, name: string, isStaged: boolean): string {
+  const plain = `${volumePrefix(app.name)}${name}`;
+  const scoped = `${plain}.${createHash('sha256').update(app.namespace).digest('hex').slice(0, 8)}`;
+  const known = [
+    ...app.versions.flatMap(sourcesOf),
+    ...(app.volumes ?? []).map(({ Name }) => Name),
+    ...app.record.Volumes.map(({ Source }) => Source),
+  ];
+  // The command line of 0.4.0 knows only plain names, and only servers with records keep it from creating such a twin.
+  const isPlain = app.namespace === 'default' || !app.isRecorded || isStaged;
+  return known.find((source) => source === plain || source === scoped) ?? (isPlain ? plain : scoped);
+}

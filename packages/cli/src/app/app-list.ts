@@ -1,0 +1,29 @@
+import { listApps } from '@steppe/apps/internal';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { formatTable } from '../format/columns.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+
+export const appList = defineCommand({
+  flags: { ...CLIENT_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
+  takes: '',
+  help: 'Lists the apps of a namespace, or of all with -namespace=*, with their health and the release that serves.',
+  run: async ({ flags, io }) => {
+    const apps = await withErrorPrefix('Error listing the apps: ', () =>
+      listApps(createCommandClient({ flags, io }), (namespace) =>
+        createCommandClient({ flags: { ...flags, namespace }, io }),
+      ),
+    );
+    const table = formatTable(
+      ['Name', 'Namespace', 'Health', 'Release', 'Domains'],
+      apps.map((app) => [
+        app.Name,
+        app.Namespace,
+        app.Health,
+        `${app.Serving ?? '-'}`,
+        oneLine(app.Domains.join(', ')) || '-',
+      ]),
+    );
+    io.writeOut(`${flags.json === true ? JSON.stringify(apps, null, 4) : table || 'No apps'}\n`);
+    return 0;
+  },
+});

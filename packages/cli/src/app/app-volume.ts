@@ -1,0 +1,66 @@
+import { restoreVolume, saveVolume } from '@steppe/apps/internal';
+import { replaceFile } from '@steppe/runtime/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { createReadStream, lstatSync } from 'node:fs';
+import type { CliIo } from '../shared/cli-io.js';
+import { defineCommand, UsageError } from '../shared/command.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+import { eventPrinter } from './event-printer.js';
+import { COMMON_FLAGS, findApp } from './find-app.js';
+
+export const appVolumeSave = defineCommand({
+  flags: COMMON_FLAGS,
+  takes: '<volume> <file>',
+  help: 'Saves the files of a volume as a gzipped tar archive, or writes that to standard output with "-". The file appears only when it is complete.',
+  run: async ({ flags, args: [name = '', file = ''], io }) => {
+    if (file === '-' && io.isTerminal) throw new UsageError('An archive cannot go to a terminal: name a file');
+    // A device or a link would be replaced.
+    if (file !== '-' && lstatSync(file, { throwIfNoEntry: false })?.isFile() === false)
+      throw new UsageError(`${file} is not a regular file. "-" writes to standard output`);
+    const { client, app } = await findApp(flags, io);
+    await transfer(io, 'Error saving the volume: ', (signal) =>
+      saveVolume({ client, report: eventPrinter(io), signal }, app, name, async (archive) => {
+        if (file !== '-') return replaceFile(file, archive, { temporary: `${file}.${process.pid}.partial` });
+        for await (const chunk of archive) {
+          io.writeOut(chunk);
+          await io.written();
+        }
+      }),
+    );
+    if (file !== '-') io.writeOut(`Saved the volume ${name} to ${file}.\n`);
+    return 0;
+  },
+});
+
+export const appVolumeRestore = defineCommand({
+  flags: {
+    ...COMMON_FLAGS,
+    replace: { kind: 'bool', usage: 'delete the files that the volume has' },
+    foreign: { kind: 'bool', usage: 'let -replace use an archive that was not saved from this volume of this app' },
+  },
+  takes: '<volume> <file>',
+  help: 'Fills a volume of a stopped app from a gzipped tar archive, or from standard input with "-". The volume changes only after the whole archive has been unpacked, so its node needs room for both.',
+  run: async ({ flags, args: [name = '', file = ''], io }) => {
+    if (file === '-' && io.isInputTerminal === true)
+      throw new UsageError('An archive cannot come from a terminal: name a file');
+    const { client, app } = await findApp(flags, io);
+    // The file is opened only when somebody listens for its errors.
+    async function* read(): AsyncIterable<Uint8Array> {
+      yield* file === '-' ? io.input() : createReadStream(file);
+    }
+    const options = { archive: read(), replaces: flags.replace === true, allowsForeign: flags.foreign === true };
+    await transfer(io, 'Error restoring the volume: ', (signal) =>
+      restoreVolume({ client, report: eventPrinter(io), signal }, app, name, options),
+    );
+    io.writeOut(
+      `Restored the volume ${name}. \`steppe ${app.isRecorded ? 'app start' : `job start ${app.name}`}\` starts the app.\n`,
+    );
+    return 0;
+  },
+});
+
+const transfer = (io: CliIo, prefix: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
+  withErrorPrefix(prefix, async () => {
+    if ((await untilInterrupted(io, (signal) => work(signal).then(() => true))) !== true)
+      throw new Error('interrupted');
+  });
