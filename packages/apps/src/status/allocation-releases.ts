@@ -11,7 +11,7 @@ import { processOf } from './app-allocations.js';
 const contentOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];
 
 /** The release of a cron run or a release step; `undefined` if none has its code and values. @param job - as the allocation has it */
-export function releaseOfRun({ record, versions }: AppState, alloc: AllocationListStub, job: Job): number | undefined {
+function releaseOfRun({ record, versions }: AppState, alloc: AllocationListStub, job: Job): number | undefined {
   const process = processOf(alloc);
   const matches = (release: AppRelease): boolean => {
     const version = versions.find(({ Version }) => releaseAt(record, Version) === release);

@@ -5,7 +5,7 @@ import type { AppState } from '../record/app-state.js';
 import { isFromDeploy } from '../record/deployed-job.js';
 import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
 
-export interface VolumeProblem {
+interface VolumeProblem {
   readonly kind: 'missing' | 'unavailable' | 'replaced' | 'duplicate';
   /** Continues "The volume". */
   readonly cause: string;

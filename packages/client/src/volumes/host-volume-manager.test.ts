@@ -76,3 +76,10 @@ test('soon tries a volume again that it could not offer, although the servers re
   end.abort();
   await running;
 });
+
+test('does not offer the volume of an app while its directory is missing', async () => {
+  const own = volume('steppe-shop--data');
+  expect((await create([own], [])).manager.volumes).toEqual({});
+  mkdirSync(own.hostPath);
+  expect(Object.keys((await create([own], [])).manager.volumes)).toEqual([own.name]);
+});

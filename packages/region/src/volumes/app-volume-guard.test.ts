@@ -1,0 +1,60 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { HOST_VOLUMES } from '@steppe/state';
+import { APPS } from '@steppe/state/internal';
+import { AppRegion, SHOP } from '../testing/app-region.js';
+import { appVolumeProblem } from './app-volume-guard.js';
+import { decodeVolume, HostVolumes } from './host-volumes.js';
+
+const NAME = 'steppe-shop--data';
+let region: AppRegion;
+beforeEach(() => (region = new AppRegion()).start());
+afterEach(() => region.stop());
+
+const volume = (changes: object = {}) =>
+  decodeVolume({ Name: NAME, Namespace: 'default', PluginID: 'mkdir', ...changes });
+const problem = (changes: object = {}, isUp = true) =>
+  appVolumeProblem(region.state.snapshot(), volume(changes), () => isUp);
+const store = (Name: string) =>
+  region.state.transact((tx) =>
+    tx.put(HOST_VOLUMES, { ...volume({ ID: 'v', NodeID: 'n', Name }), step: 'keep', problem: '' }),
+  );
+const record = (id: string) =>
+  region.state.transact((tx) =>
+    tx.put(APPS, {
+      ...SHOP,
+      keepStopped: false,
+      releases: [],
+      cronTasks: [],
+      initialValues: {},
+      succeededSteps: [],
+      volumes: [{ name: 'data', source: NAME, id, nodeId: '' }],
+    }),
+  );
+
+test('an app without recorded volumes gets neither a substitute nor a twin, except rescued data', async () => {
+  expect(problem()).toBeUndefined();
+  await region.run(
+    { ID: 'shop', Meta: { steppe_deploy: 'true' } },
+    { Volumes: { data: { Name: 'data', Type: 'host', Source: NAME } } },
+  );
+  await expect(new HostVolumes(region).create(volume(), new AbortController())).rejects.toThrow('has lost its volume');
+  await store(NAME);
+  expect(problem({}, false)).toContain('already has');
+  expect(problem({ PluginID: '' })).toContain('already has');
+  expect(problem({ PluginID: '' }, false)).toBeUndefined();
+  expect(problem({ Namespace: 'other' })).toBeUndefined();
+});
+
+test('a recorded volume is created only when a deployment has announced it, and only once', async () => {
+  await record('gone');
+  expect(problem()).toContain('has lost');
+  await record('');
+  expect(problem()).toBeUndefined();
+  await store(NAME);
+  expect(problem()).toContain('already has');
+});
+
+test('the command line of 0.4.0 cannot pass over a volume whose name has its namespace', async () => {
+  await store(`${NAME}.0123abcd`);
+  expect(problem()).toContain('0.5.0');
+});
