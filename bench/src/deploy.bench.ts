@@ -33,7 +33,7 @@ async function expectVersion(address: string, version: string): Promise<void> {
 
 async function timeDeploy(server: BuiltAgent, project: string, name: string, version: string) {
   const begunMs = performance.now();
-  const command = server.command('deploy', '-skip-build', `-name=${name}`, project).then(({ code, text }) => {
+  const command = server.command('deploy', '-skip-build', '-verbose', `-name=${name}`, project).then(({ code, text }) => {
     if (code !== 0) throw new Error(text);
     return text;
   });

@@ -36,7 +36,7 @@ skipUnless(
   test('is updated under load without a failed request', async () => {
     writeExpressSource(project, 'two');
     const outcomes = await cluster.underLoad('shop/version?delay=100', async () => {
-      const output = await reader.on('workstation', `${DEPLOY} -address=https://10.0.0.11:4646`);
+      const output = await reader.on('workstation', `${DEPLOY} -verbose -address=https://10.0.0.11:4646`);
       expect(output).toMatch(/Skipping dependencies.*\nUploading app[^]*Version 1 is deployed/);
       await eventually(async () => expect(await cluster.steppe('job allocs shop')).toMatch(/stop +complete/));
     });

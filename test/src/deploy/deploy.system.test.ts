@@ -50,7 +50,7 @@ test.concurrent('values reach the process exactly, outlast later deployments, an
   );
   for (const path of ['', '/submission?version=0'])
     expect((await agent.request(`/v1/job/values${path}`)).text).not.toContain('sesame');
-  expect(await deploy(project)).toEqual(ending(0, /Skipping app[^]*Version 0 is deployed/));
+  expect(await deploy(project, '-verbose')).toEqual(ending(0, /Skipping app[^]*Version 0 is deployed/));
 
   writeFiles(project, { 'secrets.txt': 'ODD=changed\nBROKEN=1' });
   expect(await deploy(project, '-env-file=secrets.txt')).toEqual(
