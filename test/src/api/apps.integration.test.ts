@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { App } from '@steppe/api';
 import { eventually } from '@steppe/testing';
 import { hash } from 'node:crypto';
 import {
@@ -9,6 +8,12 @@ import {
   startSchedulingAgent,
   type SchedulingAgent,
 } from './scheduling-agent.js';
+
+interface App {
+  readonly ModifyIndex: number;
+  readonly CronTasks: readonly object[];
+  readonly Releases: readonly object[];
+}
 
 const TOKENS = {
   writer: 'namespace "default" { capabilities = ["submit-job"] }',
