@@ -24,7 +24,8 @@ interface Applying extends Session {
 }
 
 /** One request submits the change. Nothing before it affects what serves, and the servers do all that follows it. */
-export async function applyAppPlan({ app, action, remark = '' }: FullPlan, session: Applying): Promise<Outcome> {
+export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<Outcome> {
+  const { app, action, remark = '' } = plan;
   const { client, report, signal } = session;
   const { name } = app;
   signal?.throwIfAborted();
@@ -62,7 +63,7 @@ export async function applyAppPlan({ app, action, remark = '' }: FullPlan, sessi
       action.type === 'stop' ? '`steppe app start` starts it again.' : `It gets the ${subject} when it starts again.`;
     outcome = { ...outcome, status: 'stored', message: `The app is stopped. ${message}` };
   } else if (session.detach !== true) outcome = await awaitRollout(session, job, written.EvalID);
-  await settleCronTasks(session, app, outcome);
+  await settleCronTasks(session, plan, outcome);
   return outcome;
 }
 

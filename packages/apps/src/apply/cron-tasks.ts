@@ -5,8 +5,9 @@ import { withDeadline } from '@steppe/runtime/internal';
 import { watchUntil } from '../cluster/keep-watching.js';
 import { messagesTo, type Session } from '../events.js';
 import { cronJobsOf, type BatchJob } from '../jobs/batch-jobs.js';
+import type { FullPlan } from '../plan/plan.js';
 import { listParts } from '../record/app-parts.js';
-import { readAppState, type AppState } from '../record/app-state.js';
+import { readAppState } from '../record/app-state.js';
 import { CRON_PREFIX, partId } from '../record/deployed-job.js';
 import { requireDerivable } from '../record/job-rights.js';
 import { sendHelper } from '../uploads/helper-files.js';
@@ -18,7 +19,7 @@ import { copyValues } from './stored-env.js';
 const FOLLOW_TIMEOUT_MS = 10_000;
 
 /** Waits until the cron tasks have the release that serves, and warns of those that do not get it. */
-export async function settleCronTasks(session: Session, app: AppState, { status, deployment }: Outcome): Promise<void> {
+export async function settleCronTasks(session: Session, { app, action }: FullPlan, { status, deployment }: Outcome): Promise<void> {
   const { client, report, signal } = session;
   const { name } = app;
   const warn = messagesTo(report, 'warning');
@@ -32,9 +33,10 @@ export async function settleCronTasks(session: Session, app: AppState, { status,
     return;
   }
   if (status !== 'deployed') return;
+  // Only a release replaces a cron job that somebody has edited.
   const behind = ({ CronTasks, Serving, Stopped }: App): App['CronTasks'] =>
     CronTasks.filter(
-      ({ Release, Paused, Problem }) => !Stopped && !Paused && (Problem !== '' || (Release ?? Serving) !== Serving),
+      ({ Release, Paused, Problem }) => !Stopped && !Paused && (Problem !== '' || (Release !== Serving && (Release !== null || action.type === 'release'))),
     );
   const record = await withDeadline(
     { clock: new SystemClock(), timeoutMs: FOLLOW_TIMEOUT_MS, signals: [signal] },
