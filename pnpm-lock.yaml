@@ -1732,6 +1732,9 @@ importers:
       '@steppe/agent':
         specifier: workspace:*
         version: link:../packages/agent
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@steppe/apps':
         specifier: workspace:*
         version: link:../packages/apps

@@ -1,13 +1,20 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ApiClient, fetchTransport } from '@steppe/api';
-import { applyPlan, buildApp, planChange, readApp, type AppSnapshot, type Change } from '@steppe/apps';
+import type * as Api from '@steppe/api';
+import type * as Apps from '@steppe/apps';
 import { SeededRandom } from '@steppe/runtime/simulation';
 import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { Cluster } from '../kit/cluster.js';
 import { startSingleNode } from '../kit/single-node.js';
 import { AppModel } from './app-model.js';
+
+// The built packages, because jest's resolver would upload the helper as TypeScript.
+const load = (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module').createRequire(import.meta.url);
+const { ApiClient, fetchTransport } = load('@steppe/api') as typeof Api;
+const { applyPlan, buildApp, planChange, readApp } = load('@steppe/apps') as typeof Apps;
+type Change = Apps.Change;
 
 const SEEDS = (process.env['STEPPE_TEST_APP_SEEDS'] ?? '1,2,3').split(',').map(Number);
 const STEPS = 20;
@@ -41,7 +48,7 @@ afterAll(() => cluster.stop());
 async function command(
   name: string,
   lifetime: number,
-  change: (client: ApiClient, app: AppSnapshot) => Change | Promise<Change>,
+  change: (client: Api.ApiClient, app: Apps.AppSnapshot) => Change | Promise<Change>,
 ) {
   const direct = fetchTransport(agent.url);
   const death = new AbortController();
@@ -146,7 +153,7 @@ test.concurrent.each(SEEDS)(
     const below = (limit: number) => Math.floor(random.next() * limit);
     const deploy =
       (code: number) =>
-      async (client: ApiClient, app: AppSnapshot): Promise<Change> => ({
+      async (client: Api.ApiClient, app: Apps.AppSnapshot): Promise<Change> => ({
         kind: 'code',
         build: await buildApp(client, app, { directory: project.write(code) }),
       });
