@@ -12,7 +12,8 @@ export const appVolumeSave = defineCommand({
   flags: COMMON_FLAGS,
   takes: '<volume> <file>',
   help: 'Saves the files of a volume as a gzipped tar archive, or writes that to standard output with "-". The file appears only when it is complete.',
-  run: async ({ flags, args: [name = '', file = ''], io }) => {
+  run: async ({ flags, args, io }) => {
+    const [name, file] = requireBoth(args);
     if (file === '-' && io.isTerminal) throw new UsageError('An archive cannot go to a terminal: name a file');
     // A device or a link would be replaced.
     if (file !== '-' && lstatSync(file, { throwIfNoEntry: false })?.isFile() === false)
@@ -40,7 +41,8 @@ export const appVolumeRestore = defineCommand({
   },
   takes: '<volume> <file>',
   help: 'Fills a volume of a stopped app from a gzipped tar archive, or from standard input with "-". The volume changes only after the whole archive has been unpacked, so its node needs room for both.',
-  run: async ({ flags, args: [name = '', file = ''], io }) => {
+  run: async ({ flags, args, io }) => {
+    const [name, file] = requireBoth(args);
     if (file === '-' && io.isInputTerminal === true)
       throw new UsageError('An archive cannot come from a terminal: name a file');
     const { client, app } = await findApp(flags, io);
@@ -58,6 +60,11 @@ export const appVolumeRestore = defineCommand({
     return 0;
   },
 });
+
+function requireBoth([name = '', file = '']: readonly string[]): readonly [string, string] {
+  if (name === '' || file === '') throw new UsageError('This command takes two arguments: <volume> <file>');
+  return [name, file];
+}
 
 const transfer = (io: CliIo, prefix: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
   withErrorPrefix(prefix, async () => {
