@@ -3,7 +3,6 @@
  * @packageDocumentation
  */
 export { applyAppPlan, checkDomains } from '../apply/apply-plan.js';
-export { listAddresses } from '../apply/await-rollout.js';
 export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
 export { deleteAppVolume, destroyApp, findRemains } from '../apply/destroy-app.js';
 export { exportRelease } from '../apply/export-release.js';
@@ -15,19 +14,9 @@ export { placementFailures, placementReasons } from '../cluster/placement-failur
 export type { PlacementFailures } from '../cluster/placement-failure.js';
 export type { AppEvent, Report } from '../events.js';
 export { warnUnlessServed } from '../ingress/domain-check.js';
-export {
-  CERTIFICATES,
-  INGRESS,
-  INGRESS_JOB,
-  ingressSettingsOf,
-  ingressText,
-  policyText,
-  servedBy,
-  TASK,
-} from '../ingress/ingress-job.js';
+export { CERTIFICATES, INGRESS, INGRESS_JOB, ingressSettingsOf, ingressText, policyText, servedBy, TASK } from '../ingress/ingress-job.js';
 export type { IngressSettings } from '../ingress/ingress-job.js';
 export { listRoutes, routeTags } from '../ingress/routes.js';
-export { codeOf } from '../jobs/app-runtime.js';
 export { attributes, block, named } from '../jobs/hcl-text.js';
 export { splitStored } from '../jobs/task-env.js';
 export { planAppChange } from '../plan/plan-change.js';
@@ -35,51 +24,35 @@ export type { ChangeOf, FullPlan } from '../plan/plan.js';
 export { buildProject, findRules } from '../project/build-project.js';
 export { parseDotenv } from '../project/dotenv.js';
 export { frameworkNamed } from '../project/frameworks.js';
-export {
-  PACKAGE_SETTINGS,
-  readPackageSettings,
-  settingsProblem,
-  targetsOf,
-  withoutOwnData,
-} from '../project/package-settings.js';
+export { PACKAGE_SETTINGS, readPackageSettings, settingsProblem, targetsOf, withoutOwnData } from '../project/package-settings.js';
 export type { PackageSettings } from '../project/package-settings.js';
 export { readPackage } from '../project/packages.js';
 export type { Package } from '../project/packages.js';
 export type { BuildRequest } from '../project/project-build.js';
 export { PORT_IGNORED } from '../project/release-notices.js';
 export { isEmbedded } from '../project/value-warnings.js';
-export { listParts } from '../record/app-parts.js';
-export type { Part } from '../record/app-parts.js';
 export type { AppSpec, Strings } from '../record/app-spec.js';
 export { absentApp, noSuchApp, readAppState, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
-export {
-  CRON_PREFIX,
-  isFromDeploy,
-  META,
-  partId,
-  runningProcesses,
-  taskOf,
-  variablePath,
-} from '../record/deployed-job.js';
+export { CRON_PREFIX, isFromDeploy, META, partId, runningProcesses, taskOf, variablePath } from '../record/deployed-job.js';
 export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
-export { rightsOf } from '../record/job-rights.js';
 export { checkSettings, requireName, serviceName } from '../record/settings.js';
 export { specOfJob } from '../record/spec-of-job.js';
 export { currentKeys, requireValues } from '../record/stored-values.js';
 export type { Values } from '../record/stored-values.js';
 export { isSameRelease } from '../record/unrecorded-releases.js';
+export { AllocationReleases } from '../status/allocation-releases.js';
+export { listAppAllocations, processOf, watchAppAllocations } from '../status/app-allocations.js';
+export { listApps } from '../status/app-list.js';
+export { readAppStatus } from '../status/app-status.js';
+export type { AppStatus } from '../status/app-status.js';
 export { isPrivateName, listTree, refuseOutsideLinks } from '../uploads/file-tree.js';
 export { findCredentials } from '../uploads/find-credentials.js';
 export { listingText } from '../uploads/listing-text.js';
 export { sendUploads } from '../uploads/send-uploads.js';
 export { hashFile, hashTree, uploadSource } from '../uploads/upload.js';
 export type { Upload } from '../uploads/upload.js';
-export { createVolume, listAppVolumes, volumePrefix } from '../volumes/app-volumes.js';
+export { createVolume } from '../volumes/app-volumes.js';
 export { untilReady } from '../volumes/host-volumes.js';
-export { AllocationReleases } from '../status/allocation-releases.js';
-export { listAppAllocations, processOf, watchAppAllocations } from '../status/app-allocations.js';
-export { listApps } from '../status/app-list.js';
-export { readAppStatus } from '../status/app-status.js';
-export type { AppStatus } from '../status/app-status.js';
 export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';
+export { volumePrefix } from '../volumes/volume-names.js';
