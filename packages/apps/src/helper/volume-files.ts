@@ -1,5 +1,7 @@
 // Moves the files of a volume through the standard streams. The node's tar keeps links, holes and names in any encoding.
+// oxlint-disable-next-line steppe/child-process -- the helper cannot import other packages
 import { spawnSync } from 'node:child_process';
+// oxlint-disable-next-line steppe/file-replacement -- the whole file system is flushed before and after
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -54,7 +54,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
     ...judgeApp(record, jobs, [...lost, ...drainsOf(instances)]),
     Stopped,
     Serving: Stopped ? null : Serving,
-    NewestRelease: record.Releases.map(({ Spec: _, ...release }) => release)[0] ?? null,
+    NewestRelease: newestOf(record),
     Domains,
     Addresses,
     ReleaseStep: lastRun(runs, 'release'),
@@ -74,6 +74,12 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
       return { Name: keyOf(source), Source: source, Path: destination, NodeID: volume?.NodeID ?? '', State };
     }),
   };
+}
+
+function newestOf({ Releases: [newest] }: App): Release | null {
+  if (newest === undefined) return null;
+  const { Spec: _, ...release } = newest;
+  return release;
 }
 
 async function readHealth(

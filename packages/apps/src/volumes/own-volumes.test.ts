@@ -12,7 +12,13 @@ const JOB = { Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Volumes: { data: {
 const ABSENT = absentApp('team', 'shop');
 const recorded = (ID: string) => ({ ...ABSENT.record, Volumes: [{ Name: 'data', Source: DATA, ID, NodeID: 'n' }] });
 const appWith = (changes: object): AppState => ({ ...ABSENT, isRecorded: true, volumes: [], ...changes });
-const specWith = (source: string) => ({ runtime: { volumes: [{ source }] } }) as unknown as AppSpec;
+const specWith = (source: string, path = 'uploads') =>
+  ({
+    runtime: {
+      volumes: [{ source, destination: `/${source}` }],
+      env: { STEPPE_APP_LINKS: JSON.stringify({ [path]: `/${source}` }) },
+    },
+  }) as unknown as AppSpec;
 const OLD = { volumes: [{ ...READY, Name: 'steppe-shop--old' }] };
 
 test.each([
@@ -21,9 +27,8 @@ test.each([
   ['has lost its node', { volumes: [{ ...READY, State: 'unavailable' }] }, 'which is down'],
   ['has lost its directory', { volumes: [{ ...READY, State: 'pending' }] }, 'not offered'],
   ['is another', { record: recorded('w'), volumes: [READY] }, 'has been replaced'],
-  ['has a twin', { volumes: [READY, READY] }, 'several nodes'],
+  ['has a twin', { volumes: [READY, READY] }, 'Several nodes'],
   ['is renamed', { ...OLD, spec: specWith('steppe-shop--old') }, 'in place of "old"'],
-  ['is renamed after a destruction', OLD, 'in place of "old"'],
 ])('a plan refuses a volume that %s', (_, changes, text) => {
   expect(() => judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: false })).toThrow(text);
   expect(judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: true })).toHaveLength(1);
@@ -37,6 +42,13 @@ test.each([
   ['is registered with rescued data', { record: recorded('w'), volumes: [{ ...READY, PluginID: '' }] }],
 ])('a plan accepts a volume that %s', (_, changes) => {
   expect(judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: false })).toEqual([]);
+});
+
+test.each([
+  ['had another path', { ...OLD, spec: specWith('steppe-shop--old', 'cache') }],
+  ['a destroyed app has left', OLD],
+])('a plan only warns of an unused volume that %s', (_, changes) => {
+  expect(judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: false }).join()).toContain('no longer mounts');
 });
 
 test('a volume that is lost during the build is not replaced', async () => {

@@ -1,5 +1,6 @@
 // Whether the volumes that an app would start on are those that hold its data.
 import { appError } from '../errors.js';
+import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { isFromDeploy } from '../record/deployed-job.js';
@@ -7,7 +8,7 @@ import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
 
 interface VolumeProblem {
   readonly kind: 'missing' | 'unavailable' | 'replaced' | 'duplicate';
-  /** Continues "The volume". */
+  /** A sentence with a small first letter and no full stop. */
   readonly cause: string;
   readonly remedy: string;
 }
@@ -25,42 +26,50 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   if (volume === undefined) {
     const wasMounted = app.versions.some((job) => isFromDeploy(job) && sourcesOf(job).includes(source));
     if (recorded === undefined && !wasMounted) return undefined;
-    return { kind: 'missing', cause: `${source} no longer exists`, remedy: anew };
+    return { kind: 'missing', cause: `the volume ${source} no longer exists`, remedy: anew };
   }
   if (others.length > 0)
     return {
       kind: 'duplicate',
-      cause: `${source} exists on several nodes, so the data could be split`,
+      cause: `several nodes have a volume ${source}, so the data would be split`,
       remedy: `Find them with \`steppe volume status -type=host -namespace=${app.namespace}\`, and delete the spare ones.`,
     };
   const node = volume.NodeID.slice(0, 8);
   if (volume.State === 'unavailable')
     return {
       kind: 'unavailable',
-      cause: `${source} is on the node ${node}, which is down or has been removed`,
+      cause: `the volume ${source} is on the node ${node}, which is down or has been removed`,
       remedy: `Bring that node back if you can. ${anew}`,
     };
   if (volume.State !== 'ready')
     return {
       kind: 'unavailable',
-      cause: `${source} is not offered by its node ${node}`,
+      cause: `the volume ${source} is not offered by its node ${node}`,
       remedy: `If the log of that node says that its directory is missing, put that back if you can. ${anew}`,
     };
   // Whoever registers a directory has put the data there.
   if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
   return {
     kind: 'replaced',
-    cause: `${source} has been replaced by another of that name, on the node ${node}`,
+    cause: `the volume ${source} has been replaced by another of that name, on the node ${node}`,
     remedy: 'To use that one with whatever it holds, run `steppe deploy -new-volumes`.',
   };
 }
 
-export const problemText = ({ cause, remedy }: VolumeProblem): string => `The volume ${cause}. ${remedy}`;
+export const problemText = ({ cause, remedy }: VolumeProblem): string =>
+  `${cause.charAt(0).toUpperCase()}${cause.slice(1)}. ${remedy}`;
 
 /** For whatever starts tasks. @throws APP_REFUSED */
 export function requireVolumes(app: AppState, { runtime }: AppSpec): void {
   const problems = runtime.volumes.flatMap(({ source }) => volumeProblem(app, source) ?? []);
   if (problems.length > 0) throw appError('APP_REFUSED', problems.map(problemText).join('\n'));
+}
+
+/** Where the app looks for the files of a volume. */
+function placeOf({ runtime: { volumes, env } }: AppSpec, source: string): string | undefined {
+  const mount = volumes.find((each) => each.source === source)?.destination;
+  const places = [...parseStrings(env['STEPPE_APP_LINKS'] ?? '{}'), ['~', env['HOME']]];
+  return places.find(([, target]) => target === mount)?.[0] ?? mount;
 }
 
 /** Part of a plan. @returns warnings @throws APP_REFUSED */
@@ -75,18 +84,20 @@ export function judgeVolumes(
   // A destroyed app has left its volumes.
   const before = app.spec?.runtime.volumes.map(({ source }) => source) ?? app.volumes?.map(({ Name }) => Name) ?? [];
   const dropped = before.filter((source) => !wanted.includes(source));
-  const [[old], added] = [dropped, wanted.find(isAbsent)];
-  if (!allowsNew && old !== undefined && added !== undefined)
-    throw appError(
-      'APP_REFUSED',
-      `The app would get the empty volume "${keyOf(added)}" in place of "${keyOf(old)}". Data belongs to the name of a volume, so keep "${keyOf(old)}", whose path may change. To start without the data, run \`steppe deploy -new-volumes\`.`,
-    );
+  for (const added of allowsNew ? [] : wanted.filter(isAbsent)) {
+    const old = dropped.find((source) => app.spec !== undefined && placeOf(app.spec, source) === placeOf(spec, added));
+    if (old !== undefined)
+      throw appError(
+        'APP_REFUSED',
+        `The app would get the empty volume "${keyOf(added)}" in place of "${keyOf(old)}". Data belongs to the name of a volume, so keep "${keyOf(old)}", whose path may change. To start without the data, run \`steppe deploy -new-volumes\`.`,
+      );
+  }
   return [
     ...wanted
       .flatMap((source) => volumeProblem(app, source) ?? [])
       .map(({ kind, cause }) => {
         const isLost = kind === 'missing' || kind === 'unavailable';
-        return `the volume ${cause}${isLost ? '. A deployment with -new-volumes gets an empty one in its place' : ''}`;
+        return `${cause}${isLost ? '. A deployment with -new-volumes gets an empty one in its place' : ''}`;
       }),
     ...dropped
       .filter((source) => !isAbsent(source))
