@@ -33,10 +33,12 @@ async function expectVersion(address: string, version: string): Promise<void> {
 
 async function timeDeploy(server: BuiltAgent, project: string, name: string, version: string) {
   const begunMs = performance.now();
-  const command = server.command('deploy', '-skip-build', '-verbose', `-name=${name}`, project).then(({ code, text }) => {
-    if (code !== 0) throw new Error(text);
-    return text;
-  });
+  const command = server
+    .command('deploy', '-skip-build', '-verbose', `-name=${name}`, project)
+    .then(({ code, text }) => {
+      if (code !== 0) throw new Error(text);
+      return text;
+    });
   const answer = eventually(async () => {
     const instances = await server.json<{ Address: string; Port: number }[]>(`/v1/service/${name}?healthy=false`);
     await Promise.any(instances.map(({ Address, Port }) => expectVersion(`${Address}:${Port}`, version)));

@@ -13,7 +13,8 @@ const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 const AGENT_CORE = join(root, 'packages/agent-core');
 
 const NOT_PROVIDED = /\/(internal|testing|simulation|programs)(\/|$)/;
-const NOT_IN_WORKER = /^packages\/(agent|api|apps|cli|etcd-members|gossip|region|region-api|scheduler|server-role|state)\//;
+const NOT_IN_WORKER =
+  /^packages\/(agent|api|apps|cli|etcd-members|gossip|region|region-api|scheduler|server-role|state)\//;
 /** Names of `@steppe/agent` that the worker has in a form of its own. */
 const WORKER_FORMS = new Set([
   'API_ERRORS',

@@ -43,7 +43,7 @@ const cron = (changes: object = {}) =>
     Meta: { steppe_deploy_app: 'shop' },
     ...changes,
   });
-const read = (query = '') => agent.get<App>(`/v1/app/shop${query}`, 'reader');
+const read = (query = '') => agent.get<App>(`/v1/steppe/app/shop${query}`, 'reader');
 const remove = async (path: string) => (await agent.request(path, { method: 'DELETE', token: 'writer' })).status;
 
 async function release(code: string, changes: object = {}, token = 'writer') {
@@ -53,7 +53,7 @@ async function release(code: string, changes: object = {}, token = 'writer') {
     TaskGroups: [{ ...SAMPLE_GROUP, Count: 0, Services }],
   });
   const body = { Job, JobModifyIndex: stub?.JobModifyIndex ?? 0, CronJobs: [cron()], Spec: { code }, Kind: 'code' };
-  return agent.put('/v1/app/shop/releases', { ...body, ...changes }, token);
+  return agent.put('/v1/steppe/app/shop/releases', { ...body, ...changes }, token);
 }
 
 test.each([
@@ -70,15 +70,15 @@ test.each([
   ['Permission denied', { CronJobs: [cron(MOUNTING)] }],
 ])('a release is refused with "%s", and stores nothing', async (text, changes) => {
   expect((await release('bad', changes)).text).toContain(text);
-  expect(await agent.get('/v1/apps', 'reader')).toEqual([]);
+  expect(await agent.get('/v1/steppe/apps', 'reader')).toEqual([]);
 });
 
 // The remaining tests are the steps of one story.
 test('values and volumes precede the first release, which wakes a blocking query', async () => {
   const Volumes = [{ Name: 'data', Source: 'shop-data', ID: 'id', NodeID: 'node' }];
-  await agent.put('/v1/app/shop?cas=0', { InitialValues: { A: 'A-1' } }, 'writer');
-  expect((await agent.put('/v1/app/shop?cas=0', { Volumes }, 'writer')).status).toBe(409);
-  const before: App = (await agent.put('/v1/app/shop', { Volumes }, 'writer')).json();
+  await agent.put('/v1/steppe/app/shop?cas=0', { InitialValues: { A: 'A-1' } }, 'writer');
+  expect((await agent.put('/v1/steppe/app/shop?cas=0', { Volumes }, 'writer')).status).toBe(409);
+  const before: App = (await agent.put('/v1/steppe/app/shop', { Volumes }, 'writer')).json();
   expect(before).toMatchObject({ InitialValues: { A: 'A-1' }, Releases: [], Serving: null });
   const waiting = read(`?index=${before.ModifyIndex}`);
   await release('one', { Author: 'ada', Commit: 'abc', Submission: { Source: 'first', Format: 'hcl2' } });
@@ -89,7 +89,9 @@ test('values and volumes precede the first release, which wakes a blocking query
   await eventually(async () =>
     expect((await read()).CronTasks).toEqual([{ Name: 'a', Paused: false, Problem: '', Release: 0 }]),
   );
-  expect(await agent.get('/v1/apps?namespace=*&prefix=sh', 'reader')).toMatchObject([{ Releases: [{ Spec: null }] }]);
+  expect(await agent.get('/v1/steppe/apps?namespace=*&prefix=sh', 'reader')).toMatchObject([
+    { Releases: [{ Spec: null }] },
+  ]);
 });
 
 test('a revert keeps the source, and needs the right to its cron jobs', async () => {
@@ -101,11 +103,11 @@ test('a revert keeps the source, and needs the right to its cron jobs', async ()
 });
 
 test('a release of a stopped app waits, and keeps the uploads of its cron jobs until the purge', async () => {
-  await agent.put('/v1/app/shop/stop', undefined, 'writer');
+  await agent.put('/v1/steppe/app/shop/stop', undefined, 'writer');
   await agent.request(`/v1/upload/${DIGEST}?size=4`, { method: 'PUT', body: 'code', token: 'writer' });
   await release('three', { CronJobs: [cron(UPLOADED)] });
   expect(await read()).toMatchObject({ Stopped: true, KeepStopped: true, Serving: 2 });
-  expect([await remove(`/v1/upload/${DIGEST}`), await remove('/v1/app/shop')]).toEqual([409, 409]);
+  expect([await remove(`/v1/upload/${DIGEST}`), await remove('/v1/steppe/app/shop')]).toEqual([409, 409]);
   await remove('/v1/job/shop?purge=true');
-  expect([await remove(`/v1/upload/${DIGEST}`), await remove('/v1/app/shop')]).toEqual([200, 404]);
+  expect([await remove(`/v1/upload/${DIGEST}`), await remove('/v1/steppe/app/shop')]).toEqual([200, 404]);
 });

@@ -32,7 +32,11 @@ export function handlerCases({ alloc, deployment }: Owned): Readonly<Record<stri
   return {
     'PUT /v1/acl/explain': { url: '/v1/acl/explain', body: { Token: accessor, Method: 'GET', Path: '/v1/jobs' } },
     'GET /v1/agent/console': { url: '/v1/agent/console', hides: 'shop' },
-    'PUT /v1/app/:name/releases': { url: '/v1/app/other/releases', body: { ...job, Kind: 'code' }, status: 400 },
+    'PUT /v1/steppe/app/:name/releases': {
+      url: '/v1/steppe/app/other/releases',
+      body: { ...job, Kind: 'code' },
+      status: 400,
+    },
     'PUT /v1/jobs': { url: '/v1/jobs', body: job },
     'PUT /v1/job/:id+': { url: '/v1/job/other', body: job },
     'PUT /v1/job/:id+/plan': { url: '/v1/job/other/plan', body: job },

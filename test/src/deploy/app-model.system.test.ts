@@ -11,7 +11,9 @@ import { startSingleNode } from '../kit/single-node.js';
 import { AppModel } from './app-model.js';
 
 // The built packages, because jest's resolver would upload the helper as TypeScript.
-const load = (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module').createRequire(import.meta.url);
+const load = (runInThisContext('process') as NodeJS.Process)
+  .getBuiltinModule('node:module')
+  .createRequire(import.meta.url);
 const { ApiClient, fetchTransport } = load('@steppe/api') as typeof Api;
 const { applyPlan, buildApp, planChange, readApp } = load('@steppe/apps') as typeof Apps;
 type Change = Apps.Change;
@@ -62,14 +64,15 @@ async function command(
     live();
     const { method, path, body } = request;
     const quick =
-      typeof body === 'string'
+      typeof body === 'string' && body.includes('"Submission"')
         ? JSON.stringify(JSON.parse(body), (key, value: unknown) => (value === null ? value : (QUICK[key] ?? value)))
         : undefined;
     const sent = direct.send({ ...request, ...(quick !== undefined && { body: quick }) });
     if (method === 'PUT') writes.push(sent);
     const reply = await sent;
     const isOfService =
-      /^\/v1\/app\/[^/]+\//.test(path) || (path.startsWith('/v1/jobs') && quick?.includes(`"ID":"${name}"`) === true);
+      /^\/v1\/steppe\/app\/[^/]+\//.test(path) ||
+      (path.startsWith('/v1/jobs') && typeof body === 'string' && body.includes(`"ID":"${name}"`));
     isSubmitted ||= method === 'PUT' && isOfService && reply.status === 200;
     live();
     return reply;
@@ -119,7 +122,7 @@ async function expectAsModel(name: string, model: AppModel, { linesOf }: ReturnT
   await eventually(async () => {
     const [job, record] = await Promise.all([
       api.get('/v1/job/{id}', { id: name }),
-      api.get('/v1/app/{name}', { name }),
+      api.get('/v1/steppe/app/{name}', { name }),
     ]);
     const instances = await api.get('/v1/service/{path}', { path: name });
     const answers = await Promise.all(
@@ -213,7 +216,7 @@ test.concurrent.each(SEEDS)(
         else await run(below(2) === 0 ? deploy(-step) : setValue('broken'), () => model.fail());
         await expectAsModel(name, model, project);
       } catch (error) {
-        const { Releases } = await api.get('/v1/app/{name}', { name });
+        const { Releases } = await api.get('/v1/steppe/app/{name}', { name });
         const releases = Releases.map(
           ({ Version, Kind, Origin, Outcome }) => `${Version} ${Kind} ${Origin} ${Outcome}`,
         );

@@ -35,7 +35,7 @@ const TABS: readonly Tab[] = [
 /** An app of `steppe deploy`, with all its jobs. */
 export function App() {
   const { id: name, namespace } = keyOf(usePathname());
-  const live = useLive('/v1/app/{name}', { name, namespace });
+  const live = useLive('/v1/steppe/app/{name}', { name, namespace });
   const listed = useLive('/v1/jobs/health', { namespace, prefix: name, filter: NOT_LAUNCHED });
   if (live.value !== undefined && (listed.value ?? listed.problem) !== undefined)
     return <Loaded app={live.value} live={live} healths={listed} />;

@@ -5134,7 +5134,7 @@ export interface Paths {
       reply: readonly AllocationListStub[];
     };
   };
-  '/v1/app/{name}': {
+  '/v1/steppe/app/{name}': {
     /** Read an app with its releases. */
     get: {
       parameters: {
@@ -5180,7 +5180,7 @@ export interface Paths {
       };
     };
   };
-  '/v1/app/{name}/releases': {
+  '/v1/steppe/app/{name}/releases': {
     /** Register the service job of an app, with the cron jobs that follow once it serves. */
     put: {
       parameters: {
@@ -5205,7 +5205,7 @@ export interface Paths {
       reply: JobRegisterResponse;
     };
   };
-  '/v1/app/{name}/start': {
+  '/v1/steppe/app/{name}/start': {
     /** Start an app, and resume its cron jobs. */
     put: {
       parameters: {
@@ -5218,7 +5218,7 @@ export interface Paths {
       reply: JobRegisterResponse;
     };
   };
-  '/v1/app/{name}/stop': {
+  '/v1/steppe/app/{name}/stop': {
     /** Stop an app with its cron jobs and their launches, and keep it stopped. */
     put: {
       parameters: {
@@ -5231,7 +5231,7 @@ export interface Paths {
       reply: JobRegisterResponse;
     };
   };
-  '/v1/apps': {
+  '/v1/steppe/apps': {
     /** List apps, each with its newest release. */
     get: {
       parameters: {

@@ -39,7 +39,7 @@ export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<O
       return { status: 'stored', message: remark };
     case 'start':
     case 'stop':
-      written = await client.put(`/v1/app/{name}/${action.type}`, { name });
+      written = await client.put(`/v1/steppe/app/{name}/${action.type}`, { name });
       break;
     case 'version':
       if (needsRoom(action.job, app.job)) await requireRoom(client, action.job);
@@ -102,7 +102,7 @@ async function prepareRelease(session: Session, app: AppState, action: ReleaseAc
     });
   }
   // The record lets `app destroy` find the values of a first deployment that gets no further.
-  if (app.isRecorded && app.job === undefined) await client.put('/v1/app/{name}', { name: app.name }, {});
+  if (app.isRecorded && app.job === undefined) await client.put('/v1/steppe/app/{name}', { name: app.name }, {});
   await storeValues(client, app, action, batch);
   return cronJobs;
 }
@@ -126,7 +126,7 @@ function submitRelease(
     };
     return submitting(
       client.put(
-        '/v1/app/{name}/releases',
+        '/v1/steppe/app/{name}/releases',
         { name },
         { ...jobContent(job), ...facts, JobModifyIndex, CronJobs, Spec: spec },
       ),

@@ -19,7 +19,11 @@ import { copyValues } from './stored-env.js';
 const FOLLOW_TIMEOUT_MS = 10_000;
 
 /** Waits until the cron tasks have the release that serves, and warns of those that do not get it. */
-export async function settleCronTasks(session: Session, { app, action }: FullPlan, { status, deployment }: Outcome): Promise<void> {
+export async function settleCronTasks(
+  session: Session,
+  { app, action }: FullPlan,
+  { status, deployment }: Outcome,
+): Promise<void> {
   const { client, report, signal } = session;
   const { name } = app;
   const warn = messagesTo(report, 'warning');
@@ -36,17 +40,20 @@ export async function settleCronTasks(session: Session, { app, action }: FullPla
   // Only a release replaces a cron job that somebody has edited.
   const behind = ({ CronTasks, Serving, Stopped }: App): App['CronTasks'] =>
     CronTasks.filter(
-      ({ Release, Paused, Problem }) => !Stopped && !Paused && (Problem !== '' || (Release !== Serving && (Release !== null || action.type === 'release'))),
+      ({ Release, Paused, Problem }) =>
+        !Stopped &&
+        !Paused &&
+        (Problem !== '' || (Release !== Serving && (Release !== null || action.type === 'release'))),
     );
   const record = await withDeadline(
     { clock: new SystemClock(), timeoutMs: FOLLOW_TIMEOUT_MS, signals: [signal] },
     (limit) =>
       watchUntil(
         { ...session, signal: limit },
-        (options) => client.watch('/v1/app/{name}', { name }, options),
+        (options) => client.watch('/v1/steppe/app/{name}', { name }, options),
         (each) => each.Releases[0]?.Outcome !== 'pending' && behind(each).every(({ Problem }) => Problem !== ''),
       ),
-  ).catch(() => client.get('/v1/app/{name}', { name }, { signal }));
+  ).catch(() => client.get('/v1/steppe/app/{name}', { name }, { signal }));
   for (const { Name, Problem } of behind(record))
     warn(`the cron task ${Name} lacks this release: ${Problem || 'the servers have not updated it yet'}`);
 }

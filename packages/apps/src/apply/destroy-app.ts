@@ -44,7 +44,7 @@ export async function destroyApp(
   }
   // This comes last, so that an interrupted command can be repeated.
   if (job !== undefined) await client.delete('/v1/job/{id}', { id: name, purge: true });
-  else if (record.ModifyIndex > 0) await unlessMissing(client.delete('/v1/app/{name}', { name }));
+  else if (record.ModifyIndex > 0) await unlessMissing(client.delete('/v1/steppe/app/{name}', { name }));
 }
 
 /** A token that may not list jobs does not see the launches, which would go on running. */

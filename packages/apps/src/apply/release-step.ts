@@ -47,7 +47,9 @@ export async function runReleaseStep(
   const [line, id] = [lineOf(build), partId(app.name, 'release')];
   if (line === '') return undefined;
   // Its volumes may be new.
-  const record = app.isRecorded ? await unlessMissing(client.get('/v1/app/{name}', { name: app.name })) : undefined;
+  const record = app.isRecorded
+    ? await unlessMissing(client.get('/v1/steppe/app/{name}', { name: app.name }))
+    : undefined;
   const volumes = runtime.volumes.map(
     ({ source }) => record?.Volumes.find(({ Source }) => Source === source)?.ID ?? source,
   );

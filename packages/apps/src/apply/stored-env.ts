@@ -47,7 +47,7 @@ export async function storeInitialValues(
   const { name, record } = app;
   await addItems(client, app, variablePath(name), revealed(items));
   await client
-    .put('/v1/app/{name}', { name, cas: record.ModifyIndex }, { InitialValues: keys })
+    .put('/v1/steppe/app/{name}', { name, cas: record.ModifyIndex }, { InitialValues: keys })
     .catch((cause: unknown) => {
       throw statusOf(cause) === 409
         ? appError('APP_CHANGED', 'The app has changed since this command started; run it again', { cause })

@@ -14,7 +14,16 @@ export { placementFailures, placementReasons } from '../cluster/placement-failur
 export type { PlacementFailures } from '../cluster/placement-failure.js';
 export type { AppEvent, Report } from '../events.js';
 export { warnUnlessServed } from '../ingress/domain-check.js';
-export { CERTIFICATES, INGRESS, INGRESS_JOB, ingressSettingsOf, ingressText, policyText, servedBy, TASK } from '../ingress/ingress-job.js';
+export {
+  CERTIFICATES,
+  INGRESS,
+  INGRESS_JOB,
+  ingressSettingsOf,
+  ingressText,
+  policyText,
+  servedBy,
+  TASK,
+} from '../ingress/ingress-job.js';
 export type { IngressSettings } from '../ingress/ingress-job.js';
 export { listRoutes, routeTags } from '../ingress/routes.js';
 export { attributes, block, named } from '../jobs/hcl-text.js';
@@ -24,7 +33,13 @@ export type { ChangeOf, FullPlan } from '../plan/plan.js';
 export { buildProject, findRules } from '../project/build-project.js';
 export { parseDotenv } from '../project/dotenv.js';
 export { frameworkNamed } from '../project/frameworks.js';
-export { PACKAGE_SETTINGS, readPackageSettings, settingsProblem, targetsOf, withoutOwnData } from '../project/package-settings.js';
+export {
+  PACKAGE_SETTINGS,
+  readPackageSettings,
+  settingsProblem,
+  targetsOf,
+  withoutOwnData,
+} from '../project/package-settings.js';
 export type { PackageSettings } from '../project/package-settings.js';
 export { readPackage } from '../project/packages.js';
 export type { Package } from '../project/packages.js';
@@ -34,7 +49,15 @@ export { isEmbedded } from '../project/value-warnings.js';
 export type { AppSpec, Strings } from '../record/app-spec.js';
 export { absentApp, noSuchApp, readAppState, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
-export { CRON_PREFIX, isFromDeploy, META, partId, runningProcesses, taskOf, variablePath } from '../record/deployed-job.js';
+export {
+  CRON_PREFIX,
+  isFromDeploy,
+  META,
+  partId,
+  runningProcesses,
+  taskOf,
+  variablePath,
+} from '../record/deployed-job.js';
 export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
 export { checkSettings, requireName, serviceName } from '../record/settings.js';
 export { specOfJob } from '../record/spec-of-job.js';

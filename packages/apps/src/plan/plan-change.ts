@@ -19,7 +19,7 @@ import { isFromDeploy, META, runningProcesses, variablePath } from '../record/de
 import { requireDerivable, requireProcesses } from '../record/job-rights.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
-import { judgeVolumes } from '../volumes/app-volumes.js';
+import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
 import { chooseRevert } from './choose-revert.js';
 import { describeChanges, describeValues, kindOf } from './describe-changes.js';
 import type { ChangeOf, FullPlan } from './plan.js';
@@ -35,6 +35,7 @@ const STARTS = 'The stopped app starts again';
 /** Decides what a change does, without any effect. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
 export function planAppChange(app: AppState, change: Change): FullPlan {
   const { action, changes = [], warnings = [], ...rest } = draftOf(app, change);
+  if (change.kind === 'start' || change.kind === 'restart') requireVolumes(app, requireDeployed(app).spec);
   if (action.type !== 'release') return { ...rest, app, action, changes, warnings };
   const { spec, job } = action;
   const { Stopped, KeepStopped, CronTasks } = app.record;

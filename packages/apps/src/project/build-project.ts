@@ -43,7 +43,7 @@ export async function buildProject(
       'APP_REFUSED',
       `The job "${app.name}" exists, and \`steppe deploy\` did not create it. Choose another -name, or replace it with -force.`,
     );
-  const volumes = planVolumes(app, chosen.volumes ?? {});
+  const volumes = planVolumes(app, chosen.volumes ?? {}, isStaged);
   const file = Object.keys(volumes.links).find((path) => isFile(join(project.directory, path)));
   if (file !== undefined)
     throw appError(

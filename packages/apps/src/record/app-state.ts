@@ -46,14 +46,10 @@ export async function readAppState(client: ApiClient, name: string): Promise<App
   // The job comes first, so that all else is at least as new as the index that a change enforces.
   const job = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
   const [stored, history, variable, volumes] = await Promise.all([
-    client.get('/v1/app/{name}', { name }).then(
-      // An extension may have had this route first.
-      (reply) => (Array.isArray(reply?.Releases) ? reply : undefined),
-      (error: unknown) => {
-        if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
-        return error.code === 'APP_NOT_FOUND' ? absent.record : undefined;
-      },
-    ),
+    client.get('/v1/steppe/app/{name}', { name }).catch((error: unknown) => {
+      if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
+      return error.code === 'APP_NOT_FOUND' ? absent.record : undefined;
+    }),
     job && unlessMissing(client.get('/v1/job/{id}/versions', { id: name })),
     client.get('/v1/var/{path}', { path: variablePath(name) }).catch((error: unknown) => {
       if (![403, 404].includes(statusOf(error))) throw error;

@@ -39,6 +39,13 @@ export async function readUnrecordedReleases(client: ApiClient, versions: readon
 /** Whether two versions of a job differ in nothing but their counts, and the restarts of an app. */
 export function isSameRelease(a: Job, b: Job): boolean {
   const withoutCounts = (job: Job): ReturnType<typeof JOB_WIRE.decode> =>
-    JOB_WIRE.decode({ ...job, Meta: { ...job.Meta, [META.restarted]: '' }, TaskGroups: job.TaskGroups?.map((group) => ({ ...group, Count: 0 })) }, 'Job');
+    JOB_WIRE.decode(
+      {
+        ...job,
+        Meta: { ...job.Meta, [META.restarted]: '' },
+        TaskGroups: job.TaskGroups?.map((group) => ({ ...group, Count: 0 })),
+      },
+      'Job',
+    );
   return sameSpecification(withoutCounts(a), withoutCounts(b));
 }

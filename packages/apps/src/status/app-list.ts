@@ -13,7 +13,7 @@ export async function listApps(
   client: ApiClient,
   clientFor: (namespace: string) => ApiClient,
 ): Promise<readonly AppSummary[]> {
-  const records = await unlessMissing(client.get('/v1/apps', {}));
+  const records = await unlessMissing(client.get('/v1/steppe/apps', {}));
   if (records === undefined) return listUnrecorded(client, clientFor);
   const byNamespace = new Map<string, Map<string, JobHealth>>();
   for (const job of (await unlessDenied(client.get('/v1/jobs/health', { filter: 'ParentID == ""' }))) ?? [])

@@ -12,7 +12,6 @@ import { untilReady } from './host-volumes.js';
 import { problemText, volumeProblem } from './own-volumes.js';
 import { chooseSource, keyOf, volumePrefix, volumesNamed } from './volume-names.js';
 
-export { judgeVolumes } from './own-volumes.js';
 export { volumePrefix } from './volume-names.js';
 
 /** The user of sandboxed tasks. */
@@ -145,7 +144,7 @@ async function recordVolumes(client: ApiClient, app: AppState, sources: readonly
     ...app.record.Volumes.filter(({ Source, ID }) => ID !== '' && !sources.includes(Source)).slice(0, MAX_FORMER),
   ];
   if (!app.isRecorded || isDeepStrictEqual(Volumes, app.record.Volumes)) return app;
-  await client.put('/v1/app/{name}', { name: app.name }, { Volumes });
+  await client.put('/v1/steppe/app/{name}', { name: app.name }, { Volumes });
   return { ...app, record: { ...app.record, Volumes } };
 }
 

@@ -87,9 +87,11 @@ test('a recorded specification gives derived jobs no rights that its job lacks',
     volumes: [{ source: 'keys', destination: '/k' }],
   };
   const Spec = { ...spec, runtime: { ...spec.runtime, ...stolen, cpu: 77 } };
-  shop.script['GET /v1/app/shop'] = { ...absentApp('default', 'shop').record, Releases: [{ Version: 0, Spec }] };
+  shop.script['GET /v1/steppe/app/shop'] = { ...absentApp('default', 'shop').record, Releases: [{ Version: 0, Spec }] };
   const { requests } = await shop.run('app env set KEY=new');
-  const { CronJobs } = requests.find(({ path }) => path === '/v1/app/shop/releases')!.body as { CronJobs: unknown };
+  const { CronJobs } = requests.find(({ path }) => path === '/v1/steppe/app/shop/releases')!.body as {
+    CronJobs: unknown;
+  };
   expect(JSON.stringify(CronJobs)).toContain('"CPU":77');
   expect(JSON.stringify(CronJobs)).not.toMatch(/"(process|bank|keys)"/);
 });

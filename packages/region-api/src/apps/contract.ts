@@ -22,7 +22,7 @@ export const APPS_API = defineResource({
   routes: () => ({
     list: defineContract({
       ...COMMON,
-      path: '/v1/apps',
+      path: '/v1/steppe/apps',
       methods: ['GET'],
       summary: 'List apps, each with its newest release.',
       describes: { query: { ...NAMESPACE, ...PREFIX }, blocks: true, reply: listOf(APP) },
@@ -30,7 +30,7 @@ export const APPS_API = defineResource({
     }),
     read: defineContract({
       ...COMMON,
-      path: '/v1/app/:name',
+      path: '/v1/steppe/app/:name',
       methods: ['GET'],
       summary: 'Read an app with its releases.',
       describes: { query: NAMESPACE, blocks: true, reply: APP },
@@ -38,7 +38,7 @@ export const APPS_API = defineResource({
     }),
     update: defineContract({
       ...COMMON,
-      path: '/v1/app/:name',
+      path: '/v1/steppe/app/:name',
       methods: ['PUT', 'POST'],
       summary: 'Record the volumes or the initial values of an app.',
       body: UPDATE_BODY,
@@ -48,7 +48,7 @@ export const APPS_API = defineResource({
     }),
     delete: defineContract({
       ...COMMON,
-      path: '/v1/app/:name',
+      path: '/v1/steppe/app/:name',
       methods: ['DELETE'],
       summary: 'Delete the record of an app that has no service job.',
       describes: { query: NAMESPACE },
@@ -56,20 +56,20 @@ export const APPS_API = defineResource({
     }),
     release: defineContract({
       ...JOB_WRITE,
-      path: '/v1/app/:name/releases',
+      path: '/v1/steppe/app/:name/releases',
       summary: 'Register the service job of an app, with the cron jobs that follow once it serves.',
       body: RELEASE_BODY,
       acl: withVolumeChecks(inSomeNamespace(REGISTER_JOB)),
     }),
     stop: defineContract({
       ...JOB_WRITE,
-      path: '/v1/app/:name/stop',
+      path: '/v1/steppe/app/:name/stop',
       summary: 'Stop an app with its cron jobs and their launches, and keep it stopped.',
       acl: inNamespace('submit-job', 'purge-job', 'deregister-job'),
     }),
     start: defineContract({
       ...JOB_WRITE,
-      path: '/v1/app/:name/start',
+      path: '/v1/steppe/app/:name/start',
       summary: 'Start an app, and resume its cron jobs.',
       acl: withVolumeChecks(REGISTER),
     }),

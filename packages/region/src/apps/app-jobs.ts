@@ -42,7 +42,11 @@ export const declaredCronNames = ({ meta }: Job): readonly string[] =>
 
 function sameWith(change: (group: TaskGroup) => TaskGroup): (a: Job | undefined, b: Job) => boolean {
   // The time of a restart replaces the instances, but makes no release.
-  const changed = (job: Job): Job => ({ ...job, meta: { ...job.meta, steppe_deploy_restarted: '' }, taskGroups: job.taskGroups.map(change) });
+  const changed = (job: Job): Job => ({
+    ...job,
+    meta: { ...job.meta, steppe_deploy_restarted: '' },
+    taskGroups: job.taskGroups.map(change),
+  });
   return (a, b) => a !== undefined && sameSpecification(changed(canonicalJob(a, a)), changed(canonicalJob(b, b)));
 }
 

@@ -16,7 +16,7 @@ const filter = all(NOT_LAUNCHED, '(Type == "service" or ID contains "/")');
 /** Watches the apps of a namespace, or of `*`, with their health. @param namespace - `undefined` for none */
 export function useApps(namespace: string | undefined): Live<readonly AppRow[]> {
   const scope = { namespace: namespace ?? '' };
-  const apps = useLive(namespace === undefined ? undefined : '/v1/apps', scope);
+  const apps = useLive(namespace === undefined ? undefined : '/v1/steppe/apps', scope);
   const healths = useLive(apps.value?.length ? '/v1/jobs/health' : undefined, { ...scope, filter });
   return useMemo(() => {
     const find = healthFinder(healths.value);

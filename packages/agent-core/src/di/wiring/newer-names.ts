@@ -13,13 +13,6 @@ export const NEWER_NAMES: Readonly<Record<string, readonly string[]>> = {
 
 /** Newer built-in routes, with the first of their methods. */
 export const NEWER_ROUTES: ReadonlySet<string> = new Set([
-  'DELETE /v1/app/:name',
-  'GET /v1/app/:name',
-  'PUT /v1/app/:name',
-  'PUT /v1/app/:name/releases',
-  'PUT /v1/app/:name/start',
-  'PUT /v1/app/:name/stop',
-  'GET /v1/apps',
   'GET /v1/client/allocation/:id/port/:label',
   'GET /v1/client/allocation/:id/profile',
   'GET /v1/event/recent',
