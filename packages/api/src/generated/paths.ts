@@ -5134,122 +5134,6 @@ export interface Paths {
       reply: readonly AllocationListStub[];
     };
   };
-  '/v1/steppe/app/{name}': {
-    /** Read an app with its releases. */
-    get: {
-      parameters: {
-        name: string;
-        /** Namespace; `*` for all in lists. Default: `default`. */
-        namespace?: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-        /** Waits until the data is newer than this index. */
-        index?: number;
-        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
-        wait?: string;
-      };
-      reply: App;
-    };
-    /** Record the volumes or the initial values of an app. */
-    put: {
-      parameters: {
-        name: string;
-        /** Namespace; `*` for all in lists. Default: `default`. */
-        namespace?: string;
-        /** Writes only if the object still has this index. */
-        cas?: number;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-      body: {
-        /** The item keys of values that precede the first release. */ InitialValues?: Readonly<Record<string, string>>;
-        Volumes?: readonly AppVolume[];
-      };
-      reply: App;
-    };
-    /** Delete the record of an app that has no service job. */
-    delete: {
-      parameters: {
-        name: string;
-        /** Namespace; `*` for all in lists. Default: `default`. */
-        namespace?: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-  };
-  '/v1/steppe/app/{name}/releases': {
-    /** Register the service job of an app, with the cron jobs that follow once it serves. */
-    put: {
-      parameters: {
-        name: string;
-        /** Namespace; `*` for all in lists. Default: `default`. */
-        namespace?: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-      body: {
-        Author?: string;
-        Commit?: string;
-        CronJobs: readonly JobInput[];
-        Job: JobInput;
-        JobModifyIndex: number;
-        Kind: 'code' | 'values' | 'revert';
-        RevertOf?: number;
-        /** What the submitter has recorded. The servers do not read it. */
-        Spec: Readonly<Record<string, unknown>> | null;
-        Submission?: JobSubmissionInput | null;
-      };
-      reply: JobRegisterResponse;
-    };
-  };
-  '/v1/steppe/app/{name}/start': {
-    /** Start an app, and resume its cron jobs. */
-    put: {
-      parameters: {
-        name: string;
-        /** Namespace; `*` for all in lists. Default: `default`. */
-        namespace?: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-      reply: JobRegisterResponse;
-    };
-  };
-  '/v1/steppe/app/{name}/stop': {
-    /** Stop an app with its cron jobs and their launches, and keep it stopped. */
-    put: {
-      parameters: {
-        name: string;
-        /** Namespace; `*` for all in lists. Default: `default`. */
-        namespace?: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-      reply: JobRegisterResponse;
-    };
-  };
-  '/v1/steppe/apps': {
-    /** List apps, each with its newest release. */
-    get: {
-      parameters: {
-        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
-        /** Returns only objects whose id starts with this text. */
-        prefix?: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-        /** Waits until the data is newer than this index. */
-        index?: number;
-        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
-        wait?: string;
-      };
-      reply: readonly App[];
-    };
-  };
   '/v1/client/accept-region': {
     /** Make a node accept servers whose state is not the one that it registered with. */
     put: {
@@ -7321,6 +7205,122 @@ export interface Paths {
         stale?: boolean;
       };
       reply: readonly string[];
+    };
+  };
+  '/v1/steppe/app/{name}': {
+    /** Read an app with its releases. */
+    get: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: App;
+    };
+    /** Record the volumes or the initial values of an app. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Writes only if the object still has this index. */
+        cas?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: {
+        /** The item keys of values that precede the first release. */ InitialValues?: Readonly<Record<string, string>>;
+        Volumes?: readonly AppVolume[];
+      };
+      reply: App;
+    };
+    /** Delete the record of an app that has no service job. */
+    delete: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/steppe/app/{name}/releases': {
+    /** Register the service job of an app, with the cron jobs that follow once it serves. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: {
+        Author?: string;
+        Commit?: string;
+        CronJobs: readonly JobInput[];
+        Job: JobInput;
+        JobModifyIndex: number;
+        Kind: 'code' | 'values' | 'revert';
+        RevertOf?: number;
+        /** What the submitter has recorded. The servers do not read it. */
+        Spec: Readonly<Record<string, unknown>> | null;
+        Submission?: JobSubmissionInput | null;
+      };
+      reply: JobRegisterResponse;
+    };
+  };
+  '/v1/steppe/app/{name}/start': {
+    /** Start an app, and resume its cron jobs. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: JobRegisterResponse;
+    };
+  };
+  '/v1/steppe/app/{name}/stop': {
+    /** Stop an app with its cron jobs and their launches, and keep it stopped. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: JobRegisterResponse;
+    };
+  };
+  '/v1/steppe/apps': {
+    /** List apps, each with its newest release. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly App[];
     };
   };
   '/v1/steppe/client/log-changes/{id}': {
