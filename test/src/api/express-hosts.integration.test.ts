@@ -312,3 +312,21 @@ describe('agent.app', () => {
     expect((await plain.request('/strict/')).status).toBe(404);
   });
 });
+
+test('a token that a login adds does not count for a foreign page', async () => {
+  const secured = await startServerAgent({ settings: { acl: { enabled: true } } });
+  const login: RequestHandler = (request, _response, next) => {
+    request.headers['x-nomad-token'] = '00000000-0000-4000-8000-000000000000';
+    next();
+  };
+  const app = express5().use(middleware('cors', { origin: ['http://a.example'] }), login, secured.agent.requestHandler);
+  const { url } = await MockServer.start(app);
+  const write = async (headers: Record<string, string>) =>
+    (await fetch(`${url}/v1/system/gc`, { method: 'POST', headers })).text();
+  const foreign = { Origin: 'http://b.example' };
+  expect(await write(foreign)).toMatch(/origin/);
+  expect(await write({ ...foreign, Authorization: 'Basic YTpi' })).toMatch(/origin/);
+  for (const headers of [{ Origin: url }, { Origin: 'http://a.example' }, { ...foreign, Authorization: 'Bearer a' }])
+    expect(await write(headers)).not.toMatch(/origin/);
+  await secured.stop();
+});

@@ -129,3 +129,10 @@ test('a bundler leaves out the job language if the program does not use it', asy
   const { outputFiles } = await build({ stdin, bundle: true, write: false, platform: 'node', minify: true });
   expect(outputFiles[0]!.contents.length).toBeLessThan(100_000);
 });
+
+test('the libraries load in a bundle of ES modules', async () => {
+  const contents = LIBRARIES.map((name, at) => `export * as m${at} from '@steppe/${name}';`).join('');
+  const stdin = { contents, resolveDir: project.directory };
+  const { outputFiles } = await build({ stdin, bundle: true, write: false, platform: 'node', format: 'esm' });
+  expect(await run('bundle.mjs', outputFiles[0]!.text)).toBe('');
+});

@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import type { StatusError } from '../errors/error-table.js';
 import { apiError } from '../errors/api-error.js';
@@ -73,6 +73,20 @@ export class OriginGuard {
     const isAddress = hostname.startsWith('[') || isIP(hostname) !== 0;
     return !isAddress && !PRIVATE_NAME.test(hostname) && origin !== this.#allowedOrigin;
   }
+}
+
+/**
+ * Whether middleware has added any token that the request has, as a login does for a cookie, which browsers also send for foreign pages. A page that has
+ * sent a bearer token of the host, or whose origin the host allows, is not foreign.
+ */
+export function hasAmbientToken({ headers, rawHeaders }: IncomingMessage, response: ServerResponse): boolean {
+  // Adapters that make up their requests have no raw headers.
+  if (!isFromBrowser(headers) || rawHeaders.length === 0) return false;
+  if (headers.origin !== undefined && response.getHeader('access-control-allow-origin') === headers.origin)
+    return false;
+  return !rawHeaders.some(
+    (name, at) => at % 2 === 0 && /^(?:x-nomad-token:|authorization:bearer )/i.test(`${name}:${rawHeaders[at + 1]}`),
+  );
 }
 
 const isFromBrowser = (headers: IncomingHttpHeaders): boolean =>

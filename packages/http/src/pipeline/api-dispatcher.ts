@@ -7,7 +7,7 @@ import { HTTP_METRICS } from '../metrics.js';
 import type { RequestPipeline } from './request-pipeline.js';
 import { apiError } from '../errors/api-error.js';
 import { corsHeaders, isPreflight } from '../access/cors.js';
-import { OriginGuard } from '../access/origin-guard.js';
+import { hasAmbientToken, OriginGuard } from '../access/origin-guard.js';
 import { isCanonical, redirectTarget, redirectTo } from '../routing/redirect.js';
 import type { HostApp } from '../hosting/host-app.js';
 import { exposeRoute } from '../hosting/matched-route.js';
@@ -106,7 +106,10 @@ export class ApiDispatcher {
     const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
     const route = routeFor(match, call.method);
     const isCorsPreflight = match.entry.cors && isPreflight(incoming);
-    const rejection = route === undefined || isCorsPreflight ? undefined : this.#origins.check(incoming, route, call);
+    const rejection =
+      route === undefined || isCorsPreflight
+        ? undefined
+        : this.#origins.check(incoming, route, hasAmbientToken(incoming, res) ? { token: undefined } : call);
     const preset = MiddlewareHeaders.of(res);
     const cors = match.entry.cors && rejection === undefined && preset?.decidesCors !== true;
     const headers = this.#commonHeaders(incoming, res, cors, preset);

@@ -3,11 +3,12 @@ import { errorMessage, msToNanoseconds } from '@steppe/values';
 import { noMetrics, type Clock, type Metrics } from '@steppe/runtime';
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, renameSync, unlinkSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import sonic, { type SonicBoom } from 'sonic-boom';
+import type { SonicBoom } from 'sonic-boom';
 import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';
 import { flushAtExit, isExiting, pauseThread } from '../output/exit-flush.js';
+import loadSonicBoom from './load-sonic-boom.cjs';
 
 const FLUSH_WAIT_MS = 1_000;
 /** How often lines that could not be written are tried again, if no further line comes. */
@@ -184,7 +185,7 @@ export class RotatingLogFile implements LogSink {
     this.#written = fstatSync(fd).size;
     this.#openedAt = this.#clock.monotonic();
     // In text mode, each write would copy and measure all pending text again.
-    const file = new sonic.SonicBoom({
+    const file = new (loadSonicBoom().SonicBoom)({
       fd,
       sync: false,
       contentMode: 'buffer',

@@ -195,7 +195,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
           // Callers in JavaScript may pass an error, or put the fields first as with pino.
           message: typeof message === 'string' ? message : textValue(message),
           implied: source.implied,
-          fields: this.errorStacks ? detailedFields(message, given) : readFields(given),
+          fields: this.errorStacks ? detailedFields(message, given) : namedFields(given),
           callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH) : undefined,
         },
         this.formats,
@@ -267,9 +267,11 @@ export class LogHubImpl implements LogHub, RecordIntake {
 
 /** Also finds the errors that callers in JavaScript pass as the message, in it, or in place of the fields. */
 function detailedFields(message: unknown, fields: LogFields): LogFields {
-  const named = isError(fields) ? { error: fields } : readFields(fields);
+  const named = namedFields(fields);
   if (typeof message !== 'object' || message === null) return withErrorDetails(named);
   const first = isError(message) ? { error: message } : isSearched(message) ? readFields(message as LogFields) : {};
   const detailed = withErrorDetails(first);
   return withErrorDetails(detailed === first ? named : { ...detailed, ...named });
 }
+
+const namedFields = (fields: LogFields): LogFields => (isError(fields) ? { error: fields } : readFields(fields));

@@ -35,6 +35,9 @@ test.each<[string, string, (logger: Logger) => void]>([
 });
 
 test('errorStacks: false logs only the message', () => {
+  expect(lineOf((logger) => logger.error('m', failure() as never), { errorStacks: false })).toMatch(
+    / error=declined\n$/,
+  );
   expect(lineOf((logger) => logger.error('m', { err: failure() }), { errorStacks: false })).toMatch(/ err=declined\n$/);
 });
 

@@ -57,3 +57,7 @@ test('warns through the process if there is no log', async () => {
   expect(warn.mock.calls).toEqual([[expect.stringContaining('table notes: row.value changes'), 'StateWarning']]);
   warn.mockRestore();
 });
+
+test('one field does not hide the next', async () => {
+  expect(await collectWarnings((tx) => tx.put(NOTES, { value: { at: new Date(0), tags: new Set() } }))).toHaveLength(2);
+});

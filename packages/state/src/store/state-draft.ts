@@ -40,8 +40,10 @@ export const rowId = (table: string, key: string): string => `${table}\0${key}`;
 /** The state as it would be after the transactions of a group, with the mutations to write. */
 export class StateDraft implements StateTransaction {
   readonly index: number;
-  /** The written rows that JSON has changed. */
-  readonly lossy: Required<Pick<PreparedRow, 'table' | 'key' | 'loss'>>[] = [];
+  /** The parts of written rows that JSON has changed. */
+  readonly lossy: (Pick<PreparedRow, 'table' | 'key'> & {
+    readonly loss: NonNullable<PreparedRow['losses']>[number];
+  })[] = [];
   readonly #tables: Map<string, TableData>;
   readonly #mutations = new Map<string, Mutation>();
   readonly #before: StateSnapshot;
@@ -81,7 +83,7 @@ export class StateDraft implements StateTransaction {
     this.putPrepared(prepareChange(this.#snapshot.declaration(table), row, (key) => this.get(table, key)));
   }
 
-  putPrepared<Row extends RowIndexes>({ table, key, value, content, loss }: PreparedRow<Row>): void {
+  putPrepared<Row extends RowIndexes>({ table, key, value, content, losses = [] }: PreparedRow<Row>): void {
     const id = rowId(table.name, key);
     const earlier = this.#mutations.get(id);
     const existing = this.#discard(table, key) ?? this.get(table, key);
@@ -92,7 +94,7 @@ export class StateDraft implements StateTransaction {
     const copied = Object.assign({}, content);
     this.#apply(table, key, indexedRow(table, copied, indexes));
     this.#record(id, { op: 'put', table: table.name, key, value, createIndex });
-    if (loss !== undefined) this.lossy.push({ table, key, loss });
+    for (const loss of losses) this.lossy.push({ table, key, loss });
   }
 
   delete(table: Table, key: string): boolean {

@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/values';
-import { checkJsonRow, isJsonCheck, jsonProblem, originalOf, unreservedName } from '@steppe/values/internal';
+import { checkJsonRow, isJsonCheck, jsonProblems, originalOf, unreservedName } from '@steppe/values/internal';
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 
@@ -127,8 +127,8 @@ export interface PreparedRow<Row extends RowIndexes = RowIndexes> {
   readonly value: string;
   /** The content decoded from `value`; deeply frozen, except for the top level. */
   readonly content: Unindexed<Row>;
-  /** The first part of the row that JSON has changed, about which the store warns. */
-  readonly loss?: { readonly path: string; readonly kind: string };
+  /** The parts of the row that JSON has changed, about which the store warns. */
+  readonly losses?: readonly { readonly path: string; readonly kind: string }[];
 }
 
 /**
@@ -148,7 +148,7 @@ export function prepareChange<Row extends RowIndexes>(
 ): PreparedRow<Row> {
   const isJson = isJsonCheck(Reflect.get(table.codec, 'check'));
   if (!isJson) table.codec.check?.(row);
-  const loss = isJson && table.isBuiltIn !== true ? jsonProblem(row) : undefined;
+  const losses = isJson && table.isBuiltIn !== true ? jsonProblems(row) : [];
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);
@@ -157,7 +157,7 @@ export function prepareChange<Row extends RowIndexes>(
   const previous = codec.decodeChanges && storedAt(key);
   const decode = (): Unindexed<Row> => (previous && codec.decodeChanges?.(content, previous)) ?? codec.decode(value);
   const prepared = { table, key, value, content: readContent(table, key, decode) };
-  return loss === undefined ? prepared : { ...prepared, loss };
+  return losses.length === 0 ? prepared : { ...prepared, losses };
 }
 
 /** Decodes a stored row and freezes it. @throws STATE_ROW_INVALID */

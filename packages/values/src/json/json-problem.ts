@@ -13,22 +13,28 @@ export interface JsonProblem {
 
 const CYCLE: JsonProblem = { path: '', kind: 'a circular reference', isCycle: true };
 
-/** Finds the first part of a value that would not be read back as it is. A field may be `undefined`, which reads the same. */
-export function jsonProblem(value: unknown, parents: Set<object> = new Set()): JsonProblem | undefined {
-  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value))
-    return undefined;
+const NONE: readonly JsonProblem[] = [];
+
+/** Finds the parts of a value that would not be read back as they are. A field may be `undefined`, which reads the same. */
+export function jsonProblems(value: unknown, parents: Set<object> = new Set()): readonly JsonProblem[] {
+  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return NONE;
   if (typeof value !== 'object' || !(Array.isArray(value) || hasOnlyFields(value)))
-    return { path: '', kind: kindOf(value) };
-  if (parents.has(value)) return CYCLE;
+    return [{ path: '', kind: kindOf(value) }];
+  if (parents.has(value)) return [CYCLE];
   parents.add(value);
   const isList = Array.isArray(value);
+  const all: JsonProblem[] = [];
   for (const [key, part] of isList ? value.entries() : Object.entries(value)) {
-    const found = part === undefined && !isList ? undefined : jsonProblem(part, parents);
-    if (found !== undefined) return { ...found, path: (isList ? `[${key}]` : `.${key}`) + found.path };
+    for (const found of part === undefined && !isList ? NONE : jsonProblems(part, parents))
+      all.push({ ...found, path: (isList ? `[${key}]` : `.${key}`) + found.path });
+    // The paths through a graph with cycles grow exponentially.
+    if (all.at(-1)?.isCycle === true) break;
   }
   parents.delete(value);
-  return undefined;
+  return all;
 }
+
+export const jsonProblem = (value: unknown): JsonProblem | undefined => jsonProblems(value)[0];
 
 /** Deeper parts are left to the encoder, because the stack is limited. */
 const MAX_DEPTH = 500;
