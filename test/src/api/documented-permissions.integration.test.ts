@@ -167,8 +167,8 @@ const UNREACHED = [
   'PUT /v1/job/:id+/plan: read-job',
   'PUT /v1/node/:id/evict: read-job list',
   ...[
-    'app/:name/releases',
-    'app/:name/start',
+    'steppe/app/:name/releases',
+    'steppe/app/:name/start',
     'deployment/fail/:id',
     'deployment/allocation-health/:id',
     ...['revert', 'scale', 'stable', 'periodic/force', 'dispatch', 'dispatch/payload'].map(

@@ -5,7 +5,8 @@ import { appError } from '../errors.js';
 import { APP_DIRECTORY } from '../jobs/app-runtime.js';
 import { splitStored } from '../jobs/task-env.js';
 import { PART_NAME } from '../project/package-settings.js';
-import { isVolumeOf, volumePrefix } from '../volumes/app-volumes.js';
+import { isVolumeOf } from '../volumes/app-volumes.js';
+import { volumePrefix } from '../volumes/volume-names.js';
 import type { Artifact, Runtime, VolumeMount } from './app-spec.js';
 import { taskOf } from './deployed-job.js';
 

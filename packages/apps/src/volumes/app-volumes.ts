@@ -12,8 +12,6 @@ import { untilReady } from './host-volumes.js';
 import { problemText, volumeProblem } from './own-volumes.js';
 import { chooseSource, keyOf, volumePrefix, volumesNamed } from './volume-names.js';
 
-export { volumePrefix } from './volume-names.js';
-
 /** The user of sandboxed tasks. */
 const NOBODY = '65534';
 /** How many volumes that an app no longer mounts stay in its record. */
