@@ -12,7 +12,8 @@ import { buildProject } from './project/build-project.js';
 import { readPackageSettings } from './project/package-settings.js';
 import { readPackage } from './project/packages.js';
 import type { ProjectBuild } from './project/project-build.js';
-import { readAppState, type AppState } from './record/app-state.js';
+import type { AppState } from './record/app-state.js';
+import { readAppState } from './record/read-app.js';
 import { requireName } from './record/settings.js';
 
 /** An app as the region had it at one moment. It may not have been deployed yet. */

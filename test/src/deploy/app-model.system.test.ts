@@ -168,7 +168,13 @@ test.concurrent.each(SEEDS)(
     const history: string[] = [];
     let code = 0;
     for (let step = 1; step <= STEPS; step += 1) {
-      const kind = model.isStopped && below(3) === 0 ? 'switch' : KINDS[below(KINDS.length)]!;
+      // Chance alone would rarely repeat a revert.
+      const kind =
+        history.at(-1)?.startsWith('revert') === true && below(3) === 0
+          ? 'revert'
+          : model.isStopped && below(3) === 0
+            ? 'switch'
+            : KINDS[below(KINDS.length)]!;
       const lifetime =
         below(2) === 0 ? Infinity : below(kind === 'deploy' || kind === 'failure' ? 130 : kind === 'value' ? 70 : 26);
       history.push(`${kind}:${lifetime}`);

@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createTempDirectory, eventually, jobSpec, writeFiles } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { README_EXAMPLES } from '../docs/readme-examples.js';
 import { Cluster } from '../kit/cluster.js';
 import { finished, runProgram, steppePath, type CommandResult } from '../kit/programs.js';
 import { startSingleNode } from '../kit/single-node.js';
@@ -173,4 +175,19 @@ test.concurrent('an exhausted heap is named, with the flag that raises it', asyn
     'server.js': 'const all = []; for (;;) all.push(new Array(1e5).fill(1.1));',
   });
   expect(await deploy(project, '-heartbeat=2m')).toEqual(ending(1, /heap out of memory[^]*-memory raises/));
+});
+
+test.concurrent('the program in the README of @steppe/apps deploys', async () => {
+  const { program, output } = README_EXAMPLES.find(({ name }) => name === 'apps')!;
+  const cwd = writeFiles(createTempDirectory(), {
+    'main.mjs': program.replace('http://127.0.0.1:4646', agent.url),
+    'shop/package.json': JSON.stringify({ steppe: { isolation: 'process', healthyDeadline: '4m' } }),
+    'shop/server.js': server('1'),
+  });
+  symlinkSync(join(root, 'test/node_modules'), join(cwd, 'node_modules'));
+  const environment = { FORCE_COLOR: undefined };
+  expect(await finished(runProgram('main.mjs', [], { cwd, environment }))).toMatchObject({
+    code: 0,
+    text: expect.stringContaining(output.trim()),
+  });
 });

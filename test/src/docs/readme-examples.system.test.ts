@@ -52,8 +52,8 @@ test('the examples of all READMEs compile in strict mode', async () => {
   expect([await compiler.exit, compiler.output]).toEqual([0, '']);
 });
 
-// The example of `api` needs an agent, so interop/api-client runs it.
-test.each(README_EXAMPLES.filter(({ name }) => name !== 'api'))(
+// These need an agent, so interop/api-client and deploy/deploy run them.
+test.each(README_EXAMPLES.filter(({ name }) => name !== 'api' && name !== 'apps'))(
   'the example of $name prints what its README shows',
   expectOutput,
 );

@@ -1,6 +1,6 @@
 // @needs registry
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ownLoopbackHost } from '@steppe/testing';
+import { createTempDirectory, ownLoopbackHost } from '@steppe/testing';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { readEntries } from '../compatibility/corpus/entries.js';
@@ -58,6 +58,20 @@ describe('the tarballs of all packages, installed with npm', () => {
       readFileSync(join(project.directory, 'node_modules/@steppe', name, 'README.md'), 'utf8');
     expect(names.filter((name) => readme(name).includes('](../'))).toEqual([]);
     expect(readme('acl')).toContain('the tarballs (`docs/alone/README.md#install` in the repository)');
+  });
+
+  test('the helper that a program uploads with an app finds its dependency', async () => {
+    project.write(
+      'helper.mjs',
+      `import { cpSync } from 'node:fs';
+      import { join, relative } from 'node:path';
+      import { listHelper } from './node_modules/@steppe/apps/dist/uploads/helper-files.js';
+      const { root, entries, module } = listHelper();
+      for (const { type, path } of entries) if (type === 'file') cpSync(path, join(process.argv[2], relative(root, path)));
+      console.log(join(process.argv[2], module));`,
+    );
+    const module = await project.run('node', 'helper.mjs', createTempDirectory());
+    expect(await project.run('node', module.trim(), 'shell', 'echo ran')).toBe('ran\n');
   });
 
   test('the API client installs nothing else', () => {

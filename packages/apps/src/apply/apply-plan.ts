@@ -29,6 +29,7 @@ export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<O
   const { client, report, signal } = session;
   const { name } = app;
   signal?.throwIfAborted();
+  await checkPlan(session, plan);
   let written: JobRegisterResponse;
   switch (action.type) {
     case 'none':
@@ -42,12 +43,11 @@ export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<O
       written = await client.put(`/v1/steppe/app/{name}/${action.type}`, { name });
       break;
     case 'version':
-      if (needsRoom(action.job, app.job)) await requireRoom(client, action.job);
       written = await registerJob(client, action.job, app.job?.JobModifyIndex ?? 0);
       break;
     case 'release': {
       const cronJobs = await prepareRelease(session, app, action);
-      const failure = action.build && (await runReleaseStep(session, app, action.spec.runtime, action.build));
+      const failure = await runReleaseStep(session, app, action);
       if (failure !== undefined) return failure;
       signal?.throwIfAborted();
       written = await submitRelease(session, app, action, cronJobs);
@@ -63,6 +63,9 @@ export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<O
       action.type === 'stop' ? '`steppe app start` starts it again.' : `It gets the ${subject} when it starts again.`;
     outcome = { ...outcome, status: 'stored', message: `The app is stopped. ${message}` };
   } else if (session.detach !== true) outcome = await awaitRollout(session, job, written.EvalID);
+  // The number of this version is that of no release.
+  if (outcome.status === 'deployed' && action.type !== 'release')
+    outcome = { ...outcome, message: 'The change is rolled out.' };
   await settleCronTasks(session, plan, outcome);
   return outcome;
 }
@@ -73,21 +76,20 @@ const needsRoom = (job: Job, before: Job | undefined): boolean =>
   (job.Meta !== before?.Meta ||
     (job.TaskGroups ?? []).some(({ Count }, at) => (Count ?? 0) > (before?.TaskGroups?.[at]?.Count ?? 0)));
 
-/** Only reads. @throws APP_REFUSED if another app has a domain of the release */
-export async function checkDomains(
-  { client, report }: Session,
-  app: AppState,
-  { spec, build }: ReleaseAction,
-): Promise<void> {
-  if (build !== undefined || !isDeepStrictEqual(spec.domains, app.spec?.domains))
-    await requireFreeDomains(client, { ...app, domains: spec.domains }, messagesTo(report, 'warning'));
+/** The checks that need nothing to be written first. @throws APP_NO_ROOM, APP_REFUSED */
+export async function checkPlan({ client, report }: Session, { app, action }: FullPlan): Promise<void> {
+  if (action.type === 'version' && needsRoom(action.job, app.job)) await requireRoom(client, action.job);
+  if (
+    action.type === 'release' &&
+    (action.build !== undefined || !isDeepStrictEqual(action.spec.domains, app.spec?.domains))
+  )
+    await requireFreeDomains(client, { ...app, domains: action.spec.domains }, messagesTo(report, 'warning'));
 }
 
 /** Sends what the jobs of a release need. @returns its cron jobs */
 async function prepareRelease(session: Session, app: AppState, action: ReleaseAction): Promise<readonly BatchJob[]> {
   const { client } = session;
   const { spec, job, build } = action;
-  await checkDomains(session, app, action);
   const helper = build?.helper ?? (Object.keys(spec.cron).length === 0 ? NO_HELPER : await sendHelper(client));
   const cronJobs = cronJobsOf(spec, helper);
   const batch = [...stepJobsOf(action), ...cronJobs];
@@ -132,7 +134,7 @@ function submitRelease(
       ),
     );
   }
-  if (revertOf === undefined) return registerJob(client, job, JobModifyIndex);
+  if (revertOf === undefined || revertOf === app.job?.Version) return registerJob(client, job, JobModifyIndex);
   const request = { JobID: name, JobVersion: revertOf, EnforcePriorVersion: app.job?.Version ?? 0 };
   return submitting(client.put('/v1/job/{id}/revert', { id: name }, request));
 }

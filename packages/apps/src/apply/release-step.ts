@@ -3,21 +3,18 @@ import { unlessMissing } from '@steppe/api/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
-import { createHash } from 'node:crypto';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
-import { codeOf } from '../jobs/app-runtime.js';
 import { releaseJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { ReleaseAction } from '../plan/plan.js';
-import type { ProjectBuild } from '../project/project-build.js';
-import type { Runtime } from '../record/app-spec.js';
+import { stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
 import { partId } from '../record/deployed-job.js';
 import { awaitAllocation, hasEnded, hasStarted } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 import { readPart, registerJob, requireRoom } from './register-job.js';
 
-/** The key of `meta` with a digest of the code, the values, the volumes and the command. */
+/** The key of `meta` with the digest of the step. */
 const RELEASE = 'steppe_deploy_release';
 /** Makes a new version of the job for each attempt. */
 const STARTED = 'steppe_deploy_started';
@@ -26,11 +23,9 @@ const POLL_MS = 2_000;
 
 const clock = new SystemClock();
 
-const lineOf = ({ commands }: ProjectBuild): string => commands.release.join(' && ');
-
 /** The job of the step, if the release has one. */
 export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] =>
-  build === undefined || lineOf(build) === '' ? [] : [releaseJob(spec.runtime, build.helper, lineOf(build))];
+  build === undefined || stepLine(build) === '' ? [] : [releaseJob(spec.runtime, build.helper, stepLine(build))];
 
 /**
  * Runs the release step, unless it has succeeded for this release. All steps of an app are versions of one job, and a version
@@ -40,21 +35,17 @@ export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] 
 export async function runReleaseStep(
   session: Session,
   app: AppState,
-  runtime: Runtime,
-  build: ProjectBuild,
+  { spec: { runtime }, build, runsStep }: ReleaseAction,
 ): Promise<Outcome | undefined> {
   const { client, report, signal } = session;
-  const [line, id] = [lineOf(build), partId(app.name, 'release')];
+  if (build === undefined) return undefined;
+  const [line, id] = [stepLine(build), partId(app.name, 'release')];
   if (line === '') return undefined;
   // Its volumes may be new.
   const record = app.isRecorded
     ? await unlessMissing(client.get('/v1/steppe/app/{name}', { name: app.name }))
     : undefined;
-  const volumes = runtime.volumes.map(
-    ({ source }) => record?.Volumes.find(({ Source }) => Source === source)?.ID ?? source,
-  );
-  const inputs = [line, codeOf(runtime), Object.values(runtime.storedKeys).toSorted(), volumes];
-  const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 32);
+  const digest = stepDigest(line, runtime, record?.Volumes ?? []);
   for (let hasWaited = false; ; ) {
     const job = await readPart(client, runtime.name, id);
     const allocs = job === undefined ? [] : await client.get('/v1/job/{id}/allocations', { id });
@@ -62,7 +53,7 @@ export async function runReleaseStep(
     const isActive = job !== undefined && (job.Status !== 'dead' || !allocs.every(hasEnded));
     if (isSame && isActive && !job.Stop) return follow(session, job);
     const isDone = isSame && allocs.some((each) => each.JobVersion === job.Version && hasSucceeded(each));
-    if (isDone || (!isActive && record?.SucceededSteps.includes(digest) === true)) {
+    if (isDone || (!isActive && runsStep === false)) {
       report({ type: 'step', state: 'skipped' });
       return undefined;
     }

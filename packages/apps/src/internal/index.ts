@@ -2,7 +2,7 @@
  * What the command line uses. Not a public API.
  * @packageDocumentation
  */
-export { applyAppPlan, checkDomains } from '../apply/apply-plan.js';
+export { applyAppPlan, checkPlan } from '../apply/apply-plan.js';
 export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
 export { deleteAppVolume, destroyApp, findRemains } from '../apply/destroy-app.js';
 export { exportRelease } from '../apply/export-release.js';
@@ -47,7 +47,7 @@ export type { BuildRequest } from '../project/project-build.js';
 export { PORT_IGNORED } from '../project/release-notices.js';
 export { isEmbedded } from '../project/value-warnings.js';
 export type { AppSpec, Strings } from '../record/app-spec.js';
-export { absentApp, noSuchApp, readAppState, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
+export { absentApp, noSuchApp, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
 export {
   CRON_PREFIX,
@@ -59,6 +59,7 @@ export {
   variablePath,
 } from '../record/deployed-job.js';
 export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
+export { readAppState } from '../record/read-app.js';
 export { checkSettings, requireName, serviceName } from '../record/settings.js';
 export { specOfJob } from '../record/spec-of-job.js';
 export { currentKeys, requireValues } from '../record/stored-values.js';

@@ -35,7 +35,12 @@ export function chooseRevert(app: DeployedApp, to: number | string | undefined):
       `The app keeps no version ${isNumber ? wanted : `with the tag "${wanted}"`}. Name one that is revertible; ${LIST}.`,
     );
   if (version.Version === job.Version) throw appError('APP_REFUSED', `Version ${job.Version} is the current version.`);
-  return { version, remark: `Reverting from version ${newest?.Version ?? job.Version} to version ${version.Version}.` };
+  const origin = releaseAt(record, version.Version)?.Origin ?? version.Version;
+  const same = origin === version.Version ? '' : `, which has the code and values of version ${origin}`;
+  return {
+    version,
+    remark: `Reverting from version ${newest?.Version ?? job.Version} to version ${version.Version}${same}.`,
+  };
 }
 
 /** The newest deployed release that differs from the current one, and from which no user has gone back since. */

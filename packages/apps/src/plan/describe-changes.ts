@@ -12,9 +12,7 @@ export function describeChanges(before: AppSpec | undefined, after: AppSpec): re
   const compare = (subject: string, select: (spec: AppSpec) => Named): readonly string[] =>
     describeSets(subject, before === undefined ? {} : select(before), select(after));
   return [
-    ...(before === undefined || isDeepStrictEqual(codeOf(before.runtime), codeOf(after.runtime))
-      ? []
-      : ['Code: other files']),
+    ...(before === undefined ? [] : describeFiles(before.runtime, after.runtime)),
     ...compare('Processes', (spec) =>
       Object.fromEntries(runningProcesses(spec).map(({ name, module, args }) => [name, [module, args]])),
     ),
@@ -35,6 +33,13 @@ export const describeValues = (before: Strings, after: Strings): readonly string
 export function kindOf(before: AppSpec | undefined, after: AppSpec): AppRelease['Kind'] {
   const values = before === undefined ? [] : describeValues(before.runtime.storedKeys, after.runtime.storedKeys);
   return values.length > 0 && describeChanges(before, after).length === values.length ? 'values' : 'code';
+}
+
+function describeFiles(before: AppSpec['runtime'], after: AppSpec['runtime']): readonly string[] {
+  if (!isDeepStrictEqual(codeOf(before), codeOf(after))) return ['Code: other files'];
+  return isDeepStrictEqual(before.artifacts, after.artifacts)
+    ? []
+    : ["Code: the same, with other files of Steppe's helper or of earlier releases"];
 }
 
 function describeSets(subject: string, before: Named, after: Named): readonly string[] {

@@ -11,12 +11,12 @@ import {
   requireDeployed,
   requireNoOtherJob,
   requireRecords,
-  specOf,
   type AppState,
   type DeployedApp,
 } from '../record/app-state.js';
 import { isFromDeploy, META, runningProcesses, variablePath } from '../record/deployed-job.js';
 import { requireDerivable, requireProcesses } from '../record/job-rights.js';
+import { specOf } from '../record/read-app.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
@@ -24,12 +24,15 @@ import { chooseRevert } from './choose-revert.js';
 import { describeChanges, describeValues, kindOf } from './describe-changes.js';
 import type { ChangeOf, FullPlan } from './plan.js';
 import { specOfBuild } from './spec-of-build.js';
+import { needsStep } from './step-identity.js';
 
 type Change = ChangeOf<ProjectBuild>;
 type Draft = Pick<FullPlan, 'action'> & Partial<FullPlan>;
 
 const LONG_STOP =
   'a node cuts stopTimeout to its client.max_kill_timeout, which is 30s unless its operator has raised it';
+const REWRITTEN = 'The job is written anew, which undoes any edit and can replace the instances';
+const HAS_SECRETS = { LTarget: '${attr.plugins.secrets.nomad.version}', Operand: 'is_set', RTarget: '' };
 const STARTS = 'The stopped app starts again';
 
 /** Decides what a change does, without any effect. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
@@ -46,6 +49,7 @@ export function planAppChange(app: AppState, change: Change): FullPlan {
     action,
     changes: [
       ...describeChanges(app.spec, spec),
+      ...changes,
       ...(Stopped && !KeepStopped && (typeof job === 'string' || !job.Stop) ? [STARTS] : []),
     ],
     warnings: [
@@ -97,9 +101,13 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
   const meta = build.isStaged
     ? {}
     : { [META.owner]: 'true', ...(restarted !== undefined && { [META.restarted]: restarted }) };
+  const runsStep = needsStep(app, spec, build);
+  // Only a recorded specification has all that the job consists of.
+  const isRewritten = app.spec !== undefined && app.isRecorded && app.record.Releases[0]?.Spec === null;
   const removed = Object.keys(before).filter((name) => !Object.hasOwn(keys, name));
   return {
-    action: { type: 'release', kind: kindOf(app.spec, spec), spec, job: jobText(spec, meta), items, build },
+    action: { type: 'release', kind: kindOf(app.spec, spec), spec, job: jobText(spec, meta), items, build, runsStep },
+    changes: [...(isRewritten ? [REWRITTEN] : []), ...(runsStep && app.isRecorded ? ['The release step runs'] : [])],
     warnings: removed.length === 0 ? [] : [`the service loses ${removed.join(', ')}, which the file does not set`],
   };
 }
@@ -138,7 +146,6 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
 
 function draftRevert(app: DeployedApp, to: number | string | undefined): Draft {
   const { version, remark } = chooseRevert(app, to);
-  const isRepeated = version.Version === app.job.Version;
   // A named version is what `job history` shows, with its counts. Otherwise, going back must not undo a scaling.
   const counts =
     to === undefined && app.isRecorded ? app.spec.processes.map(({ name, count }) => [name, count] as const) : [];
@@ -151,7 +158,7 @@ function draftRevert(app: DeployedApp, to: number | string | undefined): Draft {
   const spec = specOf(app.record, job);
   valuesAt(app, spec.runtime.storedKeys);
   return {
-    action: { type: 'release', kind: 'revert', spec, job, items: {}, ...(!isRepeated && { revertOf: job.Version }) },
+    action: { type: 'release', kind: 'revert', spec, job, items: {}, revertOf: job.Version },
     remark,
   };
 }
@@ -204,6 +211,11 @@ function withValues(job: Job, keys: Strings): Job {
   });
   const TaskGroups = (job.TaskGroups ?? []).map((group) => ({
     ...group,
+    // The servers derive this constraint, and put it first in a new job. Elsewhere, the next deployment would differ.
+    Constraints: [
+      ...(Object.keys(keys).length === 0 ? [] : [HAS_SECRETS]),
+      ...(group.Constraints ?? []).filter(({ LTarget }) => LTarget !== HAS_SECRETS.LTarget),
+    ],
     Tasks: (group.Tasks ?? []).map((task) =>
       task.Name === 'app' ? withKeys(task, variablePath(job.ID, group.Name)) : task,
     ),

@@ -44,5 +44,6 @@ export interface ReleaseAction {
   /** The values to store. */
   readonly items: Items;
   readonly build?: ProjectBuild;
+  readonly runsStep?: boolean;
   readonly revertOf?: number;
 }

@@ -1,22 +1,7 @@
-import {
-  UnexpectedResponse,
-  type ApiClient,
-  type App,
-  type AppRelease,
-  type HostVolumeStub,
-  type Job,
-} from '@steppe/api';
-import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { tryDecodeValue } from '@steppe/domain/decoding/internal';
+import type { App, AppRelease, HostVolumeStub, Job } from '@steppe/api';
 import { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
-import { listAppVolumes } from '../volumes/app-volumes.js';
-import { volumePrefix } from '../volumes/volume-names.js';
-import { APP_SPEC, type AppSpec } from './app-spec.js';
-import { isFromDeploy, variablePath } from './deployed-job.js';
-import { rightsOf } from './job-rights.js';
-import { specOfJob } from './spec-of-job.js';
-import { readUnrecordedReleases } from './unrecorded-releases.js';
+import type { AppSpec } from './app-spec.js';
 
 /** What the region has of an app. Plans need nothing else. */
 export interface AppState {
@@ -40,42 +25,6 @@ export interface AppState {
 }
 
 export type DeployedApp = AppState & { readonly job: Job; readonly spec: AppSpec };
-
-/** @param client - sends its requests to the namespace of the app */
-export async function readAppState(client: ApiClient, name: string): Promise<AppState> {
-  const absent = absentApp(client.namespace, name);
-  // The job comes first, so that all else is at least as new as the index that a change enforces.
-  const job = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
-  const [stored, history, variable, volumes] = await Promise.all([
-    client.get('/v1/steppe/app/{name}', { name }).catch((error: unknown) => {
-      if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
-      return error.code === 'APP_NOT_FOUND' ? absent.record : undefined;
-    }),
-    job && unlessMissing(client.get('/v1/job/{id}/versions', { id: name })),
-    client.get('/v1/var/{path}', { path: variablePath(name) }).catch((error: unknown) => {
-      if (![403, 404].includes(statusOf(error))) throw error;
-      return statusOf(error) === 404 ? { Items: {} } : undefined;
-    }),
-    unlessDenied(listAppVolumes(client, volumePrefix(name))),
-  ]);
-  const versions = history?.Versions ?? [];
-  const own = job !== undefined && isFromDeploy(job) ? job : undefined;
-  let record = stored ?? absent.record;
-  if (own !== undefined && record.Releases.length === 0)
-    record = { ...record, Stopped: own.Stop, Releases: await readUnrecordedReleases(client, versions) };
-  const items =
-    variable && Object.entries<string>(variable.Items ?? {}).map(([key, value]) => [key, new Secret(value)] as const);
-  return {
-    ...absent,
-    record,
-    isRecorded: stored !== undefined,
-    job,
-    versions,
-    spec: own && specOf(record, own),
-    items: items && Object.fromEntries(items),
-    volumes,
-  };
-}
 
 /** An app of which nothing is known. */
 export const absentApp = (namespace: string, name: string): AppState => ({
@@ -108,16 +57,6 @@ export const absentApp = (namespace: string, name: string): AppState => ({
 /** The release that a version of the service belongs to. */
 export const releaseAt = ({ Releases }: App, version: number): AppRelease | undefined =>
   Releases.find(({ Version }) => Version <= version);
-
-/** The specification of a version of the service, with the counts that it has. */
-export function specOf(record: App, job: Job): AppSpec {
-  const spec = tryDecodeValue(APP_SPEC, releaseAt(record, job.Version)?.Spec) ?? specOfJob(job);
-  const processes = spec.processes.flatMap((process) => {
-    const group = job.TaskGroups?.find(({ Name }) => Name === process.name);
-    return group === undefined ? [] : { ...process, count: group.Count ?? 1 };
-  });
-  return { ...spec, processes, runtime: { ...spec.runtime, ...rightsOf(job) } };
-}
 
 /** @throws APP_REFUSED if the job of that name is no app */
 export function requireNoOtherJob({ name, job, spec }: AppState): void {

@@ -3,9 +3,10 @@ import { unlessMissing } from '@steppe/api/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { codeOf } from '../jobs/app-runtime.js';
 import { shellArgs } from '../jobs/batch-jobs.js';
-import { readAppState, releaseAt, specOf, type AppState } from '../record/app-state.js';
+import { releaseAt, type AppState } from '../record/app-state.js';
 import { CRON_PREFIX, taskOf } from '../record/deployed-job.js';
 import { rightsOf } from '../record/job-rights.js';
+import { readAppState, specOf } from '../record/read-app.js';
 import { processOf } from './app-allocations.js';
 
 const contentOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];

@@ -1,7 +1,7 @@
 import type { ApiClient, App, JobHealth } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { readAppState } from '../record/app-state.js';
 import { isFromDeploy } from '../record/deployed-job.js';
+import { readAppState } from '../record/read-app.js';
 import { judgeApp, type AppHealth } from './app-health.js';
 import { readAppStatus } from './app-status.js';
 

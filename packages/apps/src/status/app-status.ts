@@ -2,8 +2,9 @@ import type { AllocationListStub, ApiClient, App, AppRelease, JobHealth } from '
 import { unlessMissing } from '@steppe/api/internal';
 import { listAddresses } from '../apply/await-rollout.js';
 import { hasEnded } from '../apply/batch-allocation.js';
-import { noSuchApp, releaseAt, specOf, type AppState } from '../record/app-state.js';
+import { noSuchApp, releaseAt, type AppState } from '../record/app-state.js';
 import { CRON_PREFIX, partId, runningProcesses } from '../record/deployed-job.js';
+import { specOf } from '../record/read-app.js';
 import { problemText, volumeProblem } from '../volumes/own-volumes.js';
 import { keyOf, volumesNamed } from '../volumes/volume-names.js';
 import { listAppAllocations, processOf } from './app-allocations.js';

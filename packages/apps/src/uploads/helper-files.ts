@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { programFile } from '@steppe/runtime';
 import { realpathSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import { findPackage, readInstallation, readPackage } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
@@ -24,10 +24,12 @@ export function listHelper(): Helper {
   const own = readPackage(join(directory, '../..'));
   const project = { ...own, manifest: { ...own.manifest, dependencies: {}, peerDependencies: {} } };
   const installation = readInstallation(project, [findPackage('mrmime', own.directory) ?? 'mrmime']);
-  const root = commonDirectory(own.directory, [
+  const common = commonDirectory(own.directory, [
     ...installation.installed.map((each) => each.directory),
     ...installation.links.keys(),
   ]);
+  // Node.js finds the dependency only in a directory of that name.
+  const root = basename(common) === 'node_modules' ? dirname(common) : common;
   const trees = [only(join(own.directory, 'package.json')), listTree(directory), listDependencies(root, installation)];
   return { root, entries: trees.flatMap(({ entries }) => entries), module: relativeName(root, file) };
 }

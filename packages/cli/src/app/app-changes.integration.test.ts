@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { absentApp, specOfJob } from '@steppe/apps/internal';
-import { ALL_PARTS, refusal, Shop, VALUES } from '../testing/shop.js';
+import { ALL_PARTS, refusal, Shop, VALUES, VITE } from '../testing/shop.js';
 
 test('a dry run names each change, shows no value, and only reads', async () => {
   const shop = await Shop.deployed({ ...ALL_PARTS, domain: 'a.example.com', count: 3 });
@@ -95,3 +95,24 @@ test('a recorded specification gives derived jobs no rights that its job lacks',
   expect(JSON.stringify(CronJobs)).toContain('"CPU":77');
   expect(JSON.stringify(CronJobs)).not.toMatch(/"(process|bank|keys)"/);
 });
+
+test.each([
+  ['has', Shop.deployed.bind(Shop)],
+  ['has no', Shop.create.bind(Shop)],
+])('a changed value gives the job that a deployment would, if the app %s values', async (_, create) => {
+  const shop = await create({ ...ALL_PARTS, release: false });
+  await shop.succeed('deploy');
+  await shop.succeed('app env set A=1 HOST=a');
+  const before = shop.region.job();
+  await shop.succeed('deploy');
+  expect(shop.region.job()).toEqual(before);
+});
+
+test.each([true, false])(
+  'previousAssets: %s decides whether a release has the hashed files of the last',
+  async (previousAssets) => {
+    const shop = (await Shop.create({ previousAssets, entry: 'dist' }, VITE)).write({ 'dist/index.html': '' });
+    for (const text of ['1', '2']) await shop.write({ 'dist/assets/a.js': text }).succeed('deploy');
+    expect(JSON.stringify(shop.task().Artifacts).includes('local/previous')).toBe(previousAssets);
+  },
+);

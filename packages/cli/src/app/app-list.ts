@@ -2,12 +2,15 @@ import { listApps } from '@steppe/apps/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { formatTable } from '../format/columns.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { findProjectNamespace } from './find-app.js';
 
 export const appList = defineCommand({
   flags: { ...CLIENT_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
-  help: 'Lists the apps of a namespace, or of all with -namespace=*, with their health and the release that serves.',
-  run: async ({ flags, io }) => {
+  help: 'Lists the apps of a namespace, by default that of the project, or of all with -namespace=*, with their health and the release that serves.',
+  run: async ({ flags: given, io }) => {
+    const chosen = given.namespace || findProjectNamespace();
+    const flags = { ...given, ...(chosen !== undefined && { namespace: chosen }) };
     const apps = await withErrorPrefix('Error listing the apps: ', () =>
       listApps(createCommandClient({ flags, io }), (namespace) =>
         createCommandClient({ flags: { ...flags, namespace }, io }),

@@ -9,8 +9,9 @@ export const appReleases = defineCommand({
   help: 'Lists the releases of an app, newest first. Their numbers are versions of its job, which `steppe app revert` takes.',
   run: async ({ flags, io }) => {
     const { Releases, Serving, Stopped } = (await findApp(flags, io)).app.record;
-    const releases = Releases.map(({ Spec: _, ...release }) => ({
+    const releases = Releases.map((release) => ({
       ...release,
+      Spec: undefined,
       Serving: !Stopped && release.Version === Serving,
     }));
     const rows = releases.map((each) => [

@@ -3,7 +3,9 @@ import {
   readPackage,
   requireDeployed,
   requireNoOtherJob,
+  readPackageSettings,
   targetsOf,
+  withoutOwnData,
   type AppState,
   type DeployedApp,
 } from '@steppe/apps/internal';
@@ -24,6 +26,12 @@ export function chooseApp(flags: Flags, io: CliIo): AppIdentity {
     throw new UsageError('-target needs the package.json of the project in the current directory');
   return identifyApp(hasProject ? readPackage(process.cwd()) : undefined, flags, io);
 }
+
+/** The namespace that the project in the current directory names. */
+export const findProjectNamespace = (): string | undefined =>
+  existsSync('package.json')
+    ? readPackageSettings(withoutOwnData(readPackage(process.cwd())), undefined).namespace
+    : undefined;
 
 /** The app may not have been deployed. @throws an `Error` if a job of that name is not an app */
 export async function readChosenApp(identity: AppIdentity, io: CliIo): Promise<AppState> {

@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import {
   applyAppPlan,
-  checkDomains,
+  checkPlan,
   planAppChange,
   type AppEvent,
   type ChangeOf,
@@ -46,17 +46,20 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
   warnings.forEach(warnTo(io));
   const print = eventPrinter(io, verbose);
   if (flags['dry-run'] === true) {
-    if (action.type === 'release') await checkDomains({ client, report: print }, app, action);
+    await checkPlan({ client, report: print }, plan);
     io.writeOut('This was a dry run, which has written nothing to the cluster.\n');
     return 0;
   }
   const interrupt = new AbortController();
   let stopListening: (() => void) | undefined;
+  let isSubmitted = false;
   let monitor: Promise<unknown> | undefined;
   const report = (event: AppEvent): void => {
     print(event);
+    if (event.type === 'submitted' || (event.type === 'step' && event.state === 'started'))
+      stopListening ??= io.onInterrupt(() => interrupt.abort());
     if (event.type !== 'submitted') return;
-    stopListening = io.onInterrupt(() => interrupt.abort());
+    isSubmitted = true;
     if (detach || verbose) {
       const isBuilt = action.type === 'release' && action.build !== undefined;
       const options = {
@@ -75,6 +78,11 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
   const outcome = await applyAppPlan(plan, { client, report, detach, author, signal: interrupt.signal })
     .catch((error: unknown): Outcome => {
       if (!interrupt.signal.aborted) throw error;
+      if (!isSubmitted)
+        return {
+          status: 'cancelled',
+          message: 'The release step goes on, but nothing is rolled out until you deploy again.',
+        };
       return {
         status: 'pending',
         message: 'The change is still running on the servers. `steppe app status` shows its outcome.',

@@ -55,8 +55,22 @@ test('ten deployed releases outlast scaling, failures and collection, in a bound
   expect(region.record?.releases).toHaveLength(40);
   expect(region.state.snapshot().count(APP_CONTENTS)).toBe(15);
   await region.jobs.revert(SHOP, { ...USER, version: 1 });
+  expect(region.record?.keepStopped).toBe(true);
+  await region.apps.start(SHOP, USER);
   await region.finish();
   expect(region.codeOf(CRON)).toBe('v1');
+});
+
+test('deploying the code that serves ends the failure before it, once', async () => {
+  await region.release('one');
+  await region.finish();
+  await region.release('two');
+  await region.finish(false);
+  await region.finish();
+  await region.release('one');
+  await region.finish();
+  await region.release('one');
+  expect(history()).toEqual(['3 code deployed', '2 revert deployed', '1 code failed', '0 code deployed']);
 });
 
 test('an unchanged job is a release only after a failure, and a change of env is one of values', async () => {

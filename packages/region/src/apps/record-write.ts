@@ -3,7 +3,7 @@ import type { StateReader, StateTransaction } from '@steppe/state';
 import type { AppRecord, StoredRelease } from '@steppe/state/internal';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { jobVersions, readJob } from '../scheduling/job-rows.js';
-import { appKeyOf, cronNameOf, isAppService, isSameJob } from './app-jobs.js';
+import { appKeyOf, cronNameOf, isAppService, isSameJob, isSameRelease, partKey } from './app-jobs.js';
 import { putApp, putContent, rememberCronJobs, syncApp } from './app-rows.js';
 import { afterRegistration, afterStop, NONE, withCronTask } from './cron-tasks.js';
 import type { HandedRelease } from './handed-release.js';
@@ -36,8 +36,8 @@ export interface WriteCause {
   readonly isAutomatic?: boolean;
 }
 
-/** Stores the job unless it is unchanged, and keeps the pinned versions. */
-type Write = (job: Job, pinned?: ReadonlySet<number>) => void;
+/** Stores the job if it has changed or is forced, and keeps the pinned versions. */
+type Write = (job: Job, pinned?: ReadonlySet<number>, isForced?: boolean) => void;
 
 /** Runs the write of any job. If that belongs to an app, the same transaction changes its record. */
 export function recordWrite(tx: StateTransaction, job: Job, cause: WriteCause, write: Write): void {
@@ -64,12 +64,22 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
   const { author, release: handed } = cause;
   const before = syncApp(tx, given) ?? emptyApp(given);
   const previous = readJob(tx, given);
-  write(handed !== undefined && before.keepStopped ? { ...given, stop: true } : given, pinnedVersions(before.releases));
+  // A start registers the same release. Another one starts nothing, also if an old command line brings it.
+  const staysStopped = before.keepStopped && (handed !== undefined || !isSameRelease(previous, given));
+  const isAnew = handed?.kind === 'code' && endsInFailure(tx, before);
+  write(staysStopped ? { ...given, stop: true } : given, pinnedVersions(before.releases), isAnew);
   const job = readJob(tx, given) ?? given;
   const releases =
     job.version === previous?.version
       ? before.releases
-      : withOutcome(withVersion(before.releases, { job, previous, details: detailsOf(before, cause) }), job);
+      : withOutcome(
+          withVersion(before.releases, {
+            job,
+            previous: isAnew ? undefined : previous,
+            details: detailsOf(before, cause),
+          }),
+          job,
+        );
   let app: AppRecord = { ...before, releases, initialValues: {}, keepStopped: before.keepStopped && job.stop };
   if (before.releases.length === 0)
     app = { ...app, cronTasks: findCronNames(tx, app).map((name) => readCronTask(tx, app, name)) };
@@ -78,6 +88,17 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
   if (isStart) app = resumedBy(tx, app, author);
   if (isStart || releases.length > before.releases.length) authorizeCronJobs(tx, before, app.releases[0], author);
   putApp(tx, app);
+}
+
+/** After a failed rollout or step, deploying the code that serves is a release too. Otherwise the failure would stay the last word. */
+function endsInFailure(reader: StateReader, app: AppRecord): boolean {
+  const [newest] = app.releases;
+  const step = readJob(reader, partKey(app, 'release'));
+  const hasFailedStep =
+    step !== undefined &&
+    step.submitTimeMs > (newest?.timeMs ?? 0) &&
+    !app.succeededSteps.includes(step.meta['steppe_deploy_release'] ?? '');
+  return newest?.isAutomatic === true || hasFailedStep;
 }
 
 function detailsOf(
@@ -159,9 +180,10 @@ export function authorizeRevertTarget(reader: StateReader, target: Job, author: 
   if (app !== undefined) authorizeCronJobs(reader, app, releaseOfVersion(app.releases, target.version), author);
 }
 
-/** Tells the submitter of a cron job that {@link recordWrite} has stored it stopped. */
-export function stoppedCronWarnings(reader: StateReader, job: Job): readonly string[] {
-  if (job.stop || cronNameOf(job) === undefined || readJob(reader, job)?.stop !== true) return [];
+/** Tells the submitter of a job that {@link recordWrite} has stored it stopped. */
+export function stoppedJobWarnings(reader: StateReader, job: Job): readonly string[] {
+  if (job.stop || (cronNameOf(job) === undefined && !isAppService(job)) || readJob(reader, job)?.stop !== true)
+    return [];
   const app = appKeyOf(job);
   const cause = readJob(reader, app)?.stop === true ? 'its app is stopped' : 'it is paused';
   return [`the job stays stopped, because ${cause}; \`steppe app start\` resumes it`];

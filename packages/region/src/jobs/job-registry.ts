@@ -21,7 +21,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import { ALLOCATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
 import { goQuote, isSteppeError } from '@steppe/values';
 import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from '../apps/handed-release.js';
-import { stoppedCronWarnings } from '../apps/record-write.js';
+import { stoppedJobWarnings } from '../apps/record-write.js';
 import { recordPurge } from '../apps/stop-cron-jobs.js';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
@@ -405,7 +405,7 @@ interface JobChange {
 
 /** Why a job that was just stored does not run. */
 const idleWarnings = (reader: StateReader, job: Job): readonly string[] =>
-  holdWarnings(reader, job).concat(stoppedCronWarnings(reader, job));
+  holdWarnings(reader, job).concat(stoppedJobWarnings(reader, job));
 
 /** Creates the evaluation of a changed job; `undefined` for periodic and parameterized jobs. */
 const evaluationOf = (job: Job, details: NewEvaluation): Evaluation | undefined =>

@@ -27,8 +27,8 @@ const SERVER_OWNED_FIELDS = {
 export function putJob(tx: StateTransaction, given: Job, existing: Job | undefined, options: PutJobOptions): number {
   const { author, nowMs, trackedVersions, source, retries = false } = options;
   let { index } = tx;
-  recordWrite(tx, given, options, (job, pinned) => {
-    if (existing !== undefined && isUnchanged(existing, job) && !(retries && isStalled(tx, existing))) {
+  recordWrite(tx, given, options, (job, pinned, isForced = false) => {
+    if (!isForced && existing !== undefined && isUnchanged(existing, job) && !(retries && isStalled(tx, existing))) {
       // The job is evaluated again, and may get a new source.
       checkJobWrite(tx, job, author);
       index = existing.jobModifyIndex;
