@@ -158,7 +158,7 @@ async function recordChecks(method: string, path: string): Promise<ReadonlySet<s
 
 /** Writes that may store a job ask for Mgmt, which overrides `RejectJobRegistration`. The manual says so above its table. */
 const REGISTRATION_OVERRIDE =
-  /^PUT \/v1\/(jobs|app\/:name\/(releases|start)|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
+  /^PUT \/v1\/(jobs|steppe\/app\/:name\/(releases|start)|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
 
 /** These need a variable's event, a stored job with volumes, a plugin, a failed placement, or a node with allocations, which other tests set up. */
 const UNREACHED = [

@@ -322,7 +322,7 @@ test('a token that a login adds does not count for a foreign page', async () => 
   const app = express5().use(middleware('cors', { origin: ['http://a.example'] }), login, secured.agent.requestHandler);
   const { url } = await MockServer.start(app);
   const write = async (headers: Record<string, string>) =>
-    (await fetch(`${url}/v1/system/gc`, { method: 'POST', headers })).text();
+    (await fetch(`${url}/v1/jobs`, { method: 'POST', headers })).text();
   const foreign = { Origin: 'http://b.example' };
   expect(await write(foreign)).toMatch(/origin/);
   expect(await write({ ...foreign, Authorization: 'Basic YTpi' })).toMatch(/origin/);

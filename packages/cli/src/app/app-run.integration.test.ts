@@ -25,7 +25,7 @@ test('a command has the release in an allocation of its own, which is stopped af
   expect(await shop.run('app run -- ls -l')).toMatchObject({
     code: 3,
     out: expect.stringMatching(
-      /allocation\/shop\/run\/dispatch-0.command\/exec\?task=app.*"sh","helper\/[^"]+","ls","-l"]/,
+      /allocation\/shop\/run\/dispatch-0.command\/exec\?task=app.*"sh","helper\/[^"]+","run","ls","-l"]/,
     ),
     changes: STOPPED,
   });

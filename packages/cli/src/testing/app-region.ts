@@ -77,6 +77,7 @@ export class AppRegion {
       nodes: [nodeOf({ 'driver.node.run': 'program,function' })],
       evaluation: rest === EVAL_ID ? evalOf() : [],
       service: [{ AllocID: `${rest}.web`, Address: '192.0.2.7', Port: 8_080 }],
+      allocations: [],
       services: [],
       upload: {},
       client: '',

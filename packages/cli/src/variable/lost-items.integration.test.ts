@@ -25,9 +25,9 @@ beforeAll(async () => {
 });
 afterAll(() => agent.stop());
 
-test('removing an item that a deployed app names gets a warning with the right command', async () => {
+test('removing an item that a deployed app names is refused, or gets a warning with the right command', async () => {
   const warning = expect.stringMatching(/"shop" names items .*: KEY-1798591038730\..*steppe deploy -env-file/);
-  expect(await agent.run('var put', ['-force', Path, 'KEY=new'])).toMatchObject({ code: 0, error: warning });
+  expect(await agent.run('var put', ['-force', Path, 'KEY=new'])).toMatchObject({ code: 1 });
   expect(await agent.run('var purge', [Path])).toMatchObject({ code: 0, error: warning });
   expect((await agent.run('var put', ['-force', Path, 'KEY-1798591038730=new'])).error).not.toContain('names items');
 });
