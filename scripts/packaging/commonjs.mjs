@@ -1,5 +1,5 @@
 // Translates the compiled modules of a package to CommonJS, for programs and test runners that cannot load ES modules.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -56,7 +56,7 @@ export async function writeCommonJs({ directory, modules, target }) {
       });
     },
   };
-  await build({
+  const { outputFiles } = await build({
     ...COMMONJS,
     // The directive counts only as the first statement.
     banner: { js: `'use strict'; ${COMMONJS.banner.js}` },
@@ -66,7 +66,12 @@ export async function writeCommonJs({ directory, modules, target }) {
     outdir,
     outExtension: { '.js': '.cjs' },
     plugins: [apart],
+    write: false,
   });
+  for (const { path, text } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, withClassNames(text, /^var (\w+) = class (\1\d+)\b/gm));
+  }
   const metafiles = [];
   for (const [library, { importer, names }] of vendored) {
     const { metafile } = await build({
@@ -81,6 +86,17 @@ export async function writeCommonJs({ directory, modules, target }) {
   }
   return metafiles;
 }
+
+/**
+ * esbuild renames a class that refers to itself, which its `name` and stack traces would show. The padding keeps the columns.
+ * @param {string} text
+ * @param {RegExp} declaration - finds the right and the wrong name
+ */
+export const withClassNames = (text, declaration) =>
+  [...text.matchAll(declaration)].reduce(
+    (result, [, right, wrong]) => result.replaceAll(new RegExp(`\\b${wrong}\\b`, 'g'), right.padStart(wrong.length)),
+    text,
+  );
 
 const vendorFile = (library) =>
   join('vendor', `${library.replace(/\.js$/, '').replaceAll(/[@/]+/g, '-').replace(/^-/, '')}.cjs`);

@@ -1,6 +1,7 @@
 // Merges the modules of a package into a few files, because finding and linking hundreds of files is most of what an import costs.
 import { basename, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { withClassNames } from './commonjs.mjs';
 import { isIncluded, writeLoader } from './included-libraries.mjs';
 import { withImportsFromParts } from './package-parts.mjs';
 import { readPublishedModule } from './service-classes.mjs';
@@ -66,16 +67,13 @@ export async function mergeModules(directory, entries, target) {
   const ofLoaders = await Promise.all([...loaders].map((file) => writeLoader(file, join(target, 'dist/cjs/vendor'))));
   return {
     files: new Map(
-      outputFiles.map(({ path, text }) => [relative(directory, path), withPureConstants(withClassNames(text))]),
+      outputFiles.map(({ path, text }) => [
+        relative(directory, path),
+        withPureConstants(withClassNames(text, /^var (\w+) = class (_\1)\b/gm)),
+      ]),
     ),
     metafiles: [{ inputs }, ...ofLoaders.flat()],
   };
-}
-
-/** esbuild names a class `_Pool` if it refers to itself, which its `name` and stack traces would show. The space keeps the columns. */
-function withClassNames(text) {
-  const names = Array.from(text.matchAll(/^var (\w+) = class _\1\b/gm), ([, name]) => name);
-  return names.length === 0 ? text : text.replaceAll(new RegExp(`\\b_(${names.join('|')})\\b`, 'g'), ' $1');
 }
 
 /** A constant as esbuild prints it, whose value is a call, an object or an array. Only its last line has no indentation. */

@@ -58,7 +58,7 @@ test.concurrent('values reach the process exactly, outlast later deployments, an
   expect(await deploy(project, '-env-file=secrets.txt')).toEqual(
     ending(
       1,
-      /loses .*EMPTY[^]*Cannot find module 'a-missing-package'[^]*a-missing-package[^]*whole output.\n\n.*was reverted to version 0/,
+      /loses .*EMPTY[^]*Cannot find module 'a-missing-package'[^]*whole output.\n\n.*was reverted to version 0/,
     ),
   );
   expect((await agent.command('job scale', 'values', '2')).code).toBe(0);

@@ -191,7 +191,7 @@ skipUnless(
     };
     expect(await underLoad(breakTwice)).toEqual(['two hi']);
     expect(await run('steppe app status')).toMatch(
-      /web +2 +2[^]*worker +1 +1[^]*report +0 3 \* \* \* +current +complete[^]*steppe-shop--uploads .* ready/,
+      /web +2 +2[^]*worker +1 +1[^]*report +0 3 \* \* \* +\d+ +complete[^]*steppe-shop--uploads .* ready/,
     );
   });
 

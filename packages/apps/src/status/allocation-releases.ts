@@ -1,4 +1,4 @@
-import type { AllocationListStub, ApiClient, AppRelease, Job } from '@steppe/api';
+import type { AllocationListStub, ApiClient, App, AppRelease, Job } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { codeOf } from '../jobs/app-runtime.js';
@@ -10,6 +10,19 @@ import { readAppState, specOf } from '../record/read-app.js';
 import { processOf } from './app-allocations.js';
 
 const contentOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];
+
+/** The record lacks the release of a cron job that 0.4.0 has registered, so its code and values tell. */
+export async function withCronReleases(client: ApiClient, { name, record, versions }: AppState): Promise<App> {
+  const serving = versions.find(({ Version }) => releaseAt(record, Version)?.Version === record.Serving);
+  const complete = async (task: App['CronTasks'][number]): Promise<App['CronTasks'][number]> => {
+    if (task.Release !== null || serving === undefined) return task;
+    const job = await unlessMissing(client.get('/v1/job/{id}', { id: `${name}/${CRON_PREFIX}${task.Name}` }));
+    return job !== undefined && isDeepStrictEqual(contentOf(job), contentOf(serving))
+      ? { ...task, Release: record.Serving }
+      : task;
+  };
+  return { ...record, CronTasks: await Promise.all(record.CronTasks.map(complete)) };
+}
 
 /** The release of a cron run or a release step; `undefined` if none has its code and values. @param job - as the allocation has it */
 function releaseOfRun({ record, versions }: AppState, alloc: AllocationListStub, job: Job): number | undefined {

@@ -9,6 +9,7 @@ import { problemText, volumeProblem } from '../volumes/own-volumes.js';
 import { keyOf, volumesNamed } from '../volumes/volume-names.js';
 import { listAppAllocations, processOf } from './app-allocations.js';
 import { judgeApp, type AppHealth, type AppProblem } from './app-health.js';
+import { withCronReleases } from './allocation-releases.js';
 
 type Allocs = readonly AllocationListStub[];
 type Run = Readonly<{ AllocID: string; Status: string; Time: number }>;
@@ -38,7 +39,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
     spec === undefined ? [] : listAddresses(client, name),
     readHealth(client, app),
   ]);
-  const record = app.isRecorded ? app.record : completeRecord(app, jobs);
+  const record = app.isRecorded ? await withCronReleases(client, app) : completeRecord(app, jobs);
   const { Name, Namespace, Stopped, Serving, Domains } = record;
   const instances = allocs.filter((each) => each.JobID === name && !hasEnded(each));
   const mounts = (spec?.runtime.volumes ?? []).map((mount) => ({
