@@ -1,5 +1,5 @@
 import type { App, AppRelease, HostVolumeStub, Job } from '@steppe/api';
-import { Secret } from '@steppe/values';
+import type { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
 import type { AppSpec } from './app-spec.js';
 
