@@ -181,7 +181,12 @@ skipUnless(
       require('child_process').spawn('node', ['-e', 'setInterval(() => {}, 1000)']);
       // It opens its port just after a probe of the driver has been refused.
       process.on('SIGHUP', () => require('diagnostics_channel').subscribe('net.client.socket', ({ socket }) => socket.once('error', () => { ${server('1')} })));`;
-    const result = agent.command('deploy', '-healthy-deadline=4m', create('late', {}, { 'server.js': source }));
+    const result = agent.command(
+      'deploy',
+      '-verbose',
+      '-healthy-deadline=4m',
+      create('late', {}, { 'server.js': source }),
+    );
     const { ID } = await eventually(async () => {
       const [alloc] = await agent.json<{ ID: string }[]>('/v1/job/late/allocations');
       expect(JSON.stringify(alloc)).toContain('The app listens on');
