@@ -52,10 +52,12 @@ const OF_TARGET = {
     v.union([DOMAIN, v.array(DOMAIN)], DOMAIN_MESSAGE),
     'The host names that the ingress serves with HTTPS.',
   ),
+  sticky: setting(FLAG, 'Whether the ingress keeps each visitor at one instance, with a cookie.'),
   web: setting(
     COMMAND_OR_NONE,
     'The command that answers requests, instead of the start script; false if there is none.',
   ),
+  build: setting(COMMAND_OR_NONE, 'The command that builds the project, instead of the build script; false for none.'),
   release: setting(COMMAND_OR_NONE, 'A command that runs once before each rollout, such as a migration.'),
   processes: setting(
     v.record(NAME, v.union([COMMAND, PROCESS], 'must be a command, or an object with "run"'), OBJECT),

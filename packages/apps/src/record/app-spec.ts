@@ -48,6 +48,7 @@ const SETTINGS = v.object({
   heartbeat: v.string(),
   hasCanary: v.boolean(),
   workersWait: v.boolean(),
+  sticky: v.optional(v.boolean()),
   /** Missing lets the node decide. Nodes of 0.3.0 refuse the setting. */
   run: v.optional(v.string()),
 });
