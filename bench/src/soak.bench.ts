@@ -20,6 +20,8 @@ import { budgetCell, table } from './statistics.js';
 const MINUTE_MS = 60_000;
 const MB = 2 ** 20;
 const STEP_MS = 5_000;
+/** A snapshot costs more than a minute of the workload. */
+const MAX_SAMPLES = 30;
 const SHOWN_SAMPLES = 6;
 const BUDGET_MB_PER_MINUTE = 0.05;
 
@@ -67,13 +69,14 @@ async function soak(region: ProbedRegion, minutes: number): Promise<string> {
     await step(reconnects(region));
     do await Promise.all([step(activities), pause(STEP_MS)]);
     while (minute() < due);
+    if (due % Math.ceil(minutes / MAX_SAMPLES) !== 0 && due < minutes) continue;
     const sample = { minute: minute(), measurements: await measure(region) };
     samples.push(sample);
     process.stderr.write(`minute ${due} of ${minutes}: ${sample.measurements.map(shown).join(' ')}\n`);
   }
   return [
     samplesTable(samples),
-    'Live heap is the size of a heap snapshot, taken each minute after forced collections. The snapshots inflate the RSS. ' +
+    'Live heap is the size of a heap snapshot, taken after forced collections. The snapshots inflate the RSS. ' +
       'Code includes its source and what V8 compiles from it, and is bounded by the size of the program. The buffers are:',
     [...BOUNDED_BUFFERS].map(([name, bound]) => `- \`${name}\`: ${bound}.`).join('\n'),
     table(
