@@ -1960,6 +1960,21 @@ export interface ImportResult {
   Reason: string;
 }
 
+export interface IngressStatus {
+  /** That of its node; empty unless it is healthy and serves one of the namespaces. */ Address: string;
+  Domains: readonly {
+    App: string;
+    Name: string;
+    Namespace: string;
+    /** Whether another app owns it. */
+    Taken: boolean;
+  }[];
+  /** Without one, it routes by tags alone. */
+  HasController: boolean;
+  /** Those of the requested namespaces that it serves. */
+  Namespaces: readonly string[];
+}
+
 export interface JSONWebKey {
   alg: string;
   e: string;
@@ -7335,6 +7350,69 @@ export interface Paths {
         stale?: boolean;
       };
       stream: StreamFrame;
+    };
+  };
+  '/v1/steppe/ingress': {
+    /** Read whether the ingress serves the domains of apps. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: IngressStatus;
+    };
+  };
+  '/v1/steppe/ingress/routes': {
+    /** List the apps and services that the ingress routes, with their instances. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: {
+        Apps: readonly {
+          /** Those that it owns. */ Domains: readonly string[];
+          Instances: readonly {
+            Address: string;
+            Canary: boolean;
+            Health: string;
+            JobVersion: number;
+            Port: number;
+            Tags: readonly string[];
+          }[];
+          Name: string;
+          Namespace: string;
+        }[];
+        Grants: readonly { Domain: string; Namespace: string }[];
+        NodeAddresses: readonly string[];
+        /** Other services that have tags for Traefik. */
+        Services: readonly {
+          Instances: readonly {
+            Address: string;
+            Canary: boolean;
+            Health: string;
+            JobVersion: number;
+            Port: number;
+            Tags: readonly string[];
+          }[];
+          Name: string;
+          Namespace: string;
+        }[];
+      };
     };
   };
   '/v1/steppe/node/{id}/allocation-counts': {

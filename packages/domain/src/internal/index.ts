@@ -146,7 +146,7 @@ export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';
 export { parseAppVolume } from '../volume/app-volume-name.js';
-export { INGRESS_JOB, isIngress } from '../job/ingress.js';
+export { domainsInTags, hostsInTags, INGRESS_JOB, INGRESS_META, isIngress, isRouteTag } from '../job/ingress.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';

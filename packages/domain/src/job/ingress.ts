@@ -3,3 +3,20 @@ export const INGRESS_JOB = { id: 'steppe-ingress', namespace: 'steppe-ingress' }
 
 export const isIngress = (namespace: string, jobId: string): boolean =>
   namespace === INGRESS_JOB.namespace && jobId === INGRESS_JOB.id;
+
+/** The key in the meta of that job whose value is its settings, as JSON. */
+export const INGRESS_META = 'steppe_ingress';
+
+/** Whether `steppe deploy` has written the tag of a service, to route the domains of an app. */
+export const isRouteTag = (tag: string): boolean =>
+  /^traefik\.http\.(?:routers|middlewares|services)\.steppe_/.test(tag);
+
+/** The host names in the rules among Traefik's tags. */
+export function hostsInTags(tags: readonly string[]): readonly string[] {
+  const matches = tags
+    .filter((tag) => tag.startsWith('traefik.'))
+    .flatMap((tag) => [...tag.matchAll(/Host(?:SNI)?\([`"]([a-z\d.-]{1,253})[`"]\)/gi)]);
+  return [...new Set(matches.map(([, host = '']) => host.toLowerCase().replace(/\.$/, '')))];
+}
+
+export const domainsInTags = (tags: readonly string[]): readonly string[] => hostsInTags(tags.filter(isRouteTag));

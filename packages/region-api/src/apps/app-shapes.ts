@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { uploadDigestsOf } from '@steppe/domain/internal';
 import { jobVersions, readJob } from '@steppe/region';
-import { readContent, servingRelease } from '@steppe/region/internal';
+import { domainsOf, readContent, servingRelease } from '@steppe/region/internal';
 import { jobKey, type StateReader } from '@steppe/state';
 import { APPS, uploadKey, UPLOADS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
 
@@ -40,7 +40,7 @@ export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false 
         Problem: problem,
         Release: release < 0 ? null : release,
       })),
-    Domains: job === undefined ? [] : domainsOf(job),
+    Domains: domainsOf(job),
     InitialValues: app.initialValues,
     KeepStopped: app.keepStopped,
     ModifyIndex: row?.modifyIndex ?? 0,
@@ -57,12 +57,4 @@ export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false 
       Source: source,
     })),
   };
-}
-
-function domainsOf({ taskGroups }: Job): readonly string[] {
-  const domains = taskGroups
-    .flatMap(({ services, tasks }) => [...services, ...tasks.flatMap((task) => task.services)])
-    .flatMap(({ tags }) => tags.filter((tag) => tag.startsWith('traefik.http.routers.steppe_')))
-    .flatMap((tag) => Array.from(tag.matchAll(/Host\(`([a-z\d.-]{1,253})`\)/g), ([, domain = '']) => domain));
-  return [...new Set(domains)];
 }

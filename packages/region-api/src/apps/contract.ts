@@ -1,5 +1,5 @@
 import { defineContract, inNamespace } from '@steppe/http';
-import { inRequestedNamespace, inSomeNamespace } from '@steppe/http/internal';
+import { inRequestedNamespace, inSomeNamespace, withFilters } from '@steppe/http/internal';
 import { listOf, NAMESPACE, PREFIX } from '@steppe/http/schema';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { COMMON } from '../jobs/common-contract.js';
@@ -7,10 +7,10 @@ import { JOB_WRITTEN } from '../jobs/schemas.js';
 import { withVolumeChecks } from '../jobs/volume-checks.js';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
-import { READ_JOBS } from '../shared/permissions.js';
+import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { APP_ERRORS } from './errors.js';
 import { RELEASE_BODY, UPDATE_BODY } from './requests.js';
-import { APP } from './schemas.js';
+import { APP, INGRESS, ROUTES } from './schemas.js';
 
 const REGISTER = inNamespace('submit-job', 'register-job');
 const JOB_WRITE = { ...COMMON, methods: ['PUT', 'POST'], describes: { query: NAMESPACE, reply: JOB_WRITTEN } } as const;
@@ -72,6 +72,22 @@ export const APPS_API = defineResource({
       path: '/v1/steppe/app/:name/start',
       summary: 'Start an app, and resume its cron jobs.',
       acl: withVolumeChecks(REGISTER),
+    }),
+    ingress: defineContract({
+      ...COMMON,
+      path: '/v1/steppe/ingress',
+      methods: ['GET'],
+      summary: 'Read whether the ingress serves the domains of apps.',
+      describes: { query: NAMESPACE, blocks: true, reply: INGRESS },
+      acl: inRequestedNamespace(READ_JOBS),
+    }),
+    routes: defineContract({
+      ...COMMON,
+      path: '/v1/steppe/ingress/routes',
+      methods: ['GET'],
+      summary: 'List the apps and services that the ingress routes, with their instances.',
+      describes: { query: NAMESPACE, blocks: true, reply: ROUTES },
+      acl: withFilters(inRequestedNamespace(READ_JOBS), READ_NODES),
     }),
   }),
 });

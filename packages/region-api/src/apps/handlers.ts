@@ -1,7 +1,8 @@
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { empty, json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { requireApp, type Apps } from '@steppe/region/internal';
-import { jobKey, type StateStore } from '@steppe/state';
+import { jobKey, NODES, SERVICES, type StateStore } from '@steppe/state';
 import { APP_CONTENTS, APPS } from '@steppe/state/internal';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
@@ -10,12 +11,13 @@ import { jobRow } from '../jobs/job-targets.js';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
-import { READ_JOBS } from '../shared/permissions.js';
+import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace, ofJob } from '../shared/watch-targets.js';
 import { encodeApp } from './app-shapes.js';
 import type { APPS_API } from './contract.js';
+import { encodeIngress, encodeRoutes } from './ingress-shapes.js';
 import { appKeyOf, RELEASE_BODY, UPDATE_BODY } from './requests.js';
 
 interface AppHandlersDeps {
@@ -23,6 +25,8 @@ interface AppHandlersDeps {
   readonly reads: StateReads;
   readonly state: StateStore;
 }
+
+const ROUTED = [{ table: APPS }, { table: SERVICES }, jobRow(INGRESS_JOB)];
 
 export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf<typeof APPS_API> => ({
   list: async (request) => {
@@ -68,4 +72,16 @@ export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf
   stop: async (request) => jobWritten(await apps.stop(appKeyOf(request))),
 
   start: async (request) => jobWritten(await writeAsAuthor(request, (author) => apps.start(appKeyOf(request), author))),
+
+  ingress: async (request) => {
+    const read = await readRows(reads, request, ROUTED);
+    return json(encodeIngress(read.value, await resolveVisibleNamespaces(request, READ_JOBS)), readHeaders(read));
+  },
+
+  routes: async (request) => {
+    const read = await readRows(reads, request, [...ROUTED, { table: NODES }]);
+    const isVisible = await resolveVisibleNamespaces(request, READ_JOBS);
+    const seesNodes = READ_NODES.predicate(request, await request.permissions())();
+    return json(encodeRoutes(read.value, isVisible, seesNodes), readHeaders(read));
+  },
 });

@@ -70,3 +70,35 @@ export const RELEASE_REQUEST = objectOf(
   { CronJobs: listOf(accepted(JOB_WIRE)), Job: accepted(JOB_WIRE), JobModifyIndex: INTEGER, Kind: KIND, Spec: SPEC },
   { Author: TEXT, Commit: TEXT, RevertOf: INTEGER, Submission: orNull(accepted(JOB_SUBMISSION_WIRE)) },
 );
+
+export const INGRESS = named(
+  'IngressStatus',
+  objectOf({
+    Address: { ...TEXT, description: 'That of its node; empty unless it is healthy and serves one of the namespaces.' },
+    Domains: listOf(
+      objectOf({
+        App: TEXT,
+        Name: TEXT,
+        Namespace: TEXT,
+        Taken: { ...FLAG, description: 'Whether another app owns it.' },
+      }),
+    ),
+    HasController: { ...FLAG, description: 'Without one, it routes by tags alone.' },
+    Namespaces: { ...listOf(TEXT), description: 'Those of the requested namespaces that it serves.' },
+  }),
+);
+
+const ROUTED = {
+  Instances: listOf(
+    objectOf({ Address: TEXT, Canary: FLAG, Health: TEXT, JobVersion: INTEGER, Port: INTEGER, Tags: listOf(TEXT) }),
+  ),
+  Name: TEXT,
+  Namespace: TEXT,
+};
+
+export const ROUTES = objectOf({
+  Apps: listOf(objectOf({ Domains: { ...listOf(TEXT), description: 'Those that it owns.' }, ...ROUTED })),
+  Grants: listOf(objectOf({ Domain: TEXT, Namespace: TEXT })),
+  NodeAddresses: listOf(TEXT),
+  Services: { ...listOf(objectOf(ROUTED)), description: 'Other services that have tags for Traefik.' },
+});

@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import type { AppRecord, StoredRelease } from '@steppe/state/internal';
+import { recordOwnersBefore } from '../domains/domain-owners.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { jobVersions, readJob } from '../scheduling/job-rows.js';
 import { appKeyOf, cronNameOf, isAppService, isSameJob, isSameRelease, partKey } from './app-jobs.js';
@@ -41,6 +42,7 @@ type Write = (job: Job, pinned?: ReadonlySet<number>, isForced?: boolean) => voi
 
 /** Runs the write of any job. If that belongs to an app, the same transaction changes its record. */
 export function recordWrite(tx: StateTransaction, job: Job, cause: WriteCause, write: Write): void {
+  recordOwnersBefore(tx, job);
   if (isAppService(job)) return recordService(tx, job, cause, write);
   const name = cause.isAutomatic === true ? undefined : cronNameOf(job);
   const app = name === undefined ? undefined : syncApp(tx, appKeyOf(job));

@@ -90,3 +90,4 @@ export { Apps, requireApp } from '../apps/apps.js';
 export { CronFollower } from '../apps/cron-follower.js';
 export { readContent } from '../apps/read-app.js';
 export { servingRelease } from '../apps/releases.js';
+export { domainsOf, findJob, readClaims, readIngressPolicy, readOwners } from '../domains/domain-owners.js';

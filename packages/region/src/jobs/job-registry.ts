@@ -23,6 +23,7 @@ import { goQuote, isSteppeError } from '@steppe/values';
 import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from '../apps/handed-release.js';
 import { stoppedJobWarnings } from '../apps/record-write.js';
 import { recordPurge } from '../apps/stop-cron-jobs.js';
+import { domainWarnings } from '../domains/domain-claims.js';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
@@ -405,7 +406,7 @@ interface JobChange {
 
 /** Why a job that was just stored does not run. */
 const idleWarnings = (reader: StateReader, job: Job): readonly string[] =>
-  holdWarnings(reader, job).concat(stoppedJobWarnings(reader, job));
+  holdWarnings(reader, job).concat(stoppedJobWarnings(reader, job), domainWarnings(reader, job));
 
 /** Creates the evaluation of a changed job; `undefined` for periodic and parameterized jobs. */
 const evaluationOf = (job: Job, details: NewEvaluation): Evaluation | undefined =>

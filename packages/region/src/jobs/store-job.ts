@@ -15,6 +15,7 @@ import {
   type StateReader,
   type StateTransaction,
 } from '@steppe/state';
+import { requireDomains } from '../domains/domain-claims.js';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
 import { requireUploads } from '../uploads/upload-rows.js';
@@ -59,6 +60,7 @@ export function checkJobWrite(reader: StateReader, job: Job, author: JobAuthor):
   const refusal = rejectionReason(reader, job);
   if (refusal !== undefined) throw regionError('JOB_INVALID', refusal);
   requireUploads(reader, job);
+  if (author !== SERVER_AUTHOR) requireDomains(reader, job);
 }
 
 /** @throws JOB_REGISTRATION_REJECTED */

@@ -32,4 +32,11 @@ export { csiPluginIdsOf } from '../tables/jobs.js';
 export { CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey, csiRivalsValue, csiVolumeKey } from '../tables/csi.js';
 export type { CsiAttachmentRow, CsiVolumeRow } from '../tables/csi.js';
 export { defineRenamedTable } from '../table/renamed-table.js';
-export { APP_CONTENTS, APPS, type AppRecord, type StoredCronTask, type StoredRelease } from '../tables/apps.js';
+export {
+  APP_CONTENTS,
+  APPS,
+  DOMAIN_OWNERS,
+  type AppRecord,
+  type StoredCronTask,
+  type StoredRelease,
+} from '../tables/apps.js';

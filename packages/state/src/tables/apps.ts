@@ -66,6 +66,16 @@ export const APPS = defineTable<AppRecord & RowIndexes>({
   indexes: { undeployed: { values: ({ namespace, releases }) => (releases.length === 0 ? namespace : undefined) } },
 });
 
+const DOMAIN_OWNER = fields({ domain: v.string(), ...JOB_KEY });
+
+/** The app that has had a domain first, by that domain. A row counts only while its app is served and names the domain. */
+export const DOMAIN_OWNERS = defineTable<Infer<typeof DOMAIN_OWNER> & RowIndexes>({
+  name: reservedName('domain_owners'),
+  isBuiltIn: true,
+  key: ({ domain }) => domain,
+  codec: checkedJsonCodec(DOMAIN_OWNER, ['domain', 'namespace', 'id']),
+});
+
 const CONTENT_WIRE = wireSchema({
   namespace: text('Namespace'),
   id: text('ID'),

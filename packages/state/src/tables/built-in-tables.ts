@@ -2,7 +2,7 @@ import type { Table } from '../table/table.js';
 import { ACL_BOOTSTRAP, ACL_POLICIES, ACL_ROLES, ACL_TOKENS, ONE_TIME_TOKENS } from './acl.js';
 import { ALLOC_TOMBSTONES } from './alloc-tombstones.js';
 import { ALLOCATIONS } from './allocations.js';
-import { APP_CONTENTS, APPS } from './apps.js';
+import { APP_CONTENTS, APPS, DOMAIN_OWNERS } from './apps.js';
 import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
 import { CSI_ATTACHMENTS, CSI_VOLUMES } from './csi.js';
@@ -68,4 +68,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   ALLOC_TOMBSTONES,
   APPS,
   APP_CONTENTS,
+  DOMAIN_OWNERS,
 ];

@@ -51,6 +51,7 @@ export const LARGEST_WRITES: Readonly<Record<string, readonly [key: number, valu
   'steppe.uploads': [NAME + 72, KIB, 16],
   'steppe.apps': [JOB, 6 * MIB],
   'steppe.app_contents': [JOB, 4 * MIB + 256 * KIB],
+  'steppe.domain_owners': [253, 4 * KIB],
   'steppe.csi_volumes': [2 * NAME + 1, MIB],
   'steppe.csi_attachments': [UUID + 2 * NAME + 2, MIB],
 };

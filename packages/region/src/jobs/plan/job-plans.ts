@@ -29,6 +29,7 @@ import { withAbsentVolumes } from '../../volumes/absent-volumes.js';
 import { withReview, type WithAdmissions } from '../admission/job-admissions.js';
 import { reviewSubmission } from '../admission/review-submission.js';
 import { requireAdmitted } from '../admission/verdict.js';
+import { domainWarnings, requireDomains } from '../../domains/domain-claims.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
 import { isStalled } from '../is-stalled.js';
 import type { JobSettings } from '../job-settings.js';
@@ -100,6 +101,7 @@ export class JobPlans {
     const { job: admitted, warnings: ofRules } = await withReview(this.#deps, author, (review) =>
       requireAdmitted(reviewSubmission(review, snapshot, valid, 'plan')),
     );
+    requireDomains(snapshot, admitted);
     if (turns.isOver) await turns.next({ signal });
     const existing = readJob(snapshot, admitted);
     const planned = plannedJob(admitted, existing, snapshot);
@@ -124,7 +126,13 @@ export class JobPlans {
       diff: diff ? annotatedDiff(await diffInTurns(before, after, { turns, signal }), updates) : undefined,
       jobModifyIndex: existing?.jobModifyIndex ?? 0,
       index: snapshot.index,
-      warnings: [...warnings, ...ofRules, ...nodeWarnings(view, planned), ...holdWarnings(snapshot, planned)],
+      warnings: [
+        ...warnings,
+        ...ofRules,
+        ...nodeWarnings(view, planned),
+        ...holdWarnings(snapshot, planned),
+        ...domainWarnings(snapshot, planned),
+      ],
       nextLaunch: encodeNextLaunch(planned, clock.now()),
     };
   }
