@@ -1,3 +1,4 @@
+import { isIngress } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -71,6 +72,8 @@ export class Catalog {
    * @returns `undefined` if the agent does not know
    */
   async lookup(name: string, only?: string): Promise<readonly Instance[] | undefined> {
+    if (only !== undefined && isIngress(only, name))
+      return this.#isStopped ? undefined : this.#collectInstances([this.#ensureWatch(only, name)]);
     for (const [namespace, names] of this.#namespaces) {
       if (only !== undefined && namespace.toLowerCase() !== only) continue;
       if (names.value === undefined) await names.ready;

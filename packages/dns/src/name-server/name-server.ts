@@ -1,3 +1,4 @@
+import { isIngress } from '@steppe/domain/internal';
 import { silentLogger, type Clock, type Random } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -99,7 +100,10 @@ export class NameServer {
 
   async #lookUp(name: string, only: string | undefined): Promise<Found> {
     const namespaces = this.#settings?.namespaces.filter((each) => only === undefined || each.toLowerCase() === only);
-    const copied = (): Found => this.#copy.lookup(name, namespaces ?? []);
+    const copied = (): Found =>
+      only !== undefined && isIngress(only, name)
+        ? this.#copy.get(only, name)
+        : this.#copy.lookup(name, namespaces ?? []);
     if (this.#send === undefined) return copied();
     const id = (this.#lastId += 1);
     const key = `${only ?? ''}.${name}`;

@@ -26,12 +26,16 @@ export class ServiceCopy implements CatalogMirror {
     this.#instances.set(`${namespace}/${name}`, instances);
   }
 
+  get(namespace: string, name: string): readonly Instance[] | undefined {
+    return this.#instances.get(`${namespace}/${name}`);
+  }
+
   /** The instances in the first of the namespaces that has the service; `undefined` if they are unknown. */
   lookup(name: string, namespaces: readonly string[]): readonly Instance[] | undefined {
     for (const namespace of namespaces) {
       const names = this.#names.get(namespace);
       if (names === undefined) return undefined;
-      const found = names.get(name)?.map((spelling) => this.#instances.get(`${namespace}/${spelling}`));
+      const found = names.get(name)?.map((spelling) => this.get(namespace, spelling));
       // The zone reuses its records as long as it gets the same list.
       if (found?.length === 1) return found[0];
       if (found !== undefined) return found.every((each) => each !== undefined) ? found.flat() : undefined;

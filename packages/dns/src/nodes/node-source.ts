@@ -1,5 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import { isEvictionRefusal } from '@steppe/domain/internal';
+import { isEvictionRefusal, isIngress } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import {
@@ -56,7 +56,7 @@ export class NodeSource implements ServiceSource {
   /** @returns `undefined` if the API must be asked instead */
   async #call(query: Query, { index, signal }: BlockingRead): Promise<Versioned<readonly Service[]> | undefined> {
     const { client, rpc, hasToken } = this.#deps;
-    if (hasToken()) return undefined;
+    if (hasToken() && !isIngress(query.namespace, query.service)) return undefined;
     const { mismatch, epoch = '' } = client.region ?? {};
     if (mismatch !== undefined) throw new Error(mismatch);
     if (client.isRefused?.() === true) throw new AccessDenied(NOT_ADMITTED);

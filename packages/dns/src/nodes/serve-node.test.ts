@@ -57,6 +57,15 @@ test('a node learns only what DNS shows of the allowed namespaces', async () => 
   expect(await ask({ epoch: 'lost' })).toEqual({ refused: 'epoch' });
 });
 
+test('every node learns the address of the ingress, and nothing else of its namespace', async () => {
+  const { add, ask } = await create();
+  await add('steppe-ingress', 'steppe-ingress');
+  const query = { read: 'instances', namespace: 'steppe-ingress', service: 'steppe-ingress' } as const;
+  expect(await ask(query)).toMatchObject({ value: [{ instances: [instance('192.0.2.1')] }] });
+  for (const changes of [{ read: 'changes' }, { service: 'other' }] as const)
+    expect(await ask({ ...query, ...changes })).toEqual({ refused: 'namespace' });
+});
+
 test('a read that is waiting when the node loses its secret gets no further change', async () => {
   const { add, ask, clock, state } = await create();
   const waiting = ask({ minIndex: state.index });

@@ -1,4 +1,5 @@
 import { isSameDigest, secretDigest } from '@steppe/domain';
+import { isIngress } from '@steppe/domain/internal';
 import { NODE_SECRETS, NODES, type StateStore } from '@steppe/state';
 import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
@@ -20,7 +21,7 @@ export async function serveNode(request: ServicesRequest, deps: ServeNodeDeps): 
 }
 
 function refusalOf(
-  { nodeId, secretId, namespace, epoch }: ServicesRequest,
+  { nodeId, secretId, read, namespace, service, epoch }: ServicesRequest,
   { state, allowed }: ServeNodeDeps,
 ): ServicesReply | undefined {
   const snapshot = state.snapshot();
@@ -28,6 +29,8 @@ function refusalOf(
   if (epoch !== '' && epoch !== snapshot.get(REGION_IDENTITY, REGION_IDENTITY_KEY)?.epoch) return { refused: 'epoch' };
   const digest = snapshot.get(NODES, nodeId) && snapshot.get(NODE_SECRETS, nodeId)?.digest;
   if (digest === undefined || !isSameDigest(digest, secretDigest(new Secret(secretId)))) return { refused: 'node' };
+  // The private addresses of apps lead there from every node.
+  if (read === 'instances' && isIngress(namespace, service)) return undefined;
   return allowed().includes(namespace) ? undefined : { refused: 'namespace' };
 }
 

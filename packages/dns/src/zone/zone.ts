@@ -1,3 +1,4 @@
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import { LRUCache } from '@steppe/values/internal';
 import type { Question } from 'dns-packet';
@@ -17,9 +18,11 @@ const SERVICE = /^(.+)\.service(?:\.([^.]+)|(?:\.([^.]+)\.ns)?(?:\.([^.]+)\.dc)?
 const SRV_SUBJECT = /^_([^.]+)\._([^.]+)$/;
 /** That form needs no `service` before the datacenter or namespace. */
 const SHORT_SERVICE = /^((?:_[^.]+\.)?_[^.]+)(?:\.([^.]+)|(?:\.([^.]+)\.ns)?(?:\.([^.]+)\.dc)?)$/;
+/** `APP.NAMESPACE.app`, which leads to the ingress. */
+const APP = /^[^.]+\.[^.]+\.app$/;
 const ADDRESS = /^([0-9a-f]{8}|[0-9a-f]{32})\.addr(?:\.[^.]+)?$/;
 /** Resolvers that minimize their queries (RFC 9156) ask for these first, and would stop at NXDOMAIN. */
-const BRANCH = /^(?:service|addr)(?:\.|$)|^[^.]+$|^[^.]+\.(?:ns|dc)$|^(?:[^.]+\.)?ns\.[^.]+\.dc$/;
+const BRANCH = /^(?:service|addr)(?:\.|$)|^[^.]+$|^[^.]+\.(?:ns|dc|app)$|^(?:[^.]+\.)?ns\.[^.]+\.dc$/;
 
 export interface ZoneOptions {
   readonly domains: readonly string[];
@@ -182,6 +185,7 @@ function parseName(relative: string): ZoneName {
   }
   const [, hex] = ADDRESS.exec(relative) ?? [];
   if (hex !== undefined) return { kind: 'address', address: addressOf(hex) };
+  if (APP.test(relative)) return { kind: 'service', service: INGRESS_JOB.id, namespace: INGRESS_JOB.namespace };
   return { kind: BRANCH.test(relative) ? 'branch' : 'unknown' };
 }
 

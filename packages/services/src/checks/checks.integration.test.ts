@@ -60,6 +60,15 @@ describe('an HTTP check', () => {
     expect(seen).toEqual(['PUT /a web.example 1, 2', 'PUT /b web.example 1, 2', 'GET /c web.example 1, 2']);
   });
 
+  test.each([
+    ['https://shop.invalid/login', 'failure', 500],
+    ['https://login.invalid/', 'success', 302],
+  ])('of an app stays at its instance after a redirect to %s', async (Location, status, statusCode) => {
+    const port = await serve(({ url }, response) => response.writeHead(url === '/' ? 302 : 500, { Location }).end());
+    const check = checkOf({ Header: { Host: ['shop.invalid'], 'X-Forwarded-Server': ['steppe-ingress'] } });
+    expect(await runHttpCheck(check, target(port))).toMatchObject({ status, statusCode });
+  });
+
   test('does not send its credentials after a redirect from HTTPS to HTTP', async () => {
     const [cert, key] = ['', '-key'].map((end) =>
       readFileSync(new URL(`../../../agent/test-fixtures/tls/server-global${end}.pem`, import.meta.url)),

@@ -1,5 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { ServiceCheck } from '@steppe/domain';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { onAbort, sharedLookup } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
@@ -39,7 +40,12 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
       const { status, location, output } = await exchange(request, check, signal);
       if (status === 200) return succeeded('nomad: http ok', status);
       if (location === undefined) return status < 400 ? succeeded(output, status) : failed(output, status);
-      request = redirected(request, status, location);
+      const next = redirected(request, status, location);
+      if (next.url.origin === request.url.origin || headerOf(request, 'x-forwarded-server') !== INGRESS_JOB.id)
+        request = next;
+      // The check of an app poses as the ingress. It must stay at its instance, because the domain answers only once it passes.
+      else if (next.url.host !== headerOf(request, 'host')) return succeeded(output, status);
+      else request = redirected(request, status, `${request.url.origin}${next.url.pathname}${next.url.search}`);
     }
     return failed(`nomad: stopped after ${MAX_REDIRECTS} redirects`);
   } catch (error) {
