@@ -202,7 +202,17 @@ if (isServer) {
     ...alone,
     metafile: true,
   });
-  metafiles.push(evaluator.metafile, helper.metafile, await bundleConsole(`${OUT}/console`));
+  // `steppe ingress enable` uploads this one.
+  const controller = await build({
+    entryPoints: { 'ingress-controller': '@steppe/apps/programs/ingress-controller' },
+    ...alone,
+    nodePaths: ['../../packages/cli/node_modules'],
+    ...compact,
+    plugins: [directImports],
+    metafile: true,
+    banner,
+  });
+  metafiles.push(evaluator.metafile, helper.metafile, controller.metafile, await bundleConsole(`${OUT}/console`));
 }
 // A running agent reads this to notice that it has been replaced.
 const { version } = JSON.parse(readFileSync('../../package.json', 'utf8'));

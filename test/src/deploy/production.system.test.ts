@@ -139,7 +139,7 @@ skipUnless(
       `${await remedy(/No ingress serves/)} -acme-server=https://10.0.0.11:14000/dir -acme-ca=/run/shared/pebble.pem`,
     );
     // The certificate authority cannot resolve the domain yet.
-    const restart = await remedy(/has no certificate for it: .*shop\.example\.com/);
+    const restart = await remedy(/has no certificate: .*shop\.example\.com/);
     await cluster.reader.on('server-1', 'echo 10.0.0.21 shop.example.com staging.example.com >> /etc/hosts');
     await cluster.steppe(restart);
     await eventually(async () => expect(await get(URL)).toBe('one hello'));

@@ -425,6 +425,8 @@ export const ROUTE_ROWS: readonly Row[] = [
   { method: 'PUT', path: '/v1/operator/backup/keys', status: 400, shows: 'hands out its keys only with' },
   { method: 'PUT', path: '/v1/operator/backup/verified?created=x', status: 400, shows: 'Unix milliseconds' },
   { path: '/v1/steppe/apps', type: JSON_TYPE, shows: '[]' },
+  { path: '/v1/steppe/ingress', type: JSON_TYPE, shows: '"Domains":[]' },
+  { path: '/v1/steppe/ingress/routes', type: JSON_TYPE, shows: '"Apps":[]' },
   { path: '/v1/steppe/app/x', status: 404, shows: 'app not found' },
   { method: 'PUT', path: '/v1/steppe/app/x?cas=1', body: '{}', status: 409, shows: 'the app has changed' },
   { method: 'DELETE', path: '/v1/steppe/app/x', status: 404, shows: 'app not found' },

@@ -74,7 +74,9 @@ for (const release of APP_RELEASES) {
       const args = expect.arrayContaining([expect.stringContaining('email=ops@example.com')]);
       expect(await region.request('/v1/job/steppe-ingress?namespace=steppe-ingress')).toMatchObject({
         Stop: false,
-        TaskGroups: [{ Tasks: [{ Config: { command: '/bin/true', args } }] }],
+        TaskGroups: [
+          { Tasks: expect.arrayContaining([expect.objectContaining({ Config: { command: '/bin/true', args } })]) },
+        ],
       });
     });
 

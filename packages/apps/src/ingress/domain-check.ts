@@ -1,59 +1,46 @@
-import { UnexpectedResponse, type ApiClient, type Job } from '@steppe/api';
-import { unlessDenied } from '@steppe/api/internal';
+import type { ApiClient } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { appError } from '../errors.js';
-import { INGRESS, INGRESS_JOB, servedBy } from './ingress-job.js';
-import { listRoutes, type Route } from './routes.js';
+import { INGRESS } from './ingress-settings.js';
+import { readIngress, type IngressView } from './ingress-status.js';
+import type { Route } from './routes.js';
 
-/** Refuses a domain that another app has, and warns if nothing will serve one, as far as the token can see. */
-export async function requireFreeDomains(
-  client: ApiClient,
-  { namespace, name, domains }: Route,
-  warn: (text: string) => void,
-): Promise<void> {
+/** Warns if nothing will serve the domains. Where the servers do not, it refuses one that the token sees in another app. */
+export async function requireFreeDomains(client: ApiClient, route: Route, warn: (text: string) => void): Promise<void> {
+  const { namespace, name, domains } = route;
   if (domains.length === 0) return;
-  for (const other of (await unlessDenied(listRoutes(client))) ?? []) {
-    const taken = other.domains.find((domain) => domains.includes(domain));
-    if (taken === undefined) continue;
-    if (other.namespace === namespace ? other.name !== name : await mayBeServed(client, other.namespace))
-      throw appError(
-        'APP_REFUSED',
-        `The domain ${taken} belongs to the app "${other.name}" in the namespace "${other.namespace}". Remove it there first.`,
-      );
-  }
-  await warnUnlessServed(client, namespace, warn);
+  const ingress = await readIngress(client);
+  const { Domains, Namespaces = [], isRecorded } = ingress;
+  // A namespace that the ingress leaves out must not block a domain.
+  const taken = Domains.filter(({ Name }) => !isRecorded && domains.includes(Name)).find(({ Namespace, App }) =>
+    Namespace === namespace ? App !== name : Namespaces.length === 0 || Namespaces.includes(Namespace),
+  );
+  if (taken !== undefined)
+    throw appError(
+      'APP_REFUSED',
+      `The domain ${taken.Name} belongs to the app "${taken.App}" in the namespace "${taken.Namespace}". Remove it there first.`,
+    );
+  for (const text of ingressWarnings(ingress, route)) warn(text);
 }
 
-/** Any job can have the tags of a domain, which must not let a namespace that the ingress leaves out block one. */
-const mayBeServed = (client: ApiClient, namespace: string): Promise<boolean> =>
-  client.get('/v1/job/{id}', INGRESS_JOB).then(
-    (job: Job) => job.Stop || servedBy(job).includes(namespace),
-    () => true,
-  );
-
-/** Warns if no running ingress serves the domains of a namespace, as far as the token can see. */
-export async function warnUnlessServed(
-  client: ApiClient,
-  namespace: string,
-  warn: (text: string) => void,
-): Promise<void> {
-  const isServed = await client.get('/v1/job/{id}', INGRESS_JOB).then(
-    (job: Job) => servedBy(job).includes(namespace),
-    // Most tokens may not read it.
-    (error: unknown) => !(error instanceof UnexpectedResponse && error.status === 404),
-  );
-  if (!isServed)
-    warn(
+/** Why domains of an app do not reach it. */
+export function ingressWarnings(
+  { Namespaces, Address, Domains }: IngressView,
+  { namespace, name, domains }: Route,
+): readonly string[] {
+  if (Namespaces === undefined || domains.length === 0) return [];
+  if (!Namespaces.includes(namespace))
+    return [
       `no ingress serves the domains of this namespace; \`steppe ingress enable -namespace=${shellWord(namespace)}\` changes that`,
-    );
-  else if (await isIngressDown(client))
-    warn(
+    ];
+  if (Address === '')
+    return [
       `the ingress is not running, so no domain answers; \`steppe job status -namespace=${INGRESS} ${INGRESS}\` shows why`,
-    );
+    ];
+  return Domains.filter(
+    (each) => each.Taken && each.Namespace === namespace && each.App === name && domains.includes(each.Name),
+  ).map((each) => `the domain ${each.Name} belongs to another app; \`${allowCommand(each)}\` gives it to this one`);
 }
 
-const isIngressDown = (client: ApiClient): Promise<boolean> =>
-  client.get('/v1/job/{id}/summary', INGRESS_JOB).then(
-    ({ Summary }) => Object.values(Summary ?? {}).every(({ Running }) => Running === 0),
-    () => false,
-  );
+export const allowCommand = ({ Name, Namespace, App }: IngressView['Domains'][number]): string =>
+  `steppe ingress allow -namespace=${shellWord(Namespace)} -app=${shellWord(App)} ${Name}`;

@@ -1,84 +1,81 @@
-import type { Job } from '@steppe/api';
-import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { INGRESS_JOB } from '@steppe/domain/internal';
-import * as v from 'valibot';
+import { INGRESS_META } from '@steppe/domain/internal';
 import { attributes, block, named } from '../jobs/hcl-text.js';
+import { CERTIFICATES, INGRESS, type IngressSettings } from './ingress-settings.js';
+import { PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
+import { issuerArguments, proxyArguments } from './traefik-arguments.js';
 
-/** The name of its job, namespace, service and policy. With a namespace of its own, those who deploy cannot reach its keys. */
-export const INGRESS = INGRESS_JOB.id;
-export { INGRESS_JOB };
-export const CERTIFICATES = 'certificates';
-export const TASK = 'traefik';
-const META_KEY = 'steppe_ingress';
+export const PROXY_TASK = 'traefik';
+export const ISSUER_TASK = 'issuer';
+export const CONTROLLER_TASK = 'controller';
+const MOUNT = block('volume_mount', attributes({ volume: CERTIFICATES, destination: VOLUME_DIRECTORY }));
+const IDENTITY = block('identity', attributes({ env: true }));
+/** The proxy serves without the other tasks, so their failures must not end it. */
+const RESTART_FOR_EVER = block('restart', attributes({ mode: 'delay', attempts: 5, interval: '30s', delay: '1s' }));
 
-const SETTINGS = v.object({
-  /** Those whose domains it serves. */
-  namespaces: v.array(v.string()),
-  driver: v.string(),
-  /** An image, or a program on the node. */
-  source: v.string(),
-  email: v.string(),
-  /** The URL of the ACME directory; empty for Let's Encrypt. */
-  server: v.string(),
-  /** The CA of that server, in PEM. */
-  ca: v.string(),
-});
+/** Reading services needs `read-job`. The controller also reads the addresses of nodes, and stores certificates. */
+export function policyText(namespaces: readonly string[], hasController = false): string {
+  const variables = block(
+    'variables',
+    named('path', 'certificates/*', attributes({ capabilities: ['list', 'read', 'write', 'destroy'] })),
+  );
+  const rules = [...new Set([...namespaces, ...(hasController ? [INGRESS] : [])])].map((name) =>
+    named(
+      'namespace',
+      name,
+      namespaces.includes(name) ? attributes({ capabilities: ['read-job'] }) : '',
+      hasController && name === INGRESS ? variables : '',
+    ),
+  );
+  return `${[...rules, ...(hasController ? [block('node', attributes({ policy: 'read' }))] : [])].join('\n\n')}\n`;
+}
 
-export type IngressSettings = v.InferOutput<typeof SETTINGS>;
+export interface IngressPlacement {
+  readonly nodeId: string;
+  readonly volume: string;
+  /** That of the proxy, in MiB. */
+  readonly memory: number;
+  readonly autoRevert: boolean;
+  /** Whether it starts before the old one stops, which needs another node. */
+  readonly hasCanary: boolean;
+}
 
-/** `undefined` if it is not an ingress. */
-export const ingressSettingsOf = (job: Job | undefined): IngressSettings | undefined =>
-  tryDecodeJson(SETTINGS, job?.Meta?.[META_KEY] ?? '');
-
-export const servedBy = (job: Job | undefined): readonly string[] =>
-  job?.Stop === false ? (ingressSettingsOf(job)?.namespaces ?? []) : [];
-
-/** Reading services needs `read-job`. */
-export const policyText = (namespaces: readonly string[]): string =>
-  `${namespaces.map((name) => named('namespace', name, attributes({ capabilities: ['read-job'] }))).join('\n\n')}\n`;
-
-export function ingressText(
-  settings: IngressSettings,
-  { autoRevert, volume }: { readonly autoRevert: boolean; readonly volume: string },
-): string {
-  const { namespaces, driver, source, email, server, ca } = settings;
-  const acme = '--certificatesResolvers.acme.acme';
-  const args = [
-    '--global.checkNewVersion=false',
-    '--log.noColor=true',
-    '--entryPoints.web.address=:80',
-    '--entryPoints.web.http.redirections.entryPoint.to=websecure',
-    '--entryPoints.websecure.address=:443',
-    '--entryPoints.websecure.asDefault=true',
-    '--entryPoints.websecure.http.tls.certResolver=acme',
-    `${acme}.storage=/certificates/acme.json`,
-    `${acme}.httpChallenge.entryPoint=web`,
-    ...(email === '' ? [] : [`${acme}.email=${email}`]),
-    ...(server === '' ? [] : [`${acme}.caServer=${server}`]),
-    ...(ca === '' ? [] : [`${acme}.caCertificates=/local/acme-ca.pem`]),
-    '--providers.nomad.endpoint.address=${NOMAD_UNIX_ADDR}',
-    `--providers.nomad.namespaces=${namespaces.join(',')}`,
-    '--providers.nomad.exposedByDefault=false',
-    '--providers.nomad.watch=true',
-  ];
-  const config = driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args };
+export function ingressText(settings: IngressSettings, placement: IngressPlacement): string {
+  const { nodeId, volume, memory, autoRevert, hasCanary } = placement;
+  const { controller, ca } = settings;
+  const template = ca === '' ? '' : block('template', attributes({ destination: 'local/acme-ca.pem', data: ca }));
+  const times = { interval: '2s', timeout: '5s' };
+  const ports = { http: 80, https: 443, ...(controller && { private: PRIVATE_PORT, issuer: undefined }) };
   const group = named(
     'group',
     'proxy',
+    `# The tasks do not see the settings, so a change of the namespaces does not restart them.\n${block('meta', attributes({ [INGRESS_META]: '' }))}`,
     block(
       'update',
-      attributes({ min_healthy_time: '3s', healthy_deadline: '3m', progress_deadline: '0s', auto_revert: autoRevert }),
+      attributes({
+        min_healthy_time: '3s',
+        healthy_deadline: '3m',
+        progress_deadline: '0s',
+        auto_revert: autoRevert,
+        ...(hasCanary && { canary: 1, auto_promote: true }),
+      }),
     ),
+    `# After a move, time for the private names to follow.\nshutdown_delay = "2s"`,
     block('restart', attributes({ attempts: 2, interval: '1m', delay: '1s' })),
+    block('reschedule', attributes({ delay: '5s', max_delay: '1m' })),
     block(
       'network',
-      block('port "http"', attributes({ static: 80 })),
-      block('port "https"', attributes({ static: 443 })),
+      ...Object.entries(ports).map(([label, port]) => named('port', label, attributes({ static: port }))),
     ),
     block(
       'service',
       attributes({ name: INGRESS, provider: 'nomad', port: 'https' }),
-      block('check', attributes({ type: 'tcp', interval: '2s', timeout: '2s' })),
+      controller === undefined
+        ? block('check', attributes({ type: 'tcp', ...times }))
+        : block(
+            'check',
+            attributes({ type: 'http', port: 'private', path: '/', task: PROXY_TASK, ...times }),
+            block('header', attributes({ Host: [READY_HOST] })),
+          ),
     ),
     named(
       'volume',
@@ -92,15 +89,75 @@ export function ingressText(
     ),
     named(
       'task',
-      TASK,
-      // Traefik gives open requests 10 seconds.
-      attributes({ driver, kill_timeout: '15s' }),
-      block('identity', attributes({ env: true })),
-      block('config', attributes(config)),
-      block('volume_mount', attributes({ volume: CERTIFICATES, destination: '/certificates' })),
-      ca === '' ? '' : block('template', attributes({ destination: 'local/acme-ca.pem', data: ca })),
-      block('resources', attributes({ cpu: 200, memory: 256 })),
+      PROXY_TASK,
+      ...traefikText(settings, proxyArguments(settings), { cpu: 200, memory }),
+      ...(controller === undefined ? [IDENTITY, template] : []),
     ),
+    ...(controller === undefined
+      ? []
+      : [
+          named(
+            'task',
+            ISSUER_TASK,
+            // The controller reads its file, and runs as this user.
+            settings.driver === 'exec' ? '' : attributes({ user: '65534' }),
+            ...traefikText(settings, issuerArguments(settings), { cpu: 50, memory: 128 }),
+            lifecycle('poststart', true),
+            RESTART_FOR_EVER,
+            template,
+          ),
+          named(
+            'task',
+            CONTROLLER_TASK,
+            ...programText(controller, 'run', 192),
+            lifecycle('prestart', true),
+            RESTART_FOR_EVER,
+            IDENTITY,
+            block('env', attributes({ ACME_SERVER: settings.server })),
+          ),
+          named('task', 'wait', ...programText(controller, 'wait', 96), lifecycle('prestart', false)),
+        ]),
   );
-  return `${named('job', INGRESS, attributes({ namespace: INGRESS, priority: 80 }), block('meta', attributes({ [META_KEY]: JSON.stringify(settings) })), group)}\n`;
+  return `${named(
+    'job',
+    INGRESS,
+    attributes({ namespace: INGRESS, priority: 80, node_pool: 'all' }),
+    block('meta', attributes({ [INGRESS_META]: JSON.stringify(settings) })),
+    block('constraint', attributes({ attribute: '${node.unique.id}', value: nodeId })),
+    group,
+  )}\n`;
 }
+
+const lifecycle = (hook: string, sidecar: boolean): string => block('lifecycle', attributes({ hook, sidecar }));
+
+const traefikText = (
+  { driver, source }: IngressSettings,
+  args: readonly string[],
+  resources: Readonly<Record<'cpu' | 'memory', number>>,
+): readonly string[] => [
+  // Traefik gives open requests 10 seconds.
+  attributes({ driver, kill_timeout: '15s' }),
+  block(
+    'config',
+    attributes(driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args }),
+  ),
+  // Otherwise Go lets its heap grow to twice what is in use.
+  block('env', attributes({ GOMEMLIMIT: `${Math.floor(resources.memory * 0.85)}MiB` })),
+  MOUNT,
+  block('resources', attributes(resources)),
+];
+
+const programText = (
+  { source, module }: NonNullable<IngressSettings['controller']>,
+  role: string,
+  memory: number,
+): readonly string[] => [
+  attributes({ driver: 'node' }),
+  block(
+    'config',
+    attributes({ isolation: 'sandbox', module: `local/program/${module}`, args: [role], heartbeat: '1m' }),
+  ),
+  block('artifact', attributes({ source, destination: 'local/program' })),
+  MOUNT,
+  block('resources', attributes({ cpu: 100, memory })),
+];

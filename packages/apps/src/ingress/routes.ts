@@ -1,53 +1,56 @@
-// The tags from which Traefik routes the domains of an app.
-import type { ApiClient } from '@steppe/api';
+// The tags in which the job of an app records its domains. Any Traefik that reads tags can route by them.
+import { isRouteTag } from '@steppe/domain/internal';
 
-const ENABLE = 'traefik.enable=true';
-const OWN = /^traefik\.http\.(?:routers|middlewares)\.steppe_/;
-/** A new instance is registered before it listens. Traefik repeats only requests that it could not deliver. */
+export const ENABLE = 'traefik.enable=true';
+/** Traefik repeats only requests that it could not deliver, as to an instance that has just ended. */
 const ATTEMPTS = 20;
+const STICKY = '.loadbalancer.sticky.cookie.';
 
 export interface Route {
   readonly namespace: string;
   /** The name of the app and of its service. */
   readonly name: string;
   readonly domains: readonly string[];
+  readonly sticky?: boolean | undefined;
 }
 
-export function routeTags({ namespace, name, domains }: Route): readonly string[] {
+/** Traefik drops whatever two instances define differently, so each name stands for one definition. */
+export function routeTags({ namespace, name, domains, sticky = false }: Route): readonly string[] {
   if (domains.length === 0) return [];
-  const id = `steppe_${namespace}_${name}`;
+  const id = `steppe_${namespace}_${name}${sticky ? '_sticky' : ''}`;
   return [
     ENABLE,
-    `traefik.http.routers.${id}.rule=${domains.map((domain) => `Host(\`${domain}\`)`).join(' || ')}`,
-    `traefik.http.routers.${id}.middlewares=${id}`,
-    `traefik.http.middlewares.${id}.retry.attempts=${ATTEMPTS}`,
+    ...domains.flatMap((domain) =>
+      routerTags(`${id}_${domain.replaceAll('.', '_')}`, {
+        rule: hostRule(domain),
+        middlewares: id,
+        ...(sticky && { service: id }),
+      }),
+    ),
+    retryTag(id),
+    ...(sticky ? stickyTags(id) : []),
   ];
 }
 
+export const hostRule = (domain: string): string => `Host(\`${domain}\`)`;
+
+export const routerTags = (name: string, fields: Readonly<Record<string, string>>): readonly string[] =>
+  Object.entries(fields).map(([field, value]) => `traefik.http.routers.${name}.${field}=${value}`);
+
+export const retryTag = (name: string): string => `traefik.http.middlewares.${name}.retry.attempts=${ATTEMPTS}`;
+
+export const stickyTags = (service: string): readonly string[] =>
+  ['name=steppe_instance', 'secure=true', 'httponly=true', 'samesite=none'].map(
+    (setting) => `traefik.http.services.${service}${STICKY}${setting}`,
+  );
+
+export const isSticky = (tags: readonly string[]): boolean =>
+  tags.some((tag) => isRouteTag(tag) && tag.includes(STICKY));
+
 /** The tags that the user has set. */
 export function withoutRouteTags(tags: readonly string[]): readonly string[] {
-  const first = tags.findIndex((tag) => OWN.test(tag));
-  return tags.filter((tag, at) => !OWN.test(tag) && !(at === first - 1 && tag === ENABLE));
+  const first = tags.findIndex(isRouteTag);
+  return tags.filter((tag, at) => !isRouteTag(tag) && !(at === first - 1 && tag === ENABLE));
 }
 
-export const domainsIn = (tags: readonly string[]): readonly string[] =>
-  tags
-    .filter((tag) => OWN.test(tag))
-    .flatMap((tag) => Array.from(tag.matchAll(/Host\(`([a-z\d.-]{1,253})`\)/g), ([, domain = '']) => domain));
-
-/** The running apps that have domains, in all namespaces that the token can read. */
-export async function listRoutes(
-  client: ApiClient,
-  options?: { readonly signal: AbortSignal },
-): Promise<readonly Route[]> {
-  const all = await client.get('/v1/services', { namespace: '*', stale: true }, options);
-  return (all ?? [])
-    .flatMap(({ Namespace: namespace, Services }) =>
-      (Services ?? []).map(({ ServiceName: name, Tags }) => ({
-        namespace,
-        name,
-        domains: [...new Set(domainsIn(Tags ?? []))],
-      })),
-    )
-    .filter(({ domains }) => domains.length > 0);
-}
+export { domainsInTags as domainsIn } from '@steppe/domain/internal';

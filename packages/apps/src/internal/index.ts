@@ -8,24 +8,41 @@ export { deleteAppVolume, destroyApp, findRemains } from '../apply/destroy-app.j
 export { exportRelease } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
 export type { Outcome } from '../apply/outcome.js';
-export { registerJob, requireRoom } from '../apply/register-job.js';
+export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
 export { keepWatching } from '../cluster/keep-watching.js';
 export { placementFailures, placementReasons } from '../cluster/placement-failure.js';
 export type { PlacementFailures } from '../cluster/placement-failure.js';
 export type { AppEvent, Report } from '../events.js';
-export { warnUnlessServed } from '../ingress/domain-check.js';
+export { execIn } from '../cluster/exec-in.js';
+export {
+  authorityOf,
+  chooseCertificates,
+  listCertificates,
+  OWN_PREFIX,
+  parseAcmeStorage,
+  parseCertificate,
+  storeCertificate,
+  validityOf,
+} from '../ingress/certificates.js';
+export type { Certificate, Validity } from '../ingress/certificates.js';
+export { listController } from '../ingress/controller-files.js';
+export { allowCommand, ingressWarnings } from '../ingress/domain-check.js';
+export { CONTROLLER_TASK, ingressText, ISSUER_TASK, policyText, PROXY_TASK } from '../ingress/ingress-job.js';
+export type { IngressPlacement } from '../ingress/ingress-job.js';
 export {
   CERTIFICATES,
+  DEFAULT_MEMORY,
+  DEFAULT_READ_TIMEOUT,
   INGRESS,
   INGRESS_JOB,
   ingressSettingsOf,
-  ingressText,
-  policyText,
   servedBy,
-  TASK,
-} from '../ingress/ingress-job.js';
-export type { IngressSettings } from '../ingress/ingress-job.js';
-export { listRoutes, routeTags } from '../ingress/routes.js';
+} from '../ingress/ingress-settings.js';
+export type { IngressSettings } from '../ingress/ingress-settings.js';
+export { readIngress } from '../ingress/ingress-status.js';
+export type { IngressView } from '../ingress/ingress-status.js';
+export { PRIVATE_PORT, privateHost, SHARED_STORAGE } from '../ingress/layout.js';
+export { routeTags } from '../ingress/routes.js';
 export { attributes, block, named } from '../jobs/hcl-text.js';
 export { splitStored } from '../jobs/task-env.js';
 export { planAppChange } from '../plan/plan-change.js';

@@ -14,10 +14,12 @@ export function block(head: string, ...sections: readonly string[]): string {
 export const named = (type: string, label: string, ...sections: readonly string[]): string =>
   block(`${type} ${literal(label)}`, ...sections);
 
-/** Leaves out those without a value. */
-export function attributes(values: Readonly<Record<string, Value | undefined>>): string {
+/** Leaves out those without a value. @param options - the keys of a block cannot be quoted, so they must be constants */
+export function attributes(values: Readonly<Record<string, Value | undefined>>, { isBlock = false } = {}): string {
   const rows = Object.entries(values).flatMap(([key, value]) =>
-    value === undefined ? [] : { key: /^[a-z_]\w*$/i.test(key) && key !== 'for' ? key : literal(key), value },
+    value === undefined
+      ? []
+      : { key: isBlock || (/^[a-z_]\w*$/i.test(key) && key !== 'for') ? key : literal(key), value },
   );
   const width = Math.max(...rows.map(({ key }) => key.length));
   return rows.map(({ key, value }) => `${key.padEnd(width)} = ${literal(value)}`).join('\n');

@@ -1,4 +1,5 @@
 import { formatDurationMs } from '@steppe/values/internal';
+import { INGRESS } from '../ingress/ingress-settings.js';
 import { routeTags } from '../ingress/routes.js';
 import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '../record/app-spec.js';
 import { META, variablePath } from '../record/deployed-job.js';
@@ -59,12 +60,23 @@ function metaOf({ runtime, processes, entry, target, framework, cron, isLegacy }
 }
 
 function webText({ runtime: { name, scope }, settings, domains }: AppSpec): readonly string[] {
-  const { checkPath, hasCanary, port } = settings;
+  const { checkPath, hasCanary, port, sticky } = settings;
   const check = checkPath === '' ? { type: 'tcp' } : { type: 'http', path: checkPath };
-  const tags = [...settings.tags, ...routeTags({ namespace: scope['namespace'] ?? 'default', name, domains })];
+  const tags = [...settings.tags, ...routeTags({ namespace: scope['namespace'] ?? 'default', name, domains, sticky })];
   // Proxies that route by tags may not know the results of checks.
   const tagging = tags.length === 0 ? {} : { tags, canary_tags: hasCanary ? ['canary'] : undefined };
+  const [domain] = checkPath === '' ? [] : domains;
+  const header = domain && {
+    Host: [domain],
+    'X-Forwarded-Host': [domain],
+    'X-Forwarded-Proto': ['https'],
+    'X-Forwarded-Port': ['443'],
+    'X-Forwarded-Server': [INGRESS],
+  };
   return [
+    hasCanary && checkPath !== ''
+      ? `# A changed check is tried on a canary, and not on all instances at once.\n${block('meta', attributes({ steppe_deploy_check: `${domain ?? ''}${checkPath}` }))}`
+      : '',
     `# Time for clients to notice the deregistration, and for open requests to end.\nshutdown_delay = "5s"`,
     updateText(settings, hasCanary ? { canary: 1, auto_promote: true } : {}),
     ...RESTARTS,
@@ -72,7 +84,11 @@ function webText({ runtime: { name, scope }, settings, domains }: AppSpec): read
     block(
       'service',
       attributes({ name, provider: 'nomad', port: 'http', ...tagging }),
-      block('check', attributes({ ...check, task: 'app', interval: '2s', timeout: '2s' })),
+      block(
+        'check',
+        attributes({ ...check, task: 'app', interval: '2s', timeout: '2s' }),
+        header ? block('header', attributes(header, { isBlock: true })) : '',
+      ),
     ),
   ];
 }

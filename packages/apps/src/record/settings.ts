@@ -55,6 +55,7 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
     // A canary cannot share a node with the instance that has its static port.
     hasCanary: chosen.canary ?? (web === undefined || port !== old?.port ? port === 0 : old.hasCanary),
     workersWait: chosen.workersWait ?? old?.workersWait ?? true,
+    ...((chosen.sticky ?? old?.sticky) === true && { sticky: true }),
     isolation: chosen.isolation ?? (runtime?.isolation === 'process' ? 'process' : undefined),
     run: (chosen.run ?? old?.run) || undefined,
   };

@@ -2,8 +2,9 @@ import { abortable } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import { hasEnded } from '../apply/batch-allocation.js';
 import { withOneOff, type OneOff } from '../apply/one-off-command.js';
+import { execIn } from '../cluster/exec-in.js';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
 import { partId } from '../record/deployed-job.js';
@@ -12,9 +13,6 @@ import { compressWithLabel, readLabel, type Chunks } from './archive-label.js';
 import { keyOf } from './volume-names.js';
 
 const MEMORY_MB = 128;
-/** Proxies close idle connections. */
-const HEARTBEAT_MS = 10_000;
-const MAX_MESSAGES = 2_000;
 
 /** @param write - gets the archive, which throws instead of ending if it is incomplete */
 export async function saveVolume(
@@ -102,7 +100,7 @@ async function* beforeLast(chunks: Chunks, check: () => Promise<void>): Chunks {
 
 /** Yields its standard output, and throws unless it succeeds. */
 async function* runHelper(
-  { client, report, signal }: Session,
+  session: Session,
   { allocation, helperCommandOf }: OneOff,
   args: readonly string[],
   input: Chunks | readonly never[],
@@ -110,40 +108,5 @@ async function* runHelper(
   const { ID: id, Namespace } = allocation;
   if (hasEnded(allocation))
     throw new Error(`Its allocation could not start; see \`steppe alloc status -namespace=${Namespace} ${id}\`.`);
-  const command = JSON.stringify(helperCommandOf(args));
-  const socket = await client.socket('/v1/client/allocation/{id}/exec', { id, task: 'app', command, tty: false });
-  const close = (): void => socket.close();
-  const heartbeat = setInterval(() => void socket.send({}), HEARTBEAT_MS);
-  signal?.addEventListener('abort', close);
-  let inputError: unknown;
-  let isOver = false;
-  const send = async (): Promise<void> => {
-    for await (const chunk of input) {
-      if (isOver) return;
-      await socket.send({ stdin: { data: Buffer.from(chunk).toString('base64') } });
-    }
-  };
-  let messages = '';
-  try {
-    signal?.throwIfAborted();
-    // After an error, the helper finds its input cut, and cleans up.
-    send()
-      .catch((error: unknown) => void (inputError = error))
-      .then(() => socket.send({ stdin: { close: true } }))
-      .catch(close);
-    for await (const { stdout, stderr, exited, result } of socket.messages()) {
-      if (stdout?.data !== undefined) yield Buffer.from(stdout.data, 'base64');
-      messages = `${messages}${Buffer.from(stderr?.data ?? '', 'base64').toString()}`.slice(-MAX_MESSAGES);
-      if (exited !== true) continue;
-      const code = result?.exit_code ?? 0;
-      if (code !== 0) throw inputError ?? new Error(messages.trim() || `The transfer has ended with the code ${code}.`);
-      return messages.split('\n').filter(Boolean).forEach(messagesTo(report, 'warning'));
-    }
-    throw new Error('The connection closed before the transfer had ended.');
-  } finally {
-    isOver = true;
-    signal?.removeEventListener('abort', close);
-    clearInterval(heartbeat);
-    close();
-  }
+  yield* execIn(session, { id, task: 'app', words: helperCommandOf(args) }, input);
 }

@@ -1,9 +1,21 @@
 import type { ApiClient, Job } from '@steppe/api';
-import { readAppStatus, warnOfFaultyHelper, warnUnlessServed, type AppStatus } from '@steppe/apps/internal';
+import {
+  ingressWarnings,
+  PRIVATE_PORT,
+  privateHost,
+  readAppStatus,
+  readIngress,
+  warnOfFaultyHelper,
+  type AppStatus,
+  type IngressView,
+} from '@steppe/apps/internal';
+import { mapLimit } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
+import { askCertificate, certificateProblem } from '../ingress/presented-certificate.js';
 import { buildJobFailureSections } from '../job/job-failures.js';
 import { defineCommand } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
@@ -18,7 +30,13 @@ export const appStatus = defineCommand({
     const { client } = identity;
     const app = await readChosenApp(identity, io);
     const { job } = app;
-    const status = await readAppStatus(client, app);
+    const [own, ingress] = await Promise.all([readAppStatus(client, app), readIngress(client)]);
+    const isServed = ingress.Namespaces?.includes(app.namespace) === true;
+    const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
+    const status = {
+      ...own,
+      PrivateAddress: isReachable ? `http://${privateHost(app.namespace, app.name)}:${PRIVATE_PORT}` : '',
+    };
     const sections =
       flags.json === true
         ? [JSON.stringify(status, null, 4)]
@@ -27,13 +45,34 @@ export const appStatus = defineCommand({
           : await describeDeployed(client, status, job);
     io.writeOut(`${sections.filter((text) => text !== '').join('\n\n')}\n`);
     if (job !== undefined) warnOfFaultyHelper(job, warnTo(io));
-    if (status.Domains.length > 0) await warnUnlessServed(client, app.namespace, warnTo(io));
+    const warnings = [
+      ...ingressWarnings(ingress, { ...app, domains: status.Domains }),
+      ...(isServed && ingress.Address !== '' ? await readCertificateWarnings(ingress, status.Domains) : []),
+    ];
+    warnings.forEach(warnTo(io));
     return 0;
   },
 });
 
+type Status = AppStatus & { readonly PrivateAddress: string };
+
+async function readCertificateWarnings(
+  { Address }: IngressView,
+  domains: readonly string[],
+): Promise<readonly string[]> {
+  const warnings = await mapLimit(domains, 32, async (domain) => {
+    try {
+      const problem = certificateProblem(await askCertificate(Address, domain), Date.now());
+      return problem === undefined ? [] : [`the domain ${domain} ${problem}; \`steppe doctor\` shows what to do`];
+    } catch (error) {
+      return [`the certificate of ${domain} could not be checked: ${errorMessage(error)}`];
+    }
+  });
+  return warnings.flat();
+}
+
 /** Adds the rollout and the failures of the service, as `job status` shows them. */
-async function describeDeployed(client: ApiClient, status: AppStatus, job: Job): Promise<readonly string[]> {
+async function describeDeployed(client: ApiClient, status: Status, job: Job): Promise<readonly string[]> {
   const [allocs, evals, deployment] = await Promise.all([
     client.get('/v1/job/{id}/allocations', { id: job.ID }),
     client.get('/v1/job/{id}/evaluations', { id: job.ID }),
@@ -54,7 +93,7 @@ async function describeDeployed(client: ApiClient, status: AppStatus, job: Job):
   ];
 }
 
-function factsOf(status: AppStatus, ofJob: readonly (readonly [string, string])[]): string {
+function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]): string {
   const { Serving, NewestRelease: newest, Stopped, ReleaseStep } = status;
   const other =
     newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
@@ -65,6 +104,7 @@ function factsOf(status: AppStatus, ofJob: readonly (readonly [string, string])[
     ['Release', `${Serving ?? 'none'} serves${other}`],
     ...ofJob,
     ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...status.Addresses].join(', ')],
+    ['Private Address', status.PrivateAddress],
     ['Release Step', ReleaseStep === null ? '' : runText(ReleaseStep)],
   ] as const;
   return formatKeyValues(facts.filter(([, value]) => value !== ''));

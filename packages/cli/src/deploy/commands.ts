@@ -6,6 +6,7 @@ export const DEPLOY_GROUP: CommandGroup = {
     'app env': 'manage the stored environment of an app',
     'app volume': 'move the files of the volumes of an app',
     ingress: 'manage the proxy that serves the domains of apps',
+    'ingress certificate': 'manage the certificates of the ingress',
   },
   commands: [
     {
@@ -99,14 +100,34 @@ export const DEPLOY_GROUP: CommandGroup = {
       load: async () => (await import('../app/app-volume.js')).appVolumeSave,
     },
     {
+      name: 'ingress allow',
+      synopsis: 'let another namespace or app serve a domain',
+      load: async () => (await import('../ingress/ingress-access.js')).ingressAllow,
+    },
+    {
+      name: 'ingress certificate add',
+      synopsis: 'give the ingress a certificate of your own',
+      load: async () => (await import('../ingress/ingress-certificates.js')).certificateAdd,
+    },
+    {
+      name: 'ingress certificate list',
+      synopsis: 'list the certificates of the ingress',
+      load: async () => (await import('../ingress/ingress-certificates.js')).certificateList,
+    },
+    {
+      name: 'ingress certificate remove',
+      synopsis: 'remove a certificate of your own',
+      load: async () => (await import('../ingress/ingress-certificates.js')).certificateRemove,
+    },
+    {
       name: 'ingress disable',
       synopsis: 'stop serving the domains of a namespace',
-      load: async () => (await import('../ingress/ingress.js')).ingressDisable,
+      load: async () => (await import('../ingress/ingress-access.js')).ingressDisable,
     },
     {
       name: 'ingress enable',
       synopsis: 'serve the domains of a namespace with HTTPS',
-      load: async () => (await import('../ingress/ingress.js')).ingressEnable,
+      load: async () => (await import('../ingress/ingress-enable.js')).ingressEnable,
     },
   ],
 };

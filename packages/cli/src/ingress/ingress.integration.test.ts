@@ -193,6 +193,35 @@ describe('ingress enable', () => {
     });
   });
 
+  test.each([
+    ['that is ready', {}],
+    ['that is gone with its volume', volumes()],
+  ])('moves with its settings from a node %s', async (_, script) => {
+    const earlier = { source: '/own', memory: 700, readTimeout: '1h' };
+    const { bodies, settings, group } = await run(
+      'enable',
+      ['-detach', '-node=bb'],
+      [version(['default'], {}, earlier)],
+      script,
+    );
+    const Volume = { NodeID: 'bb', Name: group?.Volumes?.['certificates']?.Source };
+    expect([settings, bodies[CREATE], group?.Update]).toMatchObject([earlier, { Volume }, { AutoRevert: false }]);
+  });
+
+  test('takes less memory on a small node, and says so', async () => {
+    expect(
+      await run('enable', ['-detach'], [], nodeWith({ NodeResources: { Memory: { MemoryMB: 1_000 } } })),
+    ).toMatchObject({
+      error: expect.stringContaining('the proxy has 400 MiB'),
+      group: { Tasks: [{ Resources: { MemoryMB: 400 }, Env: { GOMEMLIMIT: '340MiB' } }] },
+    });
+  });
+
+  test('does not give up its controller', async () => {
+    const earlier = { controller: { source: 'upload::x', module: 'main.mjs' } };
+    expect(await run('enable', ['-detach'], [version(['default'], {}, earlier)])).toMatchObject(refusal('cannot run'));
+  });
+
   test('does not bring back the namespaces of a stopped ingress', async () => {
     expect(await run('enable', ['-detach'], [version(['other'], { Stop: true })])).toMatchObject({
       settings: DEFAULTS,
@@ -208,7 +237,10 @@ describe('ingress enable', () => {
     ['-namespace=*', 'Name one namespace'],
     ['-namespace=absent', 'no namespace "absent"'],
     ['-image=a', 'runs no containers'],
-    ['-node=bb', 'certificates are on the node aa'],
+    ['-node=cc', 'Pass -node with another'],
+    ['-memory=64', 'at least 128'],
+    ['-read-timeout=90', 'duration'],
+    ['-trusted-proxies=10.0.0.0/33', 'takes IP addresses'],
     ['-node=ee', 'No node(s)'],
   ])('refuses %s', async (flags, text) => {
     expect(await run('enable', flags.split(' '))).toMatchObject(refusal(text));

@@ -27,36 +27,50 @@ export async function readGrants(client: ApiClient): Promise<readonly string[]> 
 export const grantedNamespaces = (job: Job | undefined, grants: readonly string[]): readonly string[] =>
   servedBy(job).filter((name) => NAMESPACE_NAME.test(name) && grants.some((grant) => wildcardMatcher(grant)(name)));
 
-/** @throws an `Error` if it is not clear which volume has the certificates */
-export async function findCertificates(client: ApiClient, job: Job | undefined): Promise<HostVolumeStub | undefined> {
+export interface Place {
+  /** The one that the job mounts, or the only one. */
+  readonly volume: HostVolumeStub | undefined;
+  /** Also those that a move has left behind. */
+  readonly all: readonly HostVolumeStub[];
+}
+
+/** @throws an `Error` if it is not clear which volume the ingress has */
+export async function readPlace(client: ApiClient, job: Job | undefined): Promise<Place> {
   const all = (await listHostVolumes(client, {})).filter(({ Name }) => VOLUME_NAME.test(Name));
-  const [volume] = all;
+  const mounted = all.filter(({ Name }) => mountedBy(job) === Name);
+  const candidates = mounted.length > 0 ? mounted : all;
   const remove = `steppe volume delete -namespace=${INGRESS} -type=host`;
-  if (all.length > 1)
+  if (candidates.length > 1)
     throw new Error(
       `The ingress has several volumes for its certificates: ${all.map(({ ID }) => ID).join(', ')}. Delete the spare ones with \`${remove} ID\`.`,
     );
   // A registered volume can be any directory of the node.
-  if (volume?.PluginID === '' && !mounts(job, volume.Name))
+  const registered = all.find((each) => each.PluginID === '' && !mounted.includes(each));
+  if (registered !== undefined)
     throw new Error(
-      `\`steppe ingress enable\` did not create the volume ${goQuote(volume.Name)}. Remove it with \`${remove} ${volume.ID}\`, which keeps its directory.`,
+      `\`steppe ingress enable\` did not create the volume ${goQuote(registered.Name)}. Remove it with \`${remove} ${registered.ID}\`, which keeps its directory.`,
     );
-  return volume;
+  return { volume: candidates[0], all };
 }
 
 /**
  * The settings choose the program that gets the keys, so whoever wrote them must have been allowed to mount these.
+ * @param volume - `undefined` if it has gone with its node
  * @throws an `Error` otherwise
  */
-export function requireOwnSettings(job: Job | undefined, volume: string): IngressSettings | undefined {
+export function requireOwnSettings(job: Job | undefined, volume: string | undefined): IngressSettings | undefined {
   const settings = ingressSettingsOf(job);
-  if (settings === undefined || mounts(job, volume)) return settings;
+  if (
+    settings === undefined ||
+    (volume === undefined ? VOLUME_NAME.test(mountedBy(job) ?? '') : mountedBy(job) === volume)
+  )
+    return settings;
   throw new Error(
-    `The job ${INGRESS} does not mount the volume ${goQuote(volume)}, so its settings are not trusted. Remove it with \`steppe job stop -purge -namespace=${INGRESS} ${INGRESS}\`, and run \`steppe ingress enable\` for each namespace.`,
+    `The job ${INGRESS} does not mount the volume ${goQuote(volume ?? CERTIFICATES)}, so its settings are not trusted. Remove it with \`steppe job stop -purge -namespace=${INGRESS} ${INGRESS}\`, and run \`steppe ingress enable\` for each namespace.`,
   );
 }
 
-function mounts(job: Job | undefined, volume: string): boolean {
+function mountedBy(job: Job | undefined): string | undefined {
   const request = job?.TaskGroups?.[0]?.Volumes?.[CERTIFICATES];
-  return request?.Type === 'host' && request.Source === volume && !request.ReadOnly && !request.PerAlloc;
+  return request?.Type === 'host' && !request.ReadOnly && !request.PerAlloc ? request.Source : undefined;
 }

@@ -1,6 +1,7 @@
 import type { ApiClient } from '@steppe/api';
+import { readDrainWarnings } from '@steppe/api/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { withErrorPrefix } from '@steppe/values/internal';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
@@ -37,6 +38,9 @@ export const nodeDrain = defineCommand({
     const meta = metaOf(flags);
     const client = createCommandClient({ flags, io });
     const id = await resolveChosenNode(client, flags, args);
+    // A drain may be urgent, so it does not depend on this read.
+    const warnings = isEnabling ? await readDrainWarnings(client, id).catch(() => []) : [];
+    for (const text of warnings) io.writeError(`Warning: ${oneLine(text)}\n`);
     const isAsked = isEnabling && flags.yes !== true && io.isTerminal && io.isInputTerminal === true;
     if (isAsked && !(await confirm(io, `Are you sure you want to enable drain mode for node ${goQuote(id)}?`)))
       return 0;

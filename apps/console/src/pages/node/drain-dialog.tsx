@@ -1,4 +1,5 @@
 import type { Node } from '@steppe/api';
+import { readDrainWarnings } from '@steppe/api/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { counted } from '../../data/units.js';
@@ -28,6 +29,8 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
   const [withSystemJobs, setWithSystemJobs] = useState(node.DrainStrategy?.IgnoreSystemJobs !== true);
   const [message, setMessage] = useState(node.Drain ? drainMessage(node) : '');
   useEffect(() => dialog.current?.showModal(), []);
+  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  useEffect(() => void readDrainWarnings(client, node.ID).then(setWarnings, () => undefined), [node.ID]);
   const count = Number(minutes);
   const isValid = kind !== 'timed' || (count > 0 && count <= MAX_MINUTES);
   const drain = async (): Promise<string> => {
@@ -96,6 +99,11 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
       <p class={isValid ? undefined : 'problem'} aria-live="polite">
         {isValid ? consequence : 'The deadline must be a positive number of minutes, at most a year.'}
       </p>
+      {warnings.map((text) => (
+        <p key={text} class="problem" role="alert">
+          {text}
+        </p>
+      ))}
       <div class="actions">
         <button type="button" onClick={() => dialog.current?.close()}>
           Cancel

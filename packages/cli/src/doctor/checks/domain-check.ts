@@ -1,38 +1,84 @@
-import { INGRESS } from '@steppe/apps/internal';
+import { allowCommand, CONTROLLER_TASK, INGRESS, ISSUER_TASK, type Validity } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
+import { certificateProblem } from '../../ingress/presented-certificate.js';
 import type { DomainFacts } from '../facts/domain-facts.js';
 import { given, type Check, type Outcome } from './check.js';
 
-const ASK_AGAIN = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. Traefik asks again after \`steppe job restart -yes -namespace=${INGRESS} ${INGRESS}\`.`;
+const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
 
-function findingsOf(
-  { domain, namespace, isServed, validUntilMs, error }: DomainFacts,
+function judgeIngress({
+  Namespaces: [namespace] = [],
+  Address,
+  HasController,
+  isRecorded,
+}: DomainFacts): readonly Outcome[] {
+  if (namespace === undefined) return [];
+  const subject = 'ingress';
+  if (Address === '') {
+    const remedy = `\`steppe job status -namespace=${INGRESS} ${INGRESS}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
+    return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
+  }
+  if (HasController || !isRecorded) return [];
+  const cause = 'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain';
+  return [
+    {
+      severity: 'warning',
+      subject,
+      cause,
+      remedy: `Run \`${enable(namespace)}\`, which restarts it, and keeps its settings and certificates.`,
+    },
+  ];
+}
+
+function judgeDomain(
+  { Namespaces, HasController, certificates }: DomainFacts,
+  domain: DomainFacts['Domains'][number],
   nowMs: number,
 ): readonly Outcome[] {
-  const subject = `domain ${domain}`;
-  if ('missing' in isServed) return [{ subject, reason: isServed.missing }];
-  if (!isServed.value) {
-    const cause = `No ingress serves the namespace ${namespace}, so the domain has no certificate`;
-    return [
-      {
-        severity: 'warning',
-        subject,
-        cause,
-        remedy: `Run \`steppe ingress enable -namespace=${shellWord(namespace)}\`.`,
-      },
-    ];
-  }
-  const judge = (untilMs: number): readonly Outcome[] => {
-    const state = untilMs === 0 ? 'The ingress has no certificate for it' : 'Its certificate has expired';
+  const { Name, Namespace, App, Taken } = domain;
+  const subject = `domain ${Name}`;
+  const warning = (cause: string, remedy: string): readonly Outcome[] => [
+    { severity: 'warning', subject, cause, remedy },
+  ];
+  if (Namespaces === undefined) return [{ subject, reason: 'the token may not read the ingress' }];
+  if (!Namespaces.includes(Namespace))
+    return warning(
+      `No ingress serves the namespace ${Namespace}, so the domain does not reach the app ${App}`,
+      `Run \`${enable(Namespace)}\`.`,
+    );
+  if (Taken)
+    return warning(
+      `The app ${App} in the namespace ${Namespace} names it, but another one owns it`,
+      `Remove it from that app, or hand it over with \`${allowCommand(domain)}\`.`,
+    );
+  const facts = certificates[Name];
+  if (facts === undefined) return [];
+  const { source, error } = facts;
+  const tasks = HasController ? ` -task=${CONTROLLER_TASK} -task=${ISSUER_TASK}` : '';
+  const judge = (validity: Validity | null): readonly Outcome[] => {
+    const problem =
+      certificateProblem(validity, nowMs) ??
+      (source === 'earlier' ? 'still has the certificate of an earlier ACME server' : undefined);
+    if (problem === undefined) return [];
+    const severity = (validity?.untilMs ?? 0) > nowMs ? 'warning' : 'critical';
+    if (source === 'own')
+      return [
+        { severity, subject, cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' },
+      ];
     const cause =
-      error === undefined ? `${state}, and has logged no reason. It may still be asking for one` : `${state}: ${error}`;
-    return untilMs > nowMs ? [] : [{ severity: 'critical', subject, cause, remedy: ASK_AGAIN }];
+      error === undefined ? `It ${problem}. The ingress may still be asking for one` : `It ${problem}: ${error}`;
+    const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`steppe job restart -yes -namespace=${INGRESS}${tasks} ${INGRESS}\`${HasController ? ', up to four times an hour' : ''}.`;
+    return [{ severity, subject, cause, remedy }];
   };
-  return given(validUntilMs, judge, subject);
+  return given(facts.validity, judge, subject);
 }
 
 export const DOMAIN_CHECK: Check = {
   id: 'jobs.domains',
-  applies: ({ region }) => (region.domains ?? []).length > 0,
-  judge: ({ region, nowMs }) => (region.domains ?? []).flatMap((each) => findingsOf(each, nowMs)),
+  applies: ({ region: { domains } }) =>
+    domains !== undefined && domains.Domains.length + (domains.Namespaces?.length ?? 0) > 0,
+  judge: ({ region: { domains }, nowMs }) =>
+    domains === undefined
+      ? []
+      : [...judgeIngress(domains), ...domains.Domains.flatMap((each) => judgeDomain(domains, each, nowMs))],
 };

@@ -26,7 +26,7 @@ export interface RegionFacts {
   /** Those with fewer healthy instances than expected. */
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
-  readonly domains?: readonly DomainFacts[];
+  readonly domains?: DomainFacts | undefined;
   readonly apps?: Fact<readonly AppFacts[]>;
   /** The alive servers, and the nodes that were asked; each agent once. */
   readonly agents: readonly AgentFacts[];

@@ -1,0 +1,195 @@
+// Measures how long an instance gets requests after its check has failed, and what idle WebSockets cost.
+import { Cluster, type BuiltAgent } from '@steppe/test/kit';
+import { eventually, freePort, Program, programOnPath } from '@steppe/testing';
+import { once } from 'node:events';
+import { chmodSync, readFileSync, realpathSync } from 'node:fs';
+import { createServer, get as getPlain, type IncomingMessage, type Server } from 'node:http';
+import { get } from 'node:https';
+import { dirname } from 'node:path';
+import type { Duplex } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
+import { processTree } from './process-tree.js';
+import { median, table } from './statistics.js';
+
+const ROUNDS = 5;
+const SOCKETS = 10_000;
+const LOCAL = { host: '127.0.0.1', rejectUnauthorized: false };
+const UPGRADE = { connection: 'Upgrade', upgrade: 'websocket' };
+const HOST = 'app0.example.test';
+
+/** This process answers in the place of every instance, so it sees the checks and the requests. */
+class Instance {
+  isFailing = false;
+  failedMs: number | undefined;
+  /** By the path, which names the proxy. */
+  readonly lastMs = new Map<string, number>();
+  readonly server: Server = createServer(({ url = '' }, response) => {
+    this.lastMs.set(url, performance.now());
+    if (url === '/health' && this.isFailing) this.failedMs ??= performance.now();
+    response.writeHead(url === '/health' && this.isFailing ? 500 : 200).end();
+  }).on('upgrade', (_, socket: Duplex) => {
+    socket
+      .on('error', () => undefined)
+      .on('end', () => socket.destroy())
+      .resume();
+    socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
+  });
+}
+
+async function addApp(server: BuiltAgent, name: string): Promise<readonly Instance[]> {
+  const instances = [new Instance(), new Instance()];
+  const groups = instances.map(async (each, at) => {
+    const port = await freePort();
+    each.server.listen(port, LOCAL.host);
+    const Tags = [
+      'traefik.enable=true',
+      `traefik.http.routers.steppe_default_${name}.rule=Host(\`${name}.example.test\`)`,
+    ];
+    const Checks = [{ Type: 'http', Path: '/health', Interval: 2e9, Timeout: 2e9 }];
+    return {
+      Name: `web${at}`,
+      EphemeralDisk: { SizeMB: 101 },
+      Networks: [{ ReservedPorts: [{ Label: 'http', Value: port }] }],
+      Services: [{ Name: name, Provider: 'nomad', PortLabel: 'http', Tags, Checks }],
+      Tasks: [
+        {
+          Name: 'app',
+          Driver: 'raw_exec',
+          Config: { command: 'sleep', args: ['1h'] },
+          Resources: { CPU: 1, MemoryMB: 10 },
+        },
+      ],
+    };
+  });
+  await server.json('/v1/jobs', {
+    method: 'PUT',
+    body: { Job: { ID: name, Meta: { steppe_deploy: 'true' }, TaskGroups: await Promise.all(groups) } },
+  });
+  return instances;
+}
+
+/** Sends requests through both proxies, until the instance has had none for four seconds. */
+async function measureRound(instance: Instance, plainPort: number): Promise<readonly number[]> {
+  const paths = ['/ingress', '/plain'];
+  const send = async (): Promise<void> => {
+    const options = { ...LOCAL, headers: { host: HOST } };
+    const requests = [get({ ...options, path: '/ingress' }), getPlain({ ...options, port: plainPort, path: '/plain' })];
+    await Promise.all([
+      pause(5),
+      ...requests.map(async (each) => ((await once(each, 'response'))[0] as IncomingMessage).resume()),
+    ]);
+  };
+  Object.assign(instance, { isFailing: false, failedMs: undefined }).lastMs.clear();
+  await eventually(async () => {
+    await send();
+    if (!paths.every((path) => instance.lastMs.has(path))) throw new Error('a proxy does not use the instance');
+  });
+  // Neither proxy may still be throttled by the last change.
+  await pause(5_000);
+  instance.isFailing = true;
+  const lastOf = (path: string): number => instance.lastMs.get(path) ?? 0;
+  do await send();
+  while (instance.failedMs === undefined || performance.now() - Math.max(...paths.map(lastOf)) < 4_000);
+  const { failedMs } = instance;
+  return paths.map((path) => lastOf(path) - failedMs);
+}
+
+function readMemory(worker: BuiltAgent): readonly string[] {
+  return ['entryPoints.websecure', 'acme.storage', 'controller'].map((mark) => {
+    const sizes = processTree(worker.pid)
+      .filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(mark))
+      .map((pid) => Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]));
+    return `${Math.round(Math.max(...sizes) / 1_024)} MiB`;
+  });
+}
+
+async function measureSockets(worker: BuiltAgent): Promise<string> {
+  const sockets: Duplex[] = [];
+  const rows: string[][] = [];
+  // Each takes two descriptors, here and in the proxy.
+  const limit = Number(/open files +(\d+)/.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]);
+  try {
+    for (const count of [0, SOCKETS / 10, Math.min(SOCKETS, 100 * Math.floor(limit / 200) - 200)]) {
+      while (sockets.length < count) {
+        const requests = Array.from({ length: 20 }, () => get({ ...LOCAL, headers: { ...UPGRADE, host: HOST } }));
+        for (const [, socket] of await Promise.all(
+          requests.map((each) => once(each, 'upgrade', { signal: AbortSignal.timeout(60_000) })),
+        ))
+          sockets.push((socket as Duplex).on('error', () => undefined).resume());
+      }
+      await pause(count);
+      rows.push([`${count} WebSockets`, `${sockets.filter((each) => each.readable).length}`, ...readMemory(worker)]);
+    }
+  } finally {
+    for (const each of sockets) each.destroy();
+  }
+  return table(['Idle connections', 'still open', 'proxy', 'issuer', 'controller'], rows);
+}
+
+const NOTE =
+  `Time from the reply to the first failed check until the last request that reaches that instance, in ${ROUNDS} rounds. Each app has two instances, on one ` +
+  'node, without TLS or ACLs between the agents. The baseline is a Traefik that watches the same tags on a server with `only_healthy`. Memory is anonymous RSS, with the default settings. The limit on open files can lower the last count.';
+
+export async function run(): Promise<string> {
+  const traefik = programOnPath('traefik');
+  if (traefik === undefined || process.getuid?.() !== 0) return 'Not measured: it needs root and `traefik`.';
+  const cluster = new Cluster();
+  const server = cluster.addServer({ name: 'server', config: 'service_discovery { only_healthy = true }' });
+  const visible = ['/bin', '/etc', '/lib', '/lib64', '/usr', dirname(realpathSync(traefik))].map(
+    (path) => `"${path}" = "${path}"`,
+  );
+  const worker = cluster.addWorker({
+    servers: [server.host],
+    config: `client {\nnetwork_interface = "lo"\ngc_max_allocs = 500\nchroot_env {\n${visible.join('\n')}\n}\n}`,
+  });
+  chmodSync(dirname(worker.dataDir), 0o755);
+  const instances: Instance[] = [];
+  let plain: Program | undefined;
+  try {
+    await cluster.start();
+    const { code, text } = await server.command(
+      'ingress',
+      'enable',
+      `-program=${realpathSync(traefik)}`,
+      `-acme-server=https://127.0.0.1:${await freePort()}`,
+    );
+    if (code !== 0) throw new Error(text);
+    const port = await freePort();
+    const provider = [`endpoint.address=${server.url}`, 'watch=true', 'exposedByDefault=false'].map(
+      (each) => `--providers.nomad.${each}`,
+    );
+    plain = new Program(
+      traefik,
+      ['--global.checkNewVersion=false', `--entryPoints.web.address=127.0.0.1:${port}`, ...provider],
+      { runner: [] },
+    );
+    const rows: string[][] = [];
+    for (const apps of [10, 100]) {
+      while (instances.length < 2 * apps) instances.push(...(await addApp(server, `app${instances.length / 2}`)));
+      await eventually(async () => {
+        if (
+          (await server.json<{ Status: string }[]>('/v1/deployments')).filter(({ Status }) => Status === 'successful')
+            .length < apps
+        )
+          throw new Error('the apps are starting');
+      });
+      const rounds: (readonly number[])[] = [];
+      for (const first of instances.slice(0, 1))
+        while (rounds.length < ROUNDS) rounds.push(await measureRound(first, port));
+      const times = [0, 1].map((at) => rounds.map((each) => each[at] ?? 0));
+      rows.push([
+        `${apps} apps`,
+        ...times.flatMap((all) => [median(all), Math.max(...all)]).map((ms) => `${ms.toFixed(0)} ms`),
+      ]);
+    }
+    return [
+      table(['Apps', 'ingress', 'its slowest', 'Traefik alone', 'the slowest of that'], rows),
+      await measureSockets(worker),
+      NOTE,
+    ].join('\n\n');
+  } finally {
+    plain?.kill('SIGKILL');
+    await cluster.stop();
+    for (const each of instances) each.server.close().closeAllConnections();
+  }
+}

@@ -1,0 +1,47 @@
+import { isIP } from 'node:net';
+import type { Certificate } from '../certificates.js';
+import { hostRule } from '../routes.js';
+import { privateRule } from './catalog.js';
+import type { RouteTable } from './route-table.js';
+
+interface Surroundings {
+  readonly certificates: readonly Certificate[];
+  readonly issuerPort: number;
+  /** The ranges from which the tasks and containers of this node connect. */
+  readonly localRanges: readonly string[];
+}
+
+/** For Traefik's file provider: all that does not depend on instances. It has no text of a tag. */
+export function proxyConfig(
+  { Apps, NodeAddresses }: RouteTable,
+  { certificates, issuerPort, localRanges }: Surroundings,
+): object {
+  // The default priority is the length of the rule, so these apply while an app has no healthy instance.
+  const fallback = (rule: string, entryPoint: string): object => ({
+    rule,
+    entryPoints: [entryPoint],
+    priority: rule.length - 1,
+    service: 'unavailable',
+  });
+  const fallbacks = Apps.flatMap((app) => [
+    ...app.Domains.map((domain) => fallback(hostRule(domain), 'websecure')),
+    fallback(privateRule(app), 'private'),
+  ]);
+  const nodes = NodeAddresses.filter((address) => isIP(address) !== 0 && !address.includes('%'));
+  return {
+    http: {
+      routers: {
+        ...Object.fromEntries(fallbacks.map((router, at) => [`fallback-${at}`, router])),
+        challenges: { rule: 'PathPrefix(`/.well-known/acme-challenge/`)', entryPoints: ['web'], service: 'issuer' },
+      },
+      services: {
+        unavailable: { loadBalancer: { passHostHeader: true } },
+        issuer: { loadBalancer: { servers: [{ url: `http://127.0.0.1:${issuerPort}` }] } },
+      },
+      middlewares: { nodes: { ipAllowList: { sourceRange: [...localRanges, ...nodes] } } },
+    },
+    ...(certificates.length > 0 && {
+      tls: { certificates: certificates.map(({ chain, key }) => ({ certFile: chain, keyFile: key })) },
+    }),
+  };
+}

@@ -1,0 +1,46 @@
+import { isHealthyService } from '@steppe/domain/internal';
+import * as v from 'valibot';
+
+const INSTANCE = v.object({
+  Address: v.string(),
+  Port: v.number(),
+  Health: v.string(),
+  Canary: v.boolean(),
+  JobVersion: v.number(),
+  Tags: v.array(v.string()),
+});
+const SERVICE = v.object({ Namespace: v.string(), Name: v.string(), Instances: v.array(INSTANCE) });
+
+/** The reply of `/v1/steppe/ingress/routes`, which the controller also keeps in a file. */
+export const ROUTE_TABLE = v.object({
+  Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()) })),
+  Services: v.array(SERVICE),
+  Grants: v.array(v.object({ Domain: v.string(), Namespace: v.string() })),
+  NodeAddresses: v.array(v.string()),
+});
+
+export type RouteTable = v.InferOutput<typeof ROUTE_TABLE>;
+export type Service = v.InferOutput<typeof SERVICE>;
+export type Instance = v.InferOutput<typeof INSTANCE>;
+
+export const isHealthy = ({ Health }: Instance): boolean => isHealthyService(Health);
+
+/** A changed check makes all instances pending at once. They stay in service until it has a result. */
+export function withRechecked(table: RouteTable, before: RouteTable | undefined): RouteTable {
+  const keyOf = ({ Namespace, Name }: Service, { Address, Port }: Instance): string =>
+    `${Namespace} ${Name} ${Address} ${Port}`;
+  const served = new Set(
+    [...(before?.Apps ?? []), ...(before?.Services ?? [])].flatMap((service) =>
+      service.Instances.filter(isHealthy).map((each) => keyOf(service, each)),
+    ),
+  );
+  const keep = <T extends Service>(service: T): T => {
+    if (service.Instances.some(isHealthy)) return service;
+    const isKept = (each: Instance): boolean => each.Health === 'pending' && served.has(keyOf(service, each));
+    return {
+      ...service,
+      Instances: service.Instances.map((each) => (isKept(each) ? { ...each, Health: 'warning' } : each)),
+    };
+  };
+  return { ...table, Apps: table.Apps.map(keep), Services: table.Services.map(keep) };
+}

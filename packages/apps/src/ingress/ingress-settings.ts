@@ -1,0 +1,42 @@
+import type { Job } from '@steppe/api';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { INGRESS_JOB, INGRESS_META } from '@steppe/domain/internal';
+import * as v from 'valibot';
+
+/** The name of its job, namespace, service and policy. With a namespace of its own, those who deploy cannot reach its keys. */
+export const INGRESS = INGRESS_JOB.id;
+export { INGRESS_JOB };
+export const CERTIFICATES = 'certificates';
+export const DEFAULT_READ_TIMEOUT = '5m';
+/** In MiB, for 10,000 idle WebSockets. */
+export const DEFAULT_MEMORY = 1_536;
+
+const SETTINGS = v.object({
+  /** Those whose domains it serves. */
+  namespaces: v.array(v.string()),
+  driver: v.string(),
+  /** An image, or a program on the node. */
+  source: v.string(),
+  email: v.string(),
+  /** The URL of the ACME directory; empty for Let's Encrypt. */
+  server: v.string(),
+  /** The CA of that server, in PEM. */
+  ca: v.string(),
+  readTimeout: v.optional(v.string()),
+  responseTimeout: v.optional(v.string()),
+  trustedProxies: v.optional(v.array(v.string())),
+  /** In MiB, if the user has chosen it. */
+  memory: v.optional(v.number()),
+  grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() }))),
+  /** Its upload. Without one, Traefik reads tags from the servers, and orders certificates itself. */
+  controller: v.optional(v.object({ source: v.string(), module: v.string() })),
+});
+
+export type IngressSettings = v.InferOutput<typeof SETTINGS>;
+
+/** `undefined` if it is not an ingress. */
+export const ingressSettingsOf = (job: Job | undefined): IngressSettings | undefined =>
+  tryDecodeJson(SETTINGS, job?.Meta?.[INGRESS_META] ?? '');
+
+export const servedBy = (job: Job | undefined): readonly string[] =>
+  job?.Stop === false ? (ingressSettingsOf(job)?.namespaces ?? []) : [];

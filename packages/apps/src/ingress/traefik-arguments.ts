@@ -1,0 +1,78 @@
+import { authorityOf } from './certificates.js';
+import { DEFAULT_READ_TIMEOUT, type IngressSettings } from './ingress-settings.js';
+import { CATALOG_SOCKET, issuerStorage, ORDERS_FILE, PRIVATE_PORT, PROXY_FILE, SHARED_STORAGE } from './layout.js';
+
+const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--providers.providersThrottleDuration=100ms'];
+
+export function proxyArguments(settings: IngressSettings): readonly string[] {
+  const {
+    namespaces,
+    controller,
+    readTimeout = DEFAULT_READ_TIMEOUT,
+    responseTimeout = '0',
+    trustedProxies = [],
+  } = settings;
+  const entryPoint = (name: string, port: number): readonly string[] => [
+    `--entryPoints.${name}.address=:${port}`,
+    `--entryPoints.${name}.transport.respondingTimeouts.readTimeout=${readTimeout}`,
+  ];
+  const common = [
+    ...COMMON,
+    '--entryPoints.web.address=:80',
+    '--entryPoints.web.http.redirections.entryPoint.to=websecure',
+    ...entryPoint('websecure', 443),
+    '--entryPoints.websecure.asDefault=true',
+    ...(trustedProxies.length === 0
+      ? []
+      : [`--entryPoints.websecure.forwardedHeaders.trustedIPs=${trustedProxies.join()}`]),
+    `--serversTransport.forwardingTimeouts.responseHeaderTimeout=${responseTimeout}`,
+    // Then a request for an instance on a lost node goes to another.
+    '--serversTransport.forwardingTimeouts.dialTimeout=5s',
+    // Node.js closes an idle connection after 5 seconds, which would fail a request that is just being sent.
+    '--serversTransport.forwardingTimeouts.idleConnTimeout=4s',
+    '--providers.nomad.exposedByDefault=false',
+    '--providers.nomad.watch=true',
+    // After a stream of events has ended, Traefik would list the services without a pause.
+    `--providers.nomad.throttleDuration=${controller === undefined ? '1s' : '50ms'}`,
+  ];
+  if (controller === undefined)
+    return [
+      ...common,
+      '--entryPoints.websecure.http.tls.certResolver=acme',
+      ...acmeArguments(settings, SHARED_STORAGE),
+      '--providers.nomad.endpoint.address=${NOMAD_UNIX_ADDR}',
+      `--providers.nomad.namespaces=${namespaces.join()}`,
+    ];
+  return [
+    ...common,
+    // The route to the issuer comes first.
+    '--entryPoints.web.http.redirections.entryPoint.priority=1',
+    '--entryPoints.websecure.http.tls=true',
+    ...entryPoint('private', PRIVATE_PORT),
+    '--entryPoints.private.http.middlewares=nodes@file',
+    '--ping.manualRouting=true',
+    `--providers.file.filename=${PROXY_FILE}`,
+    `--providers.nomad.endpoint.address=unix://${CATALOG_SOCKET}`,
+    // The controller puts 17 characters before the name of a service.
+    '--providers.nomad.defaultRule=Host(`{{ normalize .Name | substr 17 -1 }}`)',
+  ];
+}
+
+export const issuerArguments = (settings: IngressSettings): readonly string[] => [
+  ...COMMON,
+  '--entryPoints.web.address=127.0.0.1:${NOMAD_PORT_issuer}',
+  '--ping.manualRouting=true',
+  `--providers.file.filename=${ORDERS_FILE}`,
+  ...acmeArguments(settings, issuerStorage(authorityOf(settings.server), '${NOMAD_ALLOC_ID}')),
+  // The default of 4,096 bits makes each handshake several times as expensive.
+  '--certificatesResolvers.acme.acme.keyType=RSA2048',
+];
+
+const acmeArguments = ({ email, server, ca }: IngressSettings, storage: string): readonly string[] =>
+  Object.entries({
+    storage,
+    'httpChallenge.entryPoint': 'web',
+    email,
+    caServer: server,
+    caCertificates: ca && '/local/acme-ca.pem',
+  }).flatMap(([name, value]) => (value === '' ? [] : `--certificatesResolvers.acme.acme.${name}=${value}`));

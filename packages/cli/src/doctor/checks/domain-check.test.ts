@@ -1,0 +1,37 @@
+import { expect, test } from '@jest/globals';
+import { DOMAIN_CHECK } from './domain-check.js';
+
+const DAY_MS = 86_400_000;
+const DOMAIN = { Name: 'a.example.com', Namespace: 'team', App: 'shop', Taken: false };
+const left = (days, of = 90, source = 'acme') => ({
+  certificates: {
+    'a.example.com': {
+      source,
+      validity: { value: { fromMs: (1_000 + days - of) * DAY_MS, untilMs: (1_000 + days) * DAY_MS } },
+    },
+  },
+});
+
+test.each([
+  [left(29), /^$/],
+  [left(2, 6), /^$/],
+  [left(20), /^warning .*overdue.* -task=issuer/],
+  [left(20, 365, 'own'), /^warning .*overdue.*certificate add/],
+  [left(80, 90, 'earlier'), /^warning .*earlier ACME server/],
+  [left(-1), /^critical .*expired/],
+  [{ HasController: false }, /^warning .*`steppe ingress enable -namespace=team`/],
+  [{ Address: '' }, /^critical .*-node=NODE/],
+  [{ Domains: [{ ...DOMAIN, Taken: true }] }, /^warning .*ingress allow -namespace=team -app=shop/],
+])('the findings for %j', (changes, expected) => {
+  const domains = {
+    Address: '192.0.2.1',
+    Namespaces: ['team'],
+    HasController: true,
+    isRecorded: true,
+    Domains: [DOMAIN],
+    certificates: {},
+    ...changes,
+  };
+  const findings = DOMAIN_CHECK.judge({ region: { domains }, nowMs: 1_000 * DAY_MS });
+  expect(findings.map((each) => Object.values(each).join(' ')).join('\n')).toMatch(expected);
+});

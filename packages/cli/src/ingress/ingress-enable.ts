@@ -1,0 +1,143 @@
+import type { ApiClient, Node } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import {
+  DEFAULT_MEMORY,
+  hashTree,
+  INGRESS,
+  INGRESS_JOB,
+  ingressText,
+  listController,
+  planJob,
+  registerJob,
+  sendUploads,
+  uploadSource,
+  type IngressPlacement,
+  type IngressSettings,
+} from '@steppe/apps/internal';
+import { errorMessage } from '@steppe/values';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { warnTo } from '../app/event-printer.js';
+import { defineCommand } from '../shared/command.js';
+import { openIngress, proxyMemoryOf, runIngress } from './change-ingress.js';
+import { FLAGS, programOf, readChanges } from './ingress-flags.js';
+import { chooseNode, deleteSpareVolumes, ensureVolume, findRunning, takeOverCertificates } from './ingress-move.js';
+import { readPlace, requireOwnSettings } from './stored-ingress.js';
+
+const MAX_MEMORY_SHARE = 0.4;
+
+export const ingressEnable = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Runs Traefik on the ports 80 and 443 of one node, and lets it serve the domains of the apps in a namespace, with certificates from an ACME server whose terms you thereby accept. Run it for each namespace. It also updates the ingress, and moves it with -node. Settings carry over to later runs.',
+  run: async ({ flags, io }) => {
+    const warn = warnTo(io);
+    const changes = await readChanges(flags, io);
+    const ingress = await openIngress({ flags, io });
+    const { client, namespace, job, others } = ingress;
+    if ((await unlessMissing(client.get('/v1/namespace/{name}', { name: namespace }))) === undefined)
+      throw new Error(`There is no namespace "${namespace}".`);
+    const place = await readPlace(client, job);
+    const earlier = requireOwnSettings(job, place.volume?.Name);
+    const node = await chooseNode(client, flags.node, place.volume?.NodeID);
+    const program = programOf(flags, earlier, node);
+    await ensureNamespace(client);
+    const controller = await sendController(client, node, earlier, warn);
+    const settings = {
+      email: '',
+      server: '',
+      ca: '',
+      ...earlier,
+      ...changes,
+      ...program,
+      namespaces: [...others, namespace].toSorted(),
+      controller,
+    };
+    const running = job && (await findRunning(client));
+    if (controller !== undefined && earlier !== undefined && earlier.controller === undefined && running !== undefined)
+      await takeOverCertificates(client, running.ID, earlier.server, warn);
+    const isMove = job !== undefined && place.volume?.NodeID !== node.ID;
+    const wanted = {
+      nodeId: node.ID,
+      volume: await ensureVolume(client, place, node),
+      // Without a flag, it keeps what it has, because a change would restart it.
+      memory:
+        settings.memory ?? (earlier?.controller !== undefined && !isMove ? proxyMemoryOf(job) : defaultMemory(node)),
+      autoRevert: !isMove || running !== undefined,
+      hasCanary: running !== undefined && running.NodeID !== node.ID && flags.detach !== true,
+    };
+    const placement = settings.memory === undefined ? await fitMemory(client, settings, wanted) : wanted;
+    if (settings.memory === undefined && placement.memory < DEFAULT_MEMORY)
+      warn(
+        `the node has little room, so the proxy has ${placement.memory} MiB, for about ${6 * placement.memory} open connections; -memory changes that`,
+      );
+    const code = await runIngress(ingress, settings, placement, { flags, io });
+    if (code !== 0) return code;
+    const address = node.Attributes?.['unique.network.ip-address'] ?? '';
+    io.writeOut(
+      `\n${oneLine(`The ingress ${flags.detach === true ? 'will serve' : 'serves'} the namespaces ${settings.namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
+    );
+    if (placement.hasCanary) {
+      // A later change can be rolled back only to a version without a canary.
+      const { JobModifyIndex } = await client.get('/v1/job/{id}', INGRESS_JOB);
+      await registerJob(
+        client,
+        ingressText(settings, { ...placement, hasCanary: false, autoRevert: false }),
+        JobModifyIndex,
+      );
+    }
+    if (flags.detach !== true) await deleteSpareVolumes(client, place, placement.volume, warn);
+    return 0;
+  },
+});
+
+const defaultMemory = ({ NodeResources }: Node): number =>
+  Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_SHARE));
+
+/** Halves the memory until the node has room, but not below 256 MiB. */
+async function fitMemory(
+  client: ApiClient,
+  settings: IngressSettings,
+  placement: IngressPlacement,
+): Promise<IngressPlacement> {
+  if (placement.memory <= 256) return placement;
+  const { FailedTGAllocs, Annotations } = await planJob(client, ingressText(settings, placement));
+  if (Object.keys(FailedTGAllocs ?? {}).length === 0 && (Annotations?.PreemptedAllocs ?? []).length === 0)
+    return placement;
+  return fitMemory(client, settings, { ...placement, memory: Math.max(256, Math.floor(placement.memory / 2)) });
+}
+
+const ensureNamespace = (client: ApiClient): Promise<void> =>
+  withErrorPrefix(`Error creating the namespace ${INGRESS}: `, async () => {
+    if ((await unlessMissing(client.get('/v1/namespace/{name}', { name: INGRESS }))) === undefined)
+      await client.put(
+        '/v1/namespace/{name}',
+        { name: INGRESS },
+        { Name: INGRESS, Description: 'The proxy of `steppe ingress`' },
+      );
+  });
+
+/** Uploads the controller. `undefined` if the ingress has to do without, which is an error once it has had one. */
+async function sendController(
+  client: ApiClient,
+  node: Node,
+  earlier: IngressSettings | undefined,
+  warn: (text: string) => void,
+): Promise<IngressSettings['controller']> {
+  const without = (cause: string): undefined => {
+    if (earlier?.controller !== undefined) throw new Error(`The controller of the ingress cannot run: ${cause}.`);
+    warn(`the ingress has no controller, so it routes by tags alone, also to unhealthy instances: ${cause}`);
+  };
+  if ((await unlessMissing(client.get('/v1/steppe/ingress', {}))) === undefined)
+    return without('the servers need an upgrade');
+  if (node.Attributes?.['driver.node.isolation']?.includes('sandbox') !== true)
+    return without(`the node ${oneLine(node.Name)} has no sandbox for the node driver`);
+  let files;
+  try {
+    files = listController();
+  } catch (error) {
+    return earlier?.controller ?? without(errorMessage(error));
+  }
+  const upload = await hashTree('controller', files);
+  await sendUploads({ client, report: () => undefined }, [upload]);
+  return { source: uploadSource(upload), module: files.module };
+}

@@ -1,0 +1,45 @@
+import { validityOf, type Validity } from '@steppe/apps/internal';
+import { SystemClock } from '@steppe/runtime';
+import { clientTls } from '@steppe/runtime/http/internal';
+import { abortable, sharedLookup, withDeadline } from '@steppe/runtime/internal';
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+
+const TIMEOUT_MS = 2_000;
+/** Renewal begins when a third of the time is left, or 30 days. */
+const OVERDUE = { share: 1 / 4, ms: 25 * 86_400_000 };
+
+export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+
+/** The certificate that the ingress presents for a domain; `null` if it has none. From outside, only the domain leads there. */
+export const askCertificate = (address: string, domain: string, signal?: AbortSignal): Promise<Validity | null> =>
+  askHost(address, domain, signal).catch(() => askHost(domain, domain, signal));
+
+function askHost(host: string, domain: string, outer: AbortSignal | undefined): Promise<Validity | null> {
+  const reason = (): Error => new Error(`port 443 of ${host} does not answer`);
+  return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS, signals: [outer], reason }, async (signal) => {
+    // The question is which certificate it has, and not whether this machine trusts its CA.
+    const socket = connect({
+      host,
+      port: 443,
+      lookup: sharedLookup,
+      ...clientTls({ verify: false, serverName: domain }),
+    });
+    try {
+      await abortable(once(socket, 'secureConnect'), signal);
+      const certificate = socket.getPeerX509Certificate();
+      return certificate?.checkHost(domain) === undefined ? null : validityOf(certificate);
+    } finally {
+      socket.destroy();
+    }
+  });
+}
+
+/** What is wrong with it, as the end of a sentence about its domain. */
+export function certificateProblem(validity: Validity | null, nowMs: number): string | undefined {
+  if (validity === null) return 'has no certificate';
+  const { fromMs, untilMs } = validity;
+  if (untilMs <= nowMs) return `has a certificate that expired on ${dayOf(untilMs)}`;
+  const isOverdue = untilMs - nowMs < Math.min(OVERDUE.ms, OVERDUE.share * (untilMs - fromMs));
+  return isOverdue ? `has a certificate that expires on ${dayOf(untilMs)}, and whose renewal is overdue` : undefined;
+}
