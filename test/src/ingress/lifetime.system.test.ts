@@ -8,10 +8,15 @@ const cluster = new IngressCluster();
 const { reader } = cluster;
 const reason = whyNoIngress();
 const PRIVATE = 'shop/call/shop.default.app.nomad:4680';
-const steppe = (line) => cluster.steppe(line);
-const restart = (task) => steppe(`job restart -yes -namespace=steppe-ingress -task=${task} steppe-ingress`);
-const serving = async (work) => expect(await cluster.during('shop', work)).toEqual(['two']);
-const nodeId = async (name) => new RegExp(`^(\\w+) .* ${name} `, 'm').exec(await steppe('node status'))?.[1];
+const steppe = (line: string) => cluster.steppe(line);
+const restart = (task: string) => steppe(`job restart -yes -namespace=steppe-ingress -task=${task} steppe-ingress`);
+const serving = async (work: () => Promise<unknown>) => expect(await cluster.during('shop', work)).toEqual(['two']);
+const nodeId = async (name: string) => new RegExp(`^(\\w+) .* ${name} `, 'm').exec(await steppe('node status'))?.[1];
+
+async function stopAgent(machines: string) {
+  await reader.on(machines, 'AGENT=$(cat /var/lib/steppe/agent.pid); kill -INT $AGENT');
+  await eventually(() => reader.refused(machines, `grep -qs '^State:.[^Z]' /proc/$AGENT/status`));
+}
 
 skipUnless(
   describe,
@@ -37,7 +42,10 @@ skipUnless(
   test('keeps a domain for its owner, until an operator shares it, all during a slow upload', async () => {
     const upload = cluster.visit('shop', `--limit-rate 1k -H Expect: --data-binary @<(head -c 68000 /dev/zero)`);
     await cluster.point('10.0.0.21', 'blog');
-    const first = (name, rule) => [`http.routers.${name}.rule=${rule}`, `http.routers.${name}.priority=9999`];
+    const first = (name: string, rule: string) => [
+      `http.routers.${name}.rule=${rule}`,
+      `http.routers.${name}.priority=9999`,
+    ];
     await serving(async () => {
       await steppe('namespace apply team; steppe ingress enable -namespace=team');
       await expect(cluster.deploy('copy', 'copy', { domain: 'shop.example.com', namespace: 'team' })).rejects.toThrow(
@@ -90,7 +98,8 @@ skipUnless(
   test('serves through a rolling restart of the servers, and is idle afterwards', async () => {
     await serving(async () => {
       for (const server of ['server-1', 'server-2', 'server-3']) {
-        await reader.on(server, 'env steppe stop; steppe start');
+        await stopAgent(server);
+        await reader.on(server, 'steppe start');
         await reader.on(server, 'steppe var put -force restarted a=b');
       }
     });
@@ -102,7 +111,7 @@ skipUnless(
 
   test('keeps its routes without servers, also when its programs restart', async () => {
     await serving(async () => {
-      await reader.on('server', 'env steppe stop');
+      await stopAgent('server');
       await reader.on('client-1', `kill -9 $(ss -xlp | sed -n 's/.*catalog.sock.*pid=\\([0-9]*\\).*/\\1/p')`);
     });
     await reader.on('client-1', 'pkill -9 -x traefik');

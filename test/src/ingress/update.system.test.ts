@@ -10,7 +10,7 @@ const cluster = new IngressCluster();
 const reason = process.env['STEPPE_TEST_UPGRADE'] === '1' ? whyNoIngress() : 'needs STEPPE_TEST_UPGRADE=1';
 const bundle = createTempDirectory();
 const OLD = `node ${bundle}/main.mjs`;
-const domainsOf = (...names) => ({ checkPath: '', domain: names.map((name) => `${name}.example.com`) });
+const domainsOf = (...names: string[]) => ({ checkPath: '', domain: names.map((name) => `${name}.example.com`) });
 
 skipUnless(
   describe,
@@ -45,7 +45,7 @@ skipUnless(
         cluster.countOrders(),
       ]);
     const before = await read();
-    const [, remedy] = /no controller[^`]+`steppe ([^`]+)`/.exec(await cluster.steppe('doctor || true'));
+    const [, remedy = ''] = /no controller[^`]+`steppe ([^`]+)`/.exec(await cluster.steppe('doctor || true')) ?? [];
     expect(await cluster.steppe(remedy.replaceAll(/\s+/g, ' '))).not.toContain('Warning');
     expect([await cluster.visit('www'), await cluster.visit('new'), await read()]).toEqual(['one', 'two', before]);
     expect(await cluster.steppe('doctor || true')).not.toContain('jobs.domains');
@@ -53,7 +53,9 @@ skipUnless(
 
   test('still take deployments of the old command line', async () => {
     expect(
-      await cluster.during('shop', () => cluster.deploy('shop', 'two', domainsOf('shop'), `${OLD} deploy`)),
+      await cluster.during('shop', () =>
+        cluster.deploy('shop', 'two', domainsOf('shop'), `${OLD} deploy`).then(() => cluster.untilVisit('shop', 'two')),
+      ),
     ).toEqual(['one', 'two']);
   });
 });

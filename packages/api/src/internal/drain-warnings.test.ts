@@ -10,7 +10,7 @@ test('a drain names the ingress and each running app with a volume, once', async
     { JobID: 'steppe-ingress', Job: { ...Job, TaskGroups: [{}] } },
     { JobID: 'steppe-ingress', Namespace: 'steppe-ingress' },
   ].map((each) => ({ Namespace: 'a', DesiredStatus: 'run', ClientStatus: 'running', Job, ...each }));
-  expect(await readDrainWarnings({ get: async () => all }, 'n')).toEqual([
+  expect(await readDrainWarnings({ get: async () => all } as never, 'n')).toEqual([
     expect.stringContaining('the app "shop"'),
     expect.stringContaining('the ingress'),
   ]);

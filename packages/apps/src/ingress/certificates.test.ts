@@ -2,7 +2,15 @@ import { expect, test } from '@jest/globals';
 import { chooseCertificates, isDue } from './certificates.js';
 
 const NOW = { authority: 'now', nowMs: 100 };
-const certificate = (changes) => ({ names: ['a.example.com'], authority: 'now', fromMs: 90, untilMs: 180, ...changes });
+const certificate = (changes: object) => ({
+  chain: '',
+  key: '',
+  names: ['a.example.com'],
+  authority: 'now',
+  fromMs: 90,
+  untilMs: 180,
+  ...changes,
+});
 const OWN = { names: ['*.example.com'], authority: '', untilMs: 101 };
 
 test.each([

@@ -5,10 +5,10 @@ import { routeTags } from './routes.js';
 const SETTINGS = { driver: 'exec', source: 'traefik', email: '', server: '', ca: '' };
 const domains = ['shop.example.com'];
 
-async function check(replies) {
-  const warnings = [];
+async function check(replies: Record<string, unknown>) {
+  const warnings: string[] = [];
   await requireFreeDomains(
-    { get: async (path) => replies[path] },
+    { get: async (path: string) => replies[path] } as never,
     { namespace: 'default', name: 'shop', domains },
     (text) => warnings.push(text),
   );

@@ -8,8 +8,8 @@ import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
 import { readOwners } from './domain-owners.js';
 
 const DOMAIN = 'shop.example.com';
-const tagOf = (domain) => `traefik.http.routers.steppe_x.rule=Host(\`${domain}\`)`;
-let region;
+const tagOf = (domain: string) => `traefik.http.routers.steppe_x.rule=Host(\`${domain}\`)`;
+let region: AppRegion;
 
 beforeEach(async () => {
   region = new AppRegion();
@@ -21,12 +21,16 @@ beforeEach(async () => {
 afterEach(() => region.stop());
 
 /** Without instances, a release serves at once. */
-function deploy(key, domain = DOMAIN, { count = 0, ...more } = {}) {
-  const [namespace, id] = key.split('/');
+function deploy(
+  key: string,
+  domain = DOMAIN,
+  { count = 0, ...more }: { count?: number; meta?: Record<string, string> } = {},
+) {
+  const [namespace = '', id = ''] = key.split('/');
   const task = { Services: [{ Name: id, Provider: 'consul', Tags: [tagOf(domain)] }] };
   return region.jobs.register({ ...serviceJob(domain, { count, crons: [], task }), namespace, id, ...more }, USER);
 }
-const serve = (namespaces, grants = []) =>
+const serve = (namespaces: string[], grants: object[] = []) =>
   region.jobs.register(
     {
       ...serviceJob('x', { count: 0 }),
@@ -60,7 +64,7 @@ test('other apps are refused, and other jobs are warned', async () => {
 
 test('an app does not take a host that a job of another namespace serves', async () => {
   await serve(['default', 'b']);
-  const allocation = { id: 'x', namespace: 'b', jobId: 'job', nodeId: 'n1', clientStatus: 'running' };
+  const allocation = { id: 'x', namespace: 'b', jobId: 'job', nodeId: 'n1', clientStatus: 'running' } as const;
   await region.state.transact((tx) =>
     putServices(tx, allocation, [
       { id: 's', serviceName: 'web', address: '192.0.2.1', port: 1, tags: [tagOf(DOMAIN)] },

@@ -2,10 +2,10 @@ import { expect, test } from '@jest/globals';
 import { routeTags } from '../routes.js';
 import { catalogOf } from './catalog.js';
 import { qualified } from './confine-tags.js';
-import { withRechecked } from './route-table.js';
+import { withRechecked, type Instance, type RouteTable } from './route-table.js';
 
 const ROUTE = { namespace: 'a', name: 'shop', domains: ['shop.example.com'] };
-const instance = (Port, changes = {}) => ({
+const instance = (Port: number, changes = {}) => ({
   Address: '192.0.2.1',
   Port,
   Health: 'passing',
@@ -14,24 +14,27 @@ const instance = (Port, changes = {}) => ({
   Tags: routeTags(ROUTE),
   ...changes,
 });
-const tableOf = (Instances, more = {}) => ({
+const tableOf = (Instances: Instance[], more = {}) => ({
   Apps: [{ Namespace: 'a', Name: 'shop', Domains: ROUTE.domains, Instances }],
   Services: [],
   Grants: [],
   NodeAddresses: [],
   ...more,
 });
-const entriesOf = (table) => catalogOf(table, () => undefined).entries.slice(1);
+const entriesOf = (table: RouteTable) => catalogOf(table, () => undefined).entries.slice(1);
 
-function tagged(tags, { Namespace = 'b', Health = 'passing', ...more } = {}) {
+function tagged(
+  tags: string[],
+  { Namespace = 'b', Health = 'passing', ...more }: { Namespace?: string; Health?: string } & Partial<RouteTable> = {},
+) {
   const Tags = ['enable=true', ...tags].map((tag) => `traefik.${tag}`);
-  const problems = [];
+  const problems: string[] = [];
   const table = tableOf([], {
     Services: [{ Namespace, Name: 'web', Instances: [instance(9, { Tags, Health })] }],
     ...more,
   });
   const { entries, hosts } = catalogOf(table, (problem) => problems.push(problem));
-  const text = entries[1].Tags.join('\n').replaceAll(qualified('a', ''), 'A-').replaceAll(qualified('b', ''), 'B-');
+  const text = entries[1]?.Tags.join('\n').replaceAll(qualified('a', ''), 'A-').replaceAll(qualified('b', ''), 'B-');
   return { text, hosts, problems };
 }
 
@@ -49,13 +52,13 @@ test('all instances of an app get the tags of the newest, and only the domains t
     ...routeTags({ ...ROUTE, domains: ['taken.example.com'], sticky: true }),
   ];
   const [first, second] = entriesOf(tableOf([instance(1), instance(2, { JobVersion: 1, Tags })]));
-  expect(first.Tags).toEqual(second.Tags);
-  expect(first.Tags.join()).toMatch(/shop\.example\.com.*service=\w+-own,.*-own\.loadbalancer\.sticky/);
-  expect(first.Tags.join()).not.toContain('taken');
+  expect(first?.Tags).toEqual(second?.Tags);
+  expect(first?.Tags.join()).toMatch(/shop\.example\.com.*service=\w+-own,.*-own\.loadbalancer\.sticky/);
+  expect(first?.Tags.join()).not.toContain('taken');
 });
 
 test('instances stay in service while a changed check has no result, but new ones wait', () => {
-  let table;
+  let table: RouteTable | undefined;
   const ports = ['pending', 'passing', 'pending', 'pending', 'critical', 'pending'].map((Health) => {
     table = withRechecked(tableOf([instance(1, { Health })]), table);
     return entriesOf(table).length;

@@ -15,7 +15,7 @@ test('no sequence of deployments, restarts and changes of DNS orders a name five
         if (action === 'point') schedule.noticeAddresses('a', [`${at}`]);
         return schedule.take(action === 'remove' ? [] : ['a'], minute * MINUTE_MS).map(() => minute);
       });
-      expect(ordered.slice(4).filter((each, at) => each - ordered[at] <= 60)).toEqual([]);
+      expect(ordered.slice(4).filter((each, at) => each - (ordered[at] ?? 0) <= 60)).toEqual([]);
     }),
   );
 });
@@ -26,6 +26,8 @@ test('a name that keeps failing is ordered once a day, and at once when it leads
     (minute) => schedule.take(['a'], minute * MINUTE_MS).length > 0,
   );
   expect(minutes).toEqual([0, 1, 5, 21, 85, 341, 1_365, 2_805, 4_245]);
-  const after = (addresses) => (schedule.noticeAddresses('a', addresses), schedule.take(['a'], 4_300 * MINUTE_MS));
+  const after = (addresses: string[]) => (
+    schedule.noticeAddresses('a', addresses), schedule.take(['a'], 4_300 * MINUTE_MS)
+  );
   expect([[], [], ['192.0.2.1']].map(after)).toEqual([[], [], ['a']]);
 });

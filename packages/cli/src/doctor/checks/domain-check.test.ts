@@ -3,7 +3,7 @@ import { DOMAIN_CHECK } from './domain-check.js';
 
 const DAY_MS = 86_400_000;
 const DOMAIN = { Name: 'a.example.com', Namespace: 'team', App: 'shop', Taken: false };
-const left = (days, of = 90, source = 'acme') => ({
+const left = (days: number, of = 90, source = 'acme') => ({
   certificates: {
     'a.example.com': {
       source,
@@ -32,6 +32,6 @@ test.each([
     certificates: {},
     ...changes,
   };
-  const findings = DOMAIN_CHECK.judge({ region: { domains }, nowMs: 1_000 * DAY_MS });
+  const findings = DOMAIN_CHECK.judge({ region: { domains }, nowMs: 1_000 * DAY_MS } as never);
   expect(findings.map((each) => Object.values(each).join(' ')).join('\n')).toMatch(expected);
 });
