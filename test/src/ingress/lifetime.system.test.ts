@@ -100,7 +100,7 @@ skipUnless(
       for (const server of ['server-1', 'server-2', 'server-3']) {
         await stopAgent(server);
         await reader.on(server, 'steppe start');
-        await reader.on(server, 'steppe var put -force restarted a=b');
+        await reader.on('workstation', 'steppe var put -force restarted a=b');
       }
     });
     const monitor = `curl -skN -m 5 -H "X-Nomad-Token: $(cat /run/shared/management.token)" 'https://10.0.0.21:4646/v1/agent/monitor?log_level=debug&plain=true'`;

@@ -59,7 +59,7 @@ export function ingressText(settings: IngressSettings, placement: IngressPlaceme
         ...(hasCanary && { canary: 1, auto_promote: true }),
       }),
     ),
-    `# After a move, time for the private names to follow.\nshutdown_delay = "2s"`,
+    `# After a move, time for the private names to follow.\nshutdown_delay = "4s"`,
     block('restart', attributes({ attempts: 2, interval: '1m', delay: '1s' })),
     block('reschedule', attributes({ delay: '5s', max_delay: '1m' })),
     block(

@@ -50,6 +50,8 @@ export function proxyArguments(settings: IngressSettings): readonly string[] {
     '--entryPoints.websecure.http.tls=true',
     ...entryPoint('private', PRIVATE_PORT),
     '--entryPoints.private.http.middlewares=nodes@file',
+    // So busy callers look up the name again, and follow a move before the old ingress stops.
+    '--entryPoints.private.transport.keepAliveMaxTime=1s',
     '--ping.manualRouting=true',
     `--providers.file.filename=${PROXY_FILE}`,
     `--providers.nomad.endpoint.address=unix://${CATALOG_SOCKET}`,

@@ -11,7 +11,7 @@ const instance = (Port: number, changes = {}) => ({
   Health: 'passing',
   Canary: false,
   JobVersion: 0,
-  Tags: routeTags(ROUTE),
+  Tags: [...routeTags(ROUTE)],
   ...changes,
 });
 const tableOf = (Instances: Instance[], more = {}) => ({
