@@ -97,8 +97,8 @@ async function measureRound(instance: Instance, plainPort: number): Promise<read
 function readMemory(worker: BuiltAgent): readonly string[] {
   return ['entryPoints.websecure', 'acme.storage', 'controller'].map((mark) => {
     const sizes = processTree(worker.pid)
-      .filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(mark))
-      .map((pid) => Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]));
+      .filter(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(mark))
+      .map(({ pid }) => Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]));
     return `${Math.round(Math.max(...sizes) / 1_024)} MiB`;
   });
 }
@@ -140,7 +140,7 @@ export async function run(): Promise<string> {
   );
   const worker = cluster.addWorker({
     servers: [server.host],
-    config: `client {\nnetwork_interface = "lo"\ngc_max_allocs = 500\nchroot_env {\n${visible.join('\n')}\n}\n}`,
+    config: `plugin "raw_exec" {\nconfig { enabled = true }\n}\nclient {\nnetwork_interface = "lo"\ngc_max_allocs = 500\nchroot_env {\n${visible.join('\n')}\n}\n}`,
   });
   chmodSync(dirname(worker.dataDir), 0o755);
   const instances: Instance[] = [];
@@ -148,8 +148,7 @@ export async function run(): Promise<string> {
   try {
     await cluster.start();
     const { code, text } = await server.command(
-      'ingress',
-      'enable',
+      'ingress enable',
       `-program=${realpathSync(traefik)}`,
       `-acme-server=https://127.0.0.1:${await freePort()}`,
     );
@@ -167,11 +166,8 @@ export async function run(): Promise<string> {
     for (const apps of [10, 100]) {
       while (instances.length < 2 * apps) instances.push(...(await addApp(server, `app${instances.length / 2}`)));
       await eventually(async () => {
-        if (
-          (await server.json<{ Status: string }[]>('/v1/deployments')).filter(({ Status }) => Status === 'successful')
-            .length < apps
-        )
-          throw new Error('the apps are starting');
+        const waiting = instances.filter(({ lastMs }) => !lastMs.has('/health'));
+        if (waiting.length > 0) throw new Error(`${waiting.length} instances have not been checked`);
       });
       const rounds: (readonly number[])[] = [];
       for (const first of instances.slice(0, 1))
