@@ -3,6 +3,7 @@ import { SteppeError } from '@steppe/values';
 export type AppErrorCode =
   | 'APP_BUILD_FAILED'
   | 'APP_CHANGED'
+  | 'APP_DOWNLOAD_FAILED'
   | 'APP_NO_ROOM'
   | 'APP_NOT_FOUND'
   | 'APP_PROJECT_INVALID'

@@ -11,6 +11,12 @@ export type AppEvent =
       readonly state: 'skipped' | 'sending' | 'sent' | 'failed';
       readonly share: number;
     }
+  | {
+      readonly type: 'download';
+      readonly label: string;
+      readonly state: 'receiving' | 'received' | 'failed';
+      readonly share: number;
+    }
   | { readonly type: 'step'; readonly state: 'skipped' | 'started' }
   | { readonly type: 'step-output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
   /** The servers have the change, and finish it without the caller. */

@@ -43,3 +43,4 @@ export { detachKeyPair } from './key-pair.js';
 export { killProcessesIn, killProcessTrees, listProcesses, signalAll } from './processes.js';
 export { deferCleanup } from './cleanup.js';
 export { readTextArchives } from './text-archive.js';
+export { serveNodeMirror, writeNodeMirror } from './node-mirror.js';

@@ -12,6 +12,7 @@ export { registerJob, requireRoom } from '../apply/register-job.js';
 export { keepWatching } from '../cluster/keep-watching.js';
 export { placementFailures, placementReasons } from '../cluster/placement-failure.js';
 export type { PlacementFailures } from '../cluster/placement-failure.js';
+export { fetchNodeArchive, resolveNodeVersion } from '../downloads/node-archive.js';
 export type { AppEvent, Report } from '../events.js';
 export { warnUnlessServed } from '../ingress/domain-check.js';
 export {

@@ -1,0 +1,70 @@
+import { createProxyAgent, proxyOf } from '@steppe/api/internal';
+import { SystemClock } from '@steppe/runtime';
+import { openHttpRequest } from '@steppe/runtime/http/internal';
+import { AbortScope, findForeignOwner, userDirectory, type Environment } from '@steppe/runtime/internal';
+import { createReadStream } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+
+export interface DownloadOptions {
+  /** Names the proxies, the mirror and the cache. */
+  readonly environment: Environment;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const MAX_REDIRECTS = 10;
+const SILENCE_MS = 30_000;
+
+/** Where downloads of one kind are kept. The directory may not exist yet. */
+export function downloadCache(kind: string, environment: Environment): string {
+  const directory = userDirectory('XDG_CACHE_HOME', environment);
+  // Windows sets no HOME. After `sudo -E`, the user's files must not choose what root installs.
+  const isUsable = directory !== undefined && findForeignOwner(directory) === undefined;
+  return join(isUsable ? directory : join(userInfo().homedir, '.cache', 'steppe'), kind);
+}
+
+/** Reads a `file:`, `http:` or `https:` URL. Only silence has a time limit, because a slow line is no fault. */
+export async function* download(
+  url: URL,
+  { environment, signal }: DownloadOptions,
+  onShare?: (share: number) => void,
+): AsyncGenerator<Uint8Array> {
+  if (url.protocol === 'file:') {
+    yield* createReadStream(url, { signal });
+    return;
+  }
+  const reason = (): Error => new Error(`no data has arrived for ${SILENCE_MS / 1_000} seconds`);
+  const silence = { clock: new SystemClock(), timeoutMs: SILENCE_MS, reason };
+  const scope = new AbortScope({ ...silence, signals: [signal] });
+  try {
+    const response = await followRedirects(url, environment, scope.signal);
+    const size = Number(response.headers['content-length'] ?? Number.POSITIVE_INFINITY);
+    let received = 0;
+    for await (const chunk of response as AsyncIterable<Uint8Array>) {
+      received += chunk.length;
+      onShare?.(received / size);
+      scope.setDeadline(silence);
+      yield chunk;
+    }
+  } finally {
+    scope.release();
+  }
+}
+
+async function followRedirects(first: URL, environment: Environment, signal: AbortSignal): Promise<IncomingMessage> {
+  let url = first;
+  for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
+    const isSecure = url.protocol === 'https:';
+    const proxy = proxyOf(url, environment);
+    const agent = proxy === undefined ? false : await createProxyAgent(proxy, { isSecure });
+    const response = await openHttpRequest({ url, agent, signal, headers: { 'user-agent': 'steppe' } });
+    const { statusCode = 0, headers } = response;
+    if (statusCode === 200) return response;
+    response.destroy();
+    if (statusCode >= 400 || headers.location === undefined) throw new Error(`the answer has status ${statusCode}`);
+    url = new URL(headers.location, url);
+    if (isSecure && url.protocol !== 'https:') throw new Error('it redirects to an address without TLS');
+  }
+  throw new Error(`it redirects more than ${MAX_REDIRECTS} times`);
+}

@@ -1,0 +1,76 @@
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, MockServer, serveNodeMirror, writeNodeMirror } from '@steppe/testing';
+import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AppEvent } from '../events.js';
+import { fetchNodeArchive, resolveNodeVersion } from './node-archive.js';
+
+const X64 = 'linux-x64';
+const mirror = writeNodeMirror([
+  { version: '25.1.0', platforms: [X64] },
+  { version: '24.10.0', lts: 'Krypton', platforms: [X64] },
+  { version: '24.9.0', lts: 'Krypton', platforms: [X64, 'linux-arm64'] },
+  { version: '22.3.0', lts: 'Jod', platforms: [X64] },
+]);
+const archiveOf = (version: string) => join(mirror, `v${version}/node-v${version}-${X64}.tar.gz`);
+
+function using(source: string, variables = {}) {
+  const events: AppEvent[] = [];
+  const environment = { STEPPE_NODE_MIRROR: source, XDG_CACHE_HOME: createTempDirectory(), ...variables };
+  return { environment, events, report: (event: AppEvent) => void events.push(event) };
+}
+
+test.each([
+  ['v22.1.0\n', '22.1.0'],
+  ['24', '24.10.0'],
+  ['v24.9', '24.9.0'],
+  ['>=22', '24.10.0'],
+  ['>24', '25.1.0'],
+  ['node', '25.1.0'],
+  ['lts/*', '24.10.0'],
+  ['lts/Jod', '22.3.0'],
+  ['lts/-1', '22.3.0'],
+])('%j is %s', async (wanted, version) => {
+  expect(await resolveNodeVersion(wanted, [X64], using(mirror))).toBe(version);
+});
+
+test('a version must exist for every platform', async () => {
+  expect(await resolveNodeVersion('24', [X64, 'linux-arm64'], using(mirror))).toBe('24.9.0');
+  await expect(resolveNodeVersion('22', ['linux-arm64'], using(mirror))).rejects.toThrow('No Node.js 22 for');
+  await expect(resolveNodeVersion('newest', [X64], using(mirror))).rejects.toThrow('is not a version');
+  await expect(fetchNodeArchive('22.3.0', '../x', using(mirror))).rejects.toThrow('There is no archive');
+});
+
+test('the cache is repaired from the mirror, and suffices without it', async () => {
+  const server = await serveNodeMirror(mirror);
+  const redirecting = await MockServer.start(({ url = '' }, response) => {
+    response.writeHead(302, { location: server.url + url.replace('/dist', '') }).end();
+  });
+  const options = using(`${redirecting.url.replace('//', '//me:secret@')}/dist`);
+  const archive = await fetchNodeArchive(await resolveNodeVersion('~24.9', [X64], options), X64, options);
+  expect(options.events.at(-1)).toMatchObject({ type: 'download', state: 'received', share: 1 });
+  appendFileSync(archive.path, 'damage');
+  await fetchNodeArchive('24.9.0', X64, options);
+  expect(readFileSync(archive.path)).toEqual(readFileSync(archiveOf('24.9.0')));
+  await redirecting.close();
+  expect(await fetchNodeArchive(await resolveNodeVersion('lts/*', [X64], options), X64, options)).toEqual(archive);
+  expect(JSON.stringify(options.events)).not.toContain('secret');
+});
+
+test('a proxy is used, and one file can be the mirror', async () => {
+  const proxied = using('http://mirror.test', { HTTP_PROXY: (await serveNodeMirror(mirror)).url });
+  for (const options of [proxied, using(archiveOf('22.3.0'))]) {
+    const archive = await fetchNodeArchive(await resolveNodeVersion('22', [X64], options), X64, options);
+    expect(archive.directory).toBe('node-v22.3.0-linux-x64');
+  }
+});
+
+test('a changed or aborted download leaves no file', async () => {
+  appendFileSync(archiveOf('25.1.0'), 'change');
+  const options = using((await serveNodeMirror(mirror)).url);
+  await expect(fetchNodeArchive('25.1.0', X64, options)).rejects.toThrow('its checksum is not');
+  const controller = new AbortController();
+  const aborting = { ...options, signal: controller.signal, report: () => controller.abort(new Error('enough')) };
+  await expect(fetchNodeArchive('22.3.0', X64, aborting)).rejects.toThrow(/^enough$/);
+  expect(readdirSync(options.environment.XDG_CACHE_HOME, { recursive: true }).join()).not.toContain('.tar.gz');
+});
