@@ -5,12 +5,14 @@ import { appError } from '../errors.js';
 import { messagesTo, type Session } from '../events.js';
 import { requireFreeDomains } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
+import { planAppChange } from '../plan/plan-change.js';
 import type { FullPlan, ReleaseAction } from '../plan/plan.js';
 import type { AppState } from '../record/app-state.js';
 import { sendHelper } from '../uploads/helper-files.js';
 import { sendUploads } from '../uploads/send-uploads.js';
 import { ensureVolumes } from '../volumes/app-volumes.js';
 import { awaitEnd, awaitRollout } from './await-rollout.js';
+import { compileModules } from './compile-modules.js';
 import { settleCronTasks, syncCronTasks } from './cron-tasks.js';
 import type { Outcome } from './outcome.js';
 import { jobContent, planJob, registerJob, requireRoom, submitting } from './register-job.js';
@@ -25,11 +27,21 @@ interface Applying extends Session {
 
 /** One request submits the change. Nothing before it affects what serves, and the servers do all that follows it. */
 export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<Outcome> {
+  const { app, action } = plan;
+  session.signal?.throwIfAborted();
+  await checkPlan(session, plan);
+  if (action.type !== 'release' || action.build === undefined) return applyAction(plan, session);
+  const build = await compileModules(session, action.build, action.spec.runtime);
+  // The jobs name the compiled files by their digests. The first plan has judged the volumes.
+  const final = build === action.build ? plan : planAppChange(app, { kind: 'code', build, newVolumes: true });
+  const outcome = await applyAction(final, session);
+  return build.caveats.length === 0 ? outcome : { ...outcome, warnings: [...new Set(build.caveats)] };
+}
+
+async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> {
   const { app, action, remark = '' } = plan;
   const { client, report, signal } = session;
   const { name } = app;
-  signal?.throwIfAborted();
-  await checkPlan(session, plan);
   let written: JobRegisterResponse;
   switch (action.type) {
     case 'none':

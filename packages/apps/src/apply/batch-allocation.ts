@@ -11,6 +11,12 @@ export const hasEnded = ({ ClientStatus }: AllocationListStub): boolean =>
 export const hasStarted = ({ TaskStates }: AllocationListStub): boolean =>
   TaskStates?.['app']?.Events?.some(({ Type }) => Type === 'Started') === true;
 
+/** An allocation that somebody has stopped is complete too. */
+export const hasSucceeded = (alloc: AllocationListStub): boolean => {
+  const events = alloc.TaskStates?.['app']?.Events ?? [];
+  return alloc.ClientStatus === 'complete' && hasStarted(alloc) && !events.some(({ Type }) => Type === 'Killing');
+};
+
 /**
  * Watches the allocations of a job, across changes of the leader, until `find` returns one.
  * @throws APP_REFUSED if the job is stopped or purged, and has no allocation left that could become that one

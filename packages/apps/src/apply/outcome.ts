@@ -10,6 +10,8 @@ export interface Outcome {
   readonly version?: number;
   /** What has become of the change. */
   readonly message: string;
+  /** Repeats the warnings that the app may fail although it is healthy, as with a native module for another platform. */
+  readonly warnings?: readonly string[];
   /** The URLs of the domains and of the healthy instances, after the rollout of an app with a web process. */
   readonly addresses?: readonly string[];
   /** The deployment, if it has not succeeded. */

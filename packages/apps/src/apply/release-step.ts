@@ -10,7 +10,7 @@ import type { ReleaseAction } from '../plan/plan.js';
 import { stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
 import { partId } from '../record/deployed-job.js';
-import { awaitAllocation, hasEnded, hasStarted } from './batch-allocation.js';
+import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 import { readPart, registerJob, requireRoom } from './register-job.js';
 
@@ -83,12 +83,6 @@ export async function runReleaseStep(
     }
   }
 }
-
-/** An allocation that somebody has stopped is complete too. */
-const hasSucceeded = (alloc: AllocationListStub): boolean => {
-  const events = alloc.TaskStates?.['app']?.Events ?? [];
-  return alloc.ClientStatus === 'complete' && hasStarted(alloc) && !events.some(({ Type }) => Type === 'Killing');
-};
 
 async function follow(session: Session, { ID: id, Version }: Job): Promise<Outcome | undefined> {
   const { client, report } = session;

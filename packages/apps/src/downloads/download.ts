@@ -1,11 +1,12 @@
 import { createProxyAgent, proxyOf } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { openHttpRequest } from '@steppe/runtime/http/internal';
-import { AbortScope, findForeignOwner, userDirectory, type Environment } from '@steppe/runtime/internal';
-import { createReadStream } from 'node:fs';
+import { AbortScope, findForeignOwner, replaceFile, userDirectory, type Environment } from '@steppe/runtime/internal';
+import { randomUUID } from 'node:crypto';
+import { createReadStream, mkdirSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 export interface DownloadOptions {
   /** Names the proxies, the mirror and the cache. */
@@ -22,6 +23,14 @@ export function downloadCache(kind: string, environment: Environment): string {
   // Windows sets no HOME. After `sudo -E`, the user's files must not choose what root installs.
   const isUsable = directory !== undefined && findForeignOwner(directory) === undefined;
   return join(isUsable ? directory : join(userInfo().homedir, '.cache', 'steppe'), kind);
+}
+
+export async function storeInCache(
+  path: string,
+  content: string | Uint8Array | AsyncIterable<Uint8Array>,
+): Promise<void> {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  await replaceFile(path, content, { flush: 'file', temporary: `${path}.${randomUUID()}` });
 }
 
 /** Reads a `file:`, `http:` or `https:` URL. Only silence has a time limit, because a slow line is no fault. */

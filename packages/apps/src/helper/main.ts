@@ -1,6 +1,7 @@
 // The helper that `steppe deploy` uploads beside an app that needs it. As a preload, it prepares the app's process. As the main
 // module, it serves a site or runs a command. It runs on the node, so it may import only this directory and `mrmime`.
 import { fileURLToPath } from 'node:url';
+import { compileModule } from './compile-module.js';
 import { holdAllocation, runHeld, whileHeld } from './held-allocation.js';
 import { servePreviousAssets } from './previous-assets.js';
 import { runManager, runShell } from './run-command.js';
@@ -21,6 +22,7 @@ if (main === self) {
   // The node would replace references in an argument.
   else if (role === 'shell') void runShell(self, decodeURIComponent(first)).then(exit);
   else if (role === 'manager') void runManager(self, first, rest).then(exit);
+  else if (role === 'compile') void compileModule(self, local, decodeURIComponent(first)).then(exit);
   else if (role === 'hold') holdAllocation();
   else if (role === 'run') void runHeld(self, args).then(exit);
   else if (role === 'save' || role === 'restore') void whileHeld(() => transferVolume(role, first, rest)).then(exit);

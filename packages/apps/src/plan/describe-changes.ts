@@ -37,7 +37,7 @@ export function kindOf(before: AppSpec | undefined, after: AppSpec): AppRelease[
 
 function describeFiles(before: AppSpec['runtime'], after: AppSpec['runtime']): readonly string[] {
   if (!isDeepStrictEqual(codeOf(before), codeOf(after))) return ['Code: other files'];
-  return isDeepStrictEqual(before.artifacts, after.artifacts)
+  return before.node !== after.node || isDeepStrictEqual(before.artifacts, after.artifacts)
     ? []
     : ["Code: the same, with other files of Steppe's helper or of earlier releases"];
 }
@@ -73,6 +73,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
       [`CPU of ${name}`, `${cpu} MHz`] as const,
       [`memory of ${name}`, `${memory} MiB`] as const,
     ]),
+    ['version of Node.js', spec.runtime.node ?? 'that of the nodes'],
     ...Object.entries({ ...others, ...times, canary, run, isolation }).map(
       ([name, value]) => [`setting ${name}`, JSON.stringify(value)] as const,
     ),

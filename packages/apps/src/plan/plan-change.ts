@@ -104,10 +104,15 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
   const runsStep = needsStep(app, spec, build);
   // Only a recorded specification has all that the job consists of.
   const isRewritten = app.spec !== undefined && app.isRecorded && app.record.Releases[0]?.Spec === null;
+  const compiled = new Set(build.compiling?.compilations.map(({ module }) => module.name));
   const removed = Object.keys(before).filter((name) => !Object.hasOwn(keys, name));
   return {
     action: { type: 'release', kind: kindOf(app.spec, spec), spec, job: jobText(spec, meta), items, build, runsStep },
-    changes: [...(isRewritten ? [REWRITTEN] : []), ...(runsStep && app.isRecorded ? ['The release step runs'] : [])],
+    changes: [
+      ...(isRewritten ? [REWRITTEN] : []),
+      ...(compiled.size > 0 ? [`A node compiles ${[...compiled].join(', ')}`] : []),
+      ...(runsStep && app.isRecorded ? ['The release step runs'] : []),
+    ],
     warnings: removed.length === 0 ? [] : [`the service loses ${removed.join(', ')}, which the file does not set`],
   };
 }

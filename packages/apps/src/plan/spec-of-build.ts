@@ -1,5 +1,5 @@
 import { join, posix } from 'node:path';
-import { APP_DIRECTORY, HELPER_DIRECTORY, inTask } from '../jobs/app-runtime.js';
+import { APP_DIRECTORY, HELPER_DIRECTORY, inTask, NODE_DIRECTORY } from '../jobs/app-runtime.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import {
   nodeLaunch,
@@ -18,13 +18,14 @@ import { relativeName } from '../uploads/file-tree.js';
 
 /** @param storedKeys - for each value, the key of its item */
 export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
-  const { app, project, packaged, volumes, helper, previous, scope, isolation, platform } = build;
+  const { app, project, packaged, volumes, helper, previous, scope, isolation, placement, node, nodeSource } = build;
   const { root } = packaged.release;
   const layout = { project, root, directory: packaged.directory, helper: posix.join(HELPER_DIRECTORY, helper.module) };
   const { count, cpu, memory, stopTimeoutMs, isolation: _, ...settings } = build.settings;
   const { heartbeat, run } = settings;
   const artifacts = [
     ...build.sources.map((source) => ({ source, destination: APP_DIRECTORY })),
+    ...(nodeSource === undefined ? [] : [{ source: nodeSource, destination: NODE_DIRECTORY }]),
     ...previous,
     ...(needsHelper(build, previous) ? [{ source: helper.source, destination: HELPER_DIRECTORY }] : []),
   ];
@@ -35,7 +36,8 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     scope,
     isolation,
     knowsRun: run !== undefined,
-    platform,
+    ...placement,
+    node: node?.version,
     storedKeys,
     artifacts,
     workDir,
@@ -93,6 +95,7 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     processes: processes.map(withRun),
     cron,
     entry,
+    nodeSetting: node?.setting,
     target,
     framework,
     isLegacy,

@@ -2,9 +2,13 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { appError } from '../errors.js';
 import { messagesTo, type Report, type Session } from '../events.js';
+import { fitRelease } from '../native/fit-release.js';
+import { chooseNode } from '../native/own-node.js';
+import { withCompiled } from '../native/with-compiled.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { variablePath } from '../record/deployed-job.js';
+import { findUpload } from '../record/job-rights.js';
 import { checkSettings, settingsOf, type Settings } from '../record/settings.js';
 import { specOfJob } from '../record/spec-of-job.js';
 import { currentKeys, valuesAt } from '../record/stored-values.js';
@@ -16,7 +20,6 @@ import { readCommit } from './commit.js';
 import type { Start } from './entry-point.js';
 import { findFramework } from './frameworks.js';
 import { ensureIgnored } from './ignore-file.js';
-import { findNativeModules } from './native-modules.js';
 import { isFile } from './node-command.js';
 import { packageApp, type PackagedApp } from './package-app.js';
 import { readInstallation, type Installation, type Package } from './packages.js';
@@ -24,7 +27,7 @@ import type { BuildRequest, ProjectBuild } from './project-build.js';
 import { describeRelease } from './release-notices.js';
 import { hasLegacyStaging } from './release.js';
 import { hashFiles, stageFiles } from './ship-files.js';
-import { checkEngine, checkPlatforms, findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
+import { findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
 /** Builds a project and hashes its files. It only reads from the region. */
@@ -34,7 +37,7 @@ export async function buildProject(
   project: Package,
   request: BuildRequest,
 ): Promise<ProjectBuild> {
-  const { client, report } = session;
+  const { report } = session;
   const { settings: chosen, values: given, environment, isStaged = false } = request;
   const warn = messagesTo(report, 'warning');
   checkSettings(chosen);
@@ -56,7 +59,6 @@ export async function buildProject(
   const targets = await readTargets(session, settingsOf(chosen, app.spec), request);
   if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
     throw appError('APP_REFUSED', 'Volumes need the sandbox. Without it, the app can use any directory of its node.');
-  checkEngine(project, targets, warn);
 
   const { earlier, isLegacy } = findRules(app, project, request);
   const isNew = earlier === undefined;
@@ -64,6 +66,18 @@ export async function buildProject(
   const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, isLegacy });
   const domains = [chosen.domain ?? []].flat();
   if (domains.length > 0 && !commands.hasWeb) throw appError('APP_PROJECT_INVALID', 'A domain needs a web process.');
+  const caveats: string[] = [];
+  const addCaveat = (text: string): void => {
+    caveats.push(text);
+    warn(text);
+  };
+  const context = { app, targets, isStaged, environment };
+  // A job file of the user's would lack the files of a Node.js that it has not asked for.
+  const node = await chooseNode(
+    session,
+    { ...context, project, setting: chosen.node, isNew: isNew && !isStaged },
+    addCaveat,
+  );
   const framework = findFramework(project);
   const values = given ?? valuesAt(app, currentKeys(app));
   const allowed = chosen.buildEnv ?? (isLegacy ? [] : ['*']);
@@ -93,19 +107,26 @@ export async function buildProject(
   const settings = settingsOf({ ...chosen, run: chosen.run ?? (setsRun ? 'program' : undefined) }, app.spec);
   if (settings.isolation === 'process' && chosen.isolation === undefined)
     warn('the app keeps running without isolation, as its job does; -isolation=sandbox changes that');
-  const subject = { app, project, packaged, commands, settings, volumes, isLegacy };
+  const { release, placement, compiling, warnings } = await fitRelease(session, packaged.release, {
+    ...context,
+    installation,
+    node,
+  });
+  const subject = { app, project, packaged: { ...packaged, release }, commands, settings, volumes, isLegacy, node };
   describeRelease({ ...subject, hasNodeOptions, isNew }, report);
-  const platform = await checkPlatforms(client, targets, { modules: findNativeModules(packaged.release), warn });
+  warnings.forEach(addCaveat);
   if (earlier?.isLegacy === true && !isLegacy && packaged.release.localData.length > 0)
     warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
-  return {
+  let build: ProjectBuild = {
     ...subject,
     ...(isStaged ? stageFiles(subject) : await hashFiles(subject, request)),
     scope: request.scope,
     target: request.target,
     isolation: targets.isolation,
     host: targets.nodes.some(({ Address }) => Address?.includes(':')) ? '::' : '0.0.0.0',
-    platform,
+    placement,
+    compiling,
+    caveats,
     framework,
     domains,
     entry,
@@ -114,6 +135,11 @@ export async function buildProject(
     values: given && (() => given),
     forgetDigests: () => forgetDigests(environment),
   };
+  for (const compilation of compiling?.compilations ?? []) {
+    const source = findUpload(app, compilation.name);
+    if (source !== undefined) build = withCompiled(build, compilation, source);
+  }
+  return build;
 }
 
 /** The release that a build succeeds, and whether it follows the rules of 0.3.0. */

@@ -97,6 +97,10 @@ const OF_TARGET = {
     v.picklist(['program', 'function', ''], 'must be program or function'),
     'Whether the default export is called.',
   ),
+  node: setting(
+    v.string('must be a string, such as "24"'),
+    'The version of Node.js, such as 24, 22.12.0 or lts/*; empty for that of the nodes.',
+  ),
   entry: setting(TEXT, 'The module to run, or the directory of a site.'),
   legacy: setting(FLAG, 'Whether the entry point and the files are chosen as 0.3.0 did.'),
 };

@@ -1,4 +1,4 @@
-import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
+import { decodeValue, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { parseJsonFile } from '@steppe/domain/internal';
 import { decodeText } from '@steppe/values';
 import { fileProblem } from '@steppe/values/internal';
@@ -24,6 +24,8 @@ const MANIFEST = v.object({
   peerDependencies: STRINGS,
   os: lenient.list(v.string()),
   cpu: lenient.list(v.string()),
+  libc: lenient.list(v.string()),
+  gypfile: v.optional(v.unknown()),
   steppe: v.optional(v.unknown()),
 });
 
@@ -54,12 +56,16 @@ export function readPackage(directory: string): Package {
   }
 }
 
+export const decodeManifest = (bytes: Buffer): Package['manifest'] | undefined =>
+  tryDecodeJson(MANIFEST, bytes.toString().trimStart());
+
 /** A directory and its parents, innermost first. */
 export const ancestorsOf = (directory: string): readonly string[] =>
   dirname(directory) === directory ? [directory] : [directory, ...ancestorsOf(dirname(directory))];
 
-const LOCKFILES = {
+const LOCKFILES: Readonly<Record<string, string>> = {
   'pnpm-lock.yaml': 'pnpm',
+  'npm-shrinkwrap.json': 'npm',
   'package-lock.json': 'npm',
   'yarn.lock': 'yarn',
   'bun.lock': 'bun',
@@ -67,13 +73,16 @@ const LOCKFILES = {
 };
 
 /** The one with the nearest lockfile. */
-export function findPackageManager({ directory, manifest }: Package): string {
+export const findPackageManager = (project: Package): string =>
+  LOCKFILES[basename(findLockfile(project) ?? '')] ?? 'npm';
+
+export function findLockfile({ directory, manifest }: Package): string | undefined {
   for (const each of ancestorsOf(directory)) {
     const found = Object.entries(LOCKFILES).filter(([name]) => existsSync(join(each, name)));
-    const [, manager] = found.find(([, name]) => manifest.packageManager.startsWith(`${name}@`)) ?? found[0] ?? [];
-    if (manager !== undefined) return manager;
+    const [file] = found.find(([, name]) => manifest.packageManager.startsWith(`${name}@`)) ?? found[0] ?? [];
+    if (file !== undefined) return join(each, file);
   }
-  return 'npm';
+  return undefined;
 }
 
 function installAdvice(project: Package): string {

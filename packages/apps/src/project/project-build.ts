@@ -1,5 +1,7 @@
 import type { Environment } from '@steppe/runtime/internal';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
+import type { Compiling, Placement } from '../native/fit-release.js';
+import type { OwnNode } from '../native/own-node.js';
 import type { AppSpec, Artifact, Runtime, Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import type { Settings } from '../record/settings.js';
@@ -41,6 +43,8 @@ export interface ShippedFiles {
   readonly sources: readonly string[];
   /** The hashed files of earlier releases. */
   readonly previous: readonly Artifact[];
+  /** That of the app's own Node.js. */
+  readonly nodeSource: string | undefined;
   readonly helper: ShippedHelper;
   readonly uploads: readonly Upload[];
 }
@@ -48,7 +52,7 @@ export interface ShippedFiles {
 /** A project that is ready to be planned. */
 export interface ProjectBuild
   extends ShippedFiles,
-    Pick<Runtime, 'scope' | 'isolation' | 'platform'>,
+    Pick<Runtime, 'scope' | 'isolation'>,
     Pick<AppSpec, 'domains' | 'entry' | 'target' | 'isLegacy'> {
   /** The state that it was built for. */
   readonly app: AppState;
@@ -58,6 +62,12 @@ export interface ProjectBuild
   readonly packaged: PackagedApp;
   readonly settings: Settings;
   readonly volumes: VolumePlan;
+  readonly node: OwnNode | undefined;
+  readonly placement: Placement;
+  /** What no earlier release has had compiled. */
+  readonly compiling: Compiling | undefined;
+  /** Warnings that the app may fail although it is healthy. The outcome repeats them. */
+  readonly caveats: readonly string[];
   /** The wildcard address of the nodes. */
   readonly host: string;
   readonly commit: string;

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join, relative } from 'node:path';
-import { findNativeModules, runsOn } from './native-modules.js';
+import { findNativeModules, runsOn } from '../native/native-modules.js';
+import { ReleaseFiles } from '../native/release-files.js';
 import { readInstallation, readPackage } from './packages.js';
 import { listRelease } from './release.js';
 
@@ -20,7 +21,7 @@ function list(files: Record<string, string | Uint8Array>, isLegacy = false) {
   return {
     names,
     localData: release.localData.map(({ path }) => relative(release.root, path)),
-    modules: findNativeModules(release),
+    modules: findNativeModules(new ReleaseFiles(release)),
   };
 }
 

@@ -191,7 +191,8 @@ export function stageRelease(
     for (const entry of entries) {
       const copy = join(staging, name, relativeName(root, entry.path));
       mkdirSync(entry.type === 'directory' ? copy : dirname(copy), { recursive: true });
-      if (entry.type === 'file') copyFileSync(entry.path, copy);
+      if (entry.type === 'file' && entry.content !== undefined) writeFileSync(copy, entry.content);
+      else if (entry.type === 'file') copyFileSync(entry.path, copy);
       if (entry.type === 'file' && entry.isExecutable) chmodSync(copy, 0o755);
       if (entry.type === 'symlink') symlinkSync(linkText(entry), copy);
     }

@@ -9,7 +9,7 @@ import { withAssetsPart } from './package-app.js';
 import type { BuildRequest, ProjectBuild, ShippedFiles } from './project-build.js';
 import { stageRelease } from './release.js';
 
-type Subject = Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'volumes' | 'isLegacy'>;
+type Subject = Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'volumes' | 'isLegacy' | 'node'>;
 
 /** Pages stay open across this many updates. */
 const KEPT_RELEASES = 3;
@@ -29,17 +29,22 @@ export async function hashFiles(
     ),
   );
   const sources = uploads.map(uploadSource);
+  const { name = '', files: node } = subject.node ?? {};
+  const nodeUpload = typeof node === 'object' ? await hashTree(name, node) : undefined;
+  const nodeSource = typeof node === 'string' ? node : nodeUpload && uploadSource(nodeUpload);
+  if (nodeUpload !== undefined) uploads.push(nodeUpload);
   const earlier =
     parts.has('assets') && settings.previousAssets !== false ? subject.app.spec?.runtime.artifacts : undefined;
   const previous = (earlier ?? [])
     .filter(({ source }) => source.endsWith(ASSETS) && !sources.includes(source))
     .slice(0, KEPT_RELEASES)
     .map(({ source }, at) => ({ source, destination: `${PREVIOUS_DIRECTORY}/${at + 1}` }));
-  if (!shipsHelper(subject, previous)) return { sources, previous, uploads, helper: NO_HELPER };
+  if (!shipsHelper(subject, previous)) return { sources, nodeSource, previous, uploads, helper: NO_HELPER };
   const files = listHelper();
   const upload = await hashTree('helper', files);
   return {
     sources,
+    nodeSource,
     previous,
     uploads: [...uploads, upload],
     helper: { source: uploadSource(upload), module: files.module },
@@ -50,11 +55,19 @@ export async function hashFiles(
 export function stageFiles(subject: Subject): ShippedFiles {
   const { parts } = subject.packaged.release;
   const files = shipsHelper(subject, []) ? listHelper() : undefined;
-  const trees = files === undefined ? parts : new Map<string, FileTree>([...parts, ['helper', files]]);
+  const trees = new Map<string, FileTree>(parts);
+  if (files !== undefined) trees.set('helper', files);
+  if (typeof subject.node?.files === 'object') trees.set('node', subject.node.files);
   const staged = stageRelease(trees, subject.project.directory, subject.isLegacy);
   const sourceOf = (part: string): string => `./${relativeName('.', staged.get(part) ?? '')}`;
   const helper = files === undefined ? NO_HELPER : { source: sourceOf('helper'), module: files.module };
-  return { sources: [...parts.keys()].map(sourceOf), previous: [], uploads: [], helper };
+  return {
+    sources: [...parts.keys()].map(sourceOf),
+    nodeSource: subject.node && sourceOf('node'),
+    previous: [],
+    uploads: [],
+    helper,
+  };
 }
 
 /** Whether the service has a task that needs the helper. */

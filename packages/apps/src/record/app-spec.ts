@@ -16,6 +16,12 @@ const RUNTIME = v.object({
   knowsRun: v.boolean(),
   /** Such as `linux/amd64`; missing for any. */
   platform: v.optional(v.string()),
+  /** What the attribute `driver.node.libc` must contain. */
+  libc: v.optional(v.string()),
+  /** What the attribute `driver.node.modules` must be. */
+  abi: v.optional(v.string()),
+  /** The exact version of the app's own Node.js; missing for that of the nodes. */
+  node: v.optional(v.string()),
   artifacts: listOf(MOUNT),
   /** The working directory of commands, as the task sees it. */
   workDir: v.string(),
@@ -62,6 +68,8 @@ export const APP_SPEC = v.object({
   cron: CRON_TASKS,
   /** The value of `-entry`. */
   entry: v.optional(v.string()),
+  /** The value of `-node`; missing if the version follows `engines` and `.nvmrc`. */
+  nodeSetting: v.optional(v.string()),
   /** The value of `-target`, if the name of the app does not show it. */
   target: v.optional(v.string()),
   /** A framework that embeds values in its pages. */

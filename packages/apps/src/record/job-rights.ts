@@ -2,29 +2,41 @@
 // whatever grants access comes from its job, which the servers have checked, and never from its specification, which they have not.
 import type { Job } from '@steppe/api';
 import { appError } from '../errors.js';
-import { APP_DIRECTORY } from '../jobs/app-runtime.js';
+import { APP_DIRECTORY, NODE_DIRECTORY } from '../jobs/app-runtime.js';
 import { splitStored } from '../jobs/task-env.js';
 import { PART_NAME } from '../project/package-settings.js';
 import { isVolumeOf } from '../volumes/app-volumes.js';
 import { volumePrefix } from '../volumes/volume-names.js';
 import type { Artifact, Runtime, VolumeMount } from './app-spec.js';
+import { releaseAt, type AppState } from './app-state.js';
 import { taskOf } from './deployed-job.js';
 
-type Rights = Pick<Runtime, 'name' | 'scope' | 'isolation' | 'artifacts' | 'storedKeys' | 'volumes'>;
+type Rights = Pick<Runtime, 'name' | 'scope' | 'isolation' | 'node' | 'artifacts' | 'storedKeys' | 'volumes'>;
 
 export const rightsOf = (job: Job): Rights => ({
   name: job.ID,
   scope: {},
   isolation: isolationOf(job) ?? 'sandbox',
+  node: nodeOf(job),
   artifacts: artifactsOf(job).filter(isUpload),
   storedKeys: splitStored(taskOf(job)?.Env).keys,
   volumes: ownVolumesOf(job),
 });
 
+/**
+ * The source of a tree with this name that a version of the app has, and that the region therefore keeps. Only releases count,
+ * because a deployment must undo edits of the job.
+ */
+export const findUpload = ({ versions, record, isRecorded }: AppState, name: string): string | undefined =>
+  versions
+    .filter(({ Version }) => !isRecorded || (releaseAt(record, Version)?.Spec ?? null) !== null)
+    .flatMap(artifactsOf)
+    .find((each) => isUpload(each) && each.source.endsWith(`/${name}.tar.gz`))?.source;
+
 /** Checks a job from which cron tasks or commands are derived. @returns warnings @throws APP_REFUSED */
 export function requireDerivable(job: Job): readonly string[] {
   if (isolationOf(job) === undefined) throw editedJob(job, 'another driver, isolation or user');
-  if (artifactsOf(job).some((each) => each.destination === APP_DIRECTORY && !isUpload(each)))
+  if (artifactsOf(job).some((each) => [APP_DIRECTORY, NODE_DIRECTORY].includes(each.destination) && !isUpload(each)))
     throw editedJob(job, 'code that is not an upload');
   return (taskOf(job)?.VolumeMounts ?? [])
     .filter(({ Destination }) => !ownVolumesOf(job).some(({ destination }) => destination === Destination))
@@ -52,6 +64,11 @@ function isolationOf(job: Job): 'sandbox' | 'process' | undefined {
   if (task?.Driver !== 'node') return undefined;
   const isolation = task.Config?.['isolation'];
   return isolation === 'sandbox' || (isolation === 'process' && !task.User) ? isolation : undefined;
+}
+
+function nodeOf(job: Job): string | undefined {
+  const version = taskOf(job)?.Config?.['executable_version'];
+  return typeof version === 'string' ? version : undefined;
 }
 
 const isUpload = ({ source }: Artifact): boolean => /^upload::sha256:[\da-f]{64}\/[\w.-]+$/.test(source);

@@ -19,7 +19,7 @@ export function specOfJob(job: Job): AppSpec {
   const processes = groups.map(processOf);
   const web = groups.find(({ Name }) => Name === 'web');
   const tags = web?.Services?.[0]?.Tags ?? [];
-  const [kernel, arch] = ['kernel.name', 'cpu.arch'].map(
+  const [kernel, arch, libc, abi] = ['kernel.name', 'cpu.arch', 'driver.node.libc', 'driver.node.modules'].map(
     (name) => job.Constraints?.find(({ LTarget }) => LTarget === `\${attr.${name}}`)?.RTarget,
   );
   const [cpu = processes[0]?.cpu ?? 100, memory = processes[0]?.memory ?? 256] =
@@ -33,6 +33,8 @@ export function specOfJob(job: Job): AppSpec {
       ...rightsOf(job),
       knowsRun: processes[0]?.run !== undefined,
       platform: kernel === undefined || arch === undefined ? undefined : `${kernel}/${arch}`,
+      libc,
+      abi,
       workDir: meta[META.directory] ?? processes[0]?.workDir ?? '',
       env: Object.fromEntries(
         Object.entries(splitStored(task?.Env).defaults).filter(([name]) => SHARED_ENV.test(name)),

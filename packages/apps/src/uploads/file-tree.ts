@@ -1,11 +1,22 @@
-import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 /** A file, directory or symlink, with its absolute path on this machine. The target of a symlink is absolute too. */
 export type TreeEntry =
   | { readonly type: 'directory'; readonly path: string }
-  | { readonly type: 'file'; readonly path: string; readonly size: number; readonly isExecutable: boolean }
+  | FileEntry
   | { readonly type: 'symlink'; readonly path: string; readonly target: string };
+
+interface FileEntry {
+  readonly type: 'file';
+  readonly path: string;
+  readonly size: number;
+  readonly isExecutable: boolean;
+  /** For a file that only the upload has at this path. */
+  readonly content?: Buffer;
+}
+
+export const readEntry = ({ path, content }: FileEntry): Buffer => content ?? readFileSync(path);
 
 /** The entries to pack, and the directory that their names are relative to. */
 export interface FileTree {

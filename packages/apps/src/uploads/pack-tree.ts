@@ -1,9 +1,9 @@
 import { MIB } from '@steppe/values/internal';
 import { createTarPacker, type TarPackController } from 'modern-tar';
-import { createReadStream, readFileSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { linkText, relativeName, type FileTree } from './file-tree.js';
+import { linkText, readEntry, relativeName, type FileTree } from './file-tree.js';
 
 /** Nodes replace it with the time of unpacking. */
 const NO_TIME = new Date(0);
@@ -42,7 +42,9 @@ async function writeEntries({ root, entries }: FileTree, archive: TarPackControl
     const mode = entry.isExecutable ? 0o755 : 0o644;
     const body = archive.add({ ...header, mode, size: entry.size }).getWriter();
     const content: Chunks =
-      entry.size <= MIB ? [readFileSync(entry.path)] : createReadStream(entry.path, { highWaterMark: MIB });
+      entry.size <= MIB || entry.content !== undefined
+        ? [readEntry(entry)]
+        : createReadStream(entry.path, { highWaterMark: MIB });
     let size = 0;
     for await (const chunk of content) {
       size += chunk.length;

@@ -65,9 +65,12 @@ export const listAppVolumes = async (client: ApiClient, prefix: string): Promise
 /** The attributes that a node must have, with an operator and a value for each. */
 export type Requirements = readonly (readonly [attribute: string, operator: string, value: string])[];
 
-export const requirementsOf = ({ isolation, platform }: Runtime): Requirements => [
+export const requirementsOf = ({ isolation, platform, libc, abi, node }: Runtime): Requirements => [
   ['driver.node.isolation', 'set_contains', isolation],
   ...(platform?.split('/').map((value, at) => [at === 0 ? 'kernel.name' : 'cpu.arch', '=', value] as const) ?? []),
+  ...(libc === undefined ? [] : [['driver.node.libc', 'regexp', libc] as const]),
+  ...(abi === undefined ? [] : [['driver.node.modules', '=', abi] as const]),
+  ...(node === undefined ? [] : [['driver.node.executable', '=', '1'] as const]),
 ];
 
 interface Creation {

@@ -89,7 +89,7 @@ export const deploy = defineCommand({
       io.writeError(`${values === undefined ? 'Keeping' : 'Stored'} ${names} in the variable ${variablePath(name)}\n`);
     const advice = files.length === 1 ? 'Save the job' : 'Save each job and volume as a file';
     io.writeError(
-      `Copied the files to ${[...build.sources, build.helper.source].filter(Boolean).join(' and ')}. ${advice} in the current directory.\n`,
+      `Copied the files to ${[...build.sources, build.nodeSource, build.helper.source].filter(Boolean).join(' and ')}. ${advice} in the current directory.\n`,
     );
     io.writeOut(files.join('\n'));
     return 0;

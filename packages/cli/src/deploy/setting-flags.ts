@@ -20,6 +20,10 @@ export const SETTING_FLAGS = {
     usage:
       'program, function to call the default export, or empty to let the node decide; initially program for most apps',
   },
+  node: {
+    kind: 'string',
+    usage: 'version of Node.js, such as 24, or empty for that of the nodes; initially one that the project allows',
+  },
   entry: {
     kind: 'string',
     value: 'file',
@@ -33,7 +37,7 @@ export const SETTING_FLAGS = {
 
 /** The settings of `package.json`, overridden by the flags. @throws UsageError */
 export function withFlags(settings: PackageSettings, flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings {
-  const { count, cpu, memory, port, heartbeat, canary, isolation, run, entry, legacy } = flags;
+  const { count, cpu, memory, port, heartbeat, canary, isolation, run, node, entry, legacy } = flags;
   if (!['sandbox', 'process', undefined].includes(isolation))
     throw new UsageError(`-isolation must be sandbox or process, got ${isolation}`);
   if (!['', 'program', 'function', undefined].includes(run))
@@ -54,6 +58,7 @@ export function withFlags(settings: PackageSettings, flags: FlagValues<typeof SE
     canary,
     isolation,
     run,
+    node,
     entry,
     legacy,
     ...renamed,

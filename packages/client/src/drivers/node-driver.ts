@@ -60,7 +60,7 @@ const SHORTEST_HEARTBEAT_MS = 100;
 
 /**
  * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `run`, `args`, `isolation`,
- * `work_dir` and `heartbeat`, the longest time its event loop may be blocked.
+ * `executable`, `executable_version`, `work_dir` and `heartbeat`, the longest time its event loop may be blocked.
  */
 export class NodeDriver extends ProcessDriver implements TaskDriver {
   readonly name = 'node';
@@ -103,6 +103,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
         'driver.node.isolation': modes.join(','),
         // Earlier releases refuse the setting.
         'driver.node.run': RUN_MODES.join(','),
+        ...(modes.includes('sandbox') && { 'driver.node.executable': '1' }),
       },
       detected: true,
       healthy: true,
@@ -118,6 +119,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       run: config.has('run') ? config.oneOf('run', RUN_MODES, 'program') : undefined,
       args: config.texts('args'),
       heartbeatMs: heartbeatOf(config),
+      ...readVersion(config, mode),
       title: taskProcessTitle('node', start),
     };
     if (mode === 'sandbox') {
@@ -223,6 +225,19 @@ const installedPrograms = (): NodePrograms => ({
   task: driverProgram('node-task'),
   thread: driverProgram('thread-task'),
 });
+
+/** The job names the version of its own Node.js, because the agent never runs that. @throws DRIVER_CONFIG_INVALID */
+function readVersion(config: DriverConfig, mode: IsolationMode): Pick<ModuleTask, 'nodeVersion'> {
+  const nodeVersion = config.text('executable_version', '');
+  if (!config.has('executable')) {
+    if (nodeVersion !== '') throw config.invalid('executable_version', 'needs executable');
+    return {};
+  }
+  if (mode !== 'sandbox') throw config.invalid('executable', 'needs isolation = "sandbox"');
+  if (!/^(?:\d+\.\d+\.\d|$)/.test(nodeVersion))
+    throw config.invalid('executable_version', 'must be a version such as 24.1.0');
+  return { nodeVersion };
+}
 
 function heartbeatOf(config: DriverConfig): number {
   const text = config.text('heartbeat', '10s');

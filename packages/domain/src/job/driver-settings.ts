@@ -60,6 +60,8 @@ export const DRIVER_CONFIGS = {
     args: LIST,
     isolation: choice('process', 'thread', 'sandbox'),
     heartbeat: DURATION,
+    executable: TEXT,
+    executable_version: TEXT,
     work_dir: TEXT,
   }),
   docker: driver('image', {

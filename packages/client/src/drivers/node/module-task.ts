@@ -10,6 +10,8 @@ export interface ModuleTask {
   readonly module: string;
   readonly args: readonly string[];
   readonly heartbeatMs: number;
+  /** That of the task's own Node.js, or empty if it is unknown. Default: that of the agent. */
+  readonly nodeVersion?: string;
   /** The title of its process in process lists. */
   readonly title?: string;
   /** The task's directory, as the task sees it. */
@@ -39,22 +41,23 @@ export interface TaskContext {
   };
 }
 
-/** The other versions of Node.js cannot require an ES module, or print a warning. */
-const REQUIRES_ES_MODULES = !/^(?:21|22\.(?:\d|1[0-2])|23\.[0-4])\./.test(process.versions.node);
+/** These versions of Node.js cannot require an ES module, or print a warning. */
+const ONLY_IMPORTS = /^(?:$|(?:1\d|20\.(?:\d|1[0-8])|21|22\.(?:\d|1[0-2])|23\.[0-4])\.)/;
 const SHORTEST_BEAT_MS = 10;
 /** Node.js timers longer than 24.8 days fire at once. */
 const LONGEST_BEAT_MS = 60_000;
 
 /** The main module, the last options of Node.js, and the environment, with which `preload` runs before the task's module. */
 export function preloadOf(
-  { args: _args, heartbeatMs, ...task }: ModuleTask,
+  { args: _args, heartbeatMs, nodeVersion = process.versions.node, ...task }: ModuleTask,
   preload: string,
   env: Readonly<Record<string, string>>,
 ): { readonly main: string; readonly execArgv: string[]; readonly env: Record<string, string> } {
   const beatMs = Math.min(LONGEST_BEAT_MS, Math.max(SHORTEST_BEAT_MS, heartbeatMs / 4));
   const settings: PreloadSettings = { ...task, beatMs };
   // `--import` changes the order of callbacks in a CommonJS program, but only it runs after the job's own imports.
-  const isRequired = REQUIRES_ES_MODULES && !/--import|loader|require-module/.test(env['NODE_OPTIONS'] ?? '');
+  const isRequired =
+    !ONLY_IMPORTS.test(nodeVersion) && !/--import|loader|require-module/.test(env['NODE_OPTIONS'] ?? '');
   const withSettings = { ...env, STEPPE_NODE_TASK: JSON.stringify(settings) };
   // The module is only imported, so code that checks for the main module does not run.
   if (task.run === 'function') return { main: preload, execArgv: [], env: withSettings };

@@ -1,10 +1,12 @@
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
+import { existsSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { SYSTEM_PATH } from '../../host/system-tools.js';
 import type { ExecContext } from '../commands/exec-context.js';
 import { DriverConfig } from '../driver-config.js';
 import { findInRoot, type TaskRoot } from '../exec/find-in-root.js';
 import { SandboxDriver } from '../exec/sandbox-driver.js';
+import type { SystemView } from '../exec/system-view.js';
 import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
 import type { ModuleTask } from './module-task.js';
 import { heapFlags, nodeCommand, withLeastMemory } from './node-command.js';
@@ -12,6 +14,7 @@ import { NODE_BIN_DIR, NodeInstallation, pathInSandbox } from './node-installati
 
 /** The suffixes that `node FILE` tries. */
 const MODULE_SUFFIXES = ['', '.js', '/package.json', '/index.js'];
+const NOT_FOUND = 'was not found in the sandbox, which has only local/, alloc/, secrets/ and the volumes';
 
 /** Whether a handle is that of a sandboxed task. The job does not tell, because the node's default can change. */
 export const isSandboxHandle = (handle: RunningTask['handle']): boolean => handle['isolation'] === 'sandbox';
@@ -28,12 +31,16 @@ export class NodeSandbox extends SandboxDriver {
   async start(start: TaskStart, task: Omit<ModuleTask, 'module'>, preload: string): Promise<RunningTask> {
     await this.requireSystem();
     const system = await this.#installation.addTo(this.readSystemView(), preload);
-    return this.startInSandbox(withLeastMemory(start), system, (root) => {
-      const module = findModule(this.readConfig(start), root);
+    return this.startInSandbox(withLeastMemory(start), withHeaders(system, start), (root) => {
+      const config = this.readConfig(start);
+      const module = findModule(config, root);
+      const command = executableOf(config);
+      if (config.has('executable') && findInRoot(command, root) === undefined)
+        throw config.invalid('executable', NOT_FOUND);
       const options = { preload: pathInSandbox(preload), isLimited: true };
       return {
-        command: posix.join(NODE_BIN_DIR, 'node'),
-        ...nodeCommand({ ...task, module, root: '/' }, withHeapOptions(withNodeInPath(start)), options),
+        command,
+        ...nodeCommand({ ...task, module, root: '/' }, withHeapOptions(withNodeInPath(start, config)), options),
       };
     });
   }
@@ -43,7 +50,7 @@ export class NodeSandbox extends SandboxDriver {
   }
 
   protected override commandPlace(task: TaskStart, pid: number, command: TaskCommand): Promise<ExecContext> {
-    return super.commandPlace(withLeastMemory(withNodeInPath(task)), pid, command);
+    return super.commandPlace(withLeastMemory(withNodeInPath(task, this.readConfig(task))), pid, command);
   }
 
   protected override withCommands<T extends RunningTask | undefined>(running: T, task: TaskStart): T {
@@ -52,9 +59,19 @@ export class NodeSandbox extends SandboxDriver {
   }
 }
 
-const withNodeInPath = (task: TaskStart): TaskStart => ({
+const executableOf = (config: DriverConfig): string =>
+  posix.resolve('/', config.text('executable', posix.join(NODE_BIN_DIR, 'node')));
+
+/** A task that compiles addons asks for the headers of the agent's Node.js, and finds them beside that as usual. */
+function withHeaders(system: SystemView, { env }: TaskStart): SystemView {
+  const headers = posix.join(process.execPath, '../../include/node');
+  if (env['STEPPE_NODE_HEADERS'] === undefined || !existsSync(posix.join(headers, 'node.h'))) return system;
+  return system.with([{ source: realpathSync(headers), target: pathInSandbox(headers) }], []);
+}
+
+const withNodeInPath = (task: TaskStart, config: DriverConfig): TaskStart => ({
   ...task,
-  env: { ...task.env, PATH: `${NODE_BIN_DIR}:${task.env['PATH'] || SYSTEM_PATH}` },
+  env: { ...task.env, PATH: `${posix.dirname(executableOf(config))}:${task.env['PATH'] || SYSTEM_PATH}` },
 });
 
 /** Child processes cannot see the cgroup, and would size their heaps for the whole machine. The job's own options win. */
@@ -70,8 +87,5 @@ function findModule(config: DriverConfig, root: TaskRoot): string {
     const path = findInRoot(`${name}${suffix}`, root)?.path;
     if (path !== undefined) return path.slice(0, path.length - suffix.length) || '/';
   }
-  throw config.invalid(
-    'module',
-    'was not found in the sandbox, which has only local/, alloc/, secrets/ and the volumes',
-  );
+  throw config.invalid('module', NOT_FOUND);
 }

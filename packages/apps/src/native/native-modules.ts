@@ -1,26 +1,31 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { isFile } from './node-command.js';
-import { ancestorsOf } from './packages.js';
-import type { Release } from './release.js';
+import { isFile } from '../project/node-command.js';
+import { ancestorsOf } from '../project/packages.js';
+import { readEntry, type TreeEntry } from '../uploads/file-tree.js';
+import { attributeName, libcFamily, libcMinor, type NodeSystem } from './node-systems.js';
+import { familyOf, namesPlatform } from './platform-names.js';
+import { isPackageDirectory, type ReleaseFiles } from './release-files.js';
 
 /** A compiled file, or a package that says where it runs. */
-export interface Binary {
+interface Binary {
   /** Such as `linux/amd64`, in the terms of the attributes `kernel.name` and `cpu.arch`. Either part may be `*`. */
   readonly platform: string;
   /** The value of `process.versions.modules` that it needs; missing if it uses only the stable Node-API. */
   readonly abi?: number | undefined;
   /** `musl`, or `glibc` with the oldest version that has all its symbols. */
   readonly libc?: string | undefined;
+  /** Whether it is only the word of a manifest. */
+  readonly isDeclared?: boolean;
 }
 
 /** A package that runs only where one of its binaries does. */
 export interface NativeModule {
   readonly name: string;
+  readonly directory: string;
   readonly binaries: readonly Binary[];
 }
 
-const NPM_NAMES: Readonly<Record<string, string>> = { win32: 'windows', x64: 'amd64', ia32: '386', ppc64: 'ppc64le' };
 const ELF_MACHINES: Readonly<Record<number, string>> = {
   3: '386',
   21: 'ppc64le',
@@ -32,41 +37,36 @@ const ELF_MACHINES: Readonly<Record<number, string>> = {
 };
 
 /** Finds the packages with addons, and those with programs for one platform, like the binaries of esbuild. */
-export function findNativeModules({ installation, parts }: Release): readonly NativeModule[] {
-  const packages = [...installation.local, ...installation.installed];
-  const names = new Map(packages.map(({ directory, manifest }) => [directory, manifest.name || directory]));
+export function findNativeModules({ entries, packages }: ReleaseFiles): readonly NativeModule[] {
   const found = new Map<string, readonly Binary[]>();
-  const add = (name: string, binaries: readonly Binary[]): void =>
-    void found.set(name, [...(found.get(name) ?? []), ...binaries]);
-  for (const { type, path } of [...parts.values()].flatMap(({ entries }) => entries)) {
-    const binary = type === 'file' && path.endsWith('.node') ? readBinary(path) : undefined;
-    const owner =
-      binary === undefined ? undefined : ancestorsOf(path).find((each) => names.has(each) || COPIED.test(each));
-    if (binary !== undefined && owner !== undefined)
-      add(names.get(owner) ?? owner.split(`${sep}node_modules${sep}`).at(-1) ?? '', [binary]);
+  for (const entry of entries.filter(({ path }) => path.endsWith('.node'))) {
+    const binary = readBinary(entry);
+    const owner = ancestorsOf(dirname(entry.path)).find((each) => packages.has(each) || isPackageDirectory(each));
+    if (binary !== undefined && owner !== undefined) found.set(owner, [...(found.get(owner) ?? []), binary]);
   }
-  for (const { directory, manifest } of packages) {
+  for (const { directory, manifest } of packages.values()) {
     const platforms = allowed(manifest.os).flatMap((kernel) =>
       allowed(manifest.cpu).map((arch) => `${kernel}/${arch}`),
     );
-    const name = names.get(directory) ?? '';
-    if (!found.has(name) && !platforms.includes('*/*'))
-      add(
-        name,
-        platforms.map((platform) => ({ platform })),
+    if (!found.has(directory) && !platforms.includes('*/*') && !manifest.cpu.includes('wasm32'))
+      found.set(
+        directory,
+        platforms.map((platform) => ({ platform, isDeclared: true })),
       );
   }
-  // A library with a package for each C library loads the one that fits.
-  const family = (name: string): string => name.replace(/-?(?:musl|gnu|glibc)/, '');
-  const all = Array.from(found, ([name, binaries]) => ({ name, binaries }));
-  return all.map(({ name }) => ({
+  const all = Array.from(found, ([directory, binaries]) => {
+    const { name: own, version } = packages.get(directory)?.manifest ?? {};
+    const name = own || (directory.split(`${sep}node_modules${sep}`).at(-1) ?? '');
+    // A library with a package for each platform or C library loads the one that fits.
+    const family = namesPlatform(name) || /musl|gnu|glibc/.test(name) ? `${familyOf(name)}@${version}` : directory;
+    return { name, directory, binaries, family };
+  });
+  return all.map(({ name, directory, family }) => ({
     name,
-    binaries: all.filter((each) => family(each.name) === family(name)).flatMap(({ binaries }) => binaries),
+    directory,
+    binaries: all.filter((each) => each.family === family).flatMap(({ binaries }) => binaries),
   }));
 }
-
-/** A package that a build has copied into its output. */
-const COPIED = /[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/@]+$/;
 
 export const isFor = ({ platform }: Binary, target: string): boolean =>
   target.split('/').every((part, n) => part === '*' || [part, '*'].includes(platform.split('/')[n] ?? ''));
@@ -74,23 +74,37 @@ export const isFor = ({ platform }: Binary, target: string): boolean =>
 export const runsOn = ({ binaries }: NativeModule, target: string): boolean =>
   binaries.some((each) => isFor(each, target));
 
+export const hasLibc = ({ libc: needed }: Binary, libc: string): boolean =>
+  needed === undefined || (libcFamily(needed) === libcFamily(libc) && libcMinor(needed) <= libcMinor(libc));
+
+export const loadsOn = ({ binaries }: NativeModule, { platform, libc, abi }: NodeSystem): boolean =>
+  binaries.some(
+    (each) => isFor(each, platform) && hasLibc(each, libc) && (abi === undefined || (each.abi ?? abi) === abi),
+  );
+
 function allowed(names: readonly string[]): readonly string[] {
   const listed = names.filter((name) => !name.startsWith('!') && name !== 'any');
-  return listed.length === 0 ? ['*'] : listed.map((name) => NPM_NAMES[name] ?? name);
+  return listed.length === 0 ? ['*'] : listed.map(attributeName);
 }
 
-function readBinary(path: string): Binary | undefined {
-  const bytes = readFileSync(path);
+export function readBinary(entry: TreeEntry | undefined): Binary | undefined {
+  if (entry?.type !== 'file') return undefined;
+  const bytes = readEntry(entry);
   const platform = platformOf(Buffer.concat([bytes.subarray(0, 20)], 20));
   if (platform === undefined) return undefined;
   const minors = numbersAfter(bytes, 'GLIBC_2.');
   const glibc = minors.length === 0 ? undefined : `glibc 2.${Math.max(...minors)}`;
-  return { platform, abi: abiOf(path, bytes), libc: bytes.includes('libc.musl-') ? 'musl' : glibc };
+  return {
+    platform,
+    abi: abiOf(entry.content === undefined ? entry.path : undefined, bytes),
+    libc: bytes.includes('libc.musl-') ? 'musl' : glibc,
+  };
 }
 
-function abiOf(path: string, bytes: Buffer): number | undefined {
+/** @param path - missing for a file that this machine has not built */
+function abiOf(path: string | undefined, bytes: Buffer): number | undefined {
   const [abi] = numbersAfter(bytes, 'node_register_module_v');
-  if (abi !== undefined || !bytes.includes('node_module_register\0')) return abi;
+  if (abi !== undefined || path === undefined || !bytes.includes('node_module_register\0')) return abi;
   // An addon of the oldest kind does not name its version, but node-gyp records it.
   const record = join(dirname(path), '../config.gypi');
   const recorded = isFile(record)

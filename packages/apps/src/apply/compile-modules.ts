@@ -1,0 +1,167 @@
+import type { AllocationListStub } from '@steppe/api';
+import { decodeJson } from '@steppe/domain/decoding/internal';
+import { readBody } from '@steppe/runtime/http/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
+import { MIB, oneLine } from '@steppe/values/internal';
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import * as v from 'valibot';
+import type { Session } from '../events.js';
+import { NODE_DIRECTORY } from '../jobs/app-runtime.js';
+import { COMPILE_OUTPUT_MB, compileJob } from '../jobs/batch-jobs.js';
+import type { Compilation } from '../native/compilation.js';
+import type { Compiling } from '../native/fit-release.js';
+import { judgeModules } from '../native/judge-modules.js';
+import { loadsOn, readBinary } from '../native/native-modules.js';
+import { withCompiled } from '../native/with-compiled.js';
+import type { ProjectBuild } from '../project/project-build.js';
+import type { Runtime } from '../record/app-spec.js';
+import { partId } from '../record/deployed-job.js';
+import { isWithin, relativeName, type FileTree } from '../uploads/file-tree.js';
+import { sendHelper } from '../uploads/helper-files.js';
+import { sendUploads } from '../uploads/send-uploads.js';
+import { hashTree, uploadSource } from '../uploads/upload.js';
+import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
+import { readPart, registerJob, requireRoom } from './register-job.js';
+
+const RESULT = v.array(v.object({ name: v.string(), isExecutable: v.boolean(), base64: v.string() }));
+/** The compiler gets the most for which a node has room. */
+const MEMORY_MB = [2_048, 1_024, 640, 256];
+const SHOWN_BYTES = 4_000;
+
+interface Work extends Compiling, Compilation {
+  readonly build: ProjectBuild;
+  readonly runtime: Runtime;
+  readonly id: string;
+}
+
+/** Has a node compile the modules that a build lacks. A failure becomes a warning, because many packages have a fallback. */
+export async function compileModules(session: Session, planned: ProjectBuild, runtime: Runtime): Promise<ProjectBuild> {
+  const { client, report, signal } = session;
+  const { compiling } = planned;
+  let build = planned;
+  if (compiling === undefined) return build;
+  for (const compilation of compiling.compilations) {
+    const { name, module } = compilation;
+    const id = partId(runtime.name, name);
+    const isThere = (await readPart(client, runtime.name, id)) !== undefined;
+    const work = { ...compiling, ...compilation, build, runtime, id };
+    report({ type: 'notice', message: `Compiling ${module.name} on a node, which can take minutes` });
+    try {
+      // The job outlasts an interrupted or failed deployment, but its node may have deleted the output.
+      let files = isThere
+        ? await awaitResult({ ...session, report: () => undefined }, work).catch(() => undefined)
+        : undefined;
+      if (files === undefined) {
+        signal?.throwIfAborted();
+        await startJob(session, work);
+        files = await awaitResult(session, work);
+      }
+      const upload = await hashTree(name, files);
+      build = withCompiled({ ...build, uploads: [...build.uploads, upload] }, compilation, uploadSource(upload));
+    } catch (error) {
+      signal?.throwIfAborted();
+      // The next deployment tries again, and this must not stay as a failing job.
+      await client.delete('/v1/job/{id}', { id, purge: true }).catch(() => undefined);
+      const warnings = [
+        `${module.name} could not be compiled on a node: ${errorMessage(error)}`,
+        ...judgeModules([module], [compiling.system], runtime.isolation).warnings,
+      ];
+      for (const message of warnings) report({ type: 'warning', message });
+      build = { ...build, caveats: [...build.caveats, ...warnings] };
+    }
+  }
+  return build;
+}
+
+async function startJob(session: Session, work: Work): Promise<void> {
+  const { client } = session;
+  const { build, runtime, id, name, sources, module, placement, env } = work;
+  const inputs = new Map([
+    ['local/sources', await hashTree('sources', sources)],
+    ['local/tools', await hashTree('node-gyp', await work.listTools())],
+  ]);
+  if (build.node !== undefined) inputs.set(NODE_DIRECTORY, await hashTree('headers', await build.node.readHeaders()));
+  const artifacts = [
+    ...runtime.artifacts.filter(({ destination }) => destination === NODE_DIRECTORY),
+    ...Array.from(inputs, ([destination, upload]) => ({ source: uploadSource(upload), destination })),
+  ];
+  const helper = await sendHelper(client);
+  const task = { part: name, directory: relativeName(sources.root, module.original.directory), attempt: randomUUID() };
+  for (const memory of MEMORY_MB) {
+    const { text } = compileJob({ ...runtime, ...placement, artifacts, env, memory }, helper, task);
+    try {
+      await requireRoom(client, text);
+      await sendUploads(session, [
+        ...inputs.values(),
+        ...build.uploads.filter((each) => uploadSource(each) === build.nodeSource),
+      ]);
+      const job = await readPart(client, runtime.name, id);
+      // Otherwise another deployment has just started it.
+      if (job === undefined || job.Status === 'dead') await registerJob(client, text, job?.JobModifyIndex ?? 0);
+      return;
+    } catch (error) {
+      if (isSteppeError(error, 'APP_CHANGED')) return;
+      if (!isSteppeError(error, 'APP_NO_ROOM')) throw error;
+    }
+  }
+  throw new Error('no node has room for the compiler. Free some memory, and deploy again');
+}
+
+async function awaitResult(session: Session, work: Work): Promise<FileTree> {
+  const { client, report } = session;
+  const { id } = work;
+  const { Version, Status, CreateIndex } = await client.get('/v1/job/{id}', { id });
+  const find = (all: readonly AllocationListStub[]): AllocationListStub | undefined =>
+    all.find(
+      (each) =>
+        each.JobVersion === Version &&
+        each.CreateIndex >= CreateIndex &&
+        (hasEnded(each) || each.ClientStatus === 'unknown'),
+    );
+  const alloc =
+    Status === 'dead'
+      ? find(await client.get('/v1/job/{id}/allocations', { id }))
+      : await awaitAllocation(session, id, find);
+  if (alloc !== undefined && hasSucceeded(alloc)) return decodeResult(await readLog(session, alloc, 'stdout'), work);
+  if (alloc?.ClientStatus !== 'failed') throw new Error('its job was stopped, or has lost its node. Deploy again');
+  const events = alloc.TaskStates?.['app']?.Events ?? [];
+  const cause = oneLine(events.findLast(({ Type }) => /Terminated|Fail/.test(Type))?.DisplayMessage ?? '');
+  if (!hasStarted(alloc)) throw new Error(`its task could not start (${cause})`);
+  report({ type: 'build-output', bytes: (await readLog(session, alloc, 'stderr')).subarray(-SHOWN_BYTES) });
+  throw new Error(
+    `its install script failed on ${alloc.NodeName} (${cause}). If that node lacks a compiler, run \`apt-get install g++ make python3\` there, and deploy again`,
+  );
+}
+
+function readLog(
+  { client, signal }: Session,
+  { ID: id }: AllocationListStub,
+  type: 'stdout' | 'stderr',
+): Promise<Buffer> {
+  async function* read(): AsyncIterable<Buffer> {
+    const query = { id, task: 'app', type, origin: 'start', offset: 0, follow: false } as const;
+    for await (const { Data } of client.stream('/v1/client/fs/logs/{id}', query, { signal }))
+      yield Buffer.from(Data ?? '', 'base64');
+  }
+  return readBody(read(), COMPILE_OUTPUT_MB * MIB);
+}
+
+/** The result can only add files to its own package, and is never written to this machine's disk. */
+function decodeResult(output: Buffer, { build, module, part, system }: Work): FileTree {
+  const { root, parts } = build.packaged.release;
+  const taken = new Set(
+    [...parts].flatMap(([name, { entries }]) => (name === part ? [] : entries.map(({ path }) => path))),
+  );
+  const text = gunzipSync(Buffer.from(output.toString(), 'base64'), { maxOutputLength: 500 * MIB }).toString();
+  const entries = decodeJson(RESULT, text)
+    .map(({ name, isExecutable, base64 }) => {
+      const content = Buffer.from(base64, 'base64');
+      return { type: 'file', path: join(module.directory, name), size: content.length, isExecutable, content } as const;
+    })
+    .filter(({ path }) => isWithin(module.directory, join(path, '..')) && !taken.has(path));
+  if (loadsOn({ ...module, binaries: entries.flatMap((entry) => readBinary(entry) ?? []) }, system))
+    return { root, entries };
+  throw new Error('its install script has built nothing that the nodes can load');
+}

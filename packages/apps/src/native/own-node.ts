@@ -1,0 +1,187 @@
+// The Node.js of an app is an upload of its releases, so nodes need no access to a mirror.
+import type { NodeListStub } from '@steppe/api';
+import type { Environment } from '@steppe/runtime/internal';
+import { decodeText, errorMessage, isSteppeError } from '@steppe/values';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import satisfies from 'semver/functions/satisfies.js';
+import intersects from 'semver/ranges/intersects.js';
+import subset from 'semver/ranges/subset.js';
+import validRange from 'semver/ranges/valid.js';
+import { readArchive } from '../downloads/archive-files.js';
+import { fetchNodeArchive, resolveNodeVersion } from '../downloads/node-archive.js';
+import { appError } from '../errors.js';
+import { messagesTo, type Session } from '../events.js';
+import { isFile } from '../project/node-command.js';
+import { ancestorsOf, isWorkspaceRoot, type Package } from '../project/packages.js';
+import type { Targets } from '../project/target-nodes.js';
+import type { AppState } from '../record/app-state.js';
+import { findUpload } from '../record/job-rights.js';
+import { readEntry, type FileTree } from '../uploads/file-tree.js';
+import { abiOfVersion, assumedSystem, libcFamily, libcMinor, readSystems, type NodeSystem } from './node-systems.js';
+
+export interface OwnNode {
+  readonly version: string;
+  /** The setting `node`; missing if the version follows `engines` and `.nvmrc`. */
+  readonly setting: string | undefined;
+  /** The nodes that can run it, which share a platform and a family of C libraries. */
+  readonly systems: readonly [NodeSystem, ...NodeSystem[]];
+  /** That of its upload. */
+  readonly name: string;
+  /** Or the source of an upload that the app has. */
+  readonly files: FileTree | string;
+  readHeaders(): Promise<FileTree>;
+}
+
+interface Choice {
+  readonly app: AppState;
+  readonly project: Package;
+  readonly targets: Targets;
+  readonly setting: string | undefined;
+  readonly isNew: boolean;
+  readonly isStaged: boolean;
+  readonly environment: Environment;
+}
+
+interface Wish {
+  readonly file: string;
+  readonly range: string;
+}
+
+/** The preload of the driver needs `--import`. */
+const SUPPORTED = '^18.19 || >=20';
+const OLDEST_GLIBC = 28;
+const ARCHIVE_CPUS: Readonly<Record<string, string>> = { amd64: 'x64', arm: 'armv7l', 386: 'x86' };
+/** Every instance unpacks these, so npm, the headers and the manual are left out. */
+const isNeeded = (name: string): boolean => /^(?:bin\/node$|LICENSE$|lib\/(?!node_modules\/))/.test(name);
+
+const attributeOf = ({ Drivers }: NodeListStub, name: string): string | undefined =>
+  Drivers['node']?.Attributes?.[`driver.node.${name}`];
+
+const allows = (range: string, version: string): boolean => satisfies(version, range, { includePrerelease: true });
+
+/** @returns `undefined` for the Node.js of the nodes @throws APP_DOWNLOAD_FAILED, APP_REFUSED, APP_SETTING_INVALID */
+export async function chooseNode(
+  session: Session,
+  choice: Choice,
+  warn: (text: string) => void,
+): Promise<OwnNode | undefined> {
+  const { app, targets, isNew } = choice;
+  const { setting = app.spec?.nodeSetting } = choice;
+  const current = setting === '' ? undefined : app.spec?.runtime.node;
+  const ofNodes = [...new Set(targets.nodes.flatMap((each) => attributeOf(each, 'version') ?? []))];
+  const follows = setting === undefined && (isNew || current !== undefined);
+  const wishes = await readWishes(choice, session, follows);
+  const unmet = (versions: readonly string[]): readonly Wish[] =>
+    wishes.filter(({ range }) => !versions.every((version) => allows(range, version)));
+  let own: OwnNode | undefined;
+  let remedy = 'The setting "node" chooses the version';
+  if (setting !== undefined && setting !== '') {
+    const isKept = current !== undefined && (setting === app.spec?.nodeSetting || allows(setting, current));
+    own = { ...(await getNode(session, choice, isKept ? current : setting)), setting };
+  } else if (follows && unmet(current === undefined ? ofNodes : [current]).length > 0) {
+    try {
+      own = await getNode(session, choice, commonRange(wishes));
+    } catch (error) {
+      if (!isSteppeError(error, 'APP_DOWNLOAD_FAILED') && !isSteppeError(error, 'APP_REFUSED')) throw error;
+      remedy = errorMessage(error);
+    }
+  }
+  if (current !== undefined) own ??= await getNode(session, choice, current);
+  const running = own === undefined ? ofNodes : [own.version];
+  for (const { file, range } of unmet(running)) {
+    const others = running.filter((version) => !allows(range, version)).join(', ');
+    warn(
+      `${file} asks for Node.js ${range}, but ${own === undefined ? 'nodes run' : 'the app runs'} ${others}. ${remedy}`,
+    );
+  }
+  if (own !== undefined)
+    session.report({ type: 'notice', message: `Node.js: ${own.version}, on nodes with ${own.systems[0].platform}` });
+  return own;
+}
+
+/** @param resolvesNames - whether to ask the mirror for the meaning of a name such as `lts/jod` */
+async function readWishes(
+  { project, environment }: Choice,
+  session: Session,
+  resolvesNames: boolean,
+): Promise<readonly Wish[]> {
+  const path = ancestorsOf(project.directory)
+    .filter((each) => isFile(join(each, '.nvmrc')))
+    .find((each) => each === project.directory || isWorkspaceRoot(each));
+  const lines = path === undefined ? [] : decodeText(readFileSync(join(path, '.nvmrc'))).split('\n');
+  let range = lines.map((line) => line.split('#')[0]?.trim() ?? '').find((line) => line !== '') ?? '';
+  // `lts/*` and `node` mean whatever is installed, so they exclude nothing.
+  if (resolvesNames && /^lts\/[a-z]/i.test(range)) {
+    try {
+      range = `${Number.parseInt(await resolveNodeVersion(range, [], { ...session, environment }), 10)}`;
+    } catch (error) {
+      if (!isSteppeError(error, 'APP_DOWNLOAD_FAILED')) throw error;
+      messagesTo(
+        session.report,
+        'warning',
+      )(`.nvmrc asks for Node.js ${range}, which is ignored. ${errorMessage(error)}`);
+    }
+  }
+  return [
+    { file: 'package.json', range: project.manifest.engines['node'] ?? '' },
+    { file: '.nvmrc', range },
+  ].filter((wish) => wish.range !== '' && validRange(wish.range) !== null);
+}
+
+/** If they contradict each other, the first decides. */
+function commonRange(wishes: readonly Wish[]): string {
+  const [first = '', second] = wishes.map(({ range }) => range);
+  if (second === undefined || !intersects(first, second)) return first;
+  if (subset(second, first)) return second;
+  return (validRange(first) ?? '')
+    .split('||')
+    .map((each) => `${each} ${validRange(second)}`)
+    .join(' || ');
+}
+
+async function getNode(session: Session, choice: Choice, wanted: string): Promise<OwnNode> {
+  const [first, ...others] = await readAbleSystems(session, choice);
+  const options = { ...session, environment: choice.environment };
+  const [, cpu = ''] = first.platform.split('/');
+  const platform = `linux-${ARCHIVE_CPUS[cpu] ?? cpu}${first.libc === 'musl' ? '-musl' : ''}`;
+  const version = await resolveNodeVersion(wanted, [platform], options);
+  if (!allows(SUPPORTED, version))
+    throw appError('APP_REFUSED', `An app needs Node.js 18.19, or 20 or later, and cannot run with ${version}.`);
+  const root = resolve('/node');
+  const read = async (isWanted: (name: string) => boolean): Promise<FileTree> => {
+    const { path } = await fetchNodeArchive(version, platform, options);
+    return { root, entries: await readArchive(readFileSync(path), root, isWanted) };
+  };
+  const name = `node-v${version}-${platform}`;
+  const files = (choice.isStaged ? undefined : findUpload(choice.app, name)) ?? (await read(isNeeded));
+  if (typeof files !== 'string' && !files.entries.some(({ path }) => path === join(root, 'bin/node')))
+    throw appError('APP_DOWNLOAD_FAILED', `The archive ${name}.tar.gz has no bin/node.`);
+  const abi = abiOfVersion(version) ?? abiOfHeader(await read((each) => each === 'include/node/node_version.h'));
+  const withNode = (system: NodeSystem): NodeSystem => ({ ...system, version, abi });
+  const readHeaders = (): Promise<FileTree> => read((each) => each.startsWith('include/'));
+  return { version, setting: undefined, systems: [withNode(first), ...others.map(withNode)], name, files, readHeaders };
+}
+
+function abiOfHeader({ entries: [file] }: FileTree): number | undefined {
+  const text = file?.type === 'file' ? readEntry(file).toString() : '';
+  return Number(/#define NODE_MODULE_VERSION (\d+)/.exec(text)?.[1]) || undefined;
+}
+
+async function readAbleSystems({ client }: Session, { app, targets }: Choice): Promise<OwnNode['systems']> {
+  const refuse = (need: string): Error =>
+    appError('APP_REFUSED', `An app's own Node.js needs ${need}. With -node="", the app has that of the nodes.`);
+  if (targets.isolation !== 'sandbox') throw refuse('the sandbox');
+  if (targets.nodes.length === 0) return [assumedSystem(app.spec?.runtime.platform ?? 'linux/amd64')];
+  const nodes = targets.nodes.filter((each) => attributeOf(each, 'executable') !== undefined);
+  if (nodes.length === 0) throw refuse('a node with Steppe 0.5.0 or later');
+  const systems = await readSystems(client, { ...targets, nodes }, app);
+  const [first, ...others] = systems.filter(({ libc }) => libcMinor(libc) >= OLDEST_GLIBC);
+  if (first === undefined) throw refuse(`a node with glibc 2.${OLDEST_GLIBC} or later`);
+  return [
+    first,
+    ...others.filter(
+      ({ platform, libc }) => platform === first.platform && libcFamily(libc) === libcFamily(first.libc),
+    ),
+  ];
+}
