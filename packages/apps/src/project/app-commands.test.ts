@@ -9,7 +9,7 @@ const project = (manifest: object, files: Record<string, string> = {}) =>
 
 function read(scripts: object, { steppe = {}, Procfile = '', hasEntry = false, isLegacy = false } = {}) {
   const own = project({ scripts, steppe }, Procfile === '' ? {} : { Procfile });
-  const commands = readCommands(own, readPackageSettings(own, undefined), { hasEntry, isLegacy });
+  const commands = readCommands(own, readPackageSettings(own, undefined), { hasEntry, isLegacy, rules: undefined });
   return { ...commands, web: commands.start?.steps.at(-1)?.text, built: commands.buildSteps.map(({ text }) => text) };
 }
 

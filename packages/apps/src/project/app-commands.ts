@@ -1,13 +1,15 @@
 import { shellWord } from '@steppe/command-line';
-import { decodeText } from '@steppe/values';
-import { existsSync, readFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { posix } from 'node:path';
 import { appError } from '../errors.js';
-import { isForDevelopment, readStart, type Start } from './entry-point.js';
-import { findFramework } from './frameworks.js';
-import { PART_NAME, type CronTask, type PackageSettings } from './package-settings.js';
+import { BUILD_RULES, chooseBuild, judgeBuildScripts, stepsOfBuild, type BuildCommand } from './build-choice.js';
+import { judgeCommand } from './development-servers.js';
+import { findMain, isForDevelopment, readStart, type Start } from './entry-point.js';
+import { findFramework, type Framework } from './frameworks.js';
+import type { CronTask, PackageSettings } from './package-settings.js';
 import type { Package } from './packages.js';
-import { isBuilt, readLine, writesFiles, type Step } from './start-script.js';
+import { readProcfile } from './procfile.js';
+import { findSiteBuilder } from './site-builders.js';
+import { isOfBuildScript, readLine, writesFiles, type Step } from './start-script.js';
 
 export interface Worker {
   readonly name: string;
@@ -22,6 +24,13 @@ export interface AppCommands {
   readonly hasWeb: boolean;
   /** `undefined` if the project has no command for its web process. */
   readonly start: Start | undefined;
+  readonly framework: Framework | undefined;
+  /** The rules by which all this was chosen, for the record of the release. */
+  readonly rules: number | undefined;
+  /** With `false`, the workspace dependencies are not built either. */
+  readonly build: BuildCommand | false | undefined;
+  /** These matter only if the build is not skipped. */
+  readonly buildWarnings: readonly string[];
   /** What runs on this machine after the build. */
   readonly buildSteps: readonly Step[];
   /** The lines of the release step. */
@@ -35,18 +44,17 @@ interface Choice {
   /** Whether `-entry` replaces the start script. */
   readonly hasEntry: boolean;
   readonly isLegacy: boolean;
+  readonly rules: number | undefined;
 }
 
 /** Combines the settings, the `Procfile` and the start script, in this order. */
-export function readCommands(project: Package, settings: PackageSettings, { hasEntry, isLegacy }: Choice): AppCommands {
-  const warnings: string[] = [];
-  const file = join(project.directory, 'Procfile');
-  const follows = existsSync(file) && (settings.procfile ?? !isLegacy);
-  if (existsSync(file) && !follows && settings.procfile === undefined)
-    warnings.push(
-      'the Procfile is not followed. To choose, set "procfile" to true or false under "steppe" in package.json',
-    );
-  const { web: ofProcfile, release: releaseOfProcfile, ...others } = follows ? readProcfile(file) : {};
+export function readCommands(
+  project: Package,
+  settings: PackageSettings,
+  { hasEntry, isLegacy, rules }: Choice,
+): AppCommands {
+  const procfile = readProcfile(project.directory, settings.procfile, isLegacy);
+  const { web: ofProcfile, release: releaseOfProcfile, ...others } = procfile.commands;
   // As on Heroku, the start script is the web process, unless the Procfile runs it as a worker.
   const script = readStart(project)?.steps.at(-1)?.text;
   const isWorkerOnly = Object.values(others).some(
@@ -65,53 +73,76 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
     typeof each === 'string' ? { name, run: each } : { name, ...each },
   );
   const lines = typeof release === 'string' ? [release] : [];
-  if (web === false) {
-    if (workers.length + Object.keys(cron).length === 0)
-      throw appError(
-        'APP_PROJECT_INVALID',
-        'With "web": false, the app needs "processes" or "cron" under "steppe" in package.json.',
-      );
-    return { hasWeb: false, start: undefined, buildSteps: [], release: lines, workers, cron, warnings };
-  }
+  if (web === false && workers.length + Object.keys(cron).length === 0)
+    throw appError(
+      'APP_PROJECT_INVALID',
+      'With "web": false, the app needs "processes" or "cron" under "steppe" in package.json.',
+    );
 
-  const start = readStart(project, web);
-  const earlier = sortEarlierSteps(
-    project,
-    start,
-    { ...settings, release },
-    hasEntry || (isLegacy && web === undefined),
-  );
+  const start = web === false ? undefined : readStart(project, web);
+  const last = start?.steps.at(-1);
+  const isCurrent = (rules ?? 0) >= BUILD_RULES;
+  const named = chooseBuild(project, settings.build, isCurrent);
+  const mayBeSite = isCurrent && web !== false && (start !== undefined || findMain(project) === undefined);
+  const framework =
+    (mayBeSite ? findSiteBuilder(project, last, stepsOfBuild(project, named)) : undefined) ?? findFramework(project);
+  const build = named ?? framework?.build;
+  const built = stepsOfBuild(project, build);
+  // What precedes a development server may be meant for development, such as the reset of a database.
+  const isSkipped =
+    hasEntry || (isLegacy && web === undefined) || (last !== undefined && isForDevelopment(framework, last));
+  const earlier = sortEarlierSteps(project, start, { ...settings, release }, { built, isSkipped });
   const all = [...lines, ...earlier.release];
   return {
-    hasWeb: true,
+    hasWeb: web !== false,
     start,
+    framework,
+    rules,
+    build,
+    buildWarnings:
+      settings.build === undefined
+        ? judgeBuildScripts(project, built, [...earlier.buildSteps, ...all.flatMap((line) => readLine(project, line))])
+        : [],
     buildSteps: earlier.buildSteps,
     // An operator in one line must not apply to the lines before it.
     release: all.map((line) => (all.length > 1 && /[|;]/.test(line) ? `(${line})` : line)),
     workers,
     cron,
-    warnings: [...warnings, ...earlier.warnings],
+    warnings: [...procfile.warnings, ...earlier.warnings, ...workers.flatMap((each) => judgeWorker(project, each))],
   };
 }
 
-/** Decides where the commands before the last one of a start script run. @param isReplaced - whether the script does not count */
+const judgeWorker = (project: Package, { name, run }: Worker): readonly string[] =>
+  readLine(project, run)
+    .slice(-1)
+    .flatMap((step) => judgeCommand(project, step, `the process "${name}"`, 'Run its module with node'));
+
+/** Decides where the commands before the last one of a start script run. */
 function sortEarlierSteps(
   project: Package,
   start: Start | undefined,
-  { release, volumes = {} }: PackageSettings,
-  isReplaced: boolean,
+  { release, build, volumes = {} }: PackageSettings,
+  { built, isSkipped }: { readonly built: readonly Step[]; readonly isSkipped: boolean },
 ): Pick<AppCommands, 'buildSteps' | 'release' | 'warnings'> {
-  const before = start?.steps.slice(0, -1).filter((step) => !isBuilt(project, step) && step.text !== release) ?? [];
-  // These may be meant for development, such as the reset of a database.
-  const isSkipped = isReplaced || (start !== undefined && isForDevelopment(project, start));
+  // The setting replaces the build script wherever that is called, but `heroku-postbuild` does not.
+  const isScriptDone =
+    build !== undefined || built.length === 0 || built.some(({ scripts }) => scripts.includes('build'));
+  const isBuilt = (step: Step): boolean =>
+    (isScriptDone && isOfBuildScript(project, step)) ||
+    built.some(
+      ({ text, directory, scripts }) =>
+        text === step.text && directory === step.directory && !/^(?:pre)?build$/.test(scripts[0] ?? ''),
+    );
+  const isLocal = (step: Step): boolean => writesFiles(step) || isOfBuildScript(project, step);
+  const before = start?.steps.slice(0, -1).filter((step) => !isBuilt(step) && step.text !== release) ?? [];
   const pathOf = (...parts: readonly string[]): string => `${posix.resolve('/project', ...parts)}/`;
   const usesVolume = ({ words = [], directory }: Step): boolean =>
     words
       .slice(1)
       .some((word) => Object.values(volumes).some((path) => pathOf(directory, word).startsWith(pathOf(path))));
   // `mkdir` may name other directories beside a volume, so it runs in both places.
-  const local = before.filter((step) => writesFiles(step) && (!usesVolume(step) || step.words?.[0] === 'mkdir'));
-  const remote = before.filter((step) => !writesFiles(step) || usesVolume(step));
+  const local = before.filter((step) => isLocal(step) && (!usesVolume(step) || step.words?.[0] === 'mkdir'));
+  const remote = before.filter((step) => !isLocal(step) || usesVolume(step));
   const describe = (steps: readonly Step[]): string => {
     const [script = ''] = steps[0]?.scripts ?? [];
     return `\`${steps.map(({ text }) => text).join(' && ')}\` of ${script.startsWith('pre') ? `the script "${script}"` : start?.subject}`;
@@ -135,20 +166,4 @@ function lineOf({ text, directory, env }: Step): string {
     ...(directory === '.' ? [] : [`cd ${shellWord(directory)}`]),
   ];
   return setUp.length === 0 ? text : `(${[...setUp, text].join(' && ')})`;
-}
-
-function readProcfile(file: string): Readonly<Record<string, string>> {
-  const lines = decodeText(readFileSync(file)).split(/\r\n?|\n/);
-  return Object.fromEntries(
-    lines.flatMap((line, at) => {
-      if (/^(?:#|\/\/|$)/.test(line.trim())) return [];
-      const [name = '', command = ''] = [
-        line.slice(0, Math.max(0, line.indexOf(':'))),
-        line.slice(line.indexOf(':') + 1),
-      ].map((each) => each.trim());
-      if (!PART_NAME.test(name) || command === '')
-        throw appError('APP_PROJECT_INVALID', `Error in ${file}, line ${at + 1}: expected NAME: command`);
-      return [[name, command]];
-    }),
-  );
 }

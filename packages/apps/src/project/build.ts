@@ -5,47 +5,60 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { appError } from '../errors.js';
 import { messagesTo, type Session } from '../events.js';
+import type { AppCommands } from './app-commands.js';
 import { chooseBuildValues } from './build-values.js';
-import { findFramework } from './frameworks.js';
 import { ancestorsOf, findPackageManager, type Installation } from './packages.js';
-import type { Step } from './start-script.js';
 
 interface BuildOptions extends Session {
   /** The values of the deployment. */
   readonly values: ReadonlyMap<string, string>;
   /** Those of them that the build may get. */
   readonly allowed: readonly string[];
-  /** Parts of the start script that write files. They run last. */
-  readonly steps: readonly Step[];
+  readonly commands: AppCommands;
   readonly environment: Environment;
 }
 
-/** Runs the `build` scripts of a project and its workspace dependencies. */
+/** Builds the workspace dependencies of a project, and then the project. */
 export async function runBuilds(
   { project, local }: Installation,
-  { values, allowed, steps, environment, ...session }: BuildOptions,
+  { values, allowed, commands, environment, ...session }: BuildOptions,
 ): Promise<void> {
-  const built = local.filter(({ manifest }) => Boolean(manifest.scripts['build']));
-  if (built.length + steps.length === 0) return;
-  const passed = chooseBuildValues(values, { allowed, framework: findFramework(project) }, { ...session, environment });
+  const { build, buildSteps: steps, buildWarnings, framework } = commands;
+  buildWarnings.forEach(messagesTo(session.report, 'warning'));
+  const builds = local.flatMap((each) => {
+    const ofDependency = build !== false && Boolean(each.manifest.scripts['build']) && { script: 'build' };
+    const command = each === project ? build : ofDependency;
+    return command === undefined || command === false ? [] : [{ command, cwd: each.directory }];
+  });
+  if (builds.length + steps.length === 0) return;
+  const passed = chooseBuildValues(values, { allowed, framework }, { ...session, environment });
   // pnpm would otherwise install first if it finds node_modules outdated.
   const env = { ...environment, ...Object.fromEntries(passed), pnpm_config_verify_deps_before_run: 'false' };
   const say = messagesTo(session.report, 'notice');
-  const path = environment['PATH'] ?? '';
+  // Windows spells it `Path`, and a copy of the environment no longer ignores the case.
+  const path = environment['PATH'] ?? environment['Path'] ?? '';
   const preferred = findPackageManager(project);
   // npm can run the scripts of their installations too.
   const isAbsent =
-    /^(?:yarn|bun)$/.test(preferred) && !path.split(delimiter).some((each) => existsSync(join(each, preferred)));
+    /^(?:yarn|bun)$/.test(preferred) &&
+    !path
+      .split(delimiter)
+      .some((each) => ['', '.exe', '.cmd'].some((ending) => existsSync(join(each, preferred + ending))));
   const manager = isAbsent ? 'npm' : preferred;
-  for (const { directory: cwd } of built) {
-    say(`Running \`${manager} run build\` in ${cwd}`);
-    await runBuild(manager, ['run', 'build'], { cwd, env, shell: process.platform === 'win32' }, session);
+  const runLine = (line: string, cwd: string): Promise<void> => {
+    const PATH = [...ancestorsOf(cwd).map((each) => join(each, 'node_modules/.bin')), path].join(delimiter);
+    return runBuild(line, [], { cwd, env: { ...env, PATH }, shell: true }, session);
+  };
+  for (const { command, cwd } of builds) {
+    const line = 'line' in command ? command.line : `${manager} run ${command.script}`;
+    say(`Running \`${line}\` in ${cwd}`);
+    // On Windows, package managers are batch files, which only a shell starts.
+    if ('line' in command || process.platform === 'win32') await runLine(line, cwd);
+    else await runBuild(manager, ['run', command.script], { cwd, env, shell: false }, session);
   }
   for (const { text, directory } of steps) {
     say(`Running \`${text}\` of the start script here, because it writes files`);
-    const cwd = join(project.directory, directory);
-    const PATH = [...ancestorsOf(cwd).map((each) => join(each, 'node_modules/.bin')), path].join(delimiter);
-    await runBuild(text, [], { cwd, env: { ...env, PATH }, shell: true }, session);
+    await runLine(text, join(project.directory, directory));
   }
 }
 

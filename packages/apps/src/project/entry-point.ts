@@ -1,7 +1,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { appError } from '../errors.js';
-import { findFramework, findOutput, type Framework } from './frameworks.js';
+import { IN_WORKSPACE, judgeCommand } from './development-servers.js';
+import { findFramework, findOutput, isLauncher, type Framework } from './frameworks.js';
 import {
   capitalized,
   findFile,
@@ -34,12 +35,13 @@ export interface Start {
 
 interface EntryOptions {
   readonly start?: Start | undefined;
+  readonly framework?: Framework | undefined;
   /** Whether the choices of 0.3.0 apply. */
   readonly isLegacy?: boolean;
 }
 
 const ADVICE = 'Name the file to run with -entry.';
-const IN_WORKSPACE = 'This is the root of a workspace. Name the directory of a package: steppe deploy DIRECTORY';
+const NAME_OUTPUT = 'Name the server to run, or the directory of the built site, with -entry';
 const DEFAULT_FILES = ['server.js', 'index.js', 'app.js', 'dist/server.js', 'dist/index.js', 'dist/main.js'];
 const SITES = ['dist', 'build', 'out', '_site', 'public'];
 const PLAIN = { args: [], env: {}, directory: '.', warnings: [], isSite: false, isBuiltServer: false, tools: [] };
@@ -53,11 +55,20 @@ export function readStart(project: Package, line?: string): Start | undefined {
 }
 
 /** Whether the command only develops or previews the app, so that what precedes it is not meant for production. */
-export const isForDevelopment = (project: Package, { steps }: Start): boolean => {
-  const [program = '', action = ''] = steps.at(-1)?.words ?? [];
-  const isLauncher = findFramework(project)?.launchers?.includes(program) === true;
-  return isLauncher && (!/^(?:start|preview)$/.test(action) || program === 'react-scripts');
-};
+export function isForDevelopment(framework: Framework | undefined, step: Step): boolean {
+  const [program = '', action = ''] = step.words ?? [];
+  return isLauncher(framework, step) && (!/^(?:start|preview)$/.test(action) || program === 'react-scripts');
+}
+
+/** `npm init` writes a `main` whether or not that file exists, and takes the configuration of Eleventy for it. */
+const mainFiles = ({ manifest }: Package): readonly string[] =>
+  [manifest.main, ...DEFAULT_FILES].filter((file) => !/^(?:$|\.eleventy\.|eleventy\.config\.)/.test(file));
+
+/** The module that runs if the project has no start command. */
+export const findMain = (project: Package): string | undefined =>
+  mainFiles(project)
+    .map((file) => findFile(project.directory, file))
+    .find((path) => path !== undefined);
 
 /** The directory in which the commands of a project run, relative to it. */
 export function commandDirectory(project: Package, isLegacy: boolean): string {
@@ -77,9 +88,8 @@ export function inDirectory(step: Step, directory: string): Step {
 export function findEntryPoint(
   project: Package,
   given?: string,
-  { start = readStart(project), isLegacy = false }: EntryOptions = {},
+  { start = readStart(project), framework = findFramework(project), isLegacy = false }: EntryOptions = {},
 ): EntryPoint {
-  const framework = findFramework(project);
   const entry = given === undefined ? chooseEntry(project, framework, { start, isLegacy }) : givenEntry(project, given);
   const server = findOutput(project, framework?.servers?.(project.directory));
   const needed = Object.entries(framework?.tools ?? {}).filter(([file]) => existsSync(join(project.directory, file)));
@@ -101,29 +111,28 @@ function chooseEntry(
   framework: Framework | undefined,
   { start, isLegacy = false }: EntryOptions,
 ): EntryPoint {
-  const { directory, manifest } = project;
+  const { directory } = project;
   const server = findOutput(project, framework?.servers?.(directory));
   const built = server === undefined ? undefined : { ...PLAIN, module: realpathSync(server) };
   const isStale = framework?.hasStaleSite?.(directory) === true;
-  const site = findSite(directory, framework?.site === undefined || isStale ? [] : [framework.site]);
+  const pages = typeof framework?.site === 'function' ? framework.site() : framework?.site;
+  const site = findSite(directory, pages === undefined || isStale ? [] : [pages]);
   const last = start?.steps.at(-1);
   if (start !== undefined && last !== undefined) {
-    const isLauncher = framework?.launchers?.includes(last.words?.[0] ?? '') === true;
-    const output = isLauncher && !isLegacy ? (built ?? site) : undefined;
+    const output = isLauncher(framework, last) && !isLegacy ? (built ?? site) : undefined;
     if (output !== undefined) return { ...output, env: last.env };
-    if (!isLegacy && isForDevelopment(project, start))
+    if (!isLegacy && isForDevelopment(framework, last))
       throw appError(
         'APP_PROJECT_INVALID',
-        `${capitalized(start.subject)} runs a development server. ${framework?.advice ?? ADVICE}`,
+        `${capitalized(start.subject)} runs a development server. ${framework?.advice ?? `${NAME_OUTPUT}.`}`,
       );
     const step = inDirectory(last, commandDirectory(project, isLegacy));
     const command = readNodeCommand(project, step, { subject: start.subject, keepsLauncher: isLegacy });
     if (command === undefined) throw appError('APP_PROJECT_INVALID', refusal(project, start.subject, step));
-    return { ...PLAIN, ...command, tools: findTools(project, [step]) };
+    const warnings = [...command.warnings, ...judgeCommand(project, step, start.subject, NAME_OUTPUT)];
+    return { ...PLAIN, ...command, warnings, tools: findTools(project, [step]) };
   }
-  // `npm init` writes a `main` whether or not that file exists.
-  const files = [manifest.main, ...DEFAULT_FILES].filter((file) => file !== '');
-  const module = files.map((file) => findFile(directory, file)).find((path) => path !== undefined);
+  const module = findMain(project);
   const main = module === undefined ? undefined : { ...PLAIN, module };
   const found = (isLegacy ? (main ?? built) : (built ?? main)) ?? site;
   if (found !== undefined) return found;
@@ -137,7 +146,7 @@ function chooseEntry(
   if (isWorkspaceRoot(directory)) throw appError('APP_PROJECT_INVALID', IN_WORKSPACE);
   throw appError(
     'APP_PROJECT_INVALID',
-    `package.json has no start script, and none of ${files.join(', ')} exists. ${ADVICE}`,
+    `package.json has no start script, and none of ${mainFiles(project).join(', ')} exists. ${ADVICE}`,
   );
 }
 

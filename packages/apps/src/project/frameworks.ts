@@ -3,7 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import { relativeName } from '../uploads/file-tree.js';
+import type { BuildCommand } from './build-choice.js';
 import { ancestorsOf, type Package } from './packages.js';
+import type { Step } from './start-script.js';
 
 /** What `steppe deploy` knows about a framework. Paths are relative to the project. */
 export interface Framework {
@@ -12,6 +14,8 @@ export interface Framework {
   readonly package: string;
   /** Its commands that only develop, preview or launch the app. The server or the site runs in their place. */
   readonly launchers?: readonly string[];
+  /** What builds a project that has no build script. */
+  readonly build?: BuildCommand;
   /** Where the build may write the server. */
   readonly servers?: (project: string) => readonly string[];
   /** Whether that server has all its dependencies with it. */
@@ -22,8 +26,8 @@ export interface Framework {
   readonly addressVariables?: readonly string[];
   /** The build copies the app here, and all its commands must run in that copy. */
   readonly directory?: string;
-  /** Where a build without a server writes its pages. */
-  readonly site?: string;
+  /** Where a build without a server writes its pages. A function is called after the build. */
+  readonly site?: string | (() => string | undefined);
   /** Whether the last build has not written that site, but has left an earlier one in place. */
   readonly hasStaleSite?: (project: string) => boolean;
   /** Whether that site has a file for each page, so that other paths are not found. */
@@ -131,8 +135,14 @@ const FRAMEWORKS: readonly Framework[] = [
   { name: 'Vite', package: 'vite', launchers: ['vite'], site: 'dist', assets: ['dist/assets'], publicPrefix: 'VITE_' },
 ];
 
-export const findFramework = ({ manifest }: Package): Framework | undefined =>
-  FRAMEWORKS.find((each) => each.package in manifest.dependencies || each.package in manifest.devDependencies);
+export const dependsOn = ({ manifest }: Package, framework: Framework): boolean =>
+  framework.package in manifest.dependencies || framework.package in manifest.devDependencies;
+
+export const findFramework = (project: Package): Framework | undefined =>
+  FRAMEWORKS.find((each) => dependsOn(project, each));
+
+export const isLauncher = (framework: Framework | undefined, { words }: Step): boolean =>
+  framework?.launchers?.includes(words?.[0] ?? '') === true;
 
 export const frameworkNamed = (name: string | undefined): Framework | undefined =>
   FRAMEWORKS.find((each) => each.name === name);

@@ -4,7 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import satisfies from 'semver/functions/satisfies.js';
 import { appError } from '../errors.js';
 import { commandsOf, findDeclared, findPackage, readPackage, type Package } from './packages.js';
-import type { Step } from './start-script.js';
+import { programOf, type Step } from './start-script.js';
 
 /** How to start a module without a shell or a package manager. */
 export interface NodeCommand {
@@ -46,7 +46,7 @@ export function readNodeCommand(project: Package, step: Step, reading: Reading):
     const args = words[0] === 'watch' ? ['--watch', ...words.slice(1)] : words;
     return { ...readOptions(project, { ...command, args }, reading), loader: tsx };
   }
-  const module = findProgram(project, program.replace(/^(?:\.\/)?node_modules\/\.bin\//, ''));
+  const module = findProgram(project, programOf(step));
   return module === undefined ? undefined : { ...command, module };
 }
 
@@ -81,11 +81,16 @@ function findTsx({ directory }: Package): string | undefined {
 
 /** The module behind a command of a dependency, such as `next`. */
 function findProgram(project: Package, program: string): string | undefined {
-  for (const path of findDeclared(project).values()) {
+  const declared = findDeclared(project);
+  for (const path of declared.values()) {
     const file = commandsOf(readPackage(path))[program];
     if (typeof file === 'string') return findFile(path, file);
   }
-  return undefined;
+  // npx also takes the name of a package that has one command.
+  const path = declared.get(program);
+  if (path === undefined) return undefined;
+  const [file, other] = new Set(Object.values(commandsOf(readPackage(path))));
+  return file === undefined || other !== undefined ? undefined : findFile(path, file);
 }
 
 /** The paths of the declared packages that commands name, as a program or as a module. */
@@ -93,7 +98,7 @@ export function findTools(project: Package, steps: readonly Pick<Step, 'text' | 
   const texts = steps.flatMap(({ text, env }) => [text, env['NODE_OPTIONS'] ?? '']);
   const words = texts
     .flatMap((text) => text.split(/[\s&|;()='"`]+/))
-    .map((word) => word.replace(/^(?:\.\/)?node_modules\/(?:\.bin\/)?/, ''));
+    .map((word) => programOf({ words: [word] }).replace(/^(?:\.\/)?node_modules\//, ''));
   return [...findDeclared(project)]
     .filter(([name, path]) => {
       const commands = commandsOf(readPackage(path));

@@ -1,11 +1,24 @@
 // As much of the shell's grammar as start scripts use.
 
+/** Cuts a line at a `#` that begins a word outside of quotes. */
+export function withoutComment(line: string): string {
+  let quote = '';
+  let previous = ' ';
+  for (const { 0: token, index } of line.matchAll(/\\?[^]/g)) {
+    if (token === quote) quote = '';
+    else if (quote === '' && /^["'`]$/.test(token)) quote = token;
+    else if (quote === '' && token === '#' && /^[\s;]$/.test(previous)) return line.slice(0, index).trimEnd();
+    previous = token;
+  }
+  return line.trimEnd();
+}
+
 /** Splits a script at each `&&` and `;` outside of quotes and parentheses. */
 export function splitCommands(script: string): readonly string[] {
   const commands = [''];
   let quote = '';
   let depth = 0;
-  for (const [token] of script.matchAll(/&&|\\?[^]/g)) {
+  for (const [token] of (script.includes('\n') ? script : withoutComment(script)).matchAll(/&&|\\?[^]/g)) {
     if (token === quote) quote = '';
     else if (quote === '' && /^["'`]$/.test(token)) quote = token;
     else if (quote === '' && /^[(){}]$/.test(token)) depth += '({'.includes(token) ? 1 : -1;

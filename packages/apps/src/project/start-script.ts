@@ -30,8 +30,11 @@ export const readScript = (project: Package, name: string): readonly Step[] =>
 export const readLine = (project: Package, line: string): readonly Step[] =>
   readSteps(project, line, { directory: '.', env: {}, scripts: [] }, true);
 
-/** Whether the build has already run it. */
-export const isBuilt = ({ manifest }: Package, { scripts, text }: Step): boolean =>
+/** The command or the package that it runs, without a path or a version. */
+export const programOf = ({ words }: Pick<Step, 'words'>): string =>
+  (words?.[0] ?? '').replace(/^(?:\.\/)?node_modules\/\.bin\//, '').replace(/(?<=\w)@[^@/]*$/, '');
+
+export const isOfBuildScript = ({ manifest }: Package, { scripts, text }: Step): boolean =>
   scripts.some((name) => /^(?:pre|post)?build$/.test(name)) ||
   splitCommands(manifest.scripts['build'] ?? '').includes(text);
 

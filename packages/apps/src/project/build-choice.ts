@@ -1,0 +1,50 @@
+import type { AppSpec } from '../record/app-spec.js';
+import type { Package } from './packages.js';
+import { readLine, readScript, type Step } from './start-script.js';
+
+/** A script of `package.json`, or a line for the shell. */
+export type BuildCommand = { readonly script: string } | { readonly line: string };
+
+/** From these rules on, `heroku-postbuild` and the site builders count. */
+export const BUILD_RULES = 3;
+const OF_HEROKU = 'heroku-postbuild';
+
+/** An app keeps the rules of its first release, until it leaves those of 0.3.0. `undefined` stands for those up to 0.4.0. */
+export function rulesAfter(earlier: AppSpec | undefined, isLegacy: boolean): number | undefined {
+  if (isLegacy) return undefined;
+  return earlier === undefined || earlier.isLegacy ? BUILD_RULES : earlier.rules;
+}
+
+/** The build that the project itself names. */
+export function chooseBuild(
+  { manifest: { scripts } }: Package,
+  setting: string | false | undefined,
+  followsHeroku: boolean,
+): BuildCommand | false | undefined {
+  if (setting !== undefined) return setting !== false && { line: setting };
+  const script = [...(followsHeroku ? [OF_HEROKU] : []), 'build'].find((name) => Boolean(scripts[name]));
+  return script === undefined ? undefined : { script };
+}
+
+export function stepsOfBuild(project: Package, build: BuildCommand | false | undefined): readonly Step[] {
+  if (build === undefined || build === false) return [];
+  return 'line' in build ? readLine(project, build.line) : readScript(project, build.script);
+}
+
+/** Names the scripts that look like the build, and have commands that do not run. */
+export function judgeBuildScripts(
+  project: Package,
+  build: readonly Step[],
+  others: readonly Step[],
+): readonly string[] {
+  const running = new Set([...build, ...others].map(({ text }) => text));
+  const isBuild = (name: string): boolean =>
+    /^(?:build|heroku-(?:prebuild|postbuild|cleanup))$/.test(name) ||
+    (build.length === 0 && name.split(/[:_-]/).includes('build') && !/docker|image|watch|dev/.test(name));
+  return Object.keys(project.manifest.scripts)
+    .filter((name) => isBuild(name) && readScript(project, name).some(({ text }) => !running.has(text)))
+    .map((name) => {
+      const reason = name === 'build' ? `, because "${OF_HEROKU}" takes its place` : '';
+      return `the script "${name}" is not run${reason}. To choose, set "build" under "steppe" in package.json to a command, such as "npm run ${name}", or to false`;
+    });
+}
