@@ -84,7 +84,7 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     entry,
     target,
     isLegacy,
-    commands: { cron },
+    commands: { cron, rules },
   } = build;
   const framework = build.framework?.publicPrefix === undefined ? undefined : build.framework.name;
   return {
@@ -99,6 +99,7 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     target,
     framework,
     isLegacy,
+    rules,
   };
 }
 

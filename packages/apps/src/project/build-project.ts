@@ -15,10 +15,10 @@ import { currentKeys, valuesAt } from '../record/stored-values.js';
 import { forgetDigests } from '../uploads/known-digests.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands } from './app-commands.js';
+import { rulesAfter } from './build-choice.js';
 import { runBuilds } from './build.js';
 import { readCommit } from './commit.js';
 import type { Start } from './entry-point.js';
-import { findFramework } from './frameworks.js';
 import { ensureIgnored } from './ignore-file.js';
 import { isFile } from './node-command.js';
 import { packageApp, type PackagedApp } from './package-app.js';
@@ -63,7 +63,8 @@ export async function buildProject(
   const { earlier, isLegacy } = findRules(app, project, request);
   const isNew = earlier === undefined;
   const entry = (chosen.entry ?? (chosen.web === undefined ? app.spec?.entry : '')) || undefined;
-  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, isLegacy });
+  const rules = rulesAfter(earlier, isLegacy);
+  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, isLegacy, rules });
   const domains = [chosen.domain ?? []].flat();
   if (domains.length > 0 && !commands.hasWeb) throw appError('APP_PROJECT_INVALID', 'A domain needs a web process.');
   const caveats: string[] = [];
@@ -78,7 +79,7 @@ export async function buildProject(
     { ...context, project, setting: chosen.node, isNew: isNew && !isStaged },
     addCaveat,
   );
-  const framework = findFramework(project);
+  const { framework } = commands;
   const values = given ?? valuesAt(app, currentKeys(app));
   const allowed = chosen.buildEnv ?? (isLegacy ? [] : ['*']);
   if (values === undefined && allowed.length > 0)
@@ -94,7 +95,7 @@ export async function buildProject(
       ...session,
       values: values ?? new Map(),
       allowed,
-      steps: commands.buildSteps,
+      commands,
       environment,
     });
 

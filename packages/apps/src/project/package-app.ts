@@ -3,7 +3,6 @@ import { dirname, join } from 'node:path';
 import { isWithin, relativeName, type Listing } from '../uploads/file-tree.js';
 import type { AppCommands, Worker } from './app-commands.js';
 import { commandDirectory, findEntryPoint, type EntryPoint } from './entry-point.js';
-import { findFramework } from './frameworks.js';
 import { findTools, type NodeCommand } from './node-command.js';
 import type { Installation, Package } from './packages.js';
 import { readWorker } from './release-tasks.js';
@@ -34,11 +33,11 @@ interface Choices {
 export function packageApp(installation: Installation, commands: AppCommands, choices: Choices): PackagedApp {
   const { project } = installation;
   const { isLegacy } = choices;
-  const framework = findFramework(project);
+  const { framework } = commands;
   const inProject = (path: string): string => join(project.directory, path);
   const directory = commandDirectory(project, isLegacy);
   const entry = commands.hasWeb
-    ? findEntryPoint(project, choices.entry, { start: commands.start, isLegacy })
+    ? findEntryPoint(project, choices.entry, { start: commands.start, framework, isLegacy })
     : undefined;
   const workers = commands.workers.map((each) => ({ ...each, command: readWorker(project, each, directory) }));
   const lines = [...commands.release, ...[...workers, ...Object.values(commands.cron)].map(({ run }) => run)];

@@ -76,6 +76,8 @@ export const APP_SPEC = v.object({
   framework: v.optional(v.string()),
   /** Whether the entry point and the files are chosen as 0.3.0 did. */
   isLegacy: v.boolean(),
+  /** The version of the rules that choose the build. Missing for an app that began with 0.4.0 or earlier. */
+  rules: v.optional(v.number()),
 });
 
 export type Strings = Readonly<Record<string, string>>;

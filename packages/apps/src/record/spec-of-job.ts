@@ -2,6 +2,7 @@ import type { Job, TaskGroup } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { domainsIn, withoutRouteTags } from '../ingress/routes.js';
 import { splitStored } from '../jobs/task-env.js';
+import { BUILD_RULES } from '../project/build-choice.js';
 import { CRON_TASKS } from '../project/package-settings.js';
 import type { AppSpec, Process } from './app-spec.js';
 import { META, taskOf } from './deployed-job.js';
@@ -61,6 +62,7 @@ export function specOfJob(job: Job): AppSpec {
     target: meta[META.target],
     framework: meta[META.framework],
     isLegacy: meta[META.rules] === undefined,
+    ...(Number(meta[META.rules]) >= BUILD_RULES && { rules: BUILD_RULES }),
   };
 }
 
