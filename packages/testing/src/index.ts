@@ -44,3 +44,4 @@ export { killProcessesIn, killProcessTrees, listProcesses, signalAll } from './p
 export { deferCleanup } from './cleanup.js';
 export { readTextArchives } from './text-archive.js';
 export { serveNodeMirror, writeNodeMirror } from './node-mirror.js';
+export { PackageRegistry } from './package-registry.js';

@@ -1,4 +1,4 @@
-import type { AllocationListStub } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type AllocationListStub } from '@steppe/api';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { readBody } from '@steppe/runtime/http/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
@@ -62,6 +62,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
       build = withCompiled({ ...build, uploads: [...build.uploads, upload] }, compilation, uploadSource(upload));
     } catch (error) {
       signal?.throwIfAborted();
+      if (isOutage(error)) throw error;
       // The next deployment tries again, and this must not stay as a failing job.
       await client.delete('/v1/job/{id}', { id, purge: true }).catch(() => undefined);
       const warnings = [
@@ -74,6 +75,12 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
   }
   return build;
 }
+
+/** It says nothing about the module, so it is no reason to deploy without that. */
+const isOutage = (error: unknown): boolean =>
+  error instanceof ConnectionFailed ||
+  (error instanceof UnexpectedResponse && error.status >= 500) ||
+  (error instanceof Error && isOutage(error.cause));
 
 async function startJob(session: Session, work: Work): Promise<void> {
   const { client } = session;

@@ -2,13 +2,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { findDeclared, isInstalled, readInstallation, type Installation, type Package } from '../project/packages.js';
+import { isInstalled, readInstallation, type Package } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
 import { linkText, listTree, readEntry, relativeName, type FileTree, type TreeEntry } from '../uploads/file-tree.js';
 import { loadsOn, readBinary, type NativeModule } from './native-modules.js';
 import { libcFamily, libcMinor, type NodeSystem } from './node-systems.js';
 import { namesPlatform } from './platform-names.js';
-import { fits, hasVariantFor } from './platform-packages.js';
+import { hasVariantFor } from './platform-packages.js';
+import type { FindOriginal } from './prebuilt-binaries.js';
 import type { ReleaseFiles } from './release-files.js';
 
 export interface Compilable extends NativeModule {
@@ -33,20 +34,8 @@ const COMPILER = /gyp|prebuild|cmake-js/;
 export function findCompilable(
   files: ReleaseFiles,
   modules: readonly NativeModule[],
-  declared: Installation,
+  findOriginal: FindOriginal,
 ): readonly Compilable[] {
-  const { project } = declared;
-  let all: readonly Package[] | undefined;
-  const findOriginal = (copy: Package): Package | undefined => {
-    const isSame = ({ manifest: { name, version } }: Package): boolean =>
-      name === copy.manifest.name && version === copy.manifest.version;
-    const known = [...declared.local, ...declared.installed];
-    return (
-      known.find(({ directory }) => directory === copy.directory) ??
-      known.find(isSame) ??
-      (all ??= readInstallation(project, [...findDeclared(project).values()]).installed).find(isSame)
-    );
-  };
   const hasGypFile = ({ directory }: Package): boolean => existsSync(join(directory, 'binding.gyp'));
   return [...files.packages.values()].flatMap((each) => {
     const { directory, manifest } = each;
@@ -55,7 +44,7 @@ export function findCompilable(
     const isShipped = files.at(join(directory, 'binding.gyp')) !== undefined;
     const isUnbuilt = isInstalled(directory) && (hasScript || (isShipped && manifest.gypfile !== false));
     if (module === undefined ? !isUnbuilt : namesPlatform(manifest.name) && !isShipped) return [];
-    const original = isShipped && !hasGypFile(each) ? each : (findOriginal(each) ?? each);
+    const original = findOriginal(each);
     if (!isShipped && !hasGypFile(original) && !(hasScript && module !== undefined)) return [];
     const binaries = module?.binaries.filter(({ isDeclared }) => isDeclared !== true) ?? [];
     return { name: manifest.name || directory, directory, binaries, original };
@@ -64,7 +53,7 @@ export function findCompilable(
 
 export function needsCompiling(files: ReleaseFiles, module: Compilable, system: NodeSystem): boolean {
   const own = { ...module.original, directory: module.directory };
-  return !loadsOn(module, system) && fits(own, system) && !hasVariantFor(files, own, system);
+  return !loadsOn(module, system) && !hasVariantFor(files, own, system);
 }
 
 /** The nodes that can load what is compiled for one. The oldest C library comes first, because later ones accept its binaries. */
@@ -100,6 +89,7 @@ export function planCompilation(
     isInstalled(directory) && existsSync(directory)
       ? listTree(directory, (path) => path === join(directory, 'node_modules')).entries
       : files.filesOf(directory);
+  // A package that was fetched for the nodes has its dependencies among the other fetched ones.
   const added = files.entries.filter((entry) => !existsSync(directory) && 'content' in entry && !own.includes(entry));
   const entries = [
     ...own.filter((entry) => entry.type === 'file' && !isBuilt(directory, entry)),

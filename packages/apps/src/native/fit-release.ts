@@ -1,5 +1,6 @@
 import type { Environment } from '@steppe/runtime/internal';
 import { packageFetcher } from '../downloads/package-archive.js';
+import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import type { Installation } from '../project/packages.js';
 import type { Release } from '../project/release.js';
@@ -11,9 +12,10 @@ import { findCompilable, needsCompiling, planCompilation, systemsLike, type Comp
 import { judgeModules } from './judge-modules.js';
 import { findNativeModules, runsOn } from './native-modules.js';
 import { listNodeGyp } from './node-gyp.js';
-import { assumedSystem, libcFamily, readSystems, type NodeSystem } from './node-systems.js';
+import { assumedSystem, libcFamily, readSystems, USUAL_PLATFORMS, type NodeSystem } from './node-systems.js';
 import type { OwnNode } from './own-node.js';
-import { exchangePackages } from './platform-packages.js';
+import { exchangePackages, fits } from './platform-packages.js';
+import { choosePrebuilt, originalFinder } from './prebuilt-binaries.js';
 import { ReleaseFiles } from './release-files.js';
 
 /** The constraints of a job. */
@@ -48,6 +50,7 @@ interface Subject {
   readonly environment: Environment;
 }
 
+const FETCHED = 'platform-packages';
 /** These tell install scripts whether and where to download binaries and headers. */
 const SCRIPT_SETTING = /^npm_config_(?:build_from_source|disturl|\w{1,100}_binary_host(?:_mirror)?)$/;
 
@@ -56,24 +59,32 @@ export async function fitRelease(session: Session, release: Release, subject: Su
   const { app, installation, targets, node, environment } = subject;
   const files = new ReleaseFiles(release);
   const ofNode = node && { platform: node.systems[0].platform, libc: libcFamily(node.systems[0].libc) };
+  const findOriginal = originalFinder(installation);
   const before = findNativeModules(files);
   const hasOptional = [...files.packages.values()].some(
     ({ manifest }) => Object.keys(manifest.optionalDependencies).length > 0,
   );
-  if (before.length === 0 && !hasOptional && findCompilable(files, before, installation).length === 0)
+  if (before.length === 0 && !hasOptional && findCompilable(files, before, findOriginal).length === 0)
     return { release, placement: ofNode ?? {}, warnings: [] };
 
   const systems = node?.systems ?? (await readSystems(session.client, targets, app));
   const isGuessed =
     systems.length === 0 && targets.isolation === 'sandbox' && !before.every((each) => runsOn(each, 'linux/*'));
   const fetchPackage = packageFetcher(installation.project, { ...session, environment });
-  const wanted = isGuessed ? ['linux/amd64', 'linux/arm64'].map(assumedSystem) : systems;
+  const wanted = isGuessed ? USUAL_PLATFORMS.map(assumedSystem) : systems;
   // They change rarely, but a job file of the user's would not name a further part.
-  const part = subject.isStaged ? 'app' : 'platform-packages';
+  const part = subject.isStaged ? 'app' : FETCHED;
   const failures = await exchangePackages({ files, systems: wanted, fetchPackage, part }, installation);
+  const hasFetched = app.spec?.runtime.artifacts.some(({ source }) => source.endsWith(`/${FETCHED}.tar.gz`)) === true;
+  // An outage of the registry must not replace a release that works.
+  if (failures.length > 0 && hasFetched && !files.release.parts.has(part))
+    throw appError('APP_DOWNLOAD_FAILED', `Nothing was deployed, because ${failures.join('; ')}`);
+  choosePrebuilt(files, wanted, findOriginal);
 
   const modules = findNativeModules(files);
-  const compilable = findCompilable(files, modules, installation);
+  const compilable = findCompilable(files, modules, findOriginal).filter(({ original }) =>
+    systems.every((each) => fits(original, each)),
+  );
   const lackedBy = (system: NodeSystem) => compilable.filter((each) => needsCompiling(files, each, system));
   const others = modules.filter(({ directory }) => !compilable.some((each) => each.directory === directory));
   // Nodes that can load everything as it is are preferred.

@@ -1,5 +1,5 @@
 import { hasLibc, isFor, loadsOn, runsOn, type NativeModule } from './native-modules.js';
-import { MAJORS, type NodeSystem } from './node-systems.js';
+import { MAJORS, USUAL_PLATFORMS, type NodeSystem } from './node-systems.js';
 
 interface Verdict {
   readonly warnings: readonly string[];
@@ -21,7 +21,8 @@ export function judgeModules(
     const built = [...new Set(module.binaries.map(({ platform }) => platform))].join(', ');
     const subject = `the native module ${module.name} is ${built === '' ? 'not built' : `built for ${built}`}`;
     if (others.length > 0) warnings.add(`${subject}, and will not load on nodes with ${others.join(', ')}`);
-    else if (systems.length === 0) warnings.add(`${subject}; the platforms of the nodes could not be read`);
+    else if (systems.length === 0 && !USUAL_PLATFORMS.every((platform) => runsOn(module, platform)))
+      warnings.add(`${subject}; the platforms of the nodes could not be read`);
     for (const problem of systems.flatMap((system) => findMismatch(module, system) ?? []))
       warnings.add(`the native module ${module.name} ${problem}`);
   }

@@ -14,6 +14,7 @@ export interface NodeSystem {
   readonly abi: number | undefined;
 }
 
+export const USUAL_PLATFORMS: readonly string[] = ['linux/amd64', 'linux/arm64'];
 /** The platform of a node costs a request. */
 const MAX_SAMPLED = 32;
 const NPM_NAMES: Readonly<Record<string, string>> = { win32: 'windows', x64: 'amd64', ia32: '386', ppc64: 'ppc64le' };

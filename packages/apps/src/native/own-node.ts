@@ -16,7 +16,7 @@ import { isFile } from '../project/node-command.js';
 import { ancestorsOf, isWorkspaceRoot, type Package } from '../project/packages.js';
 import type { Targets } from '../project/target-nodes.js';
 import type { AppState } from '../record/app-state.js';
-import { findUpload } from '../record/job-rights.js';
+import { findUpload } from '../uploads/earlier-upload.js';
 import { readEntry, type FileTree } from '../uploads/file-tree.js';
 import { abiOfVersion, assumedSystem, libcFamily, libcMinor, readSystems, type NodeSystem } from './node-systems.js';
 
@@ -154,7 +154,7 @@ async function getNode(session: Session, choice: Choice, wanted: string): Promis
     return { root, entries: await readArchive(readFileSync(path), root, isWanted) };
   };
   const name = `node-v${version}-${platform}`;
-  const files = (choice.isStaged ? undefined : findUpload(choice.app, name)) ?? (await read(isNeeded));
+  const files = (choice.isStaged ? undefined : await findUpload(session, choice.app, name)) ?? (await read(isNeeded));
   if (typeof files !== 'string' && !files.entries.some(({ path }) => path === join(root, 'bin/node')))
     throw appError('APP_DOWNLOAD_FAILED', `The archive ${name}.tar.gz has no bin/node.`);
   const abi = abiOfVersion(version) ?? abiOfHeader(await read((each) => each === 'include/node/node_version.h'));

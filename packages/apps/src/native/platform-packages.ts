@@ -65,13 +65,14 @@ export async function exchangePackages(exchange: Exchange, declared: Installatio
   const warnings = new Set<string>();
   const replaced: Package[] = [];
   for (const { owner, variants } of owners) {
-    // A build copies only what its output loads, and the user may have omitted optional dependencies.
-    const lacking = systems.filter((system) =>
-      variants.length === 0
-        ? installed.has(owner.directory) && isFromElsewhere(system)
-        : !variants.some((each) => fits(each, system) && namesPlatform(each.manifest.name)) &&
-          variants.some((each) => !fits(each, system)),
-    );
+    const lacking = systems.filter((system) => {
+      // A build copies only what its output loads, and the user may have omitted optional dependencies.
+      if (variants.length === 0) return installed.has(owner.directory) && isFromElsewhere(system);
+      // Older packages show their C library only in their names.
+      const names = namesFor(Object.keys(owner.manifest.optionalDependencies), system);
+      const serving = variants.filter((each) => fits(each, system) && names.includes(each.manifest.name));
+      return serving.length < variants.length && !serving.some(({ manifest }) => namesPlatform(manifest.name));
+    });
     if (lacking.length === 0) continue;
     try {
       const parent = variants[0]?.parent ?? join(owner.directory, 'node_modules');
@@ -86,7 +87,7 @@ export async function exchangePackages(exchange: Exchange, declared: Installatio
     }
   }
   for (const each of replaced.flatMap((variant) => [variant, ...variantsOf(files, variant).filter(isForeign)]))
-    files.remove(each);
+    files.remove(each.directory);
   return [...warnings];
 }
 

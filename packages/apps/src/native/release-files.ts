@@ -62,9 +62,9 @@ export class ReleaseFiles {
     }
   }
 
-  /** Removes a package, and the links to it. */
-  remove({ directory }: Package): void {
-    const isInside = (path: string): boolean => (path + sep).startsWith(directory + sep);
+  /** Removes a file or a directory, and the links to it. */
+  remove(removed: string): void {
+    const isInside = (path: string): boolean => (path + sep).startsWith(removed + sep);
     for (const entry of this.entries) {
       if (!isInside(entry.path) && !(entry.type === 'symlink' && isInside(entry.target))) continue;
       this.#entries.delete(entry.path);

@@ -8,10 +8,10 @@ import { withCompiled } from '../native/with-compiled.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { variablePath } from '../record/deployed-job.js';
-import { findUpload } from '../record/job-rights.js';
 import { checkSettings, settingsOf, type Settings } from '../record/settings.js';
 import { specOfJob } from '../record/spec-of-job.js';
 import { currentKeys, valuesAt } from '../record/stored-values.js';
+import { findUpload } from '../uploads/earlier-upload.js';
 import { forgetDigests } from '../uploads/known-digests.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands } from './app-commands.js';
@@ -137,7 +137,7 @@ export async function buildProject(
     forgetDigests: () => forgetDigests(environment),
   };
   for (const compilation of compiling?.compilations ?? []) {
-    const source = findUpload(app, compilation.name);
+    const source = await findUpload(session, app, compilation.name);
     if (source !== undefined) build = withCompiled(build, compilation, source);
   }
   return build;

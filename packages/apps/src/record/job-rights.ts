@@ -8,7 +8,6 @@ import { PART_NAME } from '../project/package-settings.js';
 import { isVolumeOf } from '../volumes/app-volumes.js';
 import { volumePrefix } from '../volumes/volume-names.js';
 import type { Artifact, Runtime, VolumeMount } from './app-spec.js';
-import { releaseAt, type AppState } from './app-state.js';
 import { taskOf } from './deployed-job.js';
 
 type Rights = Pick<Runtime, 'name' | 'scope' | 'isolation' | 'node' | 'artifacts' | 'storedKeys' | 'volumes'>;
@@ -22,16 +21,6 @@ export const rightsOf = (job: Job): Rights => ({
   storedKeys: splitStored(taskOf(job)?.Env).keys,
   volumes: ownVolumesOf(job),
 });
-
-/**
- * The source of a tree with this name that a version of the app has, and that the region therefore keeps. Only releases count,
- * because a deployment must undo edits of the job.
- */
-export const findUpload = ({ versions, record, isRecorded }: AppState, name: string): string | undefined =>
-  versions
-    .filter(({ Version }) => !isRecorded || (releaseAt(record, Version)?.Spec ?? null) !== null)
-    .flatMap(artifactsOf)
-    .find((each) => isUpload(each) && each.source.endsWith(`/${name}.tar.gz`))?.source;
 
 /** Checks a job from which cron tasks or commands are derived. @returns warnings @throws APP_REFUSED */
 export function requireDerivable(job: Job): readonly string[] {

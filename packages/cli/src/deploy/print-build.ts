@@ -7,7 +7,8 @@ const SHOWN_LINES = 3;
 
 /** Prints the events of a build. Unless a script fails or the user asks for more, only the end of its output is shown. */
 export async function printBuild<T>(io: CliIo, isVerbose: boolean, build: (report: Report) => Promise<T>): Promise<T> {
-  const print = eventPrinter(io, isVerbose);
+  // The standard output may be a job file.
+  const print = eventPrinter({ ...io, writeOut: io.writeError }, isVerbose);
   // Latin-1 keeps the bytes.
   let held = '';
   const release = (count: number): void => {
