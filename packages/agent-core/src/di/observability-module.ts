@@ -8,6 +8,7 @@ import { parseLogLevel } from '@steppe/runtime';
 import { LiveHeap } from '@steppe/runtime/internal';
 import { faultsCheck } from '../health/faults-check.js';
 import { HealthMonitor } from '../health/health-monitor.js';
+import { NodeProgramWatch } from '../health/node-program-watch.js';
 import { OpenFileCounter } from '../health/open-files.js';
 import { ProcessLimits } from '../health/process-limits.js';
 import { StuckMounts } from '../health/stuck-mounts.js';
@@ -76,6 +77,7 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
   provide(bind(StuckMounts), { clock: Clock, logger: namedLogger('agent') }, (deps) => new StuckMounts(deps));
   bind(Startable).toService(StuckMounts);
   bind(StatsSection).toService(StuckMounts);
+  provide(bind(Startable), { clock: Clock, logger: namedLogger('agent') }, (deps) => new NodeProgramWatch(deps));
   for (const role of ['server', 'client'] as const) {
     provide(bind(HealthCheck), { logger: namedLogger('agent') }, ({ logger }) => faultsCheck(role, logger));
     provide(bind(HealthCheck), { limits: ProcessLimits }, ({ limits }) => ({

@@ -52,6 +52,7 @@ export type { QuotaLimits, QuotaShare } from '../waiting/fair-quota.js';
 export { closeInheritableDescriptors } from '../program/inheritable-descriptors.js';
 export { spawnHelper } from '../program/spawn-helper.js';
 export { captureProgram, type Captured, type CaptureOptions } from '../program/capture-program.js';
+export { NodeProgram } from '../program/node-program.js';
 export { killGroup, runProgramSync, startProgram } from '../program/start-program.js';
 export { readAwsCredentials, type AwsCredentials } from '../files/aws-credentials.js';
 export { CONTRIBUTION_GUARD, type ContributionGuard } from '../contribution/guard.js';
