@@ -14,7 +14,8 @@ import {
 
 const { STEPPE_TEST_PROJECTS: parent = '', STEPPE_TEST_NODE: node = process.execPath } = process.env;
 const cluster = new InitCluster();
-const QUIET = 'DO_NOT_TRACK=1 NEXT_TELEMETRY_DISABLED=1 ASTRO_TELEMETRY_DISABLED=1 npm_config_update_notifier=false';
+const QUIET =
+  'DO_NOT_TRACK=1 NG_CLI_ANALYTICS=false NEXT_TELEMETRY_DISABLED=1 ASTRO_TELEMETRY_DISABLED=1 npm_config_update_notifier=false';
 // pnpm is that of this repository.
 const PATH = `PATH="${dirname(node)}:\${PATH#*:}"`;
 

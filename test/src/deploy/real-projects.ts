@@ -242,8 +242,56 @@ const workspace = (
 
 const YARN_4 = 'npx -y -p @yarnpkg/cli-dist@4.19.0 yarn install --no-immutable';
 
+const angular = (name: string, hasServer: boolean): RealProject => ({
+  name,
+  generator: `npx -y @angular/cli@22.3.0 new ${name} --defaults --minimal --ssr=${hasServer} --skip-git --skip-install`,
+  files: {},
+});
+
 /** Each is deployed and compared. */
 export const OTHER_PROJECTS: readonly RealProject[] = [
+  {
+    ...angular('angular', false),
+    // Angular has no server of its own for a built site.
+    start: 'npx vite preview --outDir dist/angular/browser --port $PORT',
+    paths: ['/', '/a/page/of/the/app'],
+  },
+  {
+    ...angular('angular-ssr', true),
+    start: 'npm run serve:ssr:angular-ssr',
+    values: 'NG_ALLOWED_HOSTS=localhost,10.0.0.21',
+  },
+  {
+    name: 'vitepress',
+    files: {
+      ...manifest(
+        'manual',
+        { 'docs:dev': 'vitepress dev docs', 'docs:build': 'vitepress build docs' },
+        {},
+        { devDependencies: { vitepress: '1.6.4' } },
+      ),
+      'docs/index.md': '# release-one',
+      'docs/guide.md': '# Guide',
+    },
+    start: 'npx vitepress preview docs --port $PORT',
+    paths: ['/', '/guide'],
+  },
+  {
+    name: 'eleventy',
+    files: {
+      ...manifest(
+        'blog',
+        { build: 'npx @11ty/eleventy', start: 'npx @11ty/eleventy --serve --quiet' },
+        {},
+        { devDependencies: { '@11ty/eleventy': '3.1.8' } },
+      ),
+      'eleventy.config.js': 'export default (config) => { config.setServerOptions({ liveReload: false }); };',
+      'index.md': '# release-one',
+      'about.md': '# About',
+    },
+    start: 'npm start -- --port=$PORT',
+    paths: ['/', '/about/'],
+  },
   {
     name: 'node-red',
     files: manifest('red', { start: 'node-red' }, { 'node-red': '5.0.7' }, { steppe: { volumes: { home: '~' } } }),
@@ -315,6 +363,7 @@ export function runWithRegistry(line: string, cwd: string, node: string): void {
     ...process.env,
     CI: '1',
     DO_NOT_TRACK: '1',
+    NG_CLI_ANALYTICS: 'false',
     YARN_NPM_REGISTRY_SERVER: registry,
     YARN_ENABLE_TELEMETRY: '0',
   };

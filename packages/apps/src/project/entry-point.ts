@@ -99,7 +99,9 @@ export function findEntryPoint(
   return { ...entry, isBuiltServer, tools: [...entry.tools, ...tools] };
 }
 
-function givenEntry({ directory }: Package, given: string): EntryPoint {
+function givenEntry({ directory }: Package, path: string): EntryPoint {
+  // The release remembers it, also for colleagues who do not use Windows.
+  const given = path.replaceAll('\\', '/');
   const site = findFile(directory, given) === undefined ? findSite(directory, [given]) : undefined;
   if (site !== undefined && dirname(site.module) === directory)
     throw appError('APP_PROJECT_INVALID', 'A site needs a directory of its own, because all files in it are public.');
