@@ -55,6 +55,8 @@ export interface FingerprintOptions {
    * with an address.
    */
   readonly networkInterface?: string;
+  /** The first of these that the interface has is its only default address of that family; default: none. */
+  readonly ownAddresses?: readonly string[];
   /** Whether IPv6 addresses come before IPv4 ones; default false. */
   readonly prefersIpv6?: boolean;
   /** Speed of the node's interface in Mbit/s; default 0: detected, or 1000 if unknown. */

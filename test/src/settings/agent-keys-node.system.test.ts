@@ -58,6 +58,15 @@ test('node_max_allocs blocks further allocations until one ends or is evicted', 
   expect(await node.json('/v1/job/second/allocations')).toMatchObject([{ DesiredStatus: 'evict' }]);
 });
 
+async function expectPortAt(node: ConfiguredAgent, HostIP: string): Promise<void> {
+  const Networks = [{ DynamicPorts: [{ Label: 'http' }] }];
+  await submit(node, 'web', { TaskGroups: [{ Name: 'g', Networks, Tasks: [shellTask('main', 'exec sleep 600')] }] });
+  await running(node, 'web');
+  expect(await node.json('/v1/allocations?resources=true')).toMatchObject([
+    { AllocatedResources: { Shared: { Ports: [{ HostIP }] } } },
+  ]);
+}
+
 const hasIpv6 = networkInterfaces()['lo']?.some(({ address }) => address === '::1') === true;
 
 const testWithIpv6 = skipUnless(test, hasIpv6, 'needs IPv6');
@@ -67,12 +76,12 @@ testWithIpv6.each([
   ['ipv6', '::1'],
 ])('with preferred_address_family = %s, ports get the address %s', async (family, HostIP) => {
   const node = await embedSingleNode(cluster, `client { preferred_address_family = "${family}" }`);
-  const Networks = [{ DynamicPorts: [{ Label: 'http' }] }];
-  await submit(node, 'web', { TaskGroups: [{ Name: 'g', Networks, Tasks: [shellTask('main', 'exec sleep 600')] }] });
-  await running(node, 'web');
-  expect(await node.json('/v1/allocations?resources=true')).toMatchObject([
-    { AllocatedResources: { Shared: { Ports: [{ HostIP }] } } },
-  ]);
+  await expectPortAt(node, HostIP);
+});
+
+testWithIpv6('with network.own_address, ports get the advertised address', async () => {
+  const text = 'advertise { http = "[::1]" } client { options { "network.own_address" = "true" } }';
+  await expectPortAt(await embedSingleNode(cluster, text), '::1');
 });
 
 test.each([

@@ -390,6 +390,7 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'the options for secret programs refuse an exposed program and an unlisted variable',
   ),
   node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
+  node('client.options', 'network.own_address', 'with network.own_address, ports get the advertised address'),
   node('client', 'preferred_address_family', 'with preferred_address_family = %s, ports get the address %s'),
   node('client', 'gc_volumes_on_node_gc', 'with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes'),
   node(

@@ -1,4 +1,5 @@
 import { Clock, provide, Random } from '@steppe/runtime/di';
+import { unbracketHost } from '@steppe/values/internal';
 import { ContainerModule } from 'inversify';
 import { execOptions, rawExecOptions, type CniOptions } from '@steppe/client';
 import {
@@ -21,7 +22,16 @@ import { JoinResolver } from '../join/join-resolver.js';
 import { QueryFinder } from '../join/query-finder.js';
 import { AgentAddresses, AgentHost, AgentIdentity } from './tokens.js';
 
-const prefersIpv6 = ({ client }: AgentConfig): boolean => client.preferredAddressFamily.toLowerCase() === 'ipv6';
+/** Behind NAT, no interface has the advertised address, but one has the bound one. */
+const ownAddressesOf = ({ client, advertise, bindAddr }: AgentConfig): readonly string[] =>
+  (client.options['network.own_address'] ?? 'false') !== 'false'
+    ? [unbracketHost(advertise.http.replace(/:\d+$/, '')), bindAddr]
+    : [];
+
+function prefersIpv6(config: AgentConfig): boolean {
+  const family = config.client.preferredAddressFamily.toLowerCase();
+  return family === '' ? ownAddressesOf(config)[0]?.includes(':') === true : family === 'ipv6';
+}
 
 /** Translates the configuration into the options of the client's packages. */
 export const clientOptionsModule = new ContainerModule(({ bind }) => {
@@ -33,6 +43,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     storageFolder: config.client.allocDir || config.dataDir || tmpdir(),
     networkInterface: config.client.networkInterface,
     prefersIpv6: prefersIpv6(config),
+    ownAddresses: ownAddressesOf(config),
     networkSpeed: config.client.networkSpeed,
     hostNetworks: config.client.hostNetwork,
     bridge: bridgeOf(config),

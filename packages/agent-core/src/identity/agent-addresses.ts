@@ -1,5 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import { joinHostPort } from '@steppe/values/internal';
+import { joinHostPort, unbracketHost } from '@steppe/values/internal';
 
 /** Addresses where other agents reach this one. */
 export class AgentAddresses {
@@ -46,5 +46,5 @@ export class AgentAddresses {
 /** @param text - `host:port`, IPv6 in brackets */
 function splitHostPort(text: string): { readonly host: string; readonly port: number } {
   const mark = text.lastIndexOf(':');
-  return { host: text.slice(0, mark).replace(/^\[|\]$/g, ''), port: Number(text.slice(mark + 1)) };
+  return { host: unbracketHost(text.slice(0, mark)), port: Number(text.slice(mark + 1)) };
 }

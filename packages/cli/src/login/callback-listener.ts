@@ -1,5 +1,5 @@
 import { abortable } from '@steppe/runtime/internal';
-import { escapeHtml } from '@steppe/values/internal';
+import { escapeHtml, unbracketHost } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { finished } from 'node:stream/promises';
@@ -36,7 +36,7 @@ export class CallbackListener implements Callback {
     const listener = new CallbackListener(address);
     try {
       if (address.host === 'localhost') await listener.#listenOnLoopback();
-      else await listener.#listen(address.host.replace(/^\[|\]$/g, ''));
+      else await listener.#listen(unbracketHost(address.host));
     } catch (error) {
       await listener.close(undefined);
       throw error;

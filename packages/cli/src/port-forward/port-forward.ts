@@ -1,6 +1,6 @@
 import { abortable, AbortScope, onAbort } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
-import { joinHostPort, withErrorPrefix } from '@steppe/values/internal';
+import { joinHostPort, withErrorPrefix, unbracketHost } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { createServer, isIP } from 'node:net';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
@@ -23,7 +23,8 @@ export const portForward = defineCommand({
   takes: '<allocation id or prefix> [<port>...]',
   help: 'Forwards local TCP ports to the declared ports of an allocation, by default to all. Name a port by its label or number; 8080:http also chooses the local port.',
   run: async ({ flags, args, io }) => {
-    const { job, group, bind: host = '127.0.0.1' } = flags;
+    const { job, group, bind = '127.0.0.1' } = flags;
+    const host = unbracketHost(bind);
     const name = job ?? args[0] ?? '';
     if (name === '') throw new UsageError('This command takes an allocation, or -job with a job');
     if (job === undefined && !/^[\da-f-]+$/i.test(name))

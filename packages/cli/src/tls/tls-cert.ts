@@ -1,5 +1,6 @@
 import { loadX509, newSerialNumber } from '@steppe/certificates/internal';
 import type { FlagTable } from '@steppe/values';
+import { unbracketHost } from '@steppe/values/internal';
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
@@ -44,8 +45,8 @@ export const tlsCertCreate = defineCommand({
     if (role === undefined || others.length > 0) throw new Error('Please provide either -server, -client, or -cli');
     const { region = 'global', domain = 'nomad', days } = flags;
     const { signLeaf, normalizeIp } = await loadX509();
-    const addresses = [...(flags['additional-ipaddress'] ?? []), ...(role === 'cli' ? [] : ['127.0.0.1'])].map(
-      normalizeIp,
+    const addresses = [...(flags['additional-ipaddress'] ?? []), ...(role === 'cli' ? [] : ['127.0.0.1'])].map((each) =>
+      normalizeIp(unbracketHost(each)),
     );
     const validity = daysFrom(new Date(), days, DEFAULT_DAYS);
     const [file, keyFile] = [`${region}-${role}-${domain}.pem`, `${region}-${role}-${domain}-key.pem`];

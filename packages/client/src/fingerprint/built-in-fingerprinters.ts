@@ -26,8 +26,14 @@ export const BUILT_IN_FINGERPRINTERS = {
     new StorageFingerprinter({ directory: storageFolder, diskTotalMb, diskFreeMb }),
   bridge: ({ bridge = {} }) => new BridgeFingerprinter(bridge),
   cni: ({ cni }, deps) => new CniFingerprinter(cni, deps),
-  network: ({ networkInterface = '', networkSpeed = 0, hostNetworks = [], prefersIpv6 = false }) =>
-    new NetworkFingerprinter({ interfaceName: networkInterface, speedMbits: networkSpeed, hostNetworks, prefersIpv6 }),
+  network: ({ networkInterface = '', networkSpeed = 0, hostNetworks = [], prefersIpv6 = false, ownAddresses = [] }) =>
+    new NetworkFingerprinter({
+      interfaceName: networkInterface,
+      speedMbits: networkSpeed,
+      hostNetworks,
+      prefersIpv6,
+      ownAddresses,
+    }),
   nomad: (options) => new NomadFingerprinter(options),
   host: () => new HostFingerprinter(),
 } as const satisfies Readonly<

@@ -1,5 +1,5 @@
 import type { HostNetwork, NodeAddress } from '@steppe/domain';
-import { BlockList, isIPv6 } from 'node:net';
+import { BlockList, isIPv6, SocketAddress } from 'node:net';
 
 /** An address of an interface, as `node:os` lists it. */
 export interface InterfaceAddress {
@@ -20,16 +20,29 @@ export function usableAddresses(
   return usable.toSorted((a, b) => Number(a.family === last) - Number(b.family === last));
 }
 
+/** The first of the wanted addresses that is in the list. An IPv6 address has many spellings. */
+export const findAddress = (
+  list: readonly InterfaceAddress[],
+  wanted: readonly string[],
+): InterfaceAddress | undefined =>
+  wanted
+    .map((address) => (isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address))
+    .flatMap((text) => list.filter(({ address }) => address === text))[0];
+
 /** Pairs each address of an interface with the host networks that it belongs to. */
 export function addressesWithAliases(
   device: string,
   addresses: readonly InterfaceAddress[],
-  { isMain, hostNetworks }: { readonly isMain: boolean; readonly hostNetworks: readonly HostNetwork[] },
+  {
+    defaults,
+    hostNetworks,
+  }: { readonly defaults: readonly InterfaceAddress[]; readonly hostNetworks: readonly HostNetwork[] },
 ): readonly NodeAddress[] {
   return addresses.flatMap(({ address, family }) => {
     const aliases = hostNetworks.filter((network) => isIn(network, device, address));
     // A configured network of that name adds addresses to the main interface's.
-    const isDefault = isMain && !aliases.some(({ name }) => name === DEFAULT);
+    const isDefault =
+      defaults.some((each) => each.address === address) && !aliases.some(({ name }) => name === DEFAULT);
     return [...aliases, ...(isDefault ? [{ name: DEFAULT, reservedPorts: '' }] : [])].map(
       ({ name, reservedPorts }): NodeAddress => ({
         family: family === 'IPv6' ? 'ipv6' : 'ipv4',

@@ -136,3 +136,19 @@ describe('network', () => {
     expect(attributes).toEqual({ 'unique.network.ip-address': '127.0.0.1' });
   });
 });
+
+test.each([
+  [{ ownAddresses: ['10.0.0.4'] }, ['10.0.0.4', 'fd00::3', 'fd00::4']],
+  [{ ownAddresses: ['198.51.100.1', '10.0.0.4'] }, ['10.0.0.4', 'fd00::3', 'fd00::4']],
+  [{ ownAddresses: ['FD00:0::4'], prefersIpv6: true }, ['fd00::4', '203.0.113.4', '10.0.0.4']],
+  [{ ownAddresses: ['10.0.0.4'], interfaceName: 'eth0' }, ['192.0.2.1']],
+])('with %j, ports can be on %j', async (options, expected) => {
+  const eth1 = ['203.0.113.4', '10.0.0.4', 'fd00::3', 'fd00::4'].map((each) => address(each));
+  expect(await fingerprint(options, {}, { eth0: [address('192.0.2.1')], eth1 })).toMatchObject({
+    attributes: { 'unique.network.ip-address': expected[0] },
+    resources: {
+      networks: expected.map((ip) => ({ ip })),
+      interfaces: [{ addresses: expected.map((each) => ({ alias: 'default', address: each })) }],
+    },
+  });
+});

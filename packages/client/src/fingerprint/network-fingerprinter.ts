@@ -2,7 +2,7 @@ import type { HostNetwork, NodeInterface } from '@steppe/domain';
 import { networkInterfaces } from 'node:os';
 import { clientError } from '../errors.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
-import { addressesWithAliases, usableAddresses, type InterfaceAddress } from './host-networks.js';
+import { addressesWithAliases, findAddress, usableAddresses, type InterfaceAddress } from './host-networks.js';
 import { readText, type TextReader } from '../host/text-reader.js';
 import { unlessAbsent } from './unless-absent.js';
 
@@ -15,6 +15,8 @@ export interface NetworkFingerprinterOptions {
   readonly hostNetworks?: readonly HostNetwork[];
   /** Whether IPv6 addresses come first; default false. */
   readonly prefersIpv6?: boolean;
+  /** The first of these that the interface has is its only default address of that family; default: none. */
+  readonly ownAddresses?: readonly string[];
 }
 
 type Interfaces = Readonly<Record<string, readonly InterfaceAddress[] | undefined>>;
@@ -36,17 +38,25 @@ export class NetworkFingerprinter implements Fingerprinter {
   readonly #speedMbits: number;
   readonly #hostNetworks: readonly HostNetwork[];
   readonly #prefersIpv6: boolean;
+  readonly #ownAddresses: readonly string[];
   readonly #interfaces: NonNullable<NetworkFingerprinterDeps['interfaces']>;
   readonly #read: TextReader;
 
   constructor(
-    { interfaceName = '', speedMbits = 0, hostNetworks = [], prefersIpv6 = false }: NetworkFingerprinterOptions = {},
+    {
+      interfaceName = '',
+      speedMbits = 0,
+      hostNetworks = [],
+      prefersIpv6 = false,
+      ownAddresses = [],
+    }: NetworkFingerprinterOptions = {},
     { interfaces = networkInterfaces, read = readText }: NetworkFingerprinterDeps = {},
   ) {
     this.#interfaceName = interfaceName;
     this.#speedMbits = speedMbits;
     this.#hostNetworks = hostNetworks;
     this.#prefersIpv6 = prefersIpv6;
+    this.#ownAddresses = ownAddresses;
     this.#interfaces = interfaces;
     this.#read = read;
   }
@@ -54,7 +64,10 @@ export class NetworkFingerprinter implements Fingerprinter {
   async fingerprint(): Promise<Fingerprint> {
     const interfaces = this.#interfaces();
     const device = this.#interfaceName || (await this.#chooseInterface(interfaces));
-    const addresses = usableAddresses(interfaces[device], this.#prefersIpv6);
+    const usable = usableAddresses(interfaces[device], this.#prefersIpv6);
+    const own = findAddress(usable, this.#ownAddresses);
+    // The other family stays, because bridge networks need IPv4.
+    const addresses = usable.filter((each) => each === own || each.family !== own?.family);
     const [first] = addresses;
     if (first === undefined) {
       throw clientError(
@@ -72,19 +85,23 @@ export class NetworkFingerprinter implements Fingerprinter {
           cidr: `${address}/${family === 'IPv6' ? 128 : 32}`,
           mbits,
         })),
-        interfaces: await this.#withAliases(interfaces, device),
+        interfaces: await this.#withAliases(interfaces, device, addresses),
       },
     };
   }
 
   /** The interfaces with addresses on which groups can reserve ports, the main one first. */
-  async #withAliases(interfaces: Interfaces, main: string): Promise<readonly NodeInterface[]> {
+  async #withAliases(
+    interfaces: Interfaces,
+    main: string,
+    defaults: readonly InterfaceAddress[],
+  ): Promise<readonly NodeInterface[]> {
     const hostNetworks = this.#hostNetworks;
     const devices = [main, ...Object.keys(interfaces).filter((device) => device !== main)];
     const found = await Promise.all(
       devices.map(async (device): Promise<NodeInterface> => {
         const known = interfaces[device] ?? [];
-        const options = { isMain: device === main, hostNetworks };
+        const options = { defaults: device === main ? defaults : [], hostNetworks };
         return {
           mode: 'host',
           device,
@@ -98,6 +115,10 @@ export class NetworkFingerprinter implements Fingerprinter {
   }
 
   async #chooseInterface(interfaces: Interfaces): Promise<string> {
+    const own = Object.keys(interfaces).find(
+      (name) => findAddress(interfaces[name] ?? [], this.#ownAddresses)?.internal === false,
+    );
+    if (own !== undefined) return own;
     const routed = defaultRouteDevice((await unlessAbsent(this.#read('/proc/net/route'))) ?? '');
     if (routed !== undefined && (interfaces[routed] ?? []).length > 0) return routed;
     const found = Object.entries(interfaces).find(([, addresses]) => addresses?.some(({ internal }) => !internal));

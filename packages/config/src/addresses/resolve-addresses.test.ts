@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Interfaces } from '@steppe/values';
+import { dnsServerSettings } from '../schema/discovery-settings.js';
 import { load } from '../testing/load.js';
 
 const server = (text: string, interfaces?: Interfaces) =>
@@ -65,4 +66,20 @@ describe('the advertised address', () => {
       'No private address found to advertise, please set advertise.http manually',
     );
   });
+});
+
+test('addresses may be in brackets', () => {
+  const config = server(`bind_addr = "[::]"
+    addresses { http = "[fd00::1] 127.0.0.1 [::1]" }
+    advertise { serf = "[fd00::2]" }
+    dns { address = "[::1]" recursors = ["[fd00::3]"] }`);
+  expect(config).toMatchObject({
+    addresses: { http: 'fd00::1 127.0.0.1 ::1', rpc: '::', serf: '::' },
+    advertise: { http: '[fd00::1]:4646', rpc: '10.1.2.3:4647', serf: '[fd00::2]:4648' },
+  });
+  expect(dnsServerSettings(config).address).toBe('::1');
+});
+
+test.each(['[fd00::1]:4646', '10.0.0.1:4646', '[fd00::1'])('no agent could listen on %s, so it is refused', (text) => {
+  expect(() => server(`bind_addr = "${text}"`)).toThrow('is not an address without a port');
 });

@@ -1,5 +1,5 @@
-import { privateAddress, type Interfaces } from '@steppe/values';
-import { joinHostPort } from '@steppe/values/internal';
+import { goQuote, privateAddress, type Interfaces } from '@steppe/values';
+import { joinHostPort, unbracketHost } from '@steppe/values/internal';
 import { isIPv6 } from 'node:net';
 import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
@@ -30,9 +30,16 @@ export function resolveExampleAddresses(config: AgentConfig): AgentConfig {
 
 function resolve(config: AgentConfig, interfaces: Interfaces, fallback: string): AgentConfig {
   const fill = (text: string, key: string): string => fillAddressTemplate(text, key, interfaces, fallback).trim();
-  const bindAddr = fill(config.bindAddr, 'bind_addr');
-  const bindOf = (name: 'http' | 'rpc' | 'serf'): string =>
-    fill(config.addresses[name], `addresses.${name}`) || bindAddr;
+  const fillHosts = (text: string, key: string): string => fill(text, key).replaceAll(/\S+/g, unbracketHost);
+  const bindAddr = fillHosts(config.bindAddr, 'bind_addr');
+  const bindOf = (name: 'http' | 'rpc' | 'serf'): string => {
+    const own = fillHosts(config.addresses[name], `addresses.${name}`);
+    const wrong = (own || bindAddr).split(/\s+/).find((host) => /[[\]]|^[^:]*:\d+$/.test(host));
+    // Client agents listen only for HTTP.
+    if (wrong === undefined || (name !== 'http' && !config.server.enabled)) return own || bindAddr;
+    const key = own === '' ? 'bind_addr' : `addresses.${name}`;
+    throw invalid(key, `${key}: ${goQuote(wrong)} is not an address without a port. The port is ports.${name}`);
+  };
   const addresses = { http: bindOf('http'), rpc: bindOf('rpc'), serf: bindOf('serf') };
   const advertiseOf = (name: 'http' | 'rpc' | 'serf'): string => {
     const given = fill(config.advertise[name], `advertise.${name}`);

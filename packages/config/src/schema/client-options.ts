@@ -16,6 +16,7 @@ export const CLIENT_OPTIONS: ReadonlySet<string> = new Set([
   'env.allowlist',
   'user.checked_drivers',
   'alloc_dir.mounts',
+  'network.own_address',
   'driver.raw_exec.enable',
   'secret_programs.check_owner',
   'secret_programs.env.allowlist',

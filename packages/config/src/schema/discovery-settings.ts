@@ -1,3 +1,4 @@
+import { unbracketHost } from '@steppe/values/internal';
 import { bool, defaultsOf, duration, int, nullableBool, secret, string, strings, type ConfigOf } from './field.js';
 
 /** The keys of the `service_discovery` block. */
@@ -37,4 +38,5 @@ export const dnsServerSettings = ({
 }): DnsServerSettings => ({
   ...defaultsOf(DNS_SETTINGS),
   ...dns,
+  ...(dns?.address !== undefined && { address: unbracketHost(dns.address) }),
 });

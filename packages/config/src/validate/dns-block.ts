@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import { unbracketHost } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { dnsServerSettings } from '../schema/discovery-settings.js';
@@ -9,7 +10,7 @@ const MAX_TTL_MS = 86_400_000;
 
 /** Parses an IP address with an optional port, such as `10.0.0.2` or `[fd00::2]:5353`; `undefined` for other text. */
 export function parseRecursor(text: string): { readonly host: string; readonly port: number } | undefined {
-  if (isIP(text) !== 0) return { host: text, port: 53 };
+  if (isIP(unbracketHost(text)) !== 0) return { host: unbracketHost(text), port: 53 };
   const [, ipv6, ipv4, digits] = /^(?:\[(.+)\]|([\d.]+)):(\d{1,5})$/.exec(text) ?? [];
   const [host, port] = [ipv6 ?? ipv4 ?? '', Number(digits)];
   return isIP(host) !== 0 && port > 0 && port <= 65_535 ? { host, port } : undefined;

@@ -7,16 +7,12 @@ const OWN_DIRECTORY = /^\/(alloc|local|secrets|tmp|proc|dev|sys)(\/|$)/;
 /** Warns about settings that restrict tasks less than their author probably expects. */
 export function taskOptionWarnings({ client: { options, chrootEnv } }: AgentConfig): readonly string[] {
   const warnings: string[] = [];
-  const { 'alloc_dir.mounts': mounts = 'true', 'user.checked_drivers': drivers = 'exec' } = options;
-  if (!['true', 'false'].includes(mounts)) {
-    warnings.push(`alloc_dir.mounts must be "true" or "false", so ${JSON.stringify(mounts)} counts as "true".`);
+  for (const key of ['alloc_dir.mounts', 'secret_programs.check_owner', 'network.own_address']) {
+    const { [key]: value = 'true' } = options;
+    if (!['true', 'false'].includes(value))
+      warnings.push(`${key} must be "true" or "false", so ${JSON.stringify(value)} counts as "true".`);
   }
-  const { 'secret_programs.check_owner': check = 'true' } = options;
-  if (!['true', 'false'].includes(check)) {
-    warnings.push(
-      `secret_programs.check_owner must be "true" or "false", so ${JSON.stringify(check)} counts as "true".`,
-    );
-  }
+  const { 'user.checked_drivers': drivers = 'exec' } = options;
   if (!drivers.split(',').some((name) => name.trim() === 'exec')) {
     warnings.push('user.checked_drivers does not name "exec", so its tasks can run as root.');
   }

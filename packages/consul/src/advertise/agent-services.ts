@@ -1,7 +1,7 @@
 import type { AgentAddresses } from '@steppe/agent-core';
 import type { AgentConfig, ConsulSettings } from '@steppe/config';
 import type { Member } from '@steppe/domain';
-import { joinHostPort } from '@steppe/values/internal';
+import { joinHostPort, unbracketHost } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 import { idPrefix, REGION_KEY, type PortTag, type Role } from '../agent-names.js';
 
@@ -150,6 +150,6 @@ const LOOPBACK_OF: ReadonlyMap<string, string> = new Map([
 function checkedAddress(tag: PortTag, advertised: Endpoint, { config, settings }: AdvertisedAgent): string {
   if (settings.checksUseAdvertise) return joinHostPort(advertised.host, advertised.port);
   const [first = ''] = config.addresses[tag].split(/\s+/);
-  const bound = first.replace(/^\[|\]$/g, '');
+  const bound = unbracketHost(first);
   return joinHostPort(LOOPBACK_OF.get(bound) ?? bound, config.ports[tag] || advertised.port);
 }

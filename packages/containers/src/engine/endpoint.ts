@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/values';
+import { unbracketHost } from '@steppe/values/internal';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { containersError } from '../errors.js';
@@ -57,7 +58,7 @@ export function engineEndpoint({ endpoint, tls }: EndpointSettings, context: End
     throw invalidEndpoint(text, 'TLS needs both a certificate and its key, or neither');
   }
   const target = {
-    host: host.replace(/^\[|\]$/g, ''),
+    host: unbracketHost(host),
     port: Number(port ?? (files === undefined ? PLAIN_PORT : TLS_PORT)),
   };
   return { text, target, tls: files, apiVersion };

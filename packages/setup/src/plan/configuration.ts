@@ -104,6 +104,9 @@ function clientBlock({ servers, device, nodePool, nodeClass }: Settings): string
   servers = ${quote(servers)}
 ${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network}
   options {
+    # Ports and services get this agent's address, even if its interface has others.
+    "network.own_address" = "true"
+
     # Tasks inherit only these variables from the agent.
     "env.allowlist" = "PATH,HOME,LANG,LANGUAGE,LC_*,TZ,JAVA_HOME,*_PROXY,*_proxy,SSL_CERT_*,NODE_EXTRA_CA_CERTS"
 

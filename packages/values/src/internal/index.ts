@@ -8,7 +8,7 @@ export { wildcardMatcher } from '../text/wildcard.js';
 export { escapeHtml } from '../text/escape-html.js';
 export { patternSize } from '../pattern/pattern-size.js';
 export { checkOptions } from '../options/check-options.js';
-export { bracketHost, joinHostPort } from '../addresses/host-port.js';
+export { bracketHost, joinHostPort, unbracketHost } from '../addresses/host-port.js';
 export { formatDurationMs } from '../time/go-duration.js';
 export { isObject } from '../types/is-object.js';
 export { describeIssue, isUnknownKey, locateIssue } from '../schema/config-schema.js';

@@ -223,6 +223,10 @@ export const CLIENT_SECTIONS: readonly Section[] = [
         'The [variables](../extending/secret-programs.md#jobs-are-untrusted) that jobs may pass to secret programs, separated by commas.',
         'all that are not reserved',
       ],
+      'network.own_address': [
+        '`"true"` gives ports [the address of the agent](../operating/nodes.md#networks-of-a-node), even if its interface has others.',
+        '`"false"`',
+      ],
       'alloc_dir.mounts': ['`"false"` keeps the agent from creating mounts, so `secrets/` is on disk.', '`"true"`'],
       'driver.raw_exec.enable': 'Older form of `enabled` in `plugin "raw_exec"`.',
       'docker.endpoint': olderDockerKey('endpoint'),
