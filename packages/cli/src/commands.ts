@@ -13,6 +13,7 @@ import { IMPORT_GROUP } from './import/commands.js';
 import { JOB_GROUP } from './job/commands.js';
 import { JOIN_TOKEN_GROUP } from './join-token/commands.js';
 import { LOGIN_GROUP } from './login/commands.js';
+import { MACHINE_GROUP } from './machine/commands.js';
 import { MONITOR_GROUP } from './monitor/commands.js';
 import { NAMESPACE_GROUP } from './namespace/commands.js';
 import { NODE_GROUP } from './node/commands.js';
@@ -52,6 +53,7 @@ const GROUPS: readonly CommandGroup[] = [
   IMPORT_GROUP,
   JOIN_TOKEN_GROUP,
   LOGIN_GROUP,
+  MACHINE_GROUP,
   MONITOR_GROUP,
   OPERATOR_GROUP,
   PLUGIN_GROUP,

@@ -15,7 +15,7 @@ export interface BaseSystem {
 export const SHELL_PORT = 'shell';
 
 const SUITE = 'bookworm';
-const PACKAGES = [
+const BOOT_PACKAGES = [
   'linux-image-cloud-amd64',
   'initramfs-tools',
   'busybox',
@@ -23,6 +23,8 @@ const PACKAGES = [
   'udev',
   'systemd',
   'systemd-sysv',
+];
+const USUAL_PACKAGES = [
   'dbus',
   'iproute2',
   'nftables',
@@ -78,14 +80,15 @@ const UNITS = {
 };
 
 /** Builds Debian with systemd and cgroup v2, once for each recipe. Needs root, and Debian's mirror. */
-export function baseSystem(): BaseSystem {
+export function baseSystem(added: readonly string[] = USUAL_PACKAGES): BaseSystem {
+  const packages = [...BOOT_PACKAGES, ...added];
   const cache = join(homedir(), '.cache', 'steppe', 'guest');
-  const recipe = JSON.stringify([SUITE, PACKAGES, EARLY_FILES, FILES, UNITS]);
+  const recipe = JSON.stringify([SUITE, packages, EARLY_FILES, FILES, UNITS]);
   const directory = join(cache, createHash('sha256').update(recipe).digest('hex').slice(0, 12));
   if (!existsSync(directory)) {
     const draft = `${directory}.new`;
     rmSync(draft, { recursive: true, force: true });
-    build(draft, join(cache, 'packages'));
+    build(draft, join(cache, 'packages'), packages);
     renameSync(draft, directory);
   }
   return filesIn(directory);
@@ -97,16 +100,17 @@ const filesIn = (directory: string): BaseSystem => ({
   disk: join(directory, 'disk.img'),
 });
 
-function build(directory: string, downloads: string): void {
+function build(directory: string, downloads: string, packages: readonly string[]): void {
   const root = join(directory, 'root');
   const { kernel, initrd, disk } = filesIn(directory);
   mkdirSync(downloads, { recursive: true });
   writeFiles(root, EARLY_FILES);
-  const options = ['--variant=minbase', `--cache-dir=${downloads}`, `--include=${PACKAGES.join(',')}`];
+  const options = ['--variant=minbase', `--cache-dir=${downloads}`, `--include=${packages.join(',')}`];
   // Its mounts and daemons end with these namespaces, even if it fails.
   execFileSync('unshare', ['--mount', '--pid', '--fork', '--kill-child', 'debootstrap', ...options, SUITE, root]);
   writeFiles(root, FILES);
   for (const [verb, units] of Object.entries(UNITS)) {
+    if (verb === 'disable' && !packages.includes('docker.io')) continue;
     execFileSync('chroot', [root, 'systemctl', '--root=/', '--quiet', verb, ...units]);
   }
   copyFileSync(join(root, 'vmlinuz'), kernel);

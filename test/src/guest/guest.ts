@@ -21,19 +21,29 @@ interface Session {
   readonly replies: AsyncIterator<string, undefined>;
 }
 
-/** A virtual machine with Debian, systemd and Node.js. Its network reaches nothing outside of it. */
+interface GuestOptions {
+  /** Besides those that it needs to boot. */
+  readonly packages?: readonly string[];
+  /** QEMU's `hostfwd` and `guestfwd` rules. */
+  readonly forwards?: readonly string[];
+}
+
+/** A virtual machine with Debian and systemd. Its network reaches nothing outside of it, except through forwards. */
 export class Guest {
-  readonly #base: BaseSystem = baseSystem();
+  readonly #base: BaseSystem;
+  readonly #network: readonly string[];
   readonly #directory = createTempDirectory();
   #session: Session | undefined;
   #lastScript: Promise<unknown> = Promise.resolve();
 
-  /** @param install - fills the directory that becomes `/usr/local` */
-  constructor(install: (prefix: string) => void) {
+  /** @param install - fills the directory that becomes `/usr/local`. Without it, the guest has no Node.js either */
+  constructor(install?: (prefix: string) => void, { packages, forwards = [] }: GuestOptions = {}) {
+    this.#base = baseSystem(packages);
+    this.#network = ['user,model=virtio-net-pci,restrict=on', ...forwards];
     const prefix = this.#file('local');
     mkdirSync(join(prefix, 'bin'), { recursive: true });
-    copyFileSync(process.execPath, join(prefix, 'bin', 'node'));
-    install(prefix);
+    if (install !== undefined) copyFileSync(process.execPath, join(prefix, 'bin', 'node'));
+    install?.(prefix);
     execFileSync('mkfs.ext4', ['-q', '-d', prefix, this.#file('local.img'), '1G']);
     execFileSync('cp', ['--sparse=always', this.#base.disk, this.#file('root.img')]);
   }
@@ -107,7 +117,7 @@ export class Guest {
       // Docker starts no container if the kernel has AppArmor and the system lacks its tools.
       ['-kernel', kernel, '-initrd', initrd, '-append', 'root=/dev/vda rw console=ttyS0 mitigations=off apparmor=0'],
       ['-drive', disk('root.img'), '-drive', disk('local.img')],
-      ['-nic', 'user,model=virtio-net-pci,restrict=on', '-serial', `file:${this.#file('console')}`],
+      ['-nic', this.#network.join(), '-serial', `file:${this.#file('console')}`],
       ['-device', 'virtio-serial', '-chardev', `socket,id=shell,path=${this.#file('shell')}`],
       ['-device', `virtserialport,chardev=shell,name=${SHELL_PORT}`],
     ].flat();

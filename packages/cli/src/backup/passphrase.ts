@@ -3,11 +3,11 @@ import { fileProblem } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
+import { Questions } from '../shared/questions.js';
 
 const VARIABLE = 'STEPPE_BACKUP_PASSPHRASE';
 /** A stolen file can be brute-forced offline. */
 const MIN_LENGTH = 12;
-const KEYS = { cancel: '\u0003\u0004', erase: '\b\u007F', clear: '\u0015', enter: '\r\n' };
 
 type Io = Pick<CliIo, 'environment' | 'terminal' | 'input' | 'writeError'>;
 
@@ -32,39 +32,17 @@ async function readFrom(file: string): Promise<string> {
 async function ask({ terminal, input, writeError }: Io, use: 'encrypt' | 'decrypt'): Promise<string> {
   if (terminal === undefined)
     throw new UsageError(`A backup needs a passphrase: pass -passphrase-file, or set ${VARIABLE}`);
-  const lines = readLines(input());
+  const questions = new Questions({ terminal, input, writeError });
   const prompt = async (question: string): Promise<string> => {
-    terminal.setRaw(true);
-    try {
-      writeError(question);
-      const line = await lines.next();
-      if (line.done === true) throw new Error('No passphrase was entered');
-      return line.value;
-    } finally {
-      terminal.setRaw(false);
-      writeError('\n');
-    }
+    const line = await questions.askSecret(question);
+    if (line === undefined) throw new Error('No passphrase was entered');
+    return line;
   };
   try {
     const passphrase = await prompt('Passphrase: ');
     if (use === 'encrypt' && (await prompt('Repeat it: ')) !== passphrase) throw new Error('The passphrases differ');
     return passphrase;
   } finally {
-    await lines.return();
-  }
-}
-
-/** Raw mode hides the input, but leaves its editing to us. */
-async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<string, void> {
-  const decoder = new TextDecoder();
-  const typed: string[] = [];
-  for await (const chunk of input) {
-    for (const key of decoder.decode(chunk, { stream: true })) {
-      if (KEYS.cancel.includes(key)) return;
-      if (KEYS.enter.includes(key)) yield typed.splice(0).join('');
-      else if (KEYS.erase.includes(key)) typed.pop();
-      else if (key === KEYS.clear) typed.length = 0;
-      else typed.push(key);
-    }
+    await questions.close();
   }
 }

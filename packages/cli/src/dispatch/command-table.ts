@@ -36,6 +36,8 @@ const NEWER_NAMES: ReadonlySet<string> = new Set([
   'ingress enable',
   'job logs',
   'leave',
+  'machine add',
+  'machine upgrade',
   'node evict',
   'port-forward',
   'tls ca rotate',

@@ -100,19 +100,23 @@ export const connectionImport = defineCommand({
       throw new Error(
         `${path === '-' ? 'The input' : path} is not the complete output of \`steppe connection export\`.`,
       );
-    const { file, backup } = importConnection(connection, io.environment);
-    io.writeOut(`Saved the connection to ${connection.address} in ${file}.\n`);
-    if (backup !== undefined)
-      io.writeOut(`The previous connection is now in ${backup}; copy that back to use it again.\n`);
-    if (connection.token === '')
-      io.writeOut('It has no token. If the cluster needs one, set NOMAD_TOKEN or run `steppe login -save`.\n');
-    for (const [name, value] of Object.entries(io.environment)) {
-      if (value && /^(?:STEPPE|NOMAD)_(?:ADDR|TOKEN|CACERT|CONNECTION)$/.test(name))
-        io.writeError(`Warning: ${name} takes precedence over the saved connection; unset it\n`);
-    }
+    saveConnection(connection, io);
     return 0;
   },
 });
+
+export function saveConnection(connection: PortableConnection, io: CliIo): void {
+  const { file, backup } = importConnection(connection, io.environment);
+  io.writeOut(`Saved the connection to ${connection.address} in ${file}.\n`);
+  if (backup !== undefined)
+    io.writeOut(`The previous connection is now in ${backup}; copy that back to use it again.\n`);
+  if (connection.token === '')
+    io.writeOut('It has no token. If the cluster needs one, set NOMAD_TOKEN or run `steppe login -save`.\n');
+  for (const [name, value] of Object.entries(io.environment)) {
+    if (value && /^(?:STEPPE|NOMAD)_(?:ADDR|TOKEN|CACERT|CONNECTION)$/.test(name))
+      io.writeError(`Warning: ${name} takes precedence over the saved connection; unset it\n`);
+  }
+}
 
 async function describeCluster(flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<Omit<PortableConnection, 'token'>> {
   const options = await findLiveConnection({ flags, io });

@@ -94,7 +94,7 @@ export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions
   };
 }
 
-const isAddressGiven = ({ flags, io }: ConnectionSource): boolean =>
+export const isAddressGiven = ({ flags, io }: ConnectionSource): boolean =>
   (flags.address || (io.environment['STEPPE_ADDR'] ?? io.environment['NOMAD_ADDR'] ?? '')) !== '';
 
 /** The saved connection if it has this address: its token must not go anywhere else. */

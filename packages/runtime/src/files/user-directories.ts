@@ -7,7 +7,7 @@ const DEFAULTS = { XDG_CACHE_HOME: '.cache', XDG_CONFIG_HOME: '.config', XDG_DAT
 
 /** Steppe's part of one of the user's XDG directories; `undefined` if the environment names no home. */
 export function userDirectory(variable: keyof typeof DEFAULTS, environment: Environment): string | undefined {
-  const { [variable]: base = '', HOME: home = '' } = environment;
+  const { [variable]: base = '', USERPROFILE: ofWindows = '', HOME: home = ofWindows } = environment;
   if (isAbsolute(base)) return join(base, 'steppe');
   return isAbsolute(home) ? join(home, DEFAULTS[variable], 'steppe') : undefined;
 }

@@ -9,8 +9,9 @@ import { isPresent, readIfPresent } from '../machine/files.js';
 import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
+import { isRemote } from '../plan/advice.js';
 import { formatEndpoint } from '../plan/endpoint.js';
-import { layoutOf } from '../plan/layout.js';
+import { layoutOf, type Layout } from '../plan/layout.js';
 import type { Backup } from '../restore/backup.js';
 import { prepareRestore } from '../restore/prepare-restore.js';
 import { restoreBackup, RETURN_ADVICE } from '../restore/restore-backup.js';
@@ -61,18 +62,26 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
     }
+    if (isRemote(host)) {
+      if (pending !== undefined) finishFounding(layout);
+      return;
+    }
     if (pending === undefined) {
       const roles = installation.settings.isSingle ? '-role=client`' : '-role=server` or `-role=client`';
       host.print(`\nTo add a machine, run \`steppe join-token create ${roles}.`);
     } else {
       const commands = await joinCommands(installation, administration, flags);
       // Last, so that an interrupted run is finished with the same output.
-      renameDurablySync(layout.pendingToken, layout.token);
-      rmSync(layout.bootstrapDigest, { force: true });
+      finishFounding(layout);
       host.print(`${commands}\n${backup ? `${RETURN_ADVICE}\n` : ''}${backupAdvice(installation)}`);
     }
     host.print(isSaved ? '\nTry: steppe status' : connectionVariables(installation));
   });
+}
+
+function finishFounding(layout: Layout): void {
+  renameDurablySync(layout.pendingToken, layout.token);
+  rmSync(layout.bootstrapDigest, { force: true });
 }
 
 const connect = ({ layout }: Installation, { api, token }: Administration, host: SetupHost): boolean =>

@@ -3,6 +3,7 @@ import { refusal, refuseIfAny, type Problem } from '../errors.js';
 import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
+import { isRemote } from '../plan/advice.js';
 import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
@@ -32,7 +33,7 @@ export async function joinCluster(flags: JoinFlags, args: readonly string[], hos
   await withLock(layout.configDir, host.clock, async () => {
     const installation = await enlist({ layout, flags, server, token }, host);
     finishJoin(installation, host);
-    if (installation.settings.hasAcls) host.print(TOKEN_ADVICE[token.role]);
+    if (installation.settings.hasAcls && !isRemote(host)) host.print(TOKEN_ADVICE[token.role]);
   });
 }
 

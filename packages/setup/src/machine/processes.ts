@@ -33,3 +33,6 @@ export function findProcessesIn(realPath: string, title: string): readonly numbe
     .filter((pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.startsWith(title))
     .map(Number);
 }
+
+/** The path has a remark if the file has since been deleted or replaced. */
+export const executableOf = (pid: string): string | undefined => attempt(() => readlinkSync(`/proc/${pid}/exe`));

@@ -1,10 +1,11 @@
 import { findExposure } from '@steppe/runtime/internal';
-import { chmodSync, chownSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { failure, type Problem } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
-import { UNIT_MARK, UNITS, unitText, unusablePrograms } from '../plan/units.js';
-import { createFile, isPresent, isPublic, readIfPresent } from './files.js';
+import { nodeOfUnit, PROGRAMS_DIR, UNIT_MARK, UNITS, unitText, unusablePrograms, withPrograms } from '../plan/units.js';
+import { createFile, isPresent, isPublic, readIfPresent, rewriteFile } from './files.js';
+import { executableOf } from './processes.js';
 import type { SetupHost } from './setup-host.js';
 
 const USER = 'steppe';
@@ -54,10 +55,60 @@ export function checkSystemd(
 export async function installUnits(layout: Layout, host: SetupHost): Promise<void> {
   if (layout.role === 'server') await admitUser(layout, host);
   for (const unit of UNITS[layout.role].filter((name) => !isPresent(installedFile(name)))) {
-    createFile(installedFile(unit), unitText(readFileSync(shippedFile(unit, host), 'utf8'), host.agent), 0o644);
+    createFile(
+      installedFile(unit),
+      unitText(readFileSync(shippedFile(unit, host), 'utf8'), unitCommand(layout, host)),
+      0o644,
+    );
     host.print(`Installed ${installedFile(unit)}.`);
   }
 }
+
+/** Replaces the paths in the units that are gone. An upgrade from a directory of `steppe machine` replaces all. */
+export async function updateUnits(layout: Layout, isUpgrade: boolean, host: SetupHost): Promise<void> {
+  let hasChanged = false;
+  for (const file of installedUnits(layout).filter(isOurs).map(installedFile)) {
+    if (!rewriteFile(file, updatedUnit(file, layout, isUpgrade, host))) continue;
+    host.print(`Updated ${file}.`);
+    hasChanged = true;
+  }
+  if (hasChanged) await mustRun(host, 'systemctl', 'daemon-reload');
+}
+
+/** Whether an upgrade would give the running agent this process's Node.js in place of another. */
+export async function runsOtherNode(layout: Layout, host: SetupHost): Promise<boolean> {
+  if (!isOurs(unitOf(layout))) return false;
+  const [own] = host.agent;
+  const next = nodeOfUnit(updatedUnit(installedFile(unitOf(layout)), layout, true, host));
+  const pid = await findUnitPid(layout, host);
+  return next !== undefined && pid !== undefined && leadsTo(next, own) && (executableOf(pid) ?? own) !== own;
+}
+
+export async function findUnitPid(layout: Layout, host: SetupHost): Promise<string | undefined> {
+  const shown = hasUnit(layout) ? await host.run('systemctl', 'show', '-p', 'MainPID', unitOf(layout)) : undefined;
+  return /^MainPID=([1-9]\d*)$/m.exec(shown?.output ?? '')?.[1];
+}
+
+const updatedUnit = (file: string, layout: Layout, isUpgrade: boolean, host: SetupHost): string =>
+  withPrograms(
+    readFileSync(file, 'utf8'),
+    unitCommand(layout, host),
+    (path, replacement) => (!existsSync(path) || (isUpgrade && isVersioned(host))) && isUsable(layout, replacement),
+  );
+
+/** Prefers a link to Node.js, which outlasts the directory of one version. */
+function unitCommand(layout: Layout, host: SetupHost): readonly string[] {
+  const [node, ...program] = host.agent;
+  const directories = isVersioned(host) ? [] : (host.environment['PATH'] ?? '').split(':');
+  // Version managers keep the links of one shell in /run.
+  const links = directories.filter((path) => /^\/(?:usr|opt)\//.test(path)).map((path) => join(path, 'node'));
+  return [links.find((link) => leadsTo(link, node) && isUsable(layout, link)) ?? node, ...program];
+}
+
+const isVersioned = ({ agent }: SetupHost): boolean => agent[1].startsWith(`${PROGRAMS_DIR}/versions/`);
+const leadsTo = (path: string, target: string): boolean => existsSync(path) && realpathSync(path) === target;
+const isUsable = ({ role }: Layout, path: string): boolean =>
+  unusablePrograms(role, [path, realpathSync(path)], { isPublic, exposureOf: findExposure }).length === 0;
 
 export async function startUnit(layout: Layout, host: SetupHost): Promise<void> {
   await mustRun(host, 'systemctl', 'daemon-reload');
@@ -66,6 +117,8 @@ export async function startUnit(layout: Layout, host: SetupHost): Promise<void> 
 }
 
 export async function restartUnit(layout: Layout, host: SetupHost): Promise<void> {
+  // An interrupted run may have changed the unit.
+  await mustRun(host, 'systemctl', 'daemon-reload');
   const { isOk, output } = await host.run('systemctl', 'restart', unitOf(layout));
   if (!isOk)
     throw failure(`The unit ${unitOf(layout)} did not restart: ${output}\n\n${await readUnitLog(layout, host)}`);

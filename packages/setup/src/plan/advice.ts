@@ -23,3 +23,6 @@ export const evictionRemedy = (invocation: Invocation): string =>
 
 export const copyRemedy = (invocation: Invocation): string =>
   `If this machine is a copy, run \`${commandLine(invocation, 'join -new-machine')} ADDRESS TOKEN\`, with -name if it has kept the host name.\nTo use it instead of the other one, turn that off, and run \`${commandLine(invocation, 'start')}\`. It lacks what that one has written since the copy, and allocations may be replaced.`;
+
+/** Whether `steppe machine` runs the command. Its user sits at a workstation, and needs no tokens in the output. */
+export const isRemote = ({ environment }: SetupHost): boolean => environment['STEPPE_OVER_SSH'] === '1';

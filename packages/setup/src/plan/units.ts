@@ -8,6 +8,9 @@ export const UNITS = {
   client: ['steppe-worker', 'steppe-tasks'],
 } as const satisfies Record<AgentRole, readonly string[]>;
 
+/** Where `steppe machine` keeps a directory for each version. It is below `/usr`, which sandboxes can see. */
+export const PROGRAMS_DIR = '/usr/local/lib/steppe';
+
 /** The first line of the units that these commands have installed. */
 export const UNIT_MARK = '# Installed by `steppe init` or `steppe join`, which keep your changes.\n';
 
@@ -24,6 +27,23 @@ interface ProgramAccess {
 /** A shipped unit with the command line that starts an agent on this machine. */
 export const unitText = (shipped: string, agent: readonly string[]): string =>
   UNIT_MARK + shipped.replaceAll(/^(Exec\w+=)\/usr\/local\/bin\/steppe(?: agent|-worker)/gm, `$1${agent.join(' ')}`);
+
+/** Node.js, the flags that a user may have given it, and the program. */
+const COMMAND = /^(Exec(?:Start|Stop)=)(\/\S+\/node[\w.-]{0,16})((?: -\S+)*) (\/\S+\/main\.mjs(?: agent)?)(?= -)/gm;
+
+/** The Node.js of a unit, unless the user has given it another kind of command. */
+export const nodeOfUnit = (text: string): string | undefined => [...text.matchAll(COMMAND)][0]?.[2];
+
+/** Gives a unit the agent's Node.js or program in place of an outdated one, and keeps all else. */
+export const withPrograms = (
+  text: string,
+  [node = '', ...program]: readonly string[],
+  isOutdated: (path: string, replacement: string) => boolean,
+): string =>
+  text.replaceAll(COMMAND, (...[, key = '', oldNode = '', flags = '', oldProgram = '']: string[]) => {
+    const isProgramOutdated = isOutdated(oldProgram.replace(' agent', ''), program[0] ?? '');
+    return `${key}${isOutdated(oldNode, node) ? node : oldNode}${flags} ${isProgramOutdated ? program.join(' ') : oldProgram}`;
+  });
 
 /** Whoever can replace a program gets root from a client's unit, and the key of the CA from a server's. */
 export function unusablePrograms(

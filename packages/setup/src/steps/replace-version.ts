@@ -9,8 +9,8 @@ import { failure } from '../errors.js';
 import { restartBackground } from '../machine/background.js';
 import { readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { restartUnit, unitOf } from '../machine/systemd.js';
-import { commandLine, invocationOf } from '../plan/advice.js';
+import { restartUnit, runsOtherNode, unitOf, updateUnits } from '../machine/systemd.js';
+import { commandLine, invocationOf, isRemote } from '../plan/advice.js';
 import type { Runner, UpgradeOptions } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
 import { ownApi, type Installation } from './installation.js';
@@ -26,18 +26,26 @@ const versionOf = (installation: Installation): Promise<string | undefined> =>
     return { status, header: (name) => headers?.[name] };
   });
 
-/** Restarts a running agent if it has another version than this program. Its tasks keep running. @throws SETUP_FAILED */
+/**
+ * Restarts a running agent if it has another version than this program, or for an upgrade another Node.js. Its tasks keep running.
+ * @throws SETUP_FAILED
+ */
 export async function replaceOtherVersion(
   installation: Installation,
   runner: Runner,
-  { force = false, isChecked = false, waitMs = DEFAULT_WAIT_MS }: UpgradeOptions,
+  upgrade: UpgradeOptions | undefined,
   host: SetupHost,
 ): Promise<void> {
   const { layout, settings } = installation;
-  const running = await versionOf(installation);
-  if (running === undefined || running === host.version) return;
-  const differs = `The ${layout.role} ${settings.name} runs version ${running}, and this program is ${host.version}.`;
-  const forced = commandLine(invocationOf(layout, host), 'upgrade -force');
+  const running = (await versionOf(installation)) ?? host.version;
+  const { force = false, isChecked = false, waitMs = DEFAULT_WAIT_MS } = upgrade ?? {};
+  const hasOtherNode = upgrade !== undefined && runner === 'systemd' && (await runsOtherNode(layout, host));
+  if (running === host.version && !hasOtherNode) return;
+  const differs =
+    running === host.version
+      ? `The ${layout.role} ${settings.name} runs from another installation of Steppe or Node.js.`
+      : `The ${layout.role} ${settings.name} runs version ${running}, and this program is ${host.version}.`;
+  const forced = commandLine(invocationOf(layout, host), `${isRemote(host) ? 'machine ' : ''}upgrade -force`);
   if (runner === 'other')
     throw failure(`${differs}\nIt was started by other means: restart it with this program, and repeat this command.`);
   if (!force && compareVersionTexts(running, host.version) > 0)
@@ -57,6 +65,7 @@ export async function replaceOtherVersion(
       `It was not restarted, because the region cannot spare it: ${problem}.\nRepeat this command when the other servers are healthy. \`${forced}\` accepts a short outage instead.`,
     );
   }
+  await updateUnits(layout, true, host);
   host.print(`Restarting the ${layout.role} ...`);
   await (runner === 'systemd' ? restartUnit : restartBackground)(layout, host);
 }

@@ -13,8 +13,16 @@ import { awaitRejoin } from '../leave/ask-agent.js';
 import { readBackgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
-import { installUnits, isUnitActive, reloadUnit, startUnit, readUnitLog, unitOf } from '../machine/systemd.js';
-import { commandLine, copyRemedy, evictionRemedy, invocationOf } from '../plan/advice.js';
+import {
+  installUnits,
+  isUnitActive,
+  reloadUnit,
+  startUnit,
+  readUnitLog,
+  unitOf,
+  updateUnits,
+} from '../machine/systemd.js';
+import { commandLine, copyRemedy, evictionRemedy, invocationOf, isRemote } from '../plan/advice.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan/start-plan.js';
@@ -43,10 +51,11 @@ const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Pro
 /** Starts the agent unless it runs, and waits until its region sees it. @throws SETUP_FAILED with the cause from its log */
 export async function startAgent(installation: Installation, facts: StartFacts, host: SetupHost): Promise<void> {
   const { layout, settings } = installation;
-  const { running, wantsStart, wantsSystemd, upgrade = {} } = facts;
+  const { running, wantsStart, wantsSystemd, upgrade } = facts;
   // A move from the background to systemd restarts the agent anyway.
   if (running !== undefined && wantsStart && (running === 'systemd' || !wantsSystemd))
     await replaceOtherVersion(installation, running, upgrade, host);
+  await updateUnits(layout, upgrade !== undefined, host);
   for (const step of startPlan(facts)) await STEPS[step](layout, host);
   const runner = facts.wantsSystemd ? 'systemd' : (facts.running ?? 'background');
   if (runner === 'other' && facts.hasNewCertificate)
@@ -74,7 +83,7 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
     host.print(
       '  It has no vote yet. Keep the other servers running until `steppe operator raft list-peers` shows it as a voter.',
     );
-  if (runner === 'systemd')
+  if (runner === 'systemd' && !isRemote(host))
     host.print(`  Log:  journalctl -u ${unitOf(layout)}\n  Stop: systemctl stop ${unitOf(layout)}`);
   if (runner === 'background') {
     host.print(`  Log:  ${layout.log}\n  Stop: kill $(cat ${shellWord(layout.pid)})`);

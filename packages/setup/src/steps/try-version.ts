@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SetupHost } from '../machine/setup-host.js';
-import { hasUnit, unitOf } from '../machine/systemd.js';
+import { findUnitPid } from '../machine/systemd.js';
 import { agentEnvironment } from '../plan/agent-environment.js';
 import type { Layout } from '../plan/layout.js';
 
@@ -52,8 +52,7 @@ export async function tryVersion({ paths, dataDir, layout }: Candidate, host: Se
 
 /** The variables that the agent gets at its next start. A unit may set any, so its running process tells best. */
 async function readAgentEnvironment(layout: Layout, host: SetupHost): Promise<SetupHost['environment']> {
-  const shown = hasUnit(layout) ? await host.run('systemctl', 'show', '-p', 'MainPID', unitOf(layout)) : undefined;
-  const pid = /^MainPID=([1-9]\d*)$/m.exec(shown?.output ?? '')?.[1];
+  const pid = await findUnitPid(layout, host);
   const text = pid === undefined ? undefined : await readFile(`/proc/${pid}/environ`, 'utf8').catch(() => undefined);
   if (text === undefined) return agentEnvironment(host.environment).env;
   const pairs = text.split('\0').filter((pair) => pair.includes('=') && !pair.startsWith('NOTIFY_SOCKET='));

@@ -1,0 +1,70 @@
+import { BUILD } from '@steppe/agent-core';
+import type { ApiClient } from '@steppe/api';
+import { certificatesIn } from '@steppe/certificates/internal';
+import { SystemClock } from '@steppe/runtime';
+import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
+import { savedConnection } from '@steppe/setup';
+import { rememberMachine } from '@steppe/setup/internal';
+import { joinHostPort } from '@steppe/values/internal';
+import { readFileSync } from 'node:fs';
+import { warnTo } from '../app/event-printer.js';
+import { onlyCertificates, saveConnection } from '../setup/connection.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { readFacts, type MachineFacts } from './machine-facts.js';
+import type { Machine } from './machines.js';
+
+/** Whether a machine trusts a CA in this file. */
+export function sharesCa({ ca }: MachineFacts, file = ''): boolean {
+  const trusted = onlyCertificates(ca);
+  return file !== '' && certificatesIn(readFileSync(file, 'utf8')).some((each) => trusted.includes(String(each)));
+}
+
+/** Lists a machine in the saved connection, unless that is for another cluster. */
+export function remember({ destination, facts }: Machine, { environment }: CliIo): void {
+  if (sharesCa(facts, savedConnection(environment)?.caCert)) rememberMachine(destination, environment);
+}
+
+/** The live servers of the region whose version is not that of this program. */
+export async function listOtherVersions(client: ApiClient): Promise<readonly { name: string; version: string }[]> {
+  const { Members, ServerRegion } = await client.get('/v1/agent/members');
+  return Members.filter(({ Status, Tags }) => Status === 'alive' && Tags?.['region'] === ServerRegion)
+    .map(({ Name, Tags }) => ({ name: Name, version: Tags?.['build']?.split('+steppe.')[1] ?? '' }))
+    .filter(({ version }) => version !== BUILD.steppeVersion);
+}
+
+/** The version of Node.js on a node, if there is one and the token may read it. */
+export async function findNodeVersion(client: ApiClient): Promise<string | undefined> {
+  const nodes = await client.get('/v1/nodes').catch(() => []);
+  const ready = nodes.filter(({ Status }) => Status === 'ready');
+  return ready.flatMap(({ Drivers }) => Drivers?.['node']?.Attributes?.['driver.node.version'] ?? [])[0];
+}
+
+/** Saves the connection to a first server. Its CA and token come over SSH, so the host key vouches for them. */
+export async function connectTo({ shell }: Machine, io: CliIo): Promise<void> {
+  const facts = await readFacts(shell);
+  const saved = savedConnection(io.environment);
+  if (facts.server === undefined || (sharesCa(facts, saved?.caCert) && saved?.token !== '')) return;
+  const { address, httpPort, region } = facts.server;
+  const token = await shell.run('read the management token', 'cat /etc/steppe/server-keys/management.token');
+  const [ca, tlsServerName] = [onlyCertificates(facts.ca), `server.${region}.nomad`];
+  const urlOf = (host: string): string => `https://${joinHostPort(host, httpPort)}`;
+  const tryHost = async (host: string): Promise<string> => {
+    const request = {
+      url: new URL('/v1/agent/health', urlOf(host)),
+      tls: clientTls({ ca, serverName: tlsServerName }),
+    };
+    await httpRequest(request, { clock: new SystemClock(), timeoutMs: 10_000, maxBytes: 65_536 });
+    return host;
+  };
+  // Behind NAT, only the name that ssh has used leads to the machine.
+  const outer = (await shell.findHostName()) ?? address;
+  const reached = await tryHost(outer)
+    .catch(() => (outer === address ? undefined : tryHost(address)))
+    .catch(() => undefined);
+  const url = urlOf(reached ?? outer);
+  saveConnection({ address: url, servers: [], ca, tlsServerName, token }, io);
+  if (reached === undefined)
+    warnTo(io)(
+      `This workstation cannot reach ${url}. Open that port in the firewall, or correct "address" in the saved connection. The server has the address ${address}.`,
+    );
+}

@@ -1,0 +1,162 @@
+import { BUILD } from '@steppe/agent-core';
+import { compareVersionTexts } from '@steppe/domain/internal';
+import { connectionFile, readMachines } from '@steppe/setup/internal';
+import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
+import { joinHostPort } from '@steppe/values/internal';
+import { warnTo } from '../app/event-printer.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
+import { positiveDuration } from '../shared/duration-flag.js';
+import { listOtherVersions, remember, sharesCa } from './cluster.js';
+import { activateRelease, describeInstall, installPackages, installRelease, runSteppe } from './install.js';
+import { changeMachines, SSH_FLAGS, type Machine, type Plan } from './machines.js';
+import {
+  chooseNode,
+  fetchParts,
+  packSteppe,
+  releaseOf,
+  steppeVersionOf,
+  type Part,
+  type Release,
+} from './own-release.js';
+import { missingPackages, platformOf } from './requirements.js';
+
+const FLAGS = {
+  ...SSH_FLAGS,
+  force: { kind: 'bool', usage: 'restart even if a check fails, the region needs a server, or a newer version runs' },
+  'node-version': { kind: 'string', usage: 'version of Node.js, such as 24; by default each machine keeps its own' },
+  timeout: { kind: 'string', value: 'duration', usage: 'time to wait until the region can spare a server; default 2m' },
+} as const satisfies FlagTable;
+
+type Flags = FlagValues<typeof FLAGS>;
+
+interface Step {
+  readonly machine: Machine;
+  readonly packages: readonly string[];
+  readonly release: Release;
+}
+
+export const machineUpgrade = defineCommand({
+  flags: FLAGS,
+  takes: '[<user@host>...]',
+  help: 'Installs this version of Steppe beside the running one over SSH, and runs `steppe upgrade` on one machine at a time: first the servers, with the leader last, and then the clients. Stops at the first failure, and can be repeated. Tasks keep running. The default is all machines that you have added or upgraded with the saved connection.',
+  run: ({ flags, args, io }) => {
+    if (flags.timeout !== undefined) positiveDuration('-timeout', flags.timeout);
+    const destinations = args.length > 0 ? [...new Set(args)] : readMachines(io.environment);
+    if (destinations.length === 0)
+      throw new UsageError('The saved connection lists no machines. Name them: steppe machine upgrade USER@HOST...');
+    if (args.length === 0) io.writeOut(`Connecting to the "machines" of ${connectionFile(io.environment)}\n`);
+    return changeMachines(destinations, { flags, io }, (machines) => planUpgrade(machines, flags, io));
+  },
+});
+
+async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Promise<Plan> {
+  const machines = all.filter(({ facts, destination }) => {
+    // `upgrade` would bring back a machine that has left.
+    const isMember = (facts.server ?? facts.client) !== undefined && !facts.lacks.has('enabled-unit');
+    if (!isMember)
+      warnTo(io)(`Skipping ${destination}: it has no enabled systemd unit from \`steppe init\` or \`steppe join\`.`);
+    return isMember;
+  });
+  if (machines.length === 0) throw new Error('There is no machine to upgrade.');
+  const steppe = await packSteppe();
+  const platforms = machines.map(({ facts }) => platformOf(facts));
+  let chosen = flags['node-version'];
+  const steps: Step[] = [];
+  for (const machine of await putInOrder(machines, flags, io)) {
+    const { destination, facts } = machine;
+    const installed = steppeVersionOf(facts.current);
+    if (flags.force !== true && compareVersionTexts(installed, BUILD.steppeVersion) > 0) {
+      throw new Error(
+        `Nothing was changed: ${destination} has version ${installed}, and this program is ${BUILD.steppeVersion}, which may not read its data. Install ${installed} here, or roll back with -force.`,
+      );
+    }
+    const packages = missingPackages(destination, facts, {});
+    const node = await chooseNode(chosen ?? facts.node, platforms, io);
+    chosen &&= node;
+    steps.push({ machine, packages, release: releaseOf(steppe, node, platformOf(facts)) });
+  }
+  const changed = steps.find(
+    ({ machine: { facts }, release }) => facts.client && major(facts.node) !== major(release.node),
+  );
+  if (changed !== undefined)
+    warnTo(io)(
+      `Tasks get Node.js ${changed.release.node} at their next start. Deploy apps with compiled modules again after the upgrade.`,
+    );
+  return { text: steps.map(describeStep).join('\n'), apply: () => upgradeInTurn(steps, flags, io) };
+}
+
+const major = (version: string): string | undefined => version.split('.')[0];
+
+/** Servers come before clients, and the leader is the last server, so that there is only one election. */
+async function putInOrder(machines: readonly Machine[], flags: Flags, io: CliIo): Promise<readonly Machine[]> {
+  const { leader, older } = await askRegion(machines, io).catch((error: unknown) => {
+    warnTo(io)(`The leader and the versions of other servers are unknown: ${errorMessage(error)}`);
+    return { leader: '', older: [] };
+  });
+  const named = new Set(machines.map(({ facts: { server } }) => server && `${server.name}.${server.region}`));
+  const omitted = older.filter((name) => !named.has(name));
+  if (omitted.length > 0) {
+    const problem = `These servers have an older version, and are not among the machines: ${omitted.join(', ')}.`;
+    if (flags.force !== true && machines.some(({ facts }) => facts.server === undefined))
+      throw new Error(`${problem}\nNothing was changed. Upgrade them before the clients, or name them too.`);
+    warnTo(io)(problem);
+  }
+  const rankOf = ({ facts: { server } }: Machine): number =>
+    server === undefined ? 2 : Number(joinHostPort(server.address, server.rpcPort) === leader);
+  return machines.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+async function askRegion(
+  machines: readonly Machine[],
+  io: CliIo,
+): Promise<{ leader: string; older: readonly string[] }> {
+  const { caCert } = connectionOf({ flags: {}, io });
+  if (!machines.some(({ facts }) => sharesCa(facts, caCert))) throw new Error('you are not connected to their cluster');
+  const client = createCommandClient({ flags: {}, io });
+  const older = (await listOtherVersions(client)).filter(
+    ({ version }) => compareVersionTexts(version, BUILD.steppeVersion) < 0,
+  );
+  return { leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
+}
+
+function describeStep({ machine, packages, release }: Step, index: number): string {
+  const { server, client, current } = machine.facts;
+  const agents = [server && 'the server', client && 'the client'].filter(Boolean).join(' and ');
+  const versions = `Steppe ${BUILD.steppeVersion} and Node.js ${release.node}`;
+  return [
+    `${index + 1}. On ${machine.destination}, this will:`,
+    ...describeInstall(machine, packages, release),
+    current === release.name
+      ? `check ${agents}, because it already has ${versions}`
+      : `restart ${agents} with ${versions}`,
+  ].join('\n  - ');
+}
+
+async function upgradeInTurn(
+  steps: readonly Step[],
+  { force = false, timeout = '2m' }: Flags,
+  io: CliIo,
+): Promise<void> {
+  // A failed download must not leave the cluster with two versions.
+  const parts: (readonly Part[])[] = [];
+  for (const { machine, release } of steps) parts.push(await fetchParts(release, machine.facts.versions, io));
+  for (const [index, { machine, packages, release }] of steps.entries()) {
+    io.writeOut(`==> ${machine.destination}\n`);
+    try {
+      await installPackages(machine, packages, io);
+      await installRelease(machine, release, parts[index] ?? [], io);
+      await runSteppe(machine, { name: release.name, args: ['upgrade', `-force=${force}`, `-timeout=${timeout}`] }, io);
+      await activateRelease(machine, release.name, io);
+      remember(machine, io);
+    } catch (error) {
+      const rest = steps.slice(index + 1).map((step) => step.machine.destination);
+      const untouched = rest.length > 0 ? ` These machines were not changed: ${rest.join(', ')}.` : '';
+      throw new Error(
+        `${errorMessage(error)}\nThe upgrade has stopped.${untouched} Remove the cause, and repeat this command.`,
+        { cause: error },
+      );
+    }
+  }
+  io.writeOut(`These machines run version ${BUILD.steppeVersion}. \`steppe doctor\` names any others that do not.\n`);
+}

@@ -1,0 +1,73 @@
+import type { FlagTable, FlagValues } from '@steppe/values';
+import type { CliIo } from '../shared/cli-io.js';
+import { isYes } from '../shared/confirm.js';
+import { Questions } from '../shared/questions.js';
+import { readFacts, type MachineFacts } from './machine-facts.js';
+import { RemoteShell } from './remote-shell.js';
+
+export const SSH_FLAGS = {
+  'dry-run': { kind: 'bool', usage: 'only print what would change' },
+  'ssh-option': { kind: 'strings', usage: 'option for ssh, such as IdentityFile=key.pem; may be repeated' },
+  yes: { kind: 'bool', usage: 'do not ask for confirmation in a terminal' },
+} as const satisfies FlagTable;
+
+/** A machine on which this command has a root shell. */
+export interface Machine {
+  readonly destination: string;
+  readonly shell: RemoteShell;
+  /** Its own address of the SSH connection. */
+  readonly address: string;
+  readonly facts: MachineFacts;
+}
+
+export interface Plan {
+  readonly text: string;
+  readonly apply: () => Promise<void>;
+}
+
+/** Logs in to all machines, prints the plan for them, and applies it if the user agrees. @returns the exit code */
+export async function changeMachines(
+  destinations: readonly string[],
+  { flags, io }: { readonly flags: FlagValues<typeof SSH_FLAGS>; readonly io: CliIo },
+  makePlan: (machines: readonly Machine[]) => Promise<Plan>,
+): Promise<number> {
+  const questions = new Questions(io);
+  const addresses = new Map<RemoteShell, string>();
+  try {
+    // All logins come first: once this process reads the terminal, it would take the answers that are meant for ssh.
+    for (const destination of destinations) {
+      const shell = new RemoteShell(destination, flags['ssh-option'] ?? [], io.environment);
+      addresses.set(shell, await shell.open());
+    }
+    const machines: Machine[] = [];
+    for (const [shell, address] of addresses) {
+      const { destination } = shell;
+      await shell.becomeRoot((isRetry) => askPassword(destination, isRetry, questions, io));
+      machines.push({ destination, shell, address, facts: await readFacts(shell) });
+    }
+    const plan = await makePlan(machines);
+    io.writeOut(`${plan.text}\n`);
+    if (flags['dry-run'] === true) return 0;
+    if (io.isInputTerminal === true && flags.yes !== true && !isYes(await questions.ask('Continue? [y/N] ')))
+      throw new Error('Cancelled.');
+    await plan.apply();
+    return 0;
+  } finally {
+    for (const shell of addresses.keys()) shell.close();
+    await questions.close();
+  }
+}
+
+/** No answer is reused, because one machine must not learn the password of another. */
+async function askPassword(destination: string, isRetry: boolean, questions: Questions, io: CliIo): Promise<string> {
+  const [given = ''] = (io.environment['STEPPE_SUDO_PASSWORD'] ?? '').split(/[\r\n]/);
+  if (given !== '' && isRetry) throw new Error(`sudo on ${destination} has refused STEPPE_SUDO_PASSWORD.`);
+  if (given !== '') return given;
+  if (io.terminal === undefined)
+    throw new Error(`sudo on ${destination} needs a password. Use a terminal, or set STEPPE_SUDO_PASSWORD.`);
+  const typed = await questions.askSecret(
+    `${isRetry ? 'That was refused. ' : ''}Password for sudo on ${destination}: `,
+  );
+  if (typed === undefined) throw new Error('Cancelled.');
+  return typed;
+}

@@ -1,0 +1,94 @@
+import { BUILD } from '@steppe/agent-core';
+import { fetchNodeArchive, hashFile, hashTree, listTree, resolveNodeVersion, type Upload } from '@steppe/apps/internal';
+import { decodeJson } from '@steppe/domain/decoding/internal';
+import { compareVersionTexts } from '@steppe/domain/internal';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import * as v from 'valibot';
+import { eventPrinter } from '../app/event-printer.js';
+import type { CliIo } from '../shared/cli-io.js';
+
+/** This program with a Node.js, for one platform. */
+export interface Release {
+  /** Of its directory on a machine. Builds between two releases have the same version, so it includes a digest. */
+  readonly name: string;
+  readonly node: string;
+  readonly platform: string;
+  readonly steppe: Upload;
+}
+
+/** An archive, and where to unpack it in the directory of a release. */
+export interface Part {
+  readonly label: string;
+  readonly archive: Upload;
+  readonly directory: string;
+  readonly hasTopDirectory?: boolean;
+}
+
+const MIN_NODE = '20.19.0';
+const MANIFEST = v.object({ optionalDependencies: v.optional(v.record(v.string(), v.string()), {}) });
+
+const bundleDirectory = (): string => dirname(fileURLToPath(import.meta.url));
+
+/** Packs the bundle that this process runs from. */
+export function packSteppe(): Promise<Upload> {
+  if (!['main.mjs', 'commands.pack', 'systemd'].every((name) => existsSync(join(bundleDirectory(), name))))
+    throw new Error('Only the program steppe can copy itself to a machine. Install it from its tarball.');
+  return hashTree('steppe', listTree(bundleDirectory()));
+}
+
+/** @param wanted - default: the newest with long-term support */
+export async function chooseNode(wanted: string | undefined, platforms: readonly string[], io: CliIo): Promise<string> {
+  const options = { environment: io.environment, report: eventPrinter(io) };
+  const version = await resolveNodeVersion(wanted || `>=${MIN_NODE}`, [...new Set(platforms)], options);
+  if (compareVersionTexts(version, MIN_NODE) >= 0) return version;
+  throw new Error(`Steppe needs Node.js ${MIN_NODE} or newer, not ${version}. Choose another with -node-version.`);
+}
+
+export function releaseOf(steppe: Upload, node: string, platform: string): Release {
+  return { name: `${BUILD.steppeVersion}_${steppe.digest.slice(-8)}_node-${node}`, node, platform, steppe };
+}
+
+export const steppeVersionOf = (name: string): string => name.split('_')[0] ?? '';
+
+/** Among the directories of a machine, one from which the release can copy its Node.js. */
+export const withSameNode = ({ node }: Release, versions: readonly string[]): string | undefined =>
+  versions.find((name) => name.endsWith(`_node-${node}`));
+
+/** Gets the parts that a machine with these directories lacks. */
+export async function fetchParts(release: Release, versions: readonly string[], io: CliIo): Promise<readonly Part[]> {
+  const { name, node, platform, steppe } = release;
+  if (versions.includes(name)) return [];
+  const lmdb = `@lmdb/lmdb-${platform}`;
+  const parts = [
+    { label: `Steppe ${BUILD.steppeVersion}`, archive: steppe, directory: 'steppe' },
+    {
+      label: 'LMDB',
+      archive: await hashTree('lmdb', listTree(await findPackage(lmdb, io))),
+      directory: `node_modules/${lmdb}`,
+    },
+  ];
+  if (withSameNode(release, versions) !== undefined) return parts;
+  const { path } = await fetchNodeArchive(node, platform, { environment: io.environment, report: eventPrinter(io) });
+  const archive = await hashFile('node', path);
+  return [{ label: `Node.js ${node}`, archive, directory: 'node', hasTopDirectory: true }, ...parts];
+}
+
+/** The versions of Steppe's native packages for all platforms, from the nearest manifest. */
+export function readNativeVersions(directory = bundleDirectory()): Readonly<Record<string, string>> {
+  const file = join(directory, 'package.json');
+  if (existsSync(file)) return decodeJson(MANIFEST, readFileSync(file, 'utf8'), { subject: file }).optionalDependencies;
+  return dirname(directory) === directory ? {} : readNativeVersions(dirname(directory));
+}
+
+/** A workstation has installed only the package for its own platform. @returns its directory */
+async function findPackage(name: string, io: CliIo): Promise<string> {
+  const paths = createRequire(import.meta.url).resolve.paths(name) ?? [];
+  const installed = paths.map((path) => join(path, name)).find((path) => existsSync(path));
+  if (installed !== undefined) return installed;
+  const version = readNativeVersions()[name];
+  if (version === undefined) throw new Error(`The package.json of Steppe does not name ${name}. Install Steppe again.`);
+  throw new Error(`FETCH ${io.isTerminal}`);
+}

@@ -1,0 +1,50 @@
+import { compareVersionTexts } from '@steppe/domain/internal';
+import type { MachineFacts } from './machine-facts.js';
+
+const PLATFORMS: ReadonlyMap<string, string> = new Map([
+  ['Linux x86_64', 'linux-x64'],
+  ['Linux aarch64', 'linux-arm64'],
+]);
+const MIN_GLIBC = '2.28';
+
+/** What is needed, its package on Debian, its purpose, and which machines need it unless all do. */
+const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: string, only?: 'etcd' | 'tasks'])[] = [
+  ['tar', 'tar', 'to unpack Steppe'],
+  ['gzip', 'gzip', 'to unpack Steppe'],
+  ['flock', 'util-linux', 'to install Steppe'],
+  ['useradd', 'passwd', 'to create the user steppe'],
+  ['libstdc++.so.6', 'libstdc++6', 'for Node.js'],
+  ['libatomic.so.1', 'libatomic1', 'for Node.js'],
+  ['/bin/kill', 'procps', 'to reload an agent'],
+  ['etcd', 'etcd-server', 'in version 3.4 or newer, to store the state', 'etcd'],
+  ['ca-certificates', 'ca-certificates', 'for the HTTPS requests of tasks', 'tasks'],
+  ['ip', 'iproute2', 'from iproute2, for the networks of tasks', 'tasks'],
+  ['nft', 'nftables', 'from nftables, for the networks of tasks', 'tasks'],
+];
+
+/** As in the names of the archives of Node.js; empty if there are none. */
+export const platformOf = ({ kernel }: MachineFacts): string => PLATFORMS.get(kernel) ?? '';
+
+/** The Debian packages that a machine needs. @throws an `Error` that names all that cannot be installed */
+export function missingPackages(
+  destination: string,
+  facts: MachineFacts,
+  uses: { readonly etcd?: boolean; readonly tasks?: boolean },
+): readonly string[] {
+  const { lacks, glibc, kernel, system } = facts;
+  const missing = REQUIREMENTS.filter(([name, , , only]) => lacks.has(name) && (only === undefined || uses[only]));
+  const unfit = [
+    ...(platformOf(facts) === '' ? [`Linux on x86-64 or arm64; it has ${kernel}`] : []),
+    ...(compareVersionTexts(glibc, MIN_GLIBC) < 0 ? [`glibc ${MIN_GLIBC} or newer, for the official Node.js`] : []),
+    ...(lacks.has('systemd') ? ['a running systemd'] : []),
+  ];
+  const all = [...unfit, ...(lacks.has('debian') ? missing.map(([name, , purpose]) => `${name}, ${purpose}`) : [])];
+  if (all.length === 0) return [...new Set([...facts.pendingPackages, ...missing.map(([, debian]) => debian)])];
+  const remedy =
+    unfit.length > 0
+      ? 'Install Node.js and Steppe there yourself, and run `steppe init`, `steppe join` or `steppe upgrade`.'
+      : 'Install these with its package manager, and repeat this command.';
+  throw new Error(
+    `Nothing was changed, because ${destination} (${system}) lacks:\n  - ${all.join('\n  - ')}\n${remedy}`,
+  );
+}

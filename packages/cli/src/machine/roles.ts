@@ -1,0 +1,81 @@
+import { INIT_FLAGS } from '@steppe/setup/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { UsageError } from '../shared/command.js';
+import type { MachineFacts } from './machine-facts.js';
+
+const SERVER_FLAGS = ['rpc-port', 'serf-port', 'etcd-port', 'additional-dnsname', 'additional-ipaddress'] as const;
+const FOUNDER_FLAGS = ['region', 'single', 'certificate-ttl'] as const;
+const AGENT_FLAGS = ['name', 'datacenter', 'address', 'bind', 'http-port'] as const;
+const PASSED_ON = [...AGENT_FLAGS, ...SERVER_FLAGS, ...FOUNDER_FLAGS];
+type PassedOn = (typeof PASSED_ON)[number];
+
+export const ROLE_FLAGS = {
+  ...(Object.fromEntries(PASSED_ON.map((name) => [name, INIT_FLAGS[name]])) as Pick<typeof INIT_FLAGS, PassedOn>),
+  address: {
+    ...INIT_FLAGS.address,
+    usage:
+      'address at which other machines reach it; default the one at which ssh reaches the first server, or from which it reaches that',
+  },
+  server: { kind: 'bool', usage: 'make it a server' },
+  client: { kind: 'bool', usage: 'run tasks on it, even if it is a server' },
+  'new-cluster': {
+    kind: 'bool',
+    usage: 'make it the first server of a cluster, although you are connected to another',
+  },
+  'node-pool': { kind: 'string', value: 'node pool', usage: 'node pool of a client that joins' },
+} as const satisfies FlagTable;
+
+type Flags = FlagValues<typeof ROLE_FLAGS>;
+
+export interface Roles {
+  readonly isFirst: boolean;
+  readonly isServer: boolean;
+  readonly isClient: boolean;
+}
+
+/**
+ * What a machine becomes. It keeps the roles that it has.
+ * @param connection - `same` if the workstation is connected to the cluster that the machine is in
+ */
+export function chooseRoles(
+  flags: Flags,
+  { server, client }: Pick<MachineFacts, 'server' | 'client'>,
+  connection: 'none' | 'same' | 'other',
+): Roles {
+  const wantsNew = flags['new-cluster'] === true || connection === 'none';
+  const hasFounded = server?.isFirst === true;
+  if (hasFounded && !wantsNew && connection === 'other')
+    throw new Error(
+      'The machine is the first server of another cluster than yours. Pass -new-cluster to connect to that.',
+    );
+  if (wantsNew && !hasFounded && (server ?? client) !== undefined) {
+    throw new Error(
+      'The machine has joined a cluster, so it cannot found one. To connect to that cluster, run this command with its first server.',
+    );
+  }
+  const isFirst = wantsNew || hasFounded;
+  const isServer = isFirst || flags.server === true || server !== undefined;
+  const isClient = !isServer || flags.client === true || client !== undefined;
+  if (!isFirst)
+    refuseFlags(
+      flags,
+      FOUNDER_FLAGS,
+      'the first server, and you are connected to a cluster. -new-cluster founds another',
+    );
+  if (!isServer) refuseFlags(flags, SERVER_FLAGS, 'servers, so it needs -server');
+  if (isFirst || !isClient) refuseFlags(flags, ['node-pool'], 'a client that joins a cluster');
+  return { isFirst, isServer, isClient };
+}
+
+/** The flags for `init` or `join`. */
+export const setupArguments = (flags: Flags, role: 'server' | 'client'): readonly string[] => [
+  '-systemd',
+  ...(role === 'server' ? PASSED_ON : AGENT_FLAGS).flatMap((name) =>
+    [flags[name] ?? []].flat().map((value) => `-${name}=${value}`),
+  ),
+];
+
+function refuseFlags(flags: Flags, names: readonly (keyof Flags)[], purpose: string): void {
+  const given = names.find((name) => flags[name] !== undefined);
+  if (given !== undefined) throw new UsageError(`-${given} is for ${purpose}`);
+}
