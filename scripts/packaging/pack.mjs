@@ -46,7 +46,8 @@ export async function pack(root, output, isWanted) {
   );
   if (status !== 0) throw new Error(`npm pack failed:\n${stderr}`);
   rmSync(staging, { recursive: true, force: true });
-  const list = JSON.parse(stdout).map(({ name, version, filename, size, unpackedSize }) => ({
+  // npm 12 prints an object, and earlier versions a list.
+  const list = Object.values(JSON.parse(stdout)).map(({ name, version, filename, size, unpackedSize }) => ({
     name,
     version,
     filename,

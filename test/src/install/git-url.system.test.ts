@@ -14,7 +14,7 @@ inGit(
   async () => {
     const project = new Project();
     try {
-      await project.run('npm', 'install', '--no-audit', '--no-fund', `git+file://${root}`);
+      await project.run('npm', 'install', '--no-audit', '--no-fund', '--allow-git=root', `git+file://${root}`);
       expect(await project.run('npx', 'steppe', 'version')).toContain(`Steppe v${version}\n`);
       expect(await project.run('npx', 'steppe-worker', '-version')).toContain(`Steppe v${version}\n`);
       const program = 'import("steppe").then(({ createServerAgent }) => console.log(typeof createServerAgent))';
