@@ -1,7 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
+import { NodeProgram, requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { createRequire } from 'node:module';
 import { isAbsolute, join, resolve } from 'node:path';
@@ -67,6 +67,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
   readonly abilities = processAbilities();
   readonly #cgroups: TaskCgroups | undefined;
   readonly #clock: Clock;
+  readonly #node = new NodeProgram();
   readonly #programs: () => NodePrograms;
   readonly #options: NodeDriverOptions;
   readonly #sandbox: NodeSandbox | undefined;
@@ -88,6 +89,11 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
   }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
+    const installed = await this.#node.inspect();
+    if ('problem' in installed) {
+      const healthDescription = `Node.js at ${this.#node.path} ${installed.problem}`;
+      return { attributes: {}, detected: true, healthy: false, healthDescription };
+    }
     const problem = this.#sandbox === undefined ? WITHOUT_CGROUPS : await this.#sandbox.findProblem();
     const modes = this.#options.allowedIsolation.filter((mode) => mode !== 'sandbox' || problem === undefined);
     if (modes.length === 0) {
@@ -97,8 +103,8 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     return {
       attributes: {
         'driver.node': '1',
-        'driver.node.version': process.versions.node,
-        'driver.node.modules': process.versions.modules,
+        'driver.node.version': installed.node,
+        'driver.node.modules': installed.modules,
         ...libcAttribute(),
         'driver.node.isolation': modes.join(','),
         // Earlier releases refuse the setting.
