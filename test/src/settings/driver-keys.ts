@@ -83,6 +83,13 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
   },
   { keys: ['node.task.work_dir'], effect: processes('node runs a process in work_dir, and refuses it for a thread') },
   {
+    keys: ['node.task.executable', 'node.task.executable_version'],
+    effect: {
+      file: 'test/src/deploy/workstation.system.test.ts',
+      name: 'every task of an app has its own Node.js, which returns with a revert',
+    },
+  },
+  {
     keys: ['node.task.run'],
     effect: { file: 'packages/client/src/drivers/node/node-task.system.test.ts', name: 'run = "%s" decides what runs' },
   },

@@ -1,7 +1,6 @@
-import { createTarDecoder } from 'modern-tar';
+import { unpackTar, type TarHeader } from 'modern-tar';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import { isWithin, type TreeEntry } from '../uploads/file-tree.js';
 
@@ -16,16 +15,17 @@ export async function readArchive(
 ): Promise<readonly TreeEntry[]> {
   const entries = new Map<string, TreeEntry>();
   const tar = pipeline(Readable.from([archive]), createGunzip({ chunkSize: 2 ** 20 }), () => undefined);
-  for await (const { header, body } of ReadableStream.from<Uint8Array>(tar).pipeThrough(createTarDecoder())) {
-    const name = header.name.split('/').slice(1).join('/');
-    const path = join(directory, name);
-    const target = join(path, '..', header.linkname ?? '');
-    const isTaken = isWanted(name) && isWithin(directory, path) && isWithin(directory, target);
-    if (isTaken && header.type === 'file') {
-      const isExecutable = ((header.mode ?? 0) & 0o100) !== 0;
-      entries.set(path, { type: 'file', path, size: header.size, isExecutable, content: await buffer(body) });
-    } else await body.cancel();
-    if (isTaken && header.type === 'symlink') entries.set(path, { type: 'symlink', path, target });
+  const nameOf = ({ name }: TarHeader): string => name.split('/').slice(1).join('/');
+  const filter = (header: TarHeader): boolean => isWanted(nameOf(header));
+  for (const { header, data = new Uint8Array() } of await unpackTar(ReadableStream.from<Uint8Array>(tar), { filter })) {
+    const { type, linkname = '', mode = 0 } = header;
+    const path = join(directory, nameOf(header));
+    const target = join(path, '..', linkname);
+    if (!isWithin(directory, path) || !isWithin(directory, target)) continue;
+    const content = Buffer.from(data.buffer, data.byteOffset, data.length);
+    if (type === 'file')
+      entries.set(path, { type, path, size: data.length, isExecutable: (mode & 0o100) !== 0, content });
+    if (type === 'symlink') entries.set(path, { type, path, target });
   }
   return [...entries.values()];
 }

@@ -135,10 +135,10 @@ async function addDependencies(
     if (manifest === undefined) continue;
     const added = { directory, manifest };
     if (name in optional && !(isSpecific(added) && systems.some((system) => fits(added, system)))) continue;
-    const programs = Object.values(commandsOf(added)).map((path) => join(directory, path));
+    const programs = new Set(Object.values(commandsOf(added)).map((path) => join(directory, path)));
     files.add(
       part,
-      entries.map((entry) => (programs.includes(entry.path) ? { ...entry, isExecutable: true } : entry)),
+      entries.map((entry) => (programs.has(entry.path) ? { ...entry, isExecutable: true } : entry)),
     );
     await addDependencies(exchange, added, place, manifest.dependencies);
   }
