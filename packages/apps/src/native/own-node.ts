@@ -48,8 +48,8 @@ interface Wish {
   readonly range: string;
 }
 
-/** The preload of the driver needs `--import`. */
-const SUPPORTED = '^18.19 || >=20';
+/** Older versions load the modules of `--import` side by side, so the driver would start the app before its loader. */
+const SUPPORTED = '^20.12 || >=22';
 const OLDEST_GLIBC = 28;
 const ARCHIVE_CPUS: Readonly<Record<string, string>> = { amd64: 'x64', arm: 'armv7l', 386: 'x86' };
 /** Every instance unpacks these, so npm, the headers and the manual are left out. */
@@ -147,7 +147,7 @@ async function getNode(session: Session, choice: Choice, wanted: string): Promis
   const platform = `linux-${ARCHIVE_CPUS[cpu] ?? cpu}${first.libc === 'musl' ? '-musl' : ''}`;
   const version = await resolveNodeVersion(wanted, [platform], options);
   if (!allows(SUPPORTED, version))
-    throw appError('APP_REFUSED', `An app needs Node.js 18.19, or 20 or later, and cannot run with ${version}.`);
+    throw appError('APP_REFUSED', `An app needs Node.js ${SUPPORTED}, and cannot run with ${version}.`);
   const root = resolve('/node');
   const read = async (isWanted: (name: string) => boolean): Promise<FileTree> => {
     const { path } = await fetchNodeArchive(version, platform, options);

@@ -81,7 +81,7 @@ test.each<[string, (shop: Shop) => unknown]>([
 
 test.each([
   ['banana', 'not a version'],
-  ['16.20.0', 'needs Node.js 18.19'],
+  ['18.20.0', 'needs Node.js ^20.12'],
 ])('-node=%s is refused', async (version, text) => {
   expect(await (await create()).run(`deploy -node=${version}`)).toMatchObject(refusal(text));
 });

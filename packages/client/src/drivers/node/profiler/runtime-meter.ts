@@ -18,9 +18,7 @@ export function watchRuntime(): () => RuntimeReadings {
     lastMs = nowMs;
   }, PROBE_MS).unref();
   return () => {
-    // A task's own Node.js may lack `toSorted`.
-    const sorted = delays.slice(0, count);
-    sorted.sort();
+    const sorted = delays.subarray(0, count).toSorted();
     const quantile = (share: number): number =>
       Math.round(10 * (sorted[Math.ceil(share * sorted.length) - 1] ?? 0)) / 10;
     const heap = readHeap();
