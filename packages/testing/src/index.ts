@@ -43,3 +43,5 @@ export { detachKeyPair } from './key-pair.js';
 export { killProcessesIn, killProcessTrees, listProcesses, signalAll } from './processes.js';
 export { deferCleanup } from './cleanup.js';
 export { readTextArchives } from './text-archive.js';
+export { serveNodeMirror, writeNodeMirror } from './node-mirror.js';
+export { PackageRegistry } from './package-registry.js';

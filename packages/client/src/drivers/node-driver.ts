@@ -1,7 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
 import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
+import { NodeProgram, requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { createRequire } from 'node:module';
 import { isAbsolute, join, resolve } from 'node:path';
@@ -60,13 +60,14 @@ const SHORTEST_HEARTBEAT_MS = 100;
 
 /**
  * Runs a JavaScript module in its own process, in a sandbox or in a thread. Settings: `module`, `run`, `args`, `isolation`,
- * `work_dir` and `heartbeat`, the longest time its event loop may be blocked.
+ * `executable`, `executable_version`, `work_dir` and `heartbeat`, the longest time its event loop may be blocked.
  */
 export class NodeDriver extends ProcessDriver implements TaskDriver {
   readonly name = 'node';
   readonly abilities = processAbilities();
   readonly #cgroups: TaskCgroups | undefined;
   readonly #clock: Clock;
+  readonly #node = new NodeProgram();
   readonly #programs: () => NodePrograms;
   readonly #options: NodeDriverOptions;
   readonly #sandbox: NodeSandbox | undefined;
@@ -88,6 +89,11 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
   }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
+    const installed = await this.#node.inspect();
+    if ('problem' in installed) {
+      const healthDescription = `Node.js at ${this.#node.path} ${installed.problem}`;
+      return { attributes: {}, detected: true, healthy: false, healthDescription };
+    }
     const problem = this.#sandbox === undefined ? WITHOUT_CGROUPS : await this.#sandbox.findProblem();
     const modes = this.#options.allowedIsolation.filter((mode) => mode !== 'sandbox' || problem === undefined);
     if (modes.length === 0) {
@@ -97,12 +103,13 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     return {
       attributes: {
         'driver.node': '1',
-        'driver.node.version': process.versions.node,
-        'driver.node.modules': process.versions.modules,
+        'driver.node.version': installed.node,
+        'driver.node.modules': installed.modules,
         ...libcAttribute(),
         'driver.node.isolation': modes.join(','),
         // Earlier releases refuse the setting.
         'driver.node.run': RUN_MODES.join(','),
+        ...(modes.includes('sandbox') && { 'driver.node.executable': '1' }),
       },
       detected: true,
       healthy: true,
@@ -118,6 +125,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       run: config.has('run') ? config.oneOf('run', RUN_MODES, 'program') : undefined,
       args: config.texts('args'),
       heartbeatMs: heartbeatOf(config),
+      ...readVersion(config, mode),
       title: taskProcessTitle('node', start),
     };
     if (mode === 'sandbox') {
@@ -223,6 +231,19 @@ const installedPrograms = (): NodePrograms => ({
   task: driverProgram('node-task'),
   thread: driverProgram('thread-task'),
 });
+
+/** The job names the version of its own Node.js, because the agent never runs that. @throws DRIVER_CONFIG_INVALID */
+function readVersion(config: DriverConfig, mode: IsolationMode): Pick<ModuleTask, 'nodeVersion'> {
+  const nodeVersion = config.text('executable_version', '');
+  if (!config.has('executable')) {
+    if (nodeVersion !== '') throw config.invalid('executable_version', 'needs executable');
+    return {};
+  }
+  if (mode !== 'sandbox') throw config.invalid('executable', 'needs isolation = "sandbox"');
+  if (!/^(?:\d+\.\d+\.\d|$)/.test(nodeVersion))
+    throw config.invalid('executable_version', 'must be a version such as 24.1.0');
+  return { nodeVersion };
+}
 
 function heartbeatOf(config: DriverConfig): number {
   const text = config.text('heartbeat', '10s');
