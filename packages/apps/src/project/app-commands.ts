@@ -93,16 +93,14 @@ export function readCommands(
     hasEntry || (isLegacy && web === undefined) || (last !== undefined && isForDevelopment(framework, last));
   const earlier = sortEarlierSteps(project, start, { ...settings, release }, { built, isSkipped });
   const all = [...lines, ...earlier.release];
+  const running = [...built, ...earlier.buildSteps, ...all.flatMap((line) => readLine(project, line))];
   return {
     hasWeb: web !== false,
     start,
     framework,
     rules,
     build,
-    buildWarnings:
-      settings.build === undefined
-        ? judgeBuildScripts(project, built, [...earlier.buildSteps, ...all.flatMap((line) => readLine(project, line))])
-        : [],
+    buildWarnings: settings.build === undefined ? judgeBuildScripts(project, running, named !== undefined) : [],
     buildSteps: earlier.buildSteps,
     // An operator in one line must not apply to the lines before it.
     release: all.map((line) => (all.length > 1 && /[|;]/.test(line) ? `(${line})` : line)),
@@ -127,12 +125,10 @@ function sortEarlierSteps(
   // The setting replaces the build script wherever that is called, but `heroku-postbuild` does not.
   const isScriptDone =
     build !== undefined || built.length === 0 || built.some(({ scripts }) => scripts.includes('build'));
+  const besides = built.filter(({ scripts: [name = ''] }) => !/^(?:pre)?build$/.test(name));
   const isBuilt = (step: Step): boolean =>
     (isScriptDone && isOfBuildScript(project, step)) ||
-    built.some(
-      ({ text, directory, scripts }) =>
-        text === step.text && directory === step.directory && !/^(?:pre)?build$/.test(scripts[0] ?? ''),
-    );
+    besides.some(({ text, directory }) => text === step.text && directory === step.directory);
   const isLocal = (step: Step): boolean => writesFiles(step) || isOfBuildScript(project, step);
   const before = start?.steps.slice(0, -1).filter((step) => !isBuilt(step) && step.text !== release) ?? [];
   const pathOf = (...parts: readonly string[]): string => `${posix.resolve('/project', ...parts)}/`;

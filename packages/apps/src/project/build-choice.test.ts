@@ -46,6 +46,7 @@ const HEROKU = { start: 'node a.js', build: 'tsc', 'heroku-postbuild': 'npm run 
 test.each<[object, Options, unknown, string[]]>([
   [{}, {}, { script: 'heroku-postbuild' }, []],
   [{ 'heroku-postbuild': 'pages' }, {}, { script: 'heroku-postbuild' }, ['"build" is not run']],
+  [{ 'heroku-postbuild': 'run-s build pages' }, {}, { script: 'heroku-postbuild' }, []],
   [{ 'heroku-prebuild': 'keys' }, {}, { script: 'heroku-postbuild' }, ['"heroku-prebuild" is not run']],
   [{}, { isNew: false }, { script: 'build' }, ['"heroku-postbuild" is not run']],
   [{ 'heroku-postbuild': 'npm run build' }, { isNew: false }, { script: 'build' }, []],

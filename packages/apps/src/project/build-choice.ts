@@ -31,18 +31,25 @@ export function stepsOfBuild(project: Package, build: BuildCommand | false | und
   return 'line' in build ? readLine(project, build.line) : readScript(project, build.script);
 }
 
-/** Names the scripts that look like the build, and have commands that do not run. */
-export function judgeBuildScripts(
-  project: Package,
-  build: readonly Step[],
-  others: readonly Step[],
-): readonly string[] {
-  const running = new Set([...build, ...others].map(({ text }) => text));
+/**
+ * Names the scripts that look like the build, and have commands that do not run.
+ * @param hasBuild - whether a script is the whole build, so that names like `build:css` are its parts or variants
+ */
+export function judgeBuildScripts(project: Package, steps: readonly Step[], hasBuild: boolean): readonly string[] {
+  const running = new Set(steps.map(({ text }) => text));
   const isBuild = (name: string): boolean =>
     /^(?:build|heroku-(?:prebuild|postbuild|cleanup))$/.test(name) ||
-    (build.length === 0 && name.split(/[:_-]/).includes('build') && !/docker|image|watch|dev/.test(name));
+    (!hasBuild && name.split(/[:_-]/).includes('build') && !/docker|image|watch|dev/.test(name));
+  // A launcher or a compound command may call a script.
+  const words = new Set(
+    steps.flatMap(({ text, words: plain }) =>
+      plain === undefined || /^(?:npm-run-all|run-[ps]) /.test(text) ? text.split(/[\s()]/) : [],
+    ),
+  );
   return Object.keys(project.manifest.scripts)
-    .filter((name) => isBuild(name) && readScript(project, name).some(({ text }) => !running.has(text)))
+    .filter(
+      (name) => isBuild(name) && !words.has(name) && readScript(project, name).some(({ text }) => !running.has(text)),
+    )
     .map((name) => {
       const reason = name === 'build' ? `, because "${OF_HEROKU}" takes its place` : '';
       return `the script "${name}" is not run${reason}. To choose, set "build" under "steppe" in package.json to a command, such as "npm run ${name}", or to false`;

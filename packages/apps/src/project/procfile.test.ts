@@ -6,6 +6,7 @@ const read = (text: string, name = 'Procfile') =>
   readProcfile(writeFiles(createTempDirectory(), { [name]: text }), undefined, false);
 
 test.each([
+  '---\nweb: node a.js',
   'Web: node a.js',
   '  WEB :node a.js  ',
   "web: node a.js # Bob's server && more",
@@ -24,6 +25,7 @@ test.each(['a "b # c" d#e \\# f', '"a" "b"', 'a --url http://b:80'])('the comman
 
 test.each([
   ['web: a\nweb: b', 'line 2: this replaces'],
+  ['# web: a', 'names no process'],
   ['webb: a', 'gets no port'],
   ['server: a', 'gets no port'],
   ['web: a\nadmin: b -p $PORT', 'gets no port'],

@@ -33,6 +33,7 @@ export function readProcfile(directory: string, setting: boolean | undefined, is
   const commands = new Map<string, string>();
   const warnings: string[] = [];
   const entries = readEntries(file);
+  if (entries.length === 0) return unread('the Procfile names no process');
   const names = entries.map(({ name }) => name);
   for (const { name, command, line } of entries) {
     const doubts = [
@@ -68,7 +69,7 @@ function readEntries(file: string): readonly Entry[] {
   for (let at = 0; at < lines.length; at += 1) {
     const line = at + 1;
     let text = withoutComment(lines[at] ?? '');
-    if (text === '' || text.startsWith('//')) continue;
+    if (text === '' || text === '---' || text.startsWith('//')) continue;
     while (text.endsWith('\\')) {
       at += 1;
       text = withoutComment(`${text.slice(0, -1).trimEnd()} ${lines[at] ?? ''}`);
