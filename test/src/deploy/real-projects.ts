@@ -245,6 +245,7 @@ const YARN_4 = 'npx -y -p @yarnpkg/cli-dist@4.19.0 yarn install --no-immutable';
 const angular = (name: string, hasServer: boolean): RealProject => ({
   name,
   generator: `npx -y @angular/cli@22.3.0 new ${name} --defaults --minimal --ssr=${hasServer} --skip-git --skip-install`,
+  install: 'npm install --save-dev --save-exact @angular/build@22.3.0 @angular/cli@22.3.0',
   files: {},
 });
 
