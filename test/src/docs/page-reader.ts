@@ -78,7 +78,7 @@ export class PageReader {
       return result.output;
     };
     // A reader repeats a request while the cluster elects a leader or starts a task.
-    return /^(?:curl|steppe (?!tls|init|join ))/.test(line) ? eventually(attempt) : attempt();
+    return /^(?:curl|steppe (?!tls|init|join |machine ))/.test(line) ? eventually(attempt) : attempt();
   }
 
   #noteTokens(output: string): string {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, skipUnless } from '@steppe/testing';
 import { ADDRESSES, PageReader } from './page-reader.js';
 import { readSteps } from './page-steps.js';
-import { TestHosts, whyNoHosts } from './test-hosts.js';
+import { TestHosts, whyNoSshHosts } from './test-hosts.js';
 
 const hosts = new TestHosts();
 const reader = new PageReader(hosts);
@@ -12,7 +12,7 @@ const reader = new PageReader(hosts);
 const tutorial = readSteps('docs/start/secure-cluster.md').map((step) => ({
   ...step,
   commands: step.commands.map(({ line, output }) => ({
-    line: line.replace(/^steppe init/, '$& -certificate-ttl=1m'),
+    line: line.replace('-new-cluster', '$& -certificate-ttl=1m'),
     output,
   })),
 }));
@@ -28,7 +28,7 @@ const LOAD = `
     request http://$shop/
     for agent in server:11 server:12 server:13 client:21 client:22; do
       name=\${agent%:*}.global.nomad
-      request --cacert ~/.config/steppe/connection-ca.pem --resolve $name:4646:10.0.0.\${agent#*:} -H "X-Nomad-Token: $token" https://$name:4646/v1/jobs
+      request --cacert ~/.config/steppe/connection-ca.1.pem --resolve $name:4646:10.0.0.\${agent#*:} -H "X-Nomad-Token: $token" https://$name:4646/v1/jobs
     done
     sleep 0.2
   done; touch ~/stopped) > ~/load 2>&1 &`;
@@ -51,15 +51,16 @@ async function untilRenewed(...agents: readonly number[]): Promise<void> {
 }
 
 const nodeNames = `steppe node status -t '{{ range . }}{{ .Name }} {{ .Status }}{{ "\\n" }}{{ end }}'`;
-const reason = whyNoHosts();
+const reason = whyNoSshHosts();
 
 skipUnless(
   describe,
   reason === undefined,
   reason ?? '',
-)('a cluster made with init and join', () => {
+)('a cluster made with machine add', () => {
   beforeAll(async () => {
     await hosts.create({ ...ADDRESSES, spare: '10.0.0.30' });
+    await hosts.startSsh();
     await reader.on('workstation', 'mkdir ~/steppe');
     await reader.on('spare', 'ln -s /run/shared/server/main.mjs /usr/local/bin/steppe');
   });
@@ -96,6 +97,7 @@ skipUnless(
   test('refuses expired, revoked and wrong-role tokens, and leaves no files', async () => {
     const join = (flags = ''): Promise<string> =>
       reader.refused('spare', `steppe join ${flags} 10.0.0.12 CLIENT_TOKEN`);
+    await reader.on('server-1', 'steppe join-token create; steppe join-token create -role=server');
     await reader.on('server-1', 'steppe join-token revoke CLIENT_TOKEN');
     await eventually(async () => expect(await join('-no-start')).toMatch(/revoked/));
     await reader.on('server-1', 'steppe join-token create -ttl=1s; sleep 1');
@@ -107,7 +109,7 @@ skipUnless(
       't=$(echo CLIENT_TOKEN | sed "s/client/server/; s/-....$//"); t=$t-$(printf $t | sha256sum | cut -c1-4)';
     await reader.on('spare', asServer);
     expect(await reader.refused('spare', 'steppe join 10.0.0.12 $t')).toMatch(/refused this machine: .*client/);
-    expect(await reader.refused('client-1', 'steppe-worker join 10.0.0.12 SERVER_TOKEN')).toContain(
+    expect(await reader.refused('client-1', '/run/shared/worker/main.mjs join 10.0.0.12 SERVER_TOKEN')).toContain(
       'can only be a client',
     );
     await reader.on('spare', 'test ! -e /etc/steppe -a ! -e /var/lib/steppe -a ! -e /var/lib/steppe-worker');

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mirrorOfOwnNode } from '../machine/workstation.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 const PATH = `/run/shared/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${process.env['PATH']}`;
@@ -38,6 +39,9 @@ export function whyNoHosts(): string | undefined {
     return 'node is not installed in /usr';
   return canCreateHosts() ? undefined : 'needs root and namespaces';
 }
+
+export const whyNoSshHosts = (): string | undefined =>
+  existsSync('/usr/sbin/sshd') ? whyNoHosts() : 'sshd is not installed';
 
 /** Runs a script, and then idles to keep its namespaces alive. It ends with this process at the latest. */
 async function hold(prefix: readonly string[], script: string, ...args: readonly string[]): Promise<Program> {
@@ -121,6 +125,28 @@ export class TestHosts {
       this.all.push(host);
       await host.powerOn();
     }
+  }
+
+  /** Starts the real sshd on all hosts, and gives them a key for each other, and a mirror with this Node.js. */
+  async startSsh(): Promise<void> {
+    const { shared } = this;
+    cpSync(mirrorOfOwnNode(), join(shared, 'mirror'), { recursive: true });
+    spawnSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(shared, 'key')]);
+    for (const host of this.all) {
+      const { code, output } = await host.run(`mkdir -p /run/sshd ~/.ssh
+        install -m 600 /run/shared/key ~/.ssh/id_ed25519
+        install -m 600 /run/shared/key.pub ~/.ssh/authorized_keys
+        echo "10.0.0.* $(cat /run/shared/key.pub)" > ~/.ssh/known_hosts
+        /usr/sbin/sshd -f /dev/null -h ~/.ssh/id_ed25519 -o "SetEnv PATH=$PATH"
+        STEPPE_NODE_MIRROR=/run/shared/mirror`);
+      if (code !== 0) throw new Error(`sshd did not start on ${host.name}: ${output}`);
+    }
+  }
+
+  /** The directory that all hosts see as `/run/shared`. */
+  get shared(): string {
+    if (this.#shared === undefined) throw new Error('the hosts have not been created');
+    return this.#shared;
   }
 
   async remove(): Promise<void> {

@@ -4,7 +4,7 @@ import { eventually, programOnPath, skipUnless } from '@steppe/testing';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { canRunGuest, Guest } from './guest.js';
-import { installTarballs, WITHIN_MS } from './steppe-guest.js';
+import { allowForEmulation, installTarballs, WITHIN_MS } from './steppe-guest.js';
 
 jest.setTimeout(3 * WITHIN_MS);
 
@@ -21,12 +21,6 @@ const AGENTS = [
     flags: '-node-id=$(cat /var/lib/steppe-worker/client/client-id)',
   },
 ];
-
-/** In emulation, Node.js alone can take longer than the units' limit to start. */
-const SLOW_STOP = '[Service]\nTimeoutStopSec=300';
-/** In emulation, etcd answers too late for a server to be elected with the default timeouts. */
-const SLOW_ETCD = `[Service]
-ExecStartPre=+/bin/sed -i -e /raft_multiplier/d -e "/^server {/a raft_multiplier = 10" /etc/steppe/server.hcl`;
 
 // The tests build on each other, because a boot takes long.
 skipUnless(
@@ -45,11 +39,8 @@ skipUnless(
       copyFileSync(etcd, join(prefix, 'bin', 'etcd'));
     });
     await guest.boot();
-    await guest.run(`cd /etc/systemd/system
-      mkdir steppe.service.d steppe-.service.d
-      echo '${SLOW_STOP}' | tee steppe.service.d/slow-stop.conf >steppe-.service.d/slow-stop.conf
-      echo '${SLOW_ETCD}' >steppe.service.d/slow-etcd.conf
-      until ip address | grep -qF ${ADDRESS}; do sleep 1; done`);
+    await allowForEmulation(guest);
+    await guest.run(`until ip address | grep -qF ${ADDRESS}; do sleep 1; done`);
   });
   afterAll(() => (guest as Guest | undefined)?.delete());
 

@@ -51,3 +51,17 @@ export async function api<Reply>(guest: Guest, path: string, body?: object): Pro
   const put = body === undefined ? '' : `-X PUT --data-binary @- <<'END'\n${JSON.stringify(body)}\nEND`;
   return JSON.parse(await guest.run(`curl -sS --fail-with-body 'localhost:4646${path}' ${put}`)) as Reply;
 }
+
+/** In emulation, Node.js alone can take longer than the units' limit to start. */
+const SLOW_STOP = '[Service]\nTimeoutStopSec=300';
+/** In emulation, etcd answers too late for a server to be elected with the default timeouts. */
+const SLOW_ETCD = `[Service]
+ExecStartPre=+/bin/sed -i -e /raft_multiplier/d -e '/^server {/a raft_multiplier = 10 heartbeat_grace = "30m"' /etc/steppe/server.hcl`;
+
+/** Lengthens the time limits of the agents that `init` and `join` will set up. */
+export async function allowForEmulation(guest: Guest): Promise<void> {
+  await guest.run(`cd /etc/systemd/system
+      mkdir steppe.service.d steppe-.service.d
+      echo '${SLOW_STOP}' | tee steppe.service.d/slow-stop.conf >steppe-.service.d/slow-stop.conf
+      cat >steppe.service.d/slow-etcd.conf <<'END'\n${SLOW_ETCD}\nEND`);
+}

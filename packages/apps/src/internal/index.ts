@@ -12,7 +12,9 @@ export { registerJob, requireRoom } from '../apply/register-job.js';
 export { keepWatching } from '../cluster/keep-watching.js';
 export { placementFailures, placementReasons } from '../cluster/placement-failure.js';
 export type { PlacementFailures } from '../cluster/placement-failure.js';
+export { readArchive } from '../downloads/archive-files.js';
 export { fetchNodeArchive, resolveNodeVersion } from '../downloads/node-archive.js';
+export { packageFetcher } from '../downloads/package-archive.js';
 export type { AppEvent, Report } from '../events.js';
 export { warnUnlessServed } from '../ingress/domain-check.js';
 export {
@@ -72,6 +74,7 @@ export { listApps } from '../status/app-list.js';
 export { readAppStatus } from '../status/app-status.js';
 export type { AppStatus } from '../status/app-status.js';
 export { isPrivateName, listTree, refuseOutsideLinks } from '../uploads/file-tree.js';
+export type { FileTree } from '../uploads/file-tree.js';
 export { findCredentials } from '../uploads/find-credentials.js';
 export { listingText } from '../uploads/listing-text.js';
 export { sendUploads } from '../uploads/send-uploads.js';

@@ -1,12 +1,21 @@
 import { BUILD } from '@steppe/agent-core';
-import { fetchNodeArchive, hashFile, hashTree, listTree, resolveNodeVersion, type Upload } from '@steppe/apps/internal';
-import { decodeJson } from '@steppe/domain/decoding/internal';
+import {
+  fetchNodeArchive,
+  hashFile,
+  hashTree,
+  listTree,
+  packageFetcher,
+  readArchive,
+  readPackage,
+  resolveNodeVersion,
+  type FileTree,
+  type Upload,
+} from '@steppe/apps/internal';
 import { compareVersionTexts } from '@steppe/domain/internal';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import * as v from 'valibot';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 
@@ -28,7 +37,6 @@ export interface Part {
 }
 
 const MIN_NODE = '20.19.0';
-const MANIFEST = v.object({ optionalDependencies: v.optional(v.record(v.string(), v.string()), {}) });
 
 const bundleDirectory = (): string => dirname(fileURLToPath(import.meta.url));
 
@@ -66,7 +74,7 @@ export async function fetchParts(release: Release, versions: readonly string[], 
     { label: `Steppe ${BUILD.steppeVersion}`, archive: steppe, directory: 'steppe' },
     {
       label: 'LMDB',
-      archive: await hashTree('lmdb', listTree(await findPackage(lmdb, io))),
+      archive: await hashTree('lmdb', await listPackage(lmdb, io)),
       directory: `node_modules/${lmdb}`,
     },
   ];
@@ -76,19 +84,26 @@ export async function fetchParts(release: Release, versions: readonly string[], 
   return [{ label: `Node.js ${node}`, archive, directory: 'node', hasTopDirectory: true }, ...parts];
 }
 
-/** The versions of Steppe's native packages for all platforms, from the nearest manifest. */
-export function readNativeVersions(directory = bundleDirectory()): Readonly<Record<string, string>> {
-  const file = join(directory, 'package.json');
-  if (existsSync(file)) return decodeJson(MANIFEST, readFileSync(file, 'utf8'), { subject: file }).optionalDependencies;
-  return dirname(directory) === directory ? {} : readNativeVersions(dirname(directory));
+/** The directory of Steppe's own package.json. */
+function findOwnPackage(directory = bundleDirectory()): string | undefined {
+  if (existsSync(join(directory, 'package.json'))) return directory;
+  return dirname(directory) === directory ? undefined : findOwnPackage(dirname(directory));
 }
 
-/** A workstation has installed only the package for its own platform. @returns its directory */
-async function findPackage(name: string, io: CliIo): Promise<string> {
+/** The versions of Steppe's native packages for all platforms. */
+export function readNativeVersions(): Readonly<Record<string, string>> {
+  const own = findOwnPackage();
+  return own === undefined ? {} : readPackage(own).manifest.optionalDependencies;
+}
+
+/** A workstation has installed only the package for its own platform. */
+async function listPackage(name: string, io: CliIo): Promise<FileTree> {
   const paths = createRequire(import.meta.url).resolve.paths(name) ?? [];
   const installed = paths.map((path) => join(path, name)).find((path) => existsSync(path));
-  if (installed !== undefined) return installed;
-  const version = readNativeVersions()[name];
-  if (version === undefined) throw new Error(`The package.json of Steppe does not name ${name}. Install Steppe again.`);
-  throw new Error(`FETCH ${io.isTerminal}`);
+  if (installed !== undefined) return listTree(realpathSync(installed));
+  const [root, version] = [findOwnPackage(), readNativeVersions()[name]];
+  if (root === undefined || version === undefined)
+    throw new Error(`The package.json of Steppe does not name ${name}. Install Steppe again.`);
+  const fetchPackage = packageFetcher(readPackage(root), { environment: io.environment, report: eventPrinter(io) });
+  return { root, entries: await readArchive(await fetchPackage(name, version), root) };
 }

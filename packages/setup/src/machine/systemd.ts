@@ -134,7 +134,14 @@ const installedUnits = ({ role, isSystem }: Layout): readonly string[] =>
 /** Stops the units, and keeps them from starting at boot. */
 export async function disableUnits(layout: Layout, host: SetupHost): Promise<void> {
   if (hasUnit(layout)) await mustRun(host, 'systemctl', 'disable', unitOf(layout));
-  for (const unit of installedUnits(layout)) await mustRun(host, 'systemctl', 'stop', unit);
+  for (const unit of installedUnits(layout)) {
+    if (unit === unitOf(layout)) await stopUnit(layout, host);
+    else if ((await host.run('systemctl', 'is-active', '--quiet', unit)).isOk) {
+      // The unit of the tasks refuses `systemctl stop`, but gives way to one that conflicts with it.
+      const relations = ['Conflicts', 'After'].map((key) => `--property=${key}=${unit}.service`);
+      await mustRun(host, 'systemd-run', '--service-type=oneshot', ...relations, '/bin/true');
+    }
+  }
 }
 
 /** Removes the units that `init` or `join` has installed. @returns what was kept */

@@ -4,7 +4,7 @@ import { parseEndpoint } from './endpoint.js';
 import { layoutOf } from './layout.js';
 import { changedFlags, invalidSettings, settingsOf } from './settings.js';
 import { startPlan } from './start-plan.js';
-import { unitText, unusablePrograms } from './units.js';
+import { unitText, unusablePrograms, withPrograms } from './units.js';
 
 const DEFAULTS = { name: 'alder', address: '10.0.0.11' };
 
@@ -75,6 +75,15 @@ test('units get the real command line', () => {
   expect(unitText('ExecStop=/usr/local/bin/steppe-worker -stop-tasks', ['/node', '/main.mjs', 'agent'])).toContain(
     '\nExecStop=/node /main.mjs agent -stop-tasks',
   );
+});
+
+test.each([
+  ['ExecStart=/old/node /old/main.mjs -config=a', 'ExecStart=/new/node /new/main.mjs agent -config=a'],
+  ['ExecStop=/old/node --jitless /w/main.mjs -stop-tasks', 'ExecStop=/new/node --jitless /w/main.mjs -stop-tasks'],
+  ['ExecStart=/bin/node /old/main.mjs agent -config=a', 'ExecStart=/bin/node /new/main.mjs agent -config=a'],
+  ['ExecStart=/old/wrapper /old/main.mjs -config=a', 'ExecStart=/old/wrapper /old/main.mjs -config=a'],
+])('only outdated paths are replaced in %s', (before, after) => {
+  expect(withPrograms(before, ['/new/node', '/new/main.mjs', 'agent'], (path) => path.startsWith('/old'))).toBe(after);
 });
 
 const SAFE = { isPublic: () => true, exposureOf: () => undefined };

@@ -1,5 +1,6 @@
 import type { AgentRole } from '@steppe/certificates/internal';
 import { ConfigEditor } from '@steppe/config/internal';
+import { unbracketHost } from '@steppe/values/internal';
 import { withoutFounding } from './configuration.js';
 import { formatEndpoint, isLoopback, parseEndpoint } from './endpoint.js';
 import { hasMoved } from './relocation.js';
@@ -43,5 +44,5 @@ const withHost = (addresses: string, former: string, host: string): string =>
   addresses.replaceAll(/\S+/g, (address) => {
     const endpoint = parseEndpoint(address);
     if (endpoint?.host === former) return formatEndpoint({ ...endpoint, host });
-    return address === former ? host : address;
+    return unbracketHost(address) === former ? host : address;
   });

@@ -1,5 +1,6 @@
 import { isHost } from '@steppe/certificates/internal';
 import { parseGoDuration } from '@steppe/values';
+import { unbracketHost } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import * as v from 'valibot';
 import type { InitFlags } from '../commands/flags.js';
@@ -73,8 +74,17 @@ const MIN_CERTIFICATE_TTL_MS = 2_000;
 const givenFlags = (flags: InitFlags): readonly SettingFlag[] =>
   (Object.keys(SETTING_OF_FLAG) as SettingFlag[]).filter((flag) => flags[flag] !== undefined);
 
+/** People copy IPv6 addresses from URLs. */
+export const withoutBrackets = (flags: InitFlags): InitFlags => ({
+  ...flags,
+  ...(flags.address !== undefined && { address: unbracketHost(flags.address) }),
+  ...(flags.bind !== undefined && { bind: unbracketHost(flags.bind) }),
+  ...(flags['additional-ipaddress'] && { 'additional-ipaddress': flags['additional-ipaddress'].map(unbracketHost) }),
+});
+
 /** The settings of a first run. */
-export function settingsOf(flags: InitFlags, defaults: Pick<Settings, 'name' | 'address'>): Settings {
+export function settingsOf(typed: InitFlags, defaults: Pick<Settings, 'name' | 'address'>): Settings {
+  const flags = withoutBrackets(typed);
   const given = Object.fromEntries(givenFlags(flags).map((flag) => [SETTING_OF_FLAG[flag], flags[flag]]));
   return { ...DEFAULT_SETTINGS, ...defaults, bind: flags.address ?? defaults.address, ...given };
 }

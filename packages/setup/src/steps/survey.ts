@@ -13,7 +13,14 @@ import { hasUnit, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
 import { deviceOf, relocated } from '../plan/relocation.js';
-import { changedFlags, invalidAddresses, invalidSettings, isWildcard, type Settings } from '../plan/settings.js';
+import {
+  changedFlags,
+  invalidAddresses,
+  invalidSettings,
+  isWildcard,
+  withoutBrackets,
+  type Settings,
+} from '../plan/settings.js';
 import type { StartFacts } from '../plan/start-plan.js';
 import type { Installation } from './installation.js';
 import { findRunner } from './local-agents.js';
@@ -42,9 +49,10 @@ const ETCD_REMEDY =
   'On Debian and Ubuntu: `apt-get install -y etcd-server`, then `systemctl disable --now etcd`, because only the program is needed.';
 
 export async function surveyMachine(subject: Subject, host: SetupHost): Promise<Survey> {
-  const { layout, flags, earlier, wanted } = subject;
+  const { layout, earlier, wanted } = subject;
+  const flags = withoutBrackets(subject.flags);
   const isRepeat = earlier !== undefined;
-  const settings = isRepeat ? await relocate(earlier.settings, subject, host) : wanted;
+  const settings = isRepeat ? await relocate(earlier.settings, { ...subject, flags }, host) : wanted;
   const running = isRepeat ? await findRunner(earlier, host) : undefined;
   const wantsSystemd = flags.systemd === true || (isRepeat && hasUnit(layout));
   const etcd = layout.role === 'server' && !settings.isSingle && !isRepeat ? await findEtcd(settings, host) : {};
