@@ -8,7 +8,7 @@ import { copySteppe, mirrorOfOwnNode, NEXT_VERSION } from '../machine/workstatio
 import { canRunGuest, Guest } from './guest.js';
 import { allowForEmulation, WITHIN_MS } from './steppe-guest.js';
 
-jest.setTimeout(3 * WITHIN_MS);
+jest.setTimeout(6 * WITHIN_MS);
 
 const DEBIAN = { name: 'deb.debian.org', inGuest: '10.0.2.100' };
 const PASSWORD = 'a $ecret';

@@ -12,8 +12,15 @@ const reason = whyNoSshHosts();
 const [SERVER, CLIENT] = ['root@10.0.0.11', 'root@10.0.0.21'];
 const [THIS, NEXT] = ['node /run/shared/this/bundle/main.mjs', 'node /run/shared/next/bundle/main.mjs'];
 const VERSIONS = '/usr/local/lib/steppe/versions';
-const JOB =
-  'job "idle" { update { max_parallel = 0 } task "idle" { driver = "exec" config { command = "/bin/sleep" args = ["9999"] } } }';
+const JOB = `job "idle" {
+  task "idle" {
+    driver = "exec"
+    config {
+      command = "/bin/sleep"
+      args    = ["9999"]
+    }
+  }
+}`;
 
 const run = (line: string, ...output: readonly string[]): Promise<string> => reader.on('workstation', line, ...output);
 const refused = (line: string): Promise<string> => reader.refused('workstation', line);
