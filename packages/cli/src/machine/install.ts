@@ -1,4 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
+import { shellQuote } from '@steppe/runtime/internal';
 import { PROGRAMS_DIR } from '@steppe/setup/internal';
 import { formatBytes } from '@steppe/values/internal';
 import { randomUUID } from 'node:crypto';
@@ -6,7 +7,6 @@ import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { Machine } from './machines.js';
 import { readNativeVersions, withSameNode, type Part, type Release } from './own-release.js';
-import { quote } from './remote-shell.js';
 
 /** Only steps that end by themselves take the lock, because a machine may not notice a dead connection for hours. */
 const LOCK = `mkdir -p ${PROGRAMS_DIR}/versions; cd ${PROGRAMS_DIR}
@@ -29,7 +29,7 @@ export function describeInstall({ facts }: Machine, packages: readonly string[],
 export async function installPackages(machine: Machine, packages: readonly string[], io: CliIo): Promise<void> {
   if (packages.length === 0) return;
   io.writeOut(`Installing ${packages.join(', ')}\n`);
-  const names = packages.map(quote).join(' ');
+  const names = packages.map(shellQuote).join(' ');
   // With its output in a file, dpkg survives the end of the connection. One broken source need not stop the installation.
   const script = `echo ${names} >pending-packages; sync pending-packages
     export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
@@ -54,7 +54,7 @@ export async function installRelease(
   const staged = `${PROGRAMS_DIR}/staged.${randomUUID()}`;
   const donor = withSameNode(release, machine.facts.versions);
   // A copy and no hard link, so that the executable of a process tells which directory it needs.
-  const copy = donor === undefined ? '' : `cp -a versions/${quote(donor)}/node ${staged}/`;
+  const copy = donor === undefined ? '' : `cp -a versions/${shellQuote(donor)}/node ${staged}/`;
   await runLocked(machine, 'prepare a directory', `rm -rf staged.*; mkdir ${staged}\n${copy}\n${PRUNE}`, io);
   for (const part of parts) await sendPart(machine, staged, part, io);
   const directory = `${PROGRAMS_DIR}/versions/${release.name}`;
@@ -63,8 +63,8 @@ export async function installRelease(
 case "\${0##*/} $1" in 'steppe-worker -version') ;; 'steppe-worker -'*) set -- agent "$@" ;; esac
 exec ${directory}/node/bin/node ${directory}/steppe/main.mjs "$@"`;
   const script = `cd ${staged}
-    echo ${quote(launcher)} >run; chmod 755 run
-    echo ${quote(JSON.stringify({ optionalDependencies: readNativeVersions() }))} >package.json
+    echo ${shellQuote(launcher)} >run; chmod 755 run
+    echo ${shellQuote(JSON.stringify({ optionalDependencies: readNativeVersions() }))} >package.json
     node/bin/node steppe/main.mjs version >/dev/null
     sync -f .; mv -T ${staged} ${directory}; sync ${PROGRAMS_DIR}/versions`;
   await runLocked(machine, 'install Steppe', script, io);
@@ -82,7 +82,7 @@ done`;
 /** Makes a release that of the machine's commands, and removes those before the previous one. Units name theirs in full. */
 export function activateRelease(machine: Machine, name: string, io: CliIo): Promise<void> {
   const script = `link() { ln -sfT "$1" "$2.new"; mv -T "$2.new" "$2"; }
-    wanted=versions/${quote(name)}
+    wanted=versions/${shellQuote(name)}
     if [ -e current ] && ! [ current -ef "$wanted" ]; then link "$(readlink current)" previous; fi
     link "$wanted" current
     mkdir -p /usr/local/bin
@@ -99,8 +99,8 @@ export function runSteppe(
   { name, args, input = '' }: { readonly name: string; readonly args: readonly string[]; readonly input?: string },
   io: CliIo,
 ): Promise<void> {
-  const command = [`${PROGRAMS_DIR}/versions/${name}/run`, ...args].map(quote).join(' ');
-  return runLocked(machine, `finish \`steppe ${args[0]}\``, `cd /; echo ${quote(input)} | ${command} 9>&-`, io);
+  const command = [`${PROGRAMS_DIR}/versions/${name}/run`, ...args].map(shellQuote).join(' ');
+  return runLocked(machine, `finish \`steppe ${args[0]}\``, `cd /; echo ${shellQuote(input)} | ${command} 9>&-`, io);
 }
 
 async function sendPart({ shell }: Machine, staged: string, part: Part, io: CliIo): Promise<void> {

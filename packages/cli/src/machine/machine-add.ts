@@ -47,7 +47,7 @@ export const machineAdd = defineCommand({
     const destination = requireArgument(args, '<user@host>');
     const [invalid] = invalidSettings(settingsOf(flags, { name: 'any', address: '127.0.0.1' }));
     if (invalid !== undefined) throw new UsageError(`${invalid.cause} ${invalid.remedy}`);
-    return changeMachines([destination], { flags, io }, ([machine]) => planAddition(machine as Machine, flags, io));
+    return changeMachines([destination], { flags, io }, ([machine]) => planAddition(machine, flags, io));
   },
 });
 

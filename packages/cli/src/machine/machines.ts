@@ -29,7 +29,7 @@ export interface Plan {
 export async function changeMachines(
   destinations: readonly string[],
   { flags, io }: { readonly flags: FlagValues<typeof SSH_FLAGS>; readonly io: CliIo },
-  makePlan: (machines: readonly Machine[]) => Promise<Plan>,
+  makePlan: (machines: readonly [Machine, ...Machine[]]) => Promise<Plan>,
 ): Promise<number> {
   const questions = new Questions(io);
   const addresses = new Map<RemoteShell, string>();
@@ -45,7 +45,9 @@ export async function changeMachines(
       await shell.becomeRoot((isRetry) => askPassword(destination, isRetry, questions, io));
       machines.push({ destination, shell, address, facts: await readFacts(shell) });
     }
-    const plan = await makePlan(machines);
+    const [first, ...others] = machines;
+    if (first === undefined) return 0;
+    const plan = await makePlan([first, ...others]);
     io.writeOut(`${plan.text}\n`);
     if (flags['dry-run'] === true) return 0;
     if (io.isInputTerminal === true && flags.yes !== true && !isYes(await questions.ask('Continue? [y/N] ')))

@@ -14,9 +14,6 @@ interface Step {
 
 const MAX_KEPT_LINES = 200;
 
-/** Quotes a word for `sh`, whatever the shell of this machine is. */
-export const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
-
 /**
  * A shell on another machine. One connection serves all steps, so that `ssh` and `sudo` ask only once, also on Windows, whose
  * `ssh` cannot share connections. Scripts travel on its standard input, so no list of processes shows them. The first

@@ -7,14 +7,24 @@ const SERVER_FLAGS = ['rpc-port', 'serf-port', 'etcd-port', 'additional-dnsname'
 const FOUNDER_FLAGS = ['region', 'single', 'certificate-ttl'] as const;
 const AGENT_FLAGS = ['name', 'datacenter', 'address', 'bind', 'http-port'] as const;
 const PASSED_ON = [...AGENT_FLAGS, ...SERVER_FLAGS, ...FOUNDER_FLAGS];
-type PassedOn = (typeof PASSED_ON)[number];
 
 export const ROLE_FLAGS = {
-  ...(Object.fromEntries(PASSED_ON.map((name) => [name, INIT_FLAGS[name]])) as Pick<typeof INIT_FLAGS, PassedOn>),
+  name: INIT_FLAGS.name,
+  datacenter: INIT_FLAGS.datacenter,
+  bind: INIT_FLAGS.bind,
+  'http-port': INIT_FLAGS['http-port'],
+  'rpc-port': INIT_FLAGS['rpc-port'],
+  'serf-port': INIT_FLAGS['serf-port'],
+  'etcd-port': INIT_FLAGS['etcd-port'],
+  'additional-dnsname': INIT_FLAGS['additional-dnsname'],
+  'additional-ipaddress': INIT_FLAGS['additional-ipaddress'],
+  region: INIT_FLAGS.region,
+  single: INIT_FLAGS.single,
+  'certificate-ttl': INIT_FLAGS['certificate-ttl'],
   address: {
     ...INIT_FLAGS.address,
     usage:
-      'address at which other machines reach it; default the one at which ssh reaches the first server, or from which it reaches that',
+      'address at which other machines reach it; default that of the SSH connection for the first server, or else as for join',
   },
   server: { kind: 'bool', usage: 'make it a server' },
   client: { kind: 'bool', usage: 'run tasks on it, even if it is a server' },
