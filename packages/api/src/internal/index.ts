@@ -2,7 +2,6 @@
  * What Steppe's own clients share. Not a public API.
  * @packageDocumentation
  */
-export { createProxyAgent, proxyOf } from '../node/proxy.js';
 export { readDrainWarnings } from './drain-warnings.js';
 export { isRefusal, statusOf } from './is-refusal.js';
 export { unlessDenied, unlessMissing } from './optional-replies.js';

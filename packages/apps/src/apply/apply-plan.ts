@@ -95,7 +95,11 @@ export async function checkPlan({ client, report }: Session, { app, action }: Fu
     action.type === 'release' &&
     (action.build !== undefined || !isDeepStrictEqual(action.spec.domains, app.spec?.domains))
   )
-    await requireFreeDomains(client, { ...app, domains: action.spec.domains }, messagesTo(report, 'warning'));
+    await requireFreeDomains(
+      client,
+      { ...app, domains: action.spec.domains, sticky: action.spec.settings.sticky },
+      messagesTo(report, 'warning'),
+    );
 }
 
 /** Sends what the jobs of a release need. @returns its cron jobs */

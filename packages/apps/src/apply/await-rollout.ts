@@ -1,11 +1,11 @@
 import type { ApiClient, Deployment, Evaluation, Job } from '@steppe/api';
+import { domainsInTags } from '@steppe/domain/internal';
 import { unlessMissing } from '@steppe/api/internal';
 import { parseRollback } from '@steppe/domain/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { watchUntil } from '../cluster/keep-watching.js';
 import { placementFailures } from '../cluster/placement-failure.js';
 import { messagesTo, type Session } from '../events.js';
-import { domainsIn } from '../ingress/routes.js';
 import { warnOfFaultyHelper } from '../record/helper-version.js';
 import { hasEnded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
@@ -64,7 +64,7 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
       version,
       message: `${name} has no healthy instance.\n\`steppe job status ${name}\` shows why.`,
     };
-  const domains = domainsIn(web?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
+  const domains = domainsInTags(web?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
   return { ...deployed, addresses: [...domains, ...instances.addresses] };
 }
 

@@ -1,4 +1,4 @@
-import { createProxyAgent, proxyOf } from '@steppe/api/internal';
+import { createProxyAgent, proxyOf } from '@steppe/api/node/internal';
 import { SystemClock } from '@steppe/runtime';
 import { openHttpRequest } from '@steppe/runtime/http/internal';
 import { AbortScope, findForeignOwner, replaceFile, userDirectory, type Environment } from '@steppe/runtime/internal';

@@ -1,10 +1,10 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { readBody } from '@steppe/runtime/http/internal';
-import { replaceFile, type Environment } from '@steppe/runtime/internal';
+import { type Environment } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import valid from 'semver/functions/valid.js';
 import maxSatisfying from 'semver/ranges/max-satisfying.js';
@@ -13,7 +13,7 @@ import * as v from 'valibot';
 import { appError } from '../errors.js';
 import type { Report } from '../events.js';
 import { hashFile } from '../uploads/upload.js';
-import { download, downloadCache, type DownloadOptions } from './download.js';
+import { download, downloadCache, storeInCache, type DownloadOptions } from './download.js';
 
 interface NodeOptions extends DownloadOptions {
   readonly report: Report;
@@ -84,8 +84,8 @@ export async function fetchNodeArchive(version: string, platform: string, option
     return line.slice(0, 64);
   });
   const label = `Node.js ${version} for ${platform}`;
-  await reading(new URL(name, base), options, (url) => store(path, readVerified(url, sha256, label, options)));
-  await store(`${path}.sha256`, sha256);
+  await reading(new URL(name, base), options, (url) => storeInCache(path, readVerified(url, sha256, label, options)));
+  await storeInCache(`${path}.sha256`, sha256);
   return { path, directory, sha256 };
 }
 
@@ -111,7 +111,7 @@ async function readIndex(mirror: Mirror, platforms: readonly string[], options: 
   try {
     return await reading(new URL('index.json', mirror.base), options, async (url) => {
       const releases = decodeJson(v.array(RELEASE), await readText(url, options));
-      await store(path, JSON.stringify(releases));
+      await storeInCache(path, JSON.stringify(releases));
       return releases;
     });
   } catch (error) {
@@ -171,11 +171,6 @@ async function reading<T>(url: URL, { signal }: NodeOptions, read: (url: URL) =>
     signal?.throwIfAborted();
     throw unavailable(`Cannot get ${shown(url)}: ${errorMessage(error)}`);
   }
-}
-
-function store(path: string, content: string | AsyncIterable<Uint8Array>): Promise<void> {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  return replaceFile(path, content, { flush: 'file', temporary: `${path}.${randomUUID()}` });
 }
 
 const readText = async (url: URL, options: NodeOptions): Promise<string> =>

@@ -8,7 +8,7 @@ import type { Route } from './routes.js';
 /** Warns if nothing will serve the domains. Where the servers do not, it refuses one that the token sees in another app. */
 export async function requireFreeDomains(client: ApiClient, route: Route, warn: (text: string) => void): Promise<void> {
   const { namespace, name, domains } = route;
-  if (domains.length === 0) return;
+  if (domains.length === 0) return route.sticky === true ? warn('"sticky" has no effect without a domain') : undefined;
   const ingress = await readIngress(client);
   const { Domains, Namespaces = [], isRecorded } = ingress;
   // A namespace that the ingress leaves out must not block a domain.

@@ -52,5 +52,3 @@ export function withoutRouteTags(tags: readonly string[]): readonly string[] {
   const first = tags.findIndex(isRouteTag);
   return tags.filter((tag, at) => !isRouteTag(tag) && !(at === first - 1 && tag === ENABLE));
 }
-
-export { domainsInTags as domainsIn } from '@steppe/domain/internal';

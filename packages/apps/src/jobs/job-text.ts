@@ -45,11 +45,11 @@ export function jobText(spec: AppSpec, marks: Strings): string {
 }
 
 /** What earlier command lines read, and all that remains of the specification in a job file of the user's. */
-function metaOf({ runtime, processes, entry, target, framework, cron, isLegacy }: AppSpec): Strings {
+function metaOf({ runtime, processes, entry, target, framework, cron, isLegacy, rules }: AppSpec): Strings {
   const { workDir, cpu, memory } = runtime;
   return {
     ...(entry !== undefined && { [META.entry]: entry }),
-    ...(!isLegacy && { [META.rules]: RULES }),
+    ...(!isLegacy && { [META.rules]: `${rules ?? RULES}` }),
     ...(target !== undefined && { [META.target]: target }),
     ...(processes.some((each) => servesFiles(each, each.env)) && { [META.helper]: `${HELPER_VERSION}` }),
     ...(framework !== undefined && { [META.framework]: framework }),

@@ -64,7 +64,7 @@ function describeSettings(before: AppSpec | undefined, after: AppSpec): readonly
 }
 
 function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
-  const { hasCanary: canary, healthyDeadlineMs, run = '', ...others } = spec.settings;
+  const { hasCanary: canary, healthyDeadlineMs, run = '', sticky = false, ...others } = spec.settings;
   const { isolation, stopTimeoutMs } = spec.runtime;
   const times = { healthyDeadline: formatDurationMs(healthyDeadlineMs), stopTimeout: formatDurationMs(stopTimeoutMs) };
   return new Map([
@@ -74,7 +74,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
       [`memory of ${name}`, `${memory} MiB`] as const,
     ]),
     ['version of Node.js', spec.runtime.node ?? 'that of the nodes'],
-    ...Object.entries({ ...others, ...times, canary, run, isolation }).map(
+    ...Object.entries({ ...others, ...times, canary, run, sticky, isolation }).map(
       ([name, value]) => [`setting ${name}`, JSON.stringify(value)] as const,
     ),
   ]);

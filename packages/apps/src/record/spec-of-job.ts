@@ -1,6 +1,7 @@
 import type { Job, TaskGroup } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { domainsIn, withoutRouteTags } from '../ingress/routes.js';
+import { domainsInTags } from '@steppe/domain/internal';
+import { isSticky, withoutRouteTags } from '../ingress/routes.js';
 import { splitStored } from '../jobs/task-env.js';
 import { BUILD_RULES } from '../project/build-choice.js';
 import { CRON_TASKS } from '../project/package-settings.js';
@@ -52,10 +53,11 @@ export function specOfJob(job: Job): AppSpec {
       heartbeat: processes[0]?.heartbeat ?? '10s',
       hasCanary: web?.Update?.Canary !== 0,
       workersWait: groups.some(({ Meta }) => Meta?.[META.updateAfter] !== undefined),
+      ...(isSticky(tags) && { sticky: true }),
       // The helper is always a program, so the first task may not have the app's setting.
       run: ['function', 'program'].find((run) => processes.some((each) => each.run === run)),
     },
-    domains: domainsIn(tags),
+    domains: domainsInTags(tags),
     processes,
     cron: tryDecodeJson(CRON_TASKS, meta[META.cron] ?? '{}') ?? {},
     entry: meta[META.entry],

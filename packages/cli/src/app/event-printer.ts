@@ -23,6 +23,7 @@ export function eventPrinter(io: CliIo, isVerbose = true): Report {
         return isVerbose || event.type === 'notice' ? io.writeError(`${oneLine(event.message)}\n`) : undefined;
       case 'build-output':
         return io.writeError(event.bytes);
+      case 'download':
       case 'upload':
         return printUpload(event);
       case 'step':
@@ -39,19 +40,23 @@ export function eventPrinter(io: CliIo, isVerbose = true): Report {
   };
 }
 
-function uploadPrinter(io: CliIo, isVerbose: boolean): (event: Extract<AppEvent, { type: 'upload' }>) => void {
+function uploadPrinter(
+  io: CliIo,
+  isVerbose: boolean,
+): (event: Extract<AppEvent, { type: 'upload' | 'download' }>) => void {
   let live: LiveText | undefined;
   let shown = '';
-  return ({ label, state, share }) => {
+  return ({ type, label, state, share }) => {
+    const verb = type === 'upload' ? 'Upload' : 'Download';
     const bar = `[${'='.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH)}] ${Math.floor(share * 100)}%`;
     if (state === 'skipped' && isVerbose) io.writeOut(`Skipping ${label}: the region has it\n`);
-    if (state === 'sending') {
-      if (io.isTerminal && bar !== shown) (live ??= new LiveText(io)).show(`Uploading ${label}`, bar);
-      else if (shown === '' && isVerbose) io.writeOut(`Uploading ${label}\n`);
+    if (state === 'sending' || state === 'receiving') {
+      if (io.isTerminal && bar !== shown) (live ??= new LiveText(io)).show(`${verb}ing ${label}`, bar);
+      else if (shown === '' && (isVerbose || type === 'download')) io.writeOut(`${verb}ing ${label}\n`);
       shown = bar;
       return;
     }
-    if (state === 'sent') live?.end('✓', `Uploaded ${label}`, bar);
+    if (state === 'sent' || state === 'received') live?.end('✓', `${verb}ed ${label}`, bar);
     live?.stop();
     [live, shown] = [undefined, ''];
   };

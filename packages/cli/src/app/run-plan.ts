@@ -90,7 +90,9 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
     })
     .finally(() => stopListening?.());
   await monitor;
-  return detach && outcome.status === 'pending' ? 0 : printOutcome(client, app.name, outcome, io);
+  const code = detach && outcome.status === 'pending' ? 0 : await printOutcome(client, app.name, outcome, io);
+  outcome.warnings?.forEach(warnTo(io));
+  return code;
 }
 
 async function printOutcome(client: ApiClient, name: string, outcome: Outcome, io: CliIo): Promise<number> {

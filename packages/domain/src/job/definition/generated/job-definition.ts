@@ -45,6 +45,8 @@ export interface DriverConfigs {
     args?: readonly (string | number | boolean)[] | undefined;
     isolation?: 'process' | 'thread' | 'sandbox' | Interpolated | undefined;
     heartbeat?: Duration | Interpolated | undefined;
+    executable?: string | undefined;
+    executable_version?: string | undefined;
     work_dir?: string | undefined;
   };
   docker: {

@@ -1,0 +1,5 @@
+/**
+ * How Steppe's own clients find proxies. Not a public API.
+ * @packageDocumentation
+ */
+export { createProxyAgent, proxyOf } from '../proxy.js';
