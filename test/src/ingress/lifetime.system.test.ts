@@ -89,6 +89,7 @@ skipUnless(
       const renewed = await cluster.readCertificate('shop');
       await steppe('ingress certificate add own.key own.pem');
       await eventually(async () => expect(await cluster.readCertificate('shop')).toContain('DNS:*.example.com'));
+      expect(await cluster.readCertificate('tenant', '10.0.0.21')).toContain('DNS:*.example.com');
       expect(await steppe('ingress certificate list')).toMatch(/\*\.example\.com +own[^]*shop\.example\.com +ACME/);
       await steppe(`ingress certificate remove '*.example.com'`);
       await eventually(async () => expect(await cluster.readCertificate('shop')).toBe(renewed));
@@ -118,6 +119,14 @@ skipUnless(
     await cluster.untilVisit('shop', /^two$/);
     await reader.on('server', 'steppe start');
     await reader.on('workstation', 'steppe var put -force restarted a=c');
+  });
+
+  test('outlasts a mistyped program, and is enabled again while it stops', async () => {
+    await serving(() =>
+      expect(steppe('ingress enable -program=/missing')).rejects.toThrow('The ingress stays as it is'),
+    );
+    expect(await steppe('ingress disable; steppe ingress enable')).not.toContain('Warning');
+    expect(await cluster.visit('shop')).toBe('two');
   });
 
   test('has settings for time limits, trusted proxies and memory', async () => {

@@ -10,6 +10,7 @@ import { INGRESS } from './ingress-settings.js';
 
 export const OWN_PREFIX = 'certificates/own/';
 export const ISSUED_PREFIX = 'certificates/issued/';
+const HOUR_MS = 3_600_000;
 const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
 export const STORED_CERTIFICATE = v.object({
@@ -140,6 +141,6 @@ export function chooseCertificates(
 export function isDue(certificate: Certificate | undefined, { authority, nowMs }: Preference): boolean {
   if (certificate === undefined) return true;
   const { fromMs, untilMs } = certificate;
-  if (certificate.authority === '') return untilMs <= nowMs;
+  if (certificate.authority === '') return untilMs - nowMs < Math.min(HOUR_MS, (untilMs - fromMs) / 20);
   return certificate.authority !== authority || untilMs - nowMs < (untilMs - fromMs) / 3;
 }

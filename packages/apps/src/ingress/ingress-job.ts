@@ -123,10 +123,33 @@ export function ingressText(settings: IngressSettings, placement: IngressPlaceme
     INGRESS,
     attributes({ namespace: INGRESS, priority: 80, node_pool: 'all' }),
     block('meta', attributes({ [INGRESS_META]: JSON.stringify(settings) })),
-    block('constraint', attributes({ attribute: '${node.unique.id}', value: nodeId })),
+    onNode(nodeId),
     group,
   )}\n`;
 }
+
+export const TRIAL_JOB = `${INGRESS}-trial`;
+
+/** A job that only prints the version of Traefik. It also pulls the image. */
+export function trialText({ driver, source }: IngressSettings, nodeId: string): string {
+  const task = named(
+    'task',
+    PROXY_TASK,
+    attributes({ driver }),
+    configText({ driver, source }, ['version']),
+    block('resources', attributes({ cpu: 50, memory: 128 })),
+  );
+  const once = ['restart', 'reschedule'].map((name) => block(name, attributes({ attempts: 0 })));
+  return `${named('job', TRIAL_JOB, attributes({ namespace: INGRESS, type: 'batch', node_pool: 'all' }), onNode(nodeId), named('group', 'proxy', ...once, task))}\n`;
+}
+
+const onNode = (id: string): string => block('constraint', attributes({ attribute: '${node.unique.id}', value: id }));
+
+const configText = ({ driver, source }: Pick<IngressSettings, 'driver' | 'source'>, args: readonly string[]): string =>
+  block(
+    'config',
+    attributes(driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args }),
+  );
 
 const lifecycle = (hook: string, sidecar: boolean): string => block('lifecycle', attributes({ hook, sidecar }));
 
@@ -137,10 +160,7 @@ const traefikText = (
 ): readonly string[] => [
   // Traefik gives open requests 10 seconds.
   attributes({ driver, kill_timeout: '15s' }),
-  block(
-    'config',
-    attributes(driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args }),
-  ),
+  configText({ driver, source }, args),
   // Otherwise Go lets its heap grow to twice what is in use.
   block('env', attributes({ GOMEMLIMIT: `${Math.floor(resources.memory * 0.85)}MiB` })),
   MOUNT,

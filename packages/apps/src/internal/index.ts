@@ -9,7 +9,7 @@ export { exportRelease } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
 export type { Outcome } from '../apply/outcome.js';
 export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
-export { keepWatching } from '../cluster/keep-watching.js';
+export { keepWatching, watchUntil } from '../cluster/keep-watching.js';
 export { placementFailures, placementReasons } from '../cluster/placement-failure.js';
 export type { PlacementFailures } from '../cluster/placement-failure.js';
 export { readArchive } from '../downloads/archive-files.js';
@@ -30,7 +30,15 @@ export {
 export type { Certificate, Validity } from '../ingress/certificates.js';
 export { listController } from '../ingress/controller-files.js';
 export { allowCommand, ingressWarnings } from '../ingress/domain-check.js';
-export { CONTROLLER_TASK, ingressText, ISSUER_TASK, policyText, PROXY_TASK } from '../ingress/ingress-job.js';
+export {
+  CONTROLLER_TASK,
+  ingressText,
+  ISSUER_TASK,
+  policyText,
+  PROXY_TASK,
+  TRIAL_JOB,
+  trialText,
+} from '../ingress/ingress-job.js';
 export type { IngressPlacement } from '../ingress/ingress-job.js';
 export {
   CERTIFICATES,

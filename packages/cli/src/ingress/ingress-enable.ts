@@ -7,11 +7,9 @@ import {
   INGRESS_JOB,
   ingressText,
   listController,
-  planJob,
   registerJob,
   sendUploads,
   uploadSource,
-  type IngressPlacement,
   type IngressSettings,
 } from '@steppe/apps/internal';
 import { errorMessage } from '@steppe/values';
@@ -21,6 +19,7 @@ import { defineCommand } from '../shared/command.js';
 import { openIngress, proxyMemoryOf, runIngress } from './change-ingress.js';
 import { FLAGS, programOf, readChanges } from './ingress-flags.js';
 import { chooseNode, deleteSpareVolumes, ensureVolume, findRunning, takeOverCertificates } from './ingress-move.js';
+import { awaitStopped, fitMemory, tryProgram } from './ingress-preflight.js';
 import { readPlace, requireOwnSettings } from './stored-ingress.js';
 
 const MAX_MEMORY_SHARE = 0.4;
@@ -52,7 +51,10 @@ export const ingressEnable = defineCommand({
       namespaces: [...others, namespace].toSorted(),
       controller,
     };
+    await awaitStopped(client, node.ID, io);
     const running = job && (await findRunning(client));
+    if (running?.NodeID === node.ID && program.source !== earlier?.source && flags.detach !== true)
+      await tryProgram(client, settings, node.ID, io);
     if (controller !== undefined && earlier !== undefined && earlier.controller === undefined && running !== undefined)
       await takeOverCertificates(client, running.ID, earlier.server, warn);
     const isMove = job !== undefined && place.volume?.NodeID !== node.ID;
@@ -61,14 +63,15 @@ export const ingressEnable = defineCommand({
       volume: await ensureVolume(client, place, node),
       // Without a flag, it keeps what it has, because a change would restart it.
       memory:
-        settings.memory ?? (earlier?.controller !== undefined && !isMove ? proxyMemoryOf(job) : defaultMemory(node)),
+        settings.memory ??
+        (earlier?.controller !== undefined && running?.NodeID === node.ID ? proxyMemoryOf(job) : defaultMemory(node)),
       autoRevert: !isMove || running !== undefined,
       hasCanary: running !== undefined && running.NodeID !== node.ID && flags.detach !== true,
     };
     const placement = settings.memory === undefined ? await fitMemory(client, settings, wanted) : wanted;
     if (settings.memory === undefined && placement.memory < DEFAULT_MEMORY)
       warn(
-        `the node has little room, so the proxy has ${placement.memory} MiB, for about ${6 * placement.memory} open connections; -memory changes that`,
+        `for lack of room, the proxy has ${placement.memory} MiB, for about ${6 * placement.memory} open connections; -memory changes that`,
       );
     const code = await runIngress(ingress, settings, placement, { flags, io });
     if (code !== 0) return code;
@@ -92,19 +95,6 @@ export const ingressEnable = defineCommand({
 
 const defaultMemory = ({ NodeResources }: Node): number =>
   Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_SHARE));
-
-/** Halves the memory until the node has room, but not below 256 MiB. */
-async function fitMemory(
-  client: ApiClient,
-  settings: IngressSettings,
-  placement: IngressPlacement,
-): Promise<IngressPlacement> {
-  if (placement.memory <= 256) return placement;
-  const { FailedTGAllocs, Annotations } = await planJob(client, ingressText(settings, placement));
-  if (Object.keys(FailedTGAllocs ?? {}).length === 0 && (Annotations?.PreemptedAllocs ?? []).length === 0)
-    return placement;
-  return fitMemory(client, settings, { ...placement, memory: Math.max(256, Math.floor(placement.memory / 2)) });
-}
 
 const ensureNamespace = (client: ApiClient): Promise<void> =>
   withErrorPrefix(`Error creating the namespace ${INGRESS}: `, async () => {

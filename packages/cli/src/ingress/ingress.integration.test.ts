@@ -217,6 +217,16 @@ describe('ingress enable', () => {
     });
   });
 
+  test.each([
+    [{ memory: 1 }, true],
+    [{ 'network: reserved port collision': 1 }, false],
+  ])('whether it takes less memory after a plan that lacks %j', async (DimensionExhausted, isSmaller) => {
+    const { error } = await run('enable', ['-detach'], [], {
+      [`PUT ${JOB}/plan`]: { FailedTGAllocs: { proxy: { DimensionExhausted } } },
+    });
+    expect(error.includes('the proxy has 256 MiB')).toBe(isSmaller);
+  });
+
   test('does not give up its controller', async () => {
     const earlier = { controller: { source: 'upload::x', module: 'main.mjs' } };
     expect(await run('enable', ['-detach'], [version(['default'], {}, earlier)])).toMatchObject(refusal('cannot run'));

@@ -9,10 +9,10 @@ import { domainsOf, isGranted, readClaim, readClaims, readIngressPolicy, readOwn
 const MAX_DOMAINS = 1_000;
 const MAX_WARNINGS = 10;
 
-/** @throws JOB_INVALID */
+/** @throws APP_CONFLICT */
 export function requireDomains(reader: StateReader, job: Job): void {
   const refusal = domainRefusal(reader, job);
-  if (refusal !== undefined) throw regionError('JOB_INVALID', refusal);
+  if (refusal !== undefined) throw regionError('APP_CONFLICT', refusal);
 }
 
 /** Why an app cannot have a domain that it adds. It names no app of another namespace, which the submitter may not see. */

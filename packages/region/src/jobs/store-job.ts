@@ -53,7 +53,7 @@ export function storeStoppedJob(tx: StateTransaction, job: Job, options: Version
   putJobVersion(tx, { ...job, stop: true }, options);
 }
 
-/** @throws JOB_REGISTRATION_REJECTED, JOB_INVALID, and what the author's `authorize` throws */
+/** @throws JOB_REGISTRATION_REJECTED, JOB_INVALID, APP_CONFLICT, and what the author's `authorize` throws */
 export function checkJobWrite(reader: StateReader, job: Job, author: JobAuthor): void {
   requireRegistration(reader, author);
   author.authorize?.(job);

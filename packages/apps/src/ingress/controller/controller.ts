@@ -23,6 +23,8 @@ const MINUTE_MS = 60_000;
 const READ_PAUSE_MS = 200;
 /** After this time without the servers, it starts with the routes that it has saved. */
 const START_WAIT_MS = 3_000;
+/** The defaults of Steppe, Docker and Podman. A bridge is not listed before its first task runs. */
+const BRIDGE_RANGES = ['172.26.64.0/20', '172.17.0.0/16', '10.88.0.0/16'];
 const BRIDGE = /^(?:steppe|nomad|docker|podman|cni|br-[\da-f]{12}$)/;
 
 interface ControllerOptions {
@@ -127,10 +129,17 @@ export class Controller {
     for (const problem of problems)
       if (!this.#problems.has(problem)) this.#deps.logger.warn('a tag has no effect', { problem });
     this.#problems = problems;
-    const preference = this.#preference;
-    const chosen = chooseCertificates(this.#store.all, hosts, preference);
+    // The choice must hold until the next round.
+    const preference = { ...this.#preference, nowMs: this.#deps.clock.now() + MINUTE_MS };
+    const { all } = this.#store;
+    // A rule with a pattern names no host, but can match those of the user's certificates.
+    const own = all.flatMap(({ authority, names }) => (authority === '' ? names : []));
+    const chosen = chooseCertificates(all, [...hosts, ...own], preference);
     const certificates = [...new Set(chosen.values())];
-    writeState(PROXY_FILE, proxyConfig(table, { ...this.#options, certificates, localRanges: readLocalRanges() }));
+    writeState(
+      PROXY_FILE,
+      proxyConfig(table, { ...this.#options, certificates, localRanges: [...BRIDGE_RANGES, ...readLocalRanges()] }),
+    );
     if (!this.#isListening) await this.#catalog.listen(CATALOG_SOCKET);
     this.#isListening = true;
     this.#due = hosts.filter((host) => isDue(chosen.get(host), preference));
