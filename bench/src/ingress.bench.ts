@@ -1,13 +1,14 @@
 // Measures how long an instance gets requests after its check has failed, and what idle WebSockets cost.
 import { Cluster, type BuiltAgent } from '@steppe/test/kit';
-import { eventually, freePort, Program, programOnPath } from '@steppe/testing';
+import { eventually, freePort, MockServer, Program, programOnPath } from '@steppe/testing';
 import { once } from 'node:events';
 import { chmodSync, readFileSync, realpathSync } from 'node:fs';
-import { createServer, get as getPlain, type IncomingMessage, type Server } from 'node:http';
+import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
+import { createSecureContext } from 'node:tls';
 import { processTree } from './process-tree.js';
 import { median, table } from './statistics.js';
 
@@ -23,24 +24,26 @@ class Instance {
   failedMs: number | undefined;
   /** By the path, which names the proxy. */
   readonly lastMs = new Map<string, number>();
-  readonly server: Server = createServer(({ url = '' }, response) => {
+  readonly server = MockServer.start(({ url = '' }, response) => {
     this.lastMs.set(url, performance.now());
     if (url === '/health' && this.isFailing) this.failedMs ??= performance.now();
     response.writeHead(url === '/health' && this.isFailing ? 500 : 200).end();
-  }).on('upgrade', (_, socket: Duplex) => {
-    socket
-      .on('error', () => undefined)
-      .on('end', () => socket.destroy())
-      .resume();
-    socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
   });
+}
+
+function holdSocket(_: unknown, socket: Duplex): void {
+  socket
+    .on('error', () => undefined)
+    .on('end', () => socket.destroy())
+    .resume();
+  socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
 }
 
 async function addApp(server: BuiltAgent, name: string): Promise<readonly Instance[]> {
   const instances = [new Instance(), new Instance()];
   const groups = instances.map(async (each, at) => {
-    const port = await freePort();
-    each.server.listen(port, LOCAL.host);
+    const { port, raw } = await each.server;
+    raw.on('upgrade', holdSocket);
     const Tags = [
       'traefik.enable=true',
       `traefik.http.routers.steppe_default_${name}.rule=Host(\`${name}.example.test\`)`,
@@ -104,6 +107,7 @@ function readMemory(worker: BuiltAgent): readonly string[] {
 }
 
 async function measureSockets(worker: BuiltAgent): Promise<string> {
+  const options = { ...LOCAL, secureContext: createSecureContext(), headers: { ...UPGRADE, host: HOST } };
   const sockets: Duplex[] = [];
   const rows: string[][] = [];
   // Each takes two descriptors, here and in the proxy.
@@ -111,7 +115,7 @@ async function measureSockets(worker: BuiltAgent): Promise<string> {
   try {
     for (const count of [0, SOCKETS / 10, Math.min(SOCKETS, 100 * Math.floor(limit / 200) - 200)]) {
       while (sockets.length < count) {
-        const requests = Array.from({ length: 20 }, () => get({ ...LOCAL, headers: { ...UPGRADE, host: HOST } }));
+        const requests = Array.from({ length: 20 }, () => get(options));
         for (const [, socket] of await Promise.all(
           requests.map((each) => once(each, 'upgrade', { signal: AbortSignal.timeout(60_000) })),
         ))
@@ -186,6 +190,6 @@ export async function run(): Promise<string> {
   } finally {
     plain?.kill('SIGKILL');
     await cluster.stop();
-    for (const each of instances) each.server.close().closeAllConnections();
+    for (const each of instances) await (await each.server).close();
   }
 }

@@ -1,7 +1,6 @@
 import type { ApiClient, Deployment, Evaluation, Job } from '@steppe/api';
-import { domainsInTags } from '@steppe/domain/internal';
 import { unlessMissing } from '@steppe/api/internal';
-import { parseRollback } from '@steppe/domain/internal';
+import { domainsInTags, parseRollback } from '@steppe/domain/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { watchUntil } from '../cluster/keep-watching.js';
 import { placementFailures } from '../cluster/placement-failure.js';

@@ -19,7 +19,7 @@ export const STORED_CERTIFICATE = v.object({
   /** Identifies the ACME server; empty for a certificate of the user's. */
   authority: v.optional(v.string(), ''),
 });
-export type StoredCertificate = v.InferOutput<typeof STORED_CERTIFICATE>;
+type StoredCertificate = v.InferOutput<typeof STORED_CERTIFICATE>;
 
 export interface Validity {
   readonly fromMs: number;

@@ -67,7 +67,8 @@ export async function tryProgram(
   const { JobModifyIndex } = await registerJob(client, text, 0);
   const { ClientStatus, TaskStates } = await awaitAllocation({ client, report: eventPrinter(io) }, TRIAL_JOB, (all) =>
     all.find((each) => each.CreateIndex >= JobModifyIndex && hasEnded(each)),
-  ).finally(purge);
+  );
+  await purge();
   if (ClientStatus === 'complete') return;
   const event = TaskStates?.[PROXY_TASK]?.Events?.findLast(({ Type }) => /Terminated|Fail/.test(Type));
   throw new Error(

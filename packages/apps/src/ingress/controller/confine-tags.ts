@@ -15,7 +15,7 @@ export interface Confinement {
   readonly warn: (problem: string) => void;
 }
 
-export interface Router {
+interface Router {
   readonly protocol: string;
   readonly name: string;
   /** By their names in lower case. */
@@ -83,9 +83,11 @@ const qualifiedReferences = (namespace: string, text: string): string =>
 
 function confineRouter(router: Router, { foreign, warn }: Confinement): Router | undefined {
   const { protocol, name, fields: given } = router;
+  const ignore = (reason: string): undefined => {
+    warn(`the router ${name} is ignored, because ${reason}`);
+  };
   // Options that do not exist can only be meant to restrict access.
-  if ((given['tls.options'] ?? 'default') !== 'default')
-    return void warn(`the router ${name} is ignored, because its TLS options do not exist`);
+  if ((given['tls.options'] ?? 'default') !== 'default') return ignore('its TLS options do not exist');
   const hasTls = Object.keys(given).some((field) => field.startsWith('tls.'));
   const fields = {
     ...(hasTls && { tls: 'true' }),
@@ -98,7 +100,7 @@ function confineRouter(router: Router, { foreign, warn }: Confinement): Router |
     return { ...router, fields };
   const matcher = protocol === 'tcp' ? (host: string): string => `HostSNI(\`${host}\`)` : hostRule;
   const hosts = hostsOfRule(rule);
-  if (hosts === undefined) return void warn(`the router ${name} is ignored, because its rule is malformed`);
+  if (hosts === undefined) return ignore('its rule is malformed');
   const excluded = hosts === 'any' ? [...foreign] : hosts.filter((host) => foreign.has(host));
   if (hosts !== 'any') for (const host of excluded) warn(`the domain ${host} belongs to another namespace`);
   const confined = excluded.length === 0 ? rule : `(${rule}) && !(${excluded.map(matcher).join(' || ')})`;

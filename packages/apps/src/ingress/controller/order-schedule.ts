@@ -1,4 +1,5 @@
 // Let's Encrypt allows five failures an hour for a name, one a day in the long run, and 300 orders in three hours.
+import { backoffMs } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 
 const MINUTE_MS = 60_000;
@@ -7,6 +8,10 @@ const HOURLY_FOR_HOST = 4;
 const HOURLY_FOR_ALL = 100;
 /** The addresses of some names change all the time. */
 const MAX_ADDRESS_CHANGES = 4;
+
+/** Each is four times the last. */
+const pauseAfter = (failures: number): number =>
+  backoffMs({ baseMs: MINUTE_MS, maxMs: 24 * HOUR_MS }, 2 * failures - 1);
 
 export const ORDERS = v.array(v.object({ host: v.string(), atMs: v.number() }));
 type Orders = v.InferOutput<typeof ORDERS>;
@@ -34,10 +39,7 @@ export class OrderSchedule {
       hosts.map((host) => [host, this.#attempts.get(host) ?? { count: 0, lastMs: 0, addresses: new Set() }]),
     );
     const taken = [...this.#attempts]
-      .filter(
-        ([, { count, lastMs }]) =>
-          count === 0 || Math.abs(nowMs - lastMs) >= Math.min(MINUTE_MS * 4 ** (count - 1), 24 * HOUR_MS),
-      )
+      .filter(([, { count, lastMs }]) => count === 0 || Math.abs(nowMs - lastMs) >= pauseAfter(count))
       .filter(([host]) => this.recent.filter((each) => each.host === host).length < HOURLY_FOR_HOST)
       .toSorted(([, a], [, b]) => a.count - b.count)
       .slice(0, Math.max(0, HOURLY_FOR_ALL - this.recent.length));

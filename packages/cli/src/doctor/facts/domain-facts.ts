@@ -19,7 +19,7 @@ import { readBody } from '../../shared/read-body.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact } from './fact.js';
 
-export interface CertificateFacts {
+interface CertificateFacts {
   /** `null` if the ingress presents none. */
   readonly validity: Fact<Validity | null>;
   /** `earlier` is an ACME server that the ingress no longer uses. */
