@@ -83,7 +83,7 @@ skipUnless(
   });
 
   test('runs a deployed app', async () => {
-    await steppe('deploy');
+    await steppe('deploy', '-heartbeat=10m', '-healthy-deadline=20m');
     appAddress = (
       await steppe('service', 'info', '-t', '{{ range . }}{{ .Address }}/{{ .Port }}{{ end }}', 'hello')
     ).trim();

@@ -1,6 +1,6 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { readBody } from '@steppe/runtime/http/internal';
-import { type Environment } from '@steppe/runtime/internal';
+import type { Environment } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
