@@ -1,7 +1,7 @@
 import { programFile } from '@steppe/runtime';
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readInstallation, readPackage } from '../project/packages.js';
+import { findPackage, readInstallation, readPackage } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
 import { listTree, relativeName, type FileTree } from '../uploads/file-tree.js';
 
@@ -13,7 +13,13 @@ export function listController(): FileTree & { readonly module: string } {
   if (file.endsWith('.mjs'))
     return { ...listTree(dirname(file), (each) => each !== file), module: relativeName(dirname(file), file) };
   // Outside of a bundle, it needs this package and those that it depends on.
-  const installation = readInstallation(readPackage(join(file, '../../../..')));
+  const own = readPackage(join(file, '../../../..'));
+  // In a checkout, the API client has a link to the part of the runtime that its tarball includes.
+  const runtime = findPackage(
+    '@steppe/runtime',
+    realpathSync(findPackage('@steppe/api', own.directory) ?? own.directory),
+  );
+  const installation = readInstallation(own, runtime === undefined ? [] : [runtime]);
   const installed = [...installation.local, ...installation.installed];
   const root = dirname(
     commonDirectory(file, [...installed.map((each) => each.directory), ...installation.links.keys()]),
