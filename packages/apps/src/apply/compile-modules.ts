@@ -7,10 +7,11 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as v from 'valibot';
+import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { NODE_DIRECTORY } from '../jobs/app-runtime.js';
 import { COMPILE_OUTPUT_MB, compileJob } from '../jobs/batch-jobs.js';
-import type { Compilation } from '../native/compilation.js';
+import { isResultFor, type Compilation } from '../native/compilation.js';
 import type { Compiling } from '../native/fit-release.js';
 import { judgeModules } from '../native/judge-modules.js';
 import { loadsOn, readBinary } from '../native/native-modules.js';
@@ -29,6 +30,7 @@ const RESULT = v.array(v.object({ name: v.string(), isExecutable: v.boolean(), b
 /** The compiler gets the most for which a node has room. */
 const MEMORY_MB = [2_048, 1_024, 640, 256];
 const SHOWN_BYTES = 4_000;
+const GYP_NOISE = /^(?:node-pre-)?gyp (?:info|ERR! (?:stack +at|System|command|cwd|node|not ok)).*\n/gm;
 
 interface Work extends Compiling, Compilation {
   readonly build: ProjectBuild;
@@ -36,7 +38,7 @@ interface Work extends Compiling, Compilation {
   readonly id: string;
 }
 
-/** Has a node compile the modules that a build lacks. A failure becomes a warning, because many packages have a fallback. */
+/** Has a node compile the modules that a build lacks. Many packages have a fallback, so only the loss of an earlier result is an error. */
 export async function compileModules(session: Session, planned: ProjectBuild, runtime: Runtime): Promise<ProjectBuild> {
   const { client, report, signal } = session;
   const { compiling } = planned;
@@ -65,10 +67,11 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
       if (isOutage(error)) throw error;
       // The next deployment tries again, and this must not stay as a failing job.
       await client.delete('/v1/job/{id}', { id, purge: true }).catch(() => undefined);
-      const warnings = [
-        `${module.name} could not be compiled on a node: ${errorMessage(error)}`,
-        ...judgeModules([module], [compiling.system], runtime.isolation).warnings,
-      ];
+      const problem = `${module.name} could not be compiled on a node: ${errorMessage(error)}`;
+      const current = planned.app.spec?.runtime.artifacts ?? [];
+      if (current.some(({ source }) => isResultFor(module, source) && !planned.sources.includes(source)))
+        throw appError('APP_REFUSED', `Nothing was deployed, because ${problem}`);
+      const warnings = [problem, ...judgeModules([module], [compiling.system], runtime.isolation).warnings];
       for (const message of warnings) report({ type: 'warning', message });
       build = { ...build, caveats: [...build.caveats, ...warnings] };
     }
@@ -136,10 +139,12 @@ async function awaitResult(session: Session, work: Work): Promise<FileTree> {
   const events = alloc.TaskStates?.['app']?.Events ?? [];
   const cause = oneLine(events.findLast(({ Type }) => /Terminated|Fail/.test(Type))?.DisplayMessage ?? '');
   if (!hasStarted(alloc)) throw new Error(`its task could not start (${cause})`);
-  report({ type: 'build-output', bytes: (await readLog(session, alloc, 'stderr')).subarray(-SHOWN_BYTES) });
-  throw new Error(
-    `its install script failed on ${alloc.NodeName} (${cause}). If that node lacks a compiler, run \`apt-get install g++ make python3\` there, and deploy again`,
-  );
+  const output = (await readLog(session, alloc, 'stderr')).toString().replaceAll(GYP_NOISE, '');
+  report({ type: 'build-output', bytes: Buffer.from(output).subarray(-SHOWN_BYTES) });
+  const remedy = /^This node lacks /m.test(output)
+    ? '. Any node may be chosen to compile, so run `apt-get install g++ make python3` on all of them, and deploy again'
+    : '';
+  throw new Error(`its install script failed on ${alloc.NodeName} (${cause})${remedy}`);
 }
 
 function readLog(

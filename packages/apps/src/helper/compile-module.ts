@@ -28,13 +28,22 @@ export async function compileModule(helper: string, local: string, directory: st
     HOME: home,
     TMPDIR: home,
     npm_config_node_gyp: gyp,
+    npm_config_loglevel: 'error',
     // Otherwise node-gyp downloads the headers.
     ...(existsSync(join(prefix, 'include/node/node.h')) && { npm_config_nodedir: prefix }),
   });
   const before = new Set(listFiles('.'));
   const script = parseStrings(readFileSync('package.json', 'utf8'), 'scripts').get('install') ?? 'node-gyp rebuild';
   const code = await runShell(helper, `exec >&2\n${script}`);
-  if (code !== 0) return code;
+  if (code !== 0) {
+    const missing = ['g++', 'make', 'python3'].filter(
+      (tool) => !PATH.split(':').some((each) => existsSync(join(each, tool))),
+    );
+    // The deployment looks for this line.
+    if (missing.length > 0)
+      await new Promise((resolve) => process.stderr.write(`\nThis node lacks ${missing.join(', ')}.\n`, resolve));
+    return code;
+  }
   const files = listFiles('.')
     .filter((name) => !before.has(name))
     .map((name) => ({ name, isExecutable: (statSync(name).mode & 0o100) !== 0, base64: readFileSync(name, 'base64') }));

@@ -109,3 +109,4 @@ export { createVolume } from '../volumes/app-volumes.js';
 export { untilReady } from '../volumes/host-volumes.js';
 export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';
 export { volumePrefix } from '../volumes/volume-names.js';
+export { whyNoSandbox } from '../project/target-nodes.js';

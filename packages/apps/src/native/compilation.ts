@@ -42,7 +42,7 @@ export function findCompilable(
     const module = modules.find((one) => one.directory === directory);
     const hasScript = COMPILER.test(manifest.scripts['install'] ?? '');
     const isShipped = files.at(join(directory, 'binding.gyp')) !== undefined;
-    const isUnbuilt = isInstalled(directory) && (hasScript || (isShipped && manifest.gypfile !== false));
+    const isUnbuilt = (isInstalled(directory) && hasScript) || (isShipped && (hasScript || manifest.gypfile !== false));
     if (module === undefined ? !isUnbuilt : namesPlatform(manifest.name) && !isShipped) return [];
     const original = findOriginal(each);
     if (!isShipped && !hasGypFile(original) && !(hasScript && module !== undefined)) return [];
@@ -103,7 +103,7 @@ export function planCompilation(
     hash.update(`\0${relativeName(root, entry.path)}\0`);
     if (entry.type !== 'directory') hash.update(entry.type === 'file' ? readEntry(entry) : linkText(entry));
   }
-  const key = hash.digest('hex').slice(0, 24);
+  const key = keyOfName(module) + hash.digest('hex').slice(0, 16);
   const part = `installed-${key}`;
   files.add(
     part,
@@ -111,3 +111,10 @@ export function planCompilation(
   );
   return { name: `compiled-${key}`, part, module, sources: { root, entries } };
 }
+
+const keyOfName = ({ original }: Compilable): string =>
+  createHash('sha256').update(original.manifest.name).digest('hex').slice(0, 8);
+
+/** Whether an upload is the result for any version of a module. */
+export const isResultFor = (module: Compilable, source: string): boolean =>
+  source.includes(`/compiled-${keyOfName(module)}`);

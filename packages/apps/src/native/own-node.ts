@@ -22,8 +22,6 @@ import { abiOfVersion, assumedSystem, libcFamily, libcMinor, readSystems, type N
 
 export interface OwnNode {
   readonly version: string;
-  /** The setting `node`; missing if the version follows `engines` and `.nvmrc`. */
-  readonly setting: string | undefined;
   /** The nodes that can run it, which share a platform and a family of C libraries. */
   readonly systems: readonly [NodeSystem, ...NodeSystem[]];
   /** That of its upload. */
@@ -38,7 +36,8 @@ interface Choice {
   readonly project: Package;
   readonly targets: Targets;
   readonly setting: string | undefined;
-  readonly isNew: boolean;
+  /** Whether `engines` and `.nvmrc` may take the app off the Node.js of the nodes. */
+  readonly mayFollow: boolean;
   readonly isStaged: boolean;
   readonly environment: Environment;
 }
@@ -66,11 +65,10 @@ export async function chooseNode(
   choice: Choice,
   warn: (text: string) => void,
 ): Promise<OwnNode | undefined> {
-  const { app, targets, isNew } = choice;
-  const { setting = app.spec?.nodeSetting } = choice;
+  const { app, targets, mayFollow, setting } = choice;
   const current = setting === '' ? undefined : app.spec?.runtime.node;
   const ofNodes = [...new Set(targets.nodes.flatMap((each) => attributeOf(each, 'version') ?? []))];
-  const follows = setting === undefined && (isNew || current !== undefined);
+  const follows = setting === undefined && (mayFollow || current !== undefined);
   const wishes = await readWishes(choice, session, follows);
   const unmet = (versions: readonly string[]): readonly Wish[] =>
     wishes.filter(({ range }) => !versions.every((version) => allows(range, version)));
@@ -78,7 +76,7 @@ export async function chooseNode(
   let remedy = 'The setting "node" chooses the version';
   if (setting !== undefined && setting !== '') {
     const isKept = current !== undefined && (setting === app.spec?.nodeSetting || allows(setting, current));
-    own = { ...(await getNode(session, choice, isKept ? current : setting)), setting };
+    own = await getNode(session, choice, isKept ? current : setting);
   } else if (follows && unmet(current === undefined ? ofNodes : [current]).length > 0) {
     try {
       own = await getNode(session, choice, commonRange(wishes));
@@ -111,6 +109,11 @@ async function readWishes(
     .find((each) => each === project.directory || isWorkspaceRoot(each));
   const lines = path === undefined ? [] : decodeText(readFileSync(join(path, '.nvmrc'))).split('\n');
   let range = lines.map((line) => line.split('#')[0]?.trim() ?? '').find((line) => line !== '') ?? '';
+  if (validRange(range) === null && !/^(?:node|stable|latest|current|default|system|lts(?:\/.+)?)$/i.test(range))
+    messagesTo(
+      session.report,
+      'warning',
+    )('.nvmrc is ignored, because it names no version of Node.js, such as 24 or lts/jod');
   // `lts/*` and `node` mean whatever is installed, so they exclude nothing.
   if (resolvesNames && /^lts\/[a-z]/i.test(range)) {
     try {
@@ -145,7 +148,8 @@ async function getNode(session: Session, choice: Choice, wanted: string): Promis
   const options = { ...session, environment: choice.environment };
   const [, cpu = ''] = first.platform.split('/');
   const platform = `linux-${ARCHIVE_CPUS[cpu] ?? cpu}${first.libc === 'musl' ? '-musl' : ''}`;
-  const version = await resolveNodeVersion(wanted, [platform], options);
+  const isExcluded = validRange(wanted) !== null && !intersects(wanted, SUPPORTED, { includePrerelease: true });
+  const version = isExcluded ? wanted : await resolveNodeVersion(wanted, [platform], options);
   if (!allows(SUPPORTED, version))
     throw appError('APP_REFUSED', `An app needs Node.js ${SUPPORTED}, and cannot run with ${version}.`);
   const root = resolve('/node');
@@ -160,7 +164,7 @@ async function getNode(session: Session, choice: Choice, wanted: string): Promis
   const abi = abiOfVersion(version) ?? abiOfHeader(await read((each) => each === 'include/node/node_version.h'));
   const withNode = (system: NodeSystem): NodeSystem => ({ ...system, version, abi });
   const readHeaders = (): Promise<FileTree> => read((each) => each.startsWith('include/'));
-  return { version, setting: undefined, systems: [withNode(first), ...others.map(withNode)], name, files, readHeaders };
+  return { version, systems: [withNode(first), ...others.map(withNode)], name, files, readHeaders };
 }
 
 function abiOfHeader({ entries: [file] }: FileTree): number | undefined {

@@ -95,7 +95,7 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     processes: processes.map(withRun),
     cron,
     entry,
-    nodeSetting: node?.setting,
+    nodeSetting: build.nodeSetting,
     target,
     framework,
     isLegacy,

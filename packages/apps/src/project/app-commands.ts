@@ -1,7 +1,14 @@
 import { shellWord } from '@steppe/command-line';
 import { posix } from 'node:path';
 import { appError } from '../errors.js';
-import { BUILD_RULES, chooseBuild, judgeBuildScripts, stepsOfBuild, type BuildCommand } from './build-choice.js';
+import {
+  BUILD_RULES,
+  chooseBuild,
+  judgeBuildScripts,
+  judgeBuildSetting,
+  stepsOfBuild,
+  type BuildCommand,
+} from './build-choice.js';
 import { judgeCommand } from './development-servers.js';
 import { findMain, isForDevelopment, readStart, type Start } from './entry-point.js';
 import { findFramework, type Framework } from './frameworks.js';
@@ -100,7 +107,10 @@ export function readCommands(
     framework,
     rules,
     build,
-    buildWarnings: settings.build === undefined ? judgeBuildScripts(project, running, named !== undefined) : [],
+    buildWarnings:
+      settings.build === undefined
+        ? judgeBuildScripts(project, running, named !== undefined)
+        : judgeBuildSetting(project, settings.build),
     buildSteps: earlier.buildSteps,
     // An operator in one line must not apply to the lines before it.
     release: all.map((line) => (all.length > 1 && /[|;]/.test(line) ? `(${line})` : line)),

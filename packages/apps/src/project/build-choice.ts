@@ -55,3 +55,9 @@ export function judgeBuildScripts(project: Package, steps: readonly Step[], hasB
       return `the script "${name}" is not run${reason}. To choose, set "build" under "steppe" in package.json to a command, such as "npm run ${name}", or to false`;
     });
 }
+
+/** It is no error, because a script can have the name of a program. */
+export function judgeBuildSetting({ manifest: { scripts } }: Package, setting: string | false): readonly string[] {
+  if (setting === false || !Object.hasOwn(scripts, setting) || scripts[setting] === setting) return [];
+  return [`the setting "build" is a command. To run the script "${setting}", write "npm run ${setting}"`];
+}

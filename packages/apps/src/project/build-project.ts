@@ -15,7 +15,7 @@ import { findUpload } from '../uploads/earlier-upload.js';
 import { forgetDigests } from '../uploads/known-digests.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands } from './app-commands.js';
-import { rulesAfter } from './build-choice.js';
+import { BUILD_RULES, rulesAfter } from './build-choice.js';
 import { runBuilds } from './build.js';
 import { readCommit } from './commit.js';
 import type { Start } from './entry-point.js';
@@ -73,10 +73,11 @@ export async function buildProject(
     warn(text);
   };
   const context = { app, targets, isStaged, environment };
+  const nodeSetting = chosen.node ?? app.spec?.nodeSetting;
   // A job file of the user's would lack the files of a Node.js that it has not asked for.
   const node = await chooseNode(
     session,
-    { ...context, project, setting: chosen.node, isNew: isNew && !isStaged },
+    { ...context, project, setting: nodeSetting, mayFollow: (isNew || (rules ?? 0) >= BUILD_RULES) && !isStaged },
     addCaveat,
   );
   const { framework } = commands;
@@ -128,6 +129,7 @@ export async function buildProject(
     placement,
     compiling,
     caveats,
+    nodeSetting,
     framework,
     domains,
     entry,

@@ -35,7 +35,8 @@ export function judgeCommand(project: Package, step: Step, subject: string, advi
     return [
       `${runs}, a launcher, so signals and profiles may miss the app, and it may start a development server. ${isWorkspaceRoot(project.directory) ? IN_WORKSPACE : advice}`,
     ];
-  if (step.env['NODE_ENV'] === 'development') return [`${runs} with NODE_ENV=development. ${advice}`];
+  if (step.env['NODE_ENV'] === 'development')
+    return [`${runs} with NODE_ENV=development. Remove that from the command to get "production"`];
   // These two are replaced by Node.js.
   if (name === 'tsx' || (name === 'nodemon' && args.length === 1)) return [];
   if (DEVELOPMENT_SERVERS.has(name) || DEVELOPMENT_SERVERS.has(`${name}:${action}`))

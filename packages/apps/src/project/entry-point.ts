@@ -158,10 +158,13 @@ function findSite(project: string, directories: readonly string[]): EntryPoint |
   return index === undefined ? undefined : { ...PLAIN, module: realpathSync(index), isSite: true };
 }
 
-function refusal({ directory }: Package, subject: string, { text, words }: Step): string {
+function refusal({ directory, manifest }: Package, subject: string, { text, words }: Step): string {
   const start = `${capitalized(subject)} runs \`${text}\`, which`;
   if (words === undefined) return `${start} needs a shell, but the service runs a single module. ${ADVICE}`;
   const [program = ''] = words;
+  const [, script] = /^(?:p?npm|yarn) run(?:-script)? (\w\S*)$/.exec(text) ?? [];
+  if (script !== undefined && !Object.hasOwn(manifest.scripts, script) && !isWorkspaceRoot(directory))
+    return `${start} needs the script "${script}", and the app's package.json has none of that name. ${ADVICE}`;
   if (/^(?:bun|deno)$/.test(program))
     return `${start} needs ${program}, but nodes run Node.js. Use node or tsx. ${ADVICE}`;
   const advice = isWorkspaceRoot(directory) && /^(?:p?npm|yarn|turbo)$/.test(program) ? IN_WORKSPACE : ADVICE;

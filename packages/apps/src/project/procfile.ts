@@ -77,7 +77,10 @@ function readEntries(file: string): readonly Entry[] {
     const [label = '', ...rest] = unquoted(text).split(':');
     const [name, command] = [label.trim(), unquoted(rest.join(':').trim())];
     if (!PART_NAME.test(name) || command === '')
-      throw appError('APP_PROJECT_INVALID', `Error in ${file}, line ${line}: expected NAME: command`);
+      throw appError(
+        'APP_PROJECT_INVALID',
+        `Error in ${file}, line ${line}: expected NAME: command. A name has up to 40 letters, digits, - and _, and begins with a letter or digit`,
+      );
     entries.push({ name: SPECIAL.find((each) => each === name.toLowerCase()) ?? name, command, line });
   }
   return entries;

@@ -68,6 +68,8 @@ export interface ProjectBuild
   readonly compiling: Compiling | undefined;
   /** Warnings that the app may fail although it is healthy. The outcome repeats them. */
   readonly caveats: readonly string[];
+  /** Empty for the Node.js of the nodes; missing if the version follows `engines` and `.nvmrc`. */
+  readonly nodeSetting: string | undefined;
   /** The wildcard address of the nodes. */
   readonly host: string;
   readonly commit: string;

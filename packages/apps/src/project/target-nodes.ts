@@ -48,13 +48,13 @@ export async function findTargets(client: ApiClient, chosen: string | undefined,
 function causesOf(nodes: readonly NodeListStub[]): readonly string[] {
   const byCause = new Map<string, string[]>();
   for (const node of nodes) {
-    const cause = causeOf(node);
+    const cause = whyNoSandbox(node);
     byCause.set(cause, [...(byCause.get(cause) ?? []).slice(0, MAX_NAMED - 1), node.Name]);
   }
   return Array.from(byCause, ([cause, names], at) => `${at === 0 ? '' : ' '}On ${names.join(', ')}: ${cause}.`);
 }
 
-function causeOf({ Drivers }: NodeListStub): string {
+export function whyNoSandbox({ Drivers }: NodeListStub): string {
   const driver = Drivers['node'];
   if (driver === undefined) {
     return 'the driver is switched off. Remove "node" from the client option driver.denylist, where the `join` of 0.2.0 has put it, or add it to driver.allowlist; set allowed_isolation = ["sandbox"] in the config of plugin "node"; and restart the agent';

@@ -35,6 +35,7 @@ export const appStatus = defineCommand({
     const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
     const status = {
       ...own,
+      NodeVersion: app.spec?.runtime.node ?? '',
       PrivateAddress: isReachable ? `http://${privateHost(app.namespace, app.name)}:${PRIVATE_PORT}` : '',
     };
     const sections =
@@ -54,7 +55,7 @@ export const appStatus = defineCommand({
   },
 });
 
-type Status = AppStatus & { readonly PrivateAddress: string };
+type Status = AppStatus & { readonly PrivateAddress: string; readonly NodeVersion: string };
 
 async function readCertificateWarnings(
   { Address }: IngressView,
@@ -103,6 +104,7 @@ function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]):
     ['Health', status.Health],
     ['Release', `${Serving ?? 'none'} serves${other}`],
     ...ofJob,
+    ['Node.js', status.NodeVersion],
     ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...status.Addresses].join(', ')],
     ['Private Address', status.PrivateAddress],
     ['Release Step', ReleaseStep === null ? '' : runText(ReleaseStep)],

@@ -61,9 +61,16 @@ test.each([
   expect(versionOf(shop)).toBe(version);
 });
 
-test('an existing app keeps the Node.js of the nodes', async () => {
+test('an app ignores nonsense in .nvmrc, and follows a later version', async () => {
+  const shop = (await create()).write({ '.nvmrc': 'banana' });
+  expect((await shop.succeed('deploy')).error).toContain('.nvmrc is ignored');
+  await shop.write({ '.nvmrc': '24' }).succeed('deploy');
+  expect(versionOf(shop)).toBe('24.2.0');
+});
+
+test.each(['-node=', '-legacy'])('an app with %s keeps the Node.js of the nodes', async (flag) => {
   const shop = await create();
-  await shop.succeed('deploy');
+  await shop.succeed(`deploy ${flag}`);
   const result = await shop.configure({}, NEEDS_24).succeed('deploy');
   expect([result.error, versionOf(shop)]).toEqual([expect.stringContaining('>=24, but nodes run 20.20.2'), undefined]);
 });
@@ -81,6 +88,8 @@ test.each<[string, (shop: Shop) => unknown]>([
 
 test.each([
   ['banana', 'not a version'],
+  ['18', 'needs Node.js ^20.12'],
+  ['24.99.0', 'may not have'],
   ['18.20.0', 'needs Node.js ^20.12'],
 ])('-node=%s is refused', async (version, text) => {
   expect(await (await create()).run(`deploy -node=${version}`)).toMatchObject(refusal(text));
@@ -100,4 +109,9 @@ test('a dry run compiles nothing, and nothing is compiled outside of the sandbox
     error: expect.stringContaining('a is built for windows'),
     changes: ['register shop'],
   });
+});
+
+test('the addon of the project is compiled although this machine has not built it', async () => {
+  const shop = (await create()).write({ 'binding.gyp': '' });
+  expect((await shop.succeed('deploy -dry-run')).out).toContain('A node compiles');
 });

@@ -1,17 +1,22 @@
 import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
+import { whyNoSandbox } from '@steppe/apps/internal';
 import { certificatesIn } from '@steppe/certificates/internal';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { savedConnection } from '@steppe/setup';
 import { rememberMachine } from '@steppe/setup/internal';
-import { joinHostPort } from '@steppe/values/internal';
+import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
+import * as v from 'valibot';
 import { warnTo } from '../app/event-printer.js';
 import { onlyCertificates, saveConnection } from '../setup/connection.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { readFacts, type MachineFacts } from './machine-facts.js';
 import type { Machine } from './machines.js';
+
+const AGENT = v.object({ stats: v.object({ runtime: v.object({ version: v.string() }) }) });
 
 /** Whether a machine trusts a CA in this file. */
 export function sharesCa({ ca }: MachineFacts, file = ''): boolean {
@@ -32,11 +37,22 @@ export async function listOtherVersions(client: ApiClient): Promise<readonly { n
     .filter(({ version }) => version !== BUILD.steppeVersion);
 }
 
-/** The version of Node.js on a node, if there is one and the token may read it. */
+/** The version of Node.js on a node, or else on the connected agent, if the token may read it. */
 export async function findNodeVersion(client: ApiClient): Promise<string | undefined> {
   const nodes = await client.get('/v1/nodes').catch(() => []);
   const ready = nodes.filter(({ Status }) => Status === 'ready');
-  return ready.flatMap(({ Drivers }) => Drivers?.['node']?.Attributes?.['driver.node.version'] ?? [])[0];
+  const [ofNode] = ready.flatMap(({ Drivers }) => Drivers?.['node']?.Attributes?.['driver.node.version'] ?? []);
+  if (ofNode !== undefined) return ofNode;
+  const agent = tryDecodeValue(AGENT, await client.get('/v1/agent/self').catch(() => undefined));
+  return /^node v([\d.]+)$/.exec(agent?.stats.runtime.version ?? '')?.[1];
+}
+
+/** Says nothing if the nodes cannot be read. */
+export async function warnOfMissingSandbox(client: ApiClient, name: string, io: CliIo): Promise<void> {
+  const nodes = await client.get('/v1/nodes').catch(() => []);
+  const node = nodes.find(({ Name, Status }) => Name === name && Status === 'ready');
+  if (node !== undefined && node.Drivers['node']?.Attributes?.['driver.node.isolation']?.includes('sandbox') !== true)
+    warnTo(io)(`The node ${name} has no sandbox, which apps need: ${oneLine(whyNoSandbox(node))}`);
 }
 
 /** Saves the connection to a first server. Its CA and token come over SSH, so the host key vouches for them. */

@@ -100,7 +100,18 @@ export function runSteppe(
   io: CliIo,
 ): Promise<void> {
   const command = [`${PROGRAMS_DIR}/versions/${name}/run`, ...args].map(shellQuote).join(' ');
-  return runLocked(machine, `finish \`steppe ${args[0]}\``, `cd /; echo ${shellQuote(input)} | ${command} 9>&-`, io);
+  // That command does not know of the programs that were installed for it.
+  const writeOut = (text: string): void =>
+    io.writeOut(
+      text.replace(
+        'Nothing was changed, because',
+        `Steppe is installed, but \`steppe ${args[0]}\` has changed nothing, because`,
+      ),
+    );
+  return runLocked(machine, `finish \`steppe ${args[0]}\``, `cd /; echo ${shellQuote(input)} | ${command} 9>&-`, {
+    ...io,
+    writeOut,
+  });
 }
 
 async function sendPart({ shell }: Machine, staged: string, part: Part, io: CliIo): Promise<void> {

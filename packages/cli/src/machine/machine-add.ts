@@ -8,7 +8,7 @@ import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { connectTo, findNodeVersion, listOtherVersions, remember, sharesCa } from './cluster.js';
+import { connectTo, findNodeVersion, listOtherVersions, remember, sharesCa, warnOfMissingSandbox } from './cluster.js';
 import { activateRelease, describeInstall, installPackages, installRelease, runSteppe } from './install.js';
 import { readFacts } from './machine-facts.js';
 import { changeMachines, SSH_FLAGS, type Machine, type Plan } from './machines.js';
@@ -75,7 +75,10 @@ async function planAddition(machine: Machine, given: Flags, io: CliIo): Promise<
       const name = release?.name ?? facts.current;
       await activateRelease(machine, name, io);
       await (roles.isFirst ? found : join)(addition, name);
-      remember({ ...machine, facts: await readFacts(machine.shell) }, io);
+      const after = await readFacts(machine.shell);
+      remember({ ...machine, facts: after }, io);
+      // The connection to a new cluster has only just been saved.
+      if (after.client !== undefined) await warnOfMissingSandbox(createCommandClient(source), after.client.name, io);
       io.writeOut(`${destination} is ready, as ${describeRoles(roles)}.\n`);
     },
   };

@@ -36,7 +36,7 @@ fact() { echo "$1 $(base64 | tr -d '\n')"; }
 uname -sm | fact kernel
 getconf GNU_LIBC_VERSION | cut -d' ' -f2 | fact glibc
 {
-  for name in tar gzip flock useradd etcd ip nft node; do command -v $name >/dev/null || echo $name; done
+  for name in tar gzip flock useradd etcd ip nft mount pivot_root node; do command -v $name >/dev/null || echo $name; done
   for name in libstdc++.so.6 libatomic.so.1; do ldconfig -p | grep -qF $name || echo $name; done
   [ -x /bin/kill ] || echo /bin/kill
   [ -e /etc/ssl/certs/ca-certificates.crt ] || [ -d /etc/pki ] || echo ca-certificates

@@ -30,10 +30,12 @@ export class RemoteShell {
 
   /** @param options - for `ssh -o` */
   constructor(destination: string, options: readonly string[], environment: Environment) {
-    if (!/^[\w[][\w.@:/%[\]-]*$/.test(destination))
+    if (!/^[\w[][\w.@:/%[\]-]*$/.test(destination) || /@(?::\d*)?$/.test(destination))
       throw new UsageError(
         `${JSON.stringify(destination)} is not a destination such as root@10.0.0.11 or me@host:2222`,
       );
+    const port = Number(/(?:^(?:ssh:\/\/)?[^:]+|\]):(\d+)$/.exec(destination)?.[1] ?? 22);
+    if (port < 1 || port > 65_535) throw new UsageError(`The port of ${destination} must be from 1 to 65535`);
     // `ssh` takes a port, or an address in brackets, only in a URL.
     const isUrl = !destination.startsWith('ssh://') && /^[^:]+:\d+$|\]/.test(destination);
     // The first value of an option counts.

@@ -14,6 +14,7 @@ const lacking = (names: string, others: Partial<MachineFacts> = {}): MachineFact
 
 test('Debian gets the packages of its role, and those of an interrupted run', () => {
   expect(missingPackages('a', lacking('etcd nft'), { etcd: true })).toEqual(['etcd-server']);
+  expect(missingPackages('a', lacking('pivot_root'), { tasks: true })).toEqual(['util-linux-extra']);
   expect(missingPackages('a', lacking('etcd nft', { pendingPackages: ['procps'] }), { tasks: true })).toEqual([
     'procps',
     'nftables',

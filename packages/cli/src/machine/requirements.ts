@@ -18,6 +18,8 @@ const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: s
   ['/bin/kill', 'procps', 'to reload an agent'],
   ['etcd', 'etcd-server', 'in version 3.4 or newer, to store the state', 'etcd'],
   ['ca-certificates', 'ca-certificates', 'for the HTTPS requests of tasks', 'tasks'],
+  ['mount', 'mount', 'for the sandbox', 'tasks'],
+  ['pivot_root', 'util-linux-extra', 'from util-linux, for the sandbox', 'tasks'],
   ['ip', 'iproute2', 'from iproute2, for the networks of tasks', 'tasks'],
   ['nft', 'nftables', 'from nftables, for the networks of tasks', 'tasks'],
 ];

@@ -6,6 +6,7 @@ const AGENT = settingsOf({}, { name: 'alder', address: '10.0.0.11' });
 const MACHINES = {
   bare: { server: undefined, client: undefined },
   first: { server: { ...AGENT, isFirst: true }, client: AGENT },
+  client: { server: undefined, client: AGENT },
   server: { server: AGENT, client: undefined },
 };
 
@@ -14,6 +15,7 @@ test.each([
   ['bare', 'other', {}, [false, false, true]],
   ['bare', 'other', { server: true, client: true }, [false, true, true]],
   ['bare', 'other', { 'new-cluster': true, single: true }, [true, true, false]],
+  ['client', 'same', { server: true, 'http-port': 4656 }, [false, true, true]],
   ['first', 'same', {}, [true, true, true]],
   ['server', 'same', {}, [false, true, false]],
 ] as const)(
@@ -24,6 +26,7 @@ test.each([
 );
 
 test.each([
+  ['client', 'same', { server: true }, '-http-port=4656'],
   ['first', 'other', {}, 'another cluster'],
   ['server', 'none', {}, 'cannot found one'],
   ['bare', 'other', { single: true }, '-single is for the first server'],

@@ -3,6 +3,7 @@ import type { FlagTable, FlagValues } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 import type { MachineFacts } from './machine-facts.js';
 
+const DEFAULT_HTTP_PORT = 4646;
 const SERVER_FLAGS = ['rpc-port', 'serf-port', 'etcd-port', 'additional-dnsname', 'additional-ipaddress'] as const;
 const FOUNDER_FLAGS = ['region', 'single', 'certificate-ttl'] as const;
 const AGENT_FLAGS = ['name', 'datacenter', 'address', 'bind', 'http-port'] as const;
@@ -63,6 +64,10 @@ export function chooseRoles(
       'The machine has joined a cluster, so it cannot found one. To connect to that cluster, run this command with its first server.',
     );
   }
+  if (flags.server === true && server === undefined && client?.httpPort === (flags['http-port'] ?? DEFAULT_HTTP_PORT))
+    throw new Error(
+      `Nothing was changed, because the machine is a client with the port ${client.httpPort}. To add a server beside it, pass a free port, such as -http-port=${client.httpPort + 10}.`,
+    );
   const isFirst = wantsNew || hasFounded;
   const isServer = isFirst || flags.server === true || server !== undefined;
   const isClient = !isServer || flags.client === true || client !== undefined;

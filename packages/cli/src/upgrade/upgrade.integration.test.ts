@@ -122,7 +122,7 @@ skipUnless(
     ['An earlier version may not read its data', { running: '0.5.1' }],
     ['no such module', { trial: BROKEN }],
     ['an extension has ended the process, with exit code 0', { trial: 'exit 0' }],
-    ['2 of its 2 servers must work', { peers: () => [200] }],
+    ['Add a third server', { peers: () => [200] }],
     ['2 of its 3 servers must work, and these are not healthy', { peers: () => [200, 500] }],
     ['3 of its 4 servers must work, and these are not healthy: gone', { peers: () => [200, 200], absent: ['gone'] }],
   ])('needs -force if: %s', async (reason, situation) => {

@@ -8,6 +8,9 @@ import { callAgent, printable, type AgentApi } from './agent-api.js';
 const TIMEOUT_MS = 5_000;
 const PEERS = v.array(v.string());
 
+/** The problem that no waiting solves. */
+export const ONLY_TWO = '2 of its 2 servers must work';
+
 /** What a server has recorded about the others. */
 interface KnownServers {
   /** Of their APIs. */
@@ -46,6 +49,7 @@ export async function findQuorumProblem(
   const answers = await Promise.all(others.map(isWorking));
   const working = others.filter((_, at) => answers[at] === true);
   if (2 * working.length > total) return undefined;
+  if (total === 2 && working.length === 1) return ONLY_TWO;
   const needed = `${Math.floor(total / 2) + 1} of its ${total} servers must work`;
   const down = new Set([...others, ...members].map(hostOf));
   for (const peer of working) down.delete(hostOf(peer));

@@ -2,7 +2,7 @@ import { compareVersionTexts } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { join } from 'node:path';
 import { callAgent, printable } from '../cluster/agent-api.js';
-import { findQuorumProblem } from '../cluster/quorum.js';
+import { findQuorumProblem, ONLY_TWO } from '../cluster/quorum.js';
 import { fetchRunningVersion } from '../cluster/running-version.js';
 import { parseServers } from '../connection/saved-connection.js';
 import { failure } from '../errors.js';
@@ -61,8 +61,10 @@ export async function replaceOtherVersion(
     throw failure(`It was not restarted, because version ${host.version} would not start: ${printable(trial.problem)}`);
   const problem = force || layout.role === 'client' ? undefined : await awaitQuorum(installation, waitMs, host);
   if (problem !== undefined) {
+    const remedy =
+      problem === ONLY_TWO ? 'Add a third server first' : 'Repeat this command when the other servers are healthy';
     throw failure(
-      `It was not restarted, because the region cannot spare it: ${problem}.\nRepeat this command when the other servers are healthy. \`${forced}\` accepts a short outage instead.`,
+      `It was not restarted, because the region cannot spare it: ${problem}.\n${remedy}. \`${forced}\` accepts a short outage instead.`,
     );
   }
   await updateUnits(layout, true, host);
@@ -81,7 +83,7 @@ async function awaitQuorum(installation: Installation, waitMs: number, host: Set
       urls,
       members: readAgentData(layout, host).etcdMembers,
     });
-    if (problem === undefined || host.clock.monotonic() >= deadline) return problem;
+    if (problem === undefined || problem === ONLY_TWO || host.clock.monotonic() >= deadline) return problem;
     if (isFirst) host.print(`  Waiting until the region can spare it: ${problem}`);
     await sleep(host.clock, POLL_MS);
   }
