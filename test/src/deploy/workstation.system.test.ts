@@ -159,8 +159,14 @@ skipUnless(
     expect(events).toContain('needs isolation = "sandbox"');
   });
 
-  test('a module that does not compile gets its warning beside the result', async () => {
+  test('a module that no longer compiles stops the deployment, and one that never has gets a warning', async () => {
     writeFiles(project, { 'node_modules/addon/a.c': '#error broken source' });
+    await expect(run('steppe deploy')).rejects.toThrow(/broken source[^]*Nothing was deployed/);
+    // Under another name it has no earlier result, and the app no longer loads it.
+    writeFiles(project, {
+      'node_modules/addon/package.json': '{ "name": "other-addon", "version": "1.0.0" }',
+      'node_modules/addon/index.js': '',
+    });
     expect(await run('steppe deploy')).toMatch(
       /broken source[^]*is deployed[^]*addon could not be compiled[^]*addon is built for darwin/,
     );
