@@ -80,7 +80,7 @@ export async function fetchNodeArchive(version: string, platform: string, option
   const base = mirror.only === undefined ? new URL(`v${version}/`, mirror.base) : mirror.base;
   const sha256 = await reading(new URL('SHASUMS256.txt', base), options, async (url) => {
     const sums = await readText(url, options).catch((error: unknown) => {
-      if (mirror.only !== undefined || !/\b(?:404|ENOENT)\b/.test(errorMessage(error))) throw error;
+      if (mirror.only !== undefined) throw error;
       throw new Error(`${errorMessage(error)}. The mirror may not have Node.js ${version}`, { cause: error });
     });
     const line = sums.split('\n').find((each) => each.slice(66).trim() === name);
