@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
-import { Duty, lookUpHost } from '@steppe/runtime/internal';
+import { Duty, lookUpHost, replaceFile } from '@steppe/runtime/internal';
 import { watch } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import * as v from 'valibot';
@@ -47,7 +47,7 @@ export class Controller {
   readonly #store: CertificateStore;
   readonly #catalog = new CatalogServer();
   readonly #schedule = new OrderSchedule(readState(RECENT_FILE, ORDERS) ?? []);
-  readonly #duties: Readonly<Record<'publish' | 'save' | 'order' | 'lookUp', Duty>>;
+  readonly #duties: Readonly<Record<'publish' | 'keep' | 'save' | 'order' | 'lookUp', Duty>>;
   #table: RouteTable | undefined = readState(ROUTES_FILE, ROUTE_TABLE);
   readonly #awaited = new Set(['routes', 'certificates']);
   #isListening = false;
@@ -66,6 +66,8 @@ export class Controller {
       new Duty({ task, intervalMs, round, retry: RETRY }, deps);
     this.#duties = {
       publish: duty('configure the proxy', MINUTE_MS, () => this.#publish()),
+      // A slow disk must not delay the next change of instances.
+      keep: duty('save the routes', 24 * 60 * MINUTE_MS, () => this.#keep()),
       save: duty('exchange certificates with the servers', 24 * 60 * MINUTE_MS, () => this.#save()),
       order: duty('order certificates', MINUTE_MS, () => this.#order()),
       lookUp: duty('look up domains', MINUTE_MS / 4, () => this.#lookUp()),
@@ -74,7 +76,7 @@ export class Controller {
 
   start(): void {
     const { client, clock } = this.#deps;
-    const { publish, save } = this.#duties;
+    const { publish, keep, save } = this.#duties;
     writeOrders([]);
     this.#store.readIssued(this.#preference);
     watch(VOLUME_DIRECTORY, (_, name) => {
@@ -96,6 +98,7 @@ export class Controller {
       (table) => {
         this.#table = withRechecked(v.parse(ROUTE_TABLE, table), this.#table);
         this.#arrive('routes');
+        keep.wake();
       },
     );
   }
@@ -144,7 +147,10 @@ export class Controller {
     this.#isListening = true;
     this.#due = hosts.filter((host) => isDue(chosen.get(host), preference));
     this.#duties.order.wake();
-    writeState(ROUTES_FILE, table);
+  }
+
+  async #keep(): Promise<void> {
+    if (this.#table !== undefined) await replaceFile(ROUTES_FILE, JSON.stringify(this.#table), { flush: 'file' });
   }
 
   async #save(): Promise<void> {
