@@ -101,16 +101,13 @@ export function runSteppe(
 ): Promise<void> {
   const command = [`${PROGRAMS_DIR}/versions/${name}/run`, ...args].map(shellQuote).join(' ');
   // That command does not know of the programs that were installed for it.
-  const writeOut = (text: string): void =>
-    io.writeOut(
-      text.replace(
-        'Nothing was changed, because',
-        `Steppe is installed, but \`steppe ${args[0]}\` has changed nothing, because`,
-      ),
+  const reword = (line: string): string =>
+    line.replace(
+      'Nothing was changed, because',
+      `Steppe is installed, but \`steppe ${args[0]}\` has changed nothing, because`,
     );
   return runLocked(machine, `finish \`steppe ${args[0]}\``, `cd /; echo ${shellQuote(input)} | ${command} 9>&-`, {
-    ...io,
-    writeOut,
+    writeOut: (line) => io.writeOut(reword(String(line))),
   });
 }
 
@@ -144,6 +141,11 @@ async function sendPart({ shell }: Machine, staged: string, part: Part, io: CliI
   }
 }
 
-async function runLocked({ shell }: Machine, purpose: string, script: string, io: CliIo): Promise<void> {
+async function runLocked(
+  { shell }: Machine,
+  purpose: string,
+  script: string,
+  io: Pick<CliIo, 'writeOut'>,
+): Promise<void> {
   await shell.run(purpose, `${LOCK}\n${script}`, { onLine: (line) => io.writeOut(`  ${line}\n`) });
 }
