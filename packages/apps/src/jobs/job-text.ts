@@ -45,10 +45,21 @@ export function jobText(spec: AppSpec, marks: Strings): string {
 }
 
 /** What earlier command lines read, and all that remains of the specification in a job file of the user's. */
-function metaOf({ runtime, processes, entry, target, framework, cron, isLegacy, rules }: AppSpec): Strings {
+function metaOf({
+  runtime,
+  processes,
+  entry,
+  nodeSetting,
+  target,
+  framework,
+  cron,
+  isLegacy,
+  rules,
+}: AppSpec): Strings {
   const { workDir, cpu, memory } = runtime;
   return {
     ...(entry !== undefined && { [META.entry]: entry }),
+    ...(nodeSetting === '' && { [META.node]: nodeSetting }),
     ...(!isLegacy && { [META.rules]: `${rules ?? RULES}` }),
     ...(target !== undefined && { [META.target]: target }),
     ...(processes.some((each) => servesFiles(each, each.env)) && { [META.helper]: `${HELPER_VERSION}` }),

@@ -7,6 +7,8 @@ export const META = {
   owner: 'steppe_deploy',
   /** The value of `-entry`. */
   entry: 'steppe_deploy_entry',
+  /** Present and empty if the user has chosen the Node.js of the nodes. */
+  node: 'steppe_deploy_node',
   /** Missing while the entry point and the files are chosen as 0.3.0 did. */
   rules: 'steppe_deploy_rules',
   framework: 'steppe_deploy_framework',

@@ -61,6 +61,7 @@ export function specOfJob(job: Job): AppSpec {
     processes,
     cron: tryDecodeJson(CRON_TASKS, meta[META.cron] ?? '{}') ?? {},
     entry: meta[META.entry],
+    nodeSetting: meta[META.node],
     target: meta[META.target],
     framework: meta[META.framework],
     isLegacy: meta[META.rules] === undefined,
