@@ -91,8 +91,12 @@ const needsRoom = (job: Job, before: Job | undefined): boolean =>
 /** The checks that need nothing to be written first. @throws APP_NO_ROOM, APP_REFUSED */
 export async function checkPlan({ client, report }: Session, { app, action }: FullPlan): Promise<void> {
   if (action.type === 'version' && needsRoom(action.job, app.job)) await requireRoom(client, action.job);
-  // The servers refuse the domain of another app.
-  if (action.type === 'release' && action.spec.domains.some((domain) => app.spec?.domains.includes(domain) !== true))
+  // Servers with records refuse the domain of another app. A plan writes nothing.
+  if (
+    app.isRecorded &&
+    action.type === 'release' &&
+    action.spec.domains.some((domain) => app.spec?.domains.includes(domain) !== true)
+  )
     await planJob(client, action.job);
   if (
     action.type === 'release' &&
