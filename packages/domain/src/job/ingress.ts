@@ -16,7 +16,9 @@ export function hostsInTags(tags: readonly string[]): readonly string[] {
   const matches = tags
     .filter((tag) => tag.startsWith('traefik.'))
     .flatMap((tag) => [...tag.matchAll(/Host(?:SNI)?\([`"]([a-z\d.-]{1,253})[`"]\)/gi)]);
-  return [...new Set(matches.map(([, host = '']) => host.toLowerCase().replace(/\.$/, '')))];
+  const hosts = matches.map(([, host = '']) => host.toLowerCase().replace(/\.$/, ''));
+  // Traefik ignores a final dot, so a name with two would be a second spelling of another's domain.
+  return [...new Set(hosts)].filter((host) => !host.split('.').includes(''));
 }
 
 export const domainsInTags = (tags: readonly string[]): readonly string[] => hostsInTags(tags.filter(isRouteTag));

@@ -88,3 +88,12 @@ test('a domain changes hands only once a rollout has succeeded, and stays withou
   await serve([]);
   expect(region.state.snapshot().count(DOMAIN_OWNERS)).toBe(0);
 });
+
+test('no other spelling of a domain gets an owner of its own', async () => {
+  await serve(['default', 'b']);
+  await deploy('default/shop');
+  await expect(deploy('b/blog', 'SHOP.example.com.')).rejects.toThrow('belongs to');
+  await deploy('b/dots', `${DOMAIN}..`);
+  await deploy('b/empty', '.');
+  expect([...readOwners(region.state.snapshot()).keys()]).toEqual([DOMAIN]);
+});

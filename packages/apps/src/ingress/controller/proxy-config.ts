@@ -4,7 +4,7 @@ import { hostRule } from '../routes.js';
 import { privateRule } from './catalog.js';
 import type { RouteTable } from './route-table.js';
 
-interface Surroundings {
+interface ProxyOptions {
   readonly certificates: readonly Certificate[];
   readonly issuerPort: number;
   /** The ranges from which the tasks and containers of this node connect. */
@@ -14,7 +14,7 @@ interface Surroundings {
 /** For Traefik's file provider: all that does not depend on instances. It has no text of a tag. */
 export function proxyConfig(
   { Apps, NodeAddresses }: RouteTable,
-  { certificates, issuerPort, localRanges }: Surroundings,
+  { certificates, issuerPort, localRanges }: ProxyOptions,
 ): object {
   // The default priority is the length of the rule, so these apply while an app has no healthy instance.
   const fallback = (rule: string, entryPoint: string): object => ({
