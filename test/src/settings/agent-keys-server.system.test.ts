@@ -272,7 +272,7 @@ test.each([true, false])('scheduler_threads = %s decides whether evaluations ask
   const { json } = await embedServer(cluster, `server { scheduler_threads = ${isOn} }`, {
     machine: { spawnSchedulerThread },
   });
-  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: sampleJob('web') });
+  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: sampleJob('web', { Type: 'system' }) });
   await eventually(async () => {
     const { Status } = await json<{ Status: string }>(`/v1/evaluation/${EvalID}`);
     expect(Status === 'complete' || spawnSchedulerThread.mock.calls.length > 0).toBe(true);

@@ -91,3 +91,4 @@ export { CronFollower } from '../apps/cron-follower.js';
 export { readContent } from '../apps/read-app.js';
 export { servingRelease } from '../apps/releases.js';
 export { domainsOf, findJob, readClaims, readIngressPolicy, readOwners } from '../domains/domain-owners.js';
+export { EvaluationRouter } from '../scheduling/evaluation-router.js';

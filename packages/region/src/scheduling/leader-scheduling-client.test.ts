@@ -10,7 +10,7 @@ const SELF: Leader = { id: 'self', rpcAddress: '10.0.0.1:4647' };
 const FROZEN: Leader = { id: 'frozen', rpcAddress: '10.0.0.2:4647' };
 
 /** A link to a leader that accepts calls but never answers, until another leader is elected. */
-function setUp() {
+function setUp(dequeueHere: WorkerRequestHandler['dequeue'] = async () => undefined) {
   const clock = new SimClock();
   let leader: Leader | undefined = FROZEN;
   const listeners = new Set<(isLeader: boolean) => void>();
@@ -38,7 +38,7 @@ function setUp() {
   };
   const link = new LeaderSchedulingClient({
     serverId: SELF.id,
-    entrance: { dequeue: async () => undefined } as unknown as WorkerRequestHandler,
+    entrance: { dequeue: dequeueHere } as unknown as WorkerRequestHandler,
     store: {} as StateBackedSchedulingStore,
     leadership,
     rpc: rpc as unknown as RpcClient,
@@ -49,7 +49,7 @@ function setUp() {
     for (const listener of listeners) listener(next === SELF);
   };
   const stopping = new AbortController();
-  const dequeue = () => link.dequeue(['service'], { timeoutMs: 500, signal: stopping.signal });
+  const dequeue = () => link.dequeue(['service'], { timeoutMs: 500, longPollMs: 20_000, signal: stopping.signal });
   return { asked, clock, dequeue, lead, listeners, stopping };
 }
 
@@ -78,4 +78,16 @@ test('stops waiting when the worker stops, even if it stopped before the call', 
   await waiting;
   await expect(dequeue()).rejects.toThrow('stopping');
   expect(listeners.size).toBe(0);
+});
+
+test('waits long for its own broker, but only while it leads', async () => {
+  const { clock, dequeue, lead } = setUp((_types, { timeoutMs, signal }) => {
+    expect(timeoutMs).toBe(20_000);
+    return new Promise((resolve) => signal.addEventListener('abort', () => resolve(undefined)));
+  });
+  lead(SELF);
+  const waiting = dequeue();
+  await clock.advance(0);
+  lead(FROZEN);
+  expect(await waiting).toBeUndefined();
 });

@@ -58,10 +58,12 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
   }
 
   async dequeue(types: readonly string[], options: DequeueOptions): Promise<Delivery | undefined> {
-    const { timeoutMs, signal } = options;
+    const { signal, longPollMs: timeoutMs = options.timeoutMs } = options;
     const request = { types, timeoutMs, schedulerVersion: SCHEDULER_VERSION };
     const { delivery } = await this.#call(EvalDequeue, request, {
-      here: async (entrance) => ({ delivery: (await entrance.dequeue(types, options)) ?? null }),
+      here: async (entrance, over = signal) => ({
+        delivery: (await entrance.dequeue(types, { ...options, timeoutMs, signal: over })) ?? null,
+      }),
       timeoutMs: timeoutMs + CALL_TIMEOUT_MS,
       signal,
       abortOnLeaderChange: true,
@@ -126,7 +128,7 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
     method: RpcMethod<Request, Reply>,
     request: Request,
     how: {
-      readonly here: (entrance: WorkerRequestHandler) => Promise<Reply>;
+      readonly here: (entrance: WorkerRequestHandler, signal?: AbortSignal) => Promise<Reply>;
       readonly timeoutMs?: number;
       readonly signal?: AbortSignal;
       /** Aborts the call when another server becomes the leader. */
@@ -137,8 +139,10 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
     const { timeoutMs = CALL_TIMEOUT_MS, signal } = how;
     const withSignal = signal === undefined ? {} : { signal };
     const leader = await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, ...withSignal });
-    if (leader.id === serverId) return how.here(entrance);
-    const call = (options: RpcCallOptions) => rpc.call(leader.rpcAddress, method, request, { timeoutMs, ...options });
+    const call = (options: RpcCallOptions): Promise<Reply> =>
+      leader.id === serverId
+        ? how.here(entrance, options.signal)
+        : rpc.call(leader.rpcAddress, method, request, { timeoutMs, ...options });
     return how.abortOnLeaderChange === true ? this.#untilLeaderChange(leader, signal, call) : call(withSignal);
   }
 

@@ -44,7 +44,7 @@ export class SchedulingEndpoints implements RpcContribution {
       };
     this.endpoints = [
       answer(EvalDequeue, async ({ types, ...options }, signal) => ({
-        delivery: (await entrance.dequeue(types, { ...options, signal, isStandby: true })) ?? null,
+        delivery: (await entrance.dequeue(types, { ...options, signal, isStandby: true, isRemote: true })) ?? null,
       })),
       answer(
         EvalAck,

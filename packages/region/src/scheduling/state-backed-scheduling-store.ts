@@ -21,7 +21,7 @@ import {
   type CoreStore,
   type SchedulingStore,
 } from '@steppe/scheduler';
-import { holdsSlot, latePlacements, preemptionWrites } from '@steppe/scheduler/internal';
+import { holdsSlot, latePlacements, nodeProblem, preemptionWrites } from '@steppe/scheduler/internal';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -41,7 +41,7 @@ import { claimVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims
 import { collectJobs } from './collect-jobs.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
-import { deletePurgedVersions, readJob } from './job-rows.js';
+import { deletePurgedVersions, jobOfAllocation, readJob } from './job-rows.js';
 import { deleteAllocations } from './allocation-deletes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -99,6 +99,15 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     return writeEvaluations(this.#state, evaluations);
   }
 
+  /** Claims on volumes and evictions concern other jobs in ways that `write` does not check again. @internal */
+  canShareCommit(plan: Plan): boolean {
+    const hasNoVolumes = (placed: Allocation): boolean =>
+      jobOfAllocation(this.#state.snapshot(), placed)?.taskGroups.every(
+        ({ volumes }) => Object.keys(volumes).length === 0,
+      ) === true;
+    return isSmallPlan(plan) && Object.values(plan.nodeAllocation).flat().every(hasNoVolumes);
+  }
+
   /**
    * Writes a plan, in batches if it is large; an all-at-once plan only if the engine requires it. Each batch also updates the index of the plan's
    * evaluation.
@@ -118,9 +127,12 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           const view = new SchedulingStateView(tx);
           const part = resultOf(steps);
           // The state may have changed since the plan was checked, by a write in this commit or between two batches.
+          const batch = { ...plan, ...part };
           const isOutdated =
-            [volumeConflicts, latePlacements].some((find) => find(view, { ...plan, ...part }).size > 0) ||
-            steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step));
+            [volumeConflicts, latePlacements].some((find) => find(view, batch).size > 0) ||
+            steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step)) ||
+            (isSmallPlan(plan) &&
+              Object.keys(part.nodeAllocation).some((id) => nodeProblem(view, batch, id) !== undefined));
           if (isOutdated) return false;
           const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
           claimVolumes(tx, writes, view);
@@ -233,6 +245,11 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     );
   }
 }
+
+const isSmallPlan = ({ nodeAllocation, nodeUpdate, nodePreemptions = {} }: Plan): boolean =>
+  Object.keys(nodePreemptions).length === 0 &&
+  [...Object.values(nodeAllocation), ...Object.values(nodeUpdate)].reduce((sum, { length }) => sum + length, 0) <=
+    FEW_ROWS;
 
 /** A node that goes down before it has an allocation of a job causes no evaluation of that job. */
 const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>

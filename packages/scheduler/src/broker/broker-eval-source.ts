@@ -31,13 +31,17 @@ export class BrokerEvalSource implements EvalSource {
     if (schedulerVersion !== SCHEDULER_VERSION) throw versionMismatch(schedulerVersion, SCHEDULER_VERSION);
     if (types.length === 0) throw schedulerError('DEQUEUE_WITHOUT_TYPE');
     const deadline = this.#clock.monotonic() + (timeoutMs > 0 ? timeoutMs : DEFAULT_TIMEOUT_MS);
-    if (!this.#broker.isEnabled) await this.#waitUntilEnabled(deadline - this.#clock.monotonic(), signal);
+    if (!this.#broker.isEnabled) {
+      await this.#waitUntilEnabled(deadline - this.#clock.monotonic(), signal);
+      if (options.isRemote === true) return undefined;
+    }
     const leftMs = deadline - this.#clock.monotonic();
     if (!this.#broker.isEnabled || leftMs <= 0) return undefined;
     return this.#broker.dequeue(types, {
       timeoutMs: leftMs,
       signal,
       ...(options.isStandby === true && { isStandby: true }),
+      ...(options.isRemote === true && { isRemote: true }),
     });
   }
 

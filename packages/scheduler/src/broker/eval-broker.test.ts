@@ -456,6 +456,15 @@ describe('a worker of another server', () => {
     expect([(await own)?.evaluation.id, taken]).toEqual(['a', []]);
   });
 
+  test('of another server must ask again after a long wait, because it may have died', async () => {
+    const { broker, clock } = setUp();
+    const ask = () => broker.dequeue(SERVICE, { timeoutMs: 20_000, signal, isStandby: true, isRemote: true });
+    const old = ask();
+    await clock.advance(1_000);
+    broker.enqueue(ofJob('a', 'a'));
+    expect([await old, (await ask())?.evaluation.id]).toEqual([undefined, 'a']);
+  });
+
   test('gets it at once if no worker of the leader takes that type', async () => {
     const { broker, clock, take } = setUp();
     await take(['batch']);

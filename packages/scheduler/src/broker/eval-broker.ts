@@ -6,7 +6,7 @@ import { Deadlines } from './deadlines.js';
 import { DelayQueue } from './delay-queue.js';
 import type { Delivery, DequeueOptions, EvalSource } from './eval-source.js';
 import { evaluationLabels } from './evaluation-labels.js';
-import { BUSY_MS, LeaderWorkers } from './leader-workers.js';
+import { BUSY_MS, FRESH_REQUEST_MS, LeaderWorkers } from './leader-workers.js';
 import { OpeningNodes } from './opening-nodes.js';
 import { PriorityHeap } from './priority-heap.js';
 
@@ -65,6 +65,8 @@ interface Unacked {
 interface Waiter {
   readonly types: readonly string[];
   readonly isStandby: boolean;
+  /** By the clock's `monotonic()`. */
+  readonly freshUntil: number;
   readonly finish: (delivery: Delivery | undefined) => void;
   readonly fail: (error: unknown) => void;
 }
@@ -182,7 +184,7 @@ export class EvalBroker implements EvalSource {
   /** @param options.timeoutMs - waits indefinitely unless positive */
   dequeue(
     types: readonly string[],
-    { timeoutMs, signal, isStandby = false }: DequeueOptions,
+    { timeoutMs, signal, isStandby = false, isRemote = false }: DequeueOptions,
   ): Promise<Delivery | undefined> {
     if (!this.#enabled) return Promise.reject(schedulerError('BROKER_DISABLED'));
     if (signal.aborted) return Promise.resolve(undefined);
@@ -198,6 +200,7 @@ export class EvalBroker implements EvalSource {
       const waiter: Waiter = {
         types,
         isStandby,
+        freshUntil: isRemote ? this.#deps.clock.monotonic() + FRESH_REQUEST_MS : Infinity,
         finish: (delivery) => {
           leave();
           resolve(delivery);
@@ -373,8 +376,10 @@ export class EvalBroker implements EvalSource {
 
   #offerToStandby(): void {
     for (const waiter of this.#waiters) {
-      const delivery = waiter.isStandby ? this.#deliverBest(waiter.types, true) : undefined;
-      if (delivery !== undefined) waiter.finish(delivery);
+      if (!waiter.isStandby) continue;
+      const isStale = this.#deps.clock.monotonic() > waiter.freshUntil;
+      const delivery = isStale ? undefined : this.#deliverBest(waiter.types, true);
+      if (isStale || delivery !== undefined) waiter.finish(delivery);
     }
     this.#offerLater();
   }

@@ -12,8 +12,12 @@ export interface DequeueOptions {
   /** Maximum wait for an evaluation, in milliseconds. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** Replaces `timeoutMs` for a source that ends its wait when the signal aborts or the leader changes. @internal */
+  readonly longPollMs?: number;
   /** Whether the worker gets an evaluation only while the leader's own workers are busy; default false. */
   readonly isStandby?: boolean;
+  /** Lets a standby that has waited for long get `undefined` in place of an evaluation, so that it asks again. @internal */
+  readonly isRemote?: boolean;
 }
 
 /** Source of evaluations for workers. Delivery is at-least-once: an evaluation not acked in time is delivered again. */

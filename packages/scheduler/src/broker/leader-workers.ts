@@ -4,6 +4,8 @@ import type { Clock } from '@steppe/runtime';
 export const BUSY_MS = 100;
 /** They also do if an evaluation has waited for this long. */
 const MAX_WAIT_MS = 2_000;
+/** A worker with an older request must ask again. Its server may have died since, and would hold the evaluation for a minute. */
+export const FRESH_REQUEST_MS = 500;
 
 /**
  * Tells when the workers of other servers are needed. An evaluation costs more there: it takes several calls to the

@@ -17,7 +17,7 @@ import { newDeployment, withGroups } from '../deployments/planned-deployment.js'
 import type { ClassFindings } from '../feasibility/feasibility.js';
 import { candidateNodes, isNodeOf } from '../placement/candidate-nodes.js';
 import { NodeStack } from '../placement/node-stack.js';
-import { PlacementContext } from '../placement/placement-context.js';
+import { PlacementContext, type UnwrittenAllocations } from '../placement/placement-context.js';
 import { EvaluationRandom } from '../rank/seeded-order.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import type { FollowUps } from '../reconcile/follow-ups.js';
@@ -34,6 +34,7 @@ export interface AttemptOptions {
   readonly nowMs: number;
   readonly followUps: FollowUps;
   readonly rules: readonly GuardedRule[];
+  readonly unwritten?: UnwrittenAllocations | undefined;
 }
 
 /** The fields that tie a new allocation to its deployment. */

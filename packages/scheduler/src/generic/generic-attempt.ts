@@ -10,6 +10,7 @@ import { hasStickyDisk, hasStickyVolume, type FailedMetric } from '@steppe/domai
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
+import type { TentativeAttempt } from '../evaluation/unwritten-plans.js';
 import { isNodeOf, isReady } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
 import type { Wanted } from '../reconcile/reconciliation.js';
@@ -17,14 +18,16 @@ import { reconcile } from '../reconcile/reconcile.js';
 import { trackerOfReplacement } from '../reconcile/reschedule.js';
 
 /** One attempt at a plan for a service or batch job, based on one state. */
-export class GenericAttempt {
+export class GenericAttempt implements TentativeAttempt {
   readonly books: Attempt;
+  readonly added: Allocation[] = [];
   readonly #random: Random;
   readonly #failures = new Map<string, FailedMetric>();
   /** By version of a group. */
   readonly #failedSearches = new Map<TaskGroup, number>();
   readonly #triedAlternatives = new Set<Wanted>();
   #laterFailures: Readonly<Record<string, FailedMetric>> = {};
+  #lacksRoom = false;
 
   /** Reconciles the job's allocations and finds nodes for the missing ones. */
   constructor(options: AttemptOptions, { random }: { readonly random: Random }, skipsCanaries = false) {
@@ -41,9 +44,13 @@ export class GenericAttempt {
     return { ...this.#laterFailures, ...Object.fromEntries(this.#failures) };
   }
 
+  get isHindered(): boolean {
+    return this.#lacksRoom && this.books.context.hasSeenUnwritten;
+  }
+
   #make(skipsCanaries: boolean): void {
     const { books } = this;
-    const { state, evaluation, nowMs, followUps } = books.options;
+    const { state, evaluation, nowMs, followUps, unwritten } = books.options;
     const { job, context } = books;
     const { stops, notes, inPlace, wanted, deployed, deploymentUpdates, success, hasWaitingGroup } = reconcile({
       job,
@@ -66,6 +73,8 @@ export class GenericAttempt {
       books.deploy(job, deployed, () => ({ id: this.#random.uuid(), evalPriority: evaluation.priority }));
     }
     for (const { allocation, group } of inPlace) books.updateInPlace(allocation, group, job);
+    // Whether an allocation stays does not depend on plans that may fail.
+    if (unwritten !== undefined) context.countUnwritten(unwritten);
     const canaries = wanted.filter(({ isCanary }) => isCanary);
     for (const each of wanted) if (each.isCanary !== true) this.#place(each, job);
     if (canaries.length > 0) this.#supersede(canaries, job);
@@ -103,6 +112,10 @@ export class GenericAttempt {
       name: wanted.name,
     };
     const found = stack.select(group, selection);
+    this.#lacksRoom ||=
+      found.node === undefined ||
+      found.preempted !== undefined ||
+      (selection.preferredNode ?? found.node).id !== found.node.id;
     if (found.node === undefined) {
       if (this.#failures.has(group.name)) this.#coalesceFailure(group);
       else {
@@ -119,12 +132,14 @@ export class GenericAttempt {
     }
     const { evaluation, nowMs } = options;
     const fresh = { id: this.#random.uuid(), name: wanted.name, evalId: evaluation.id, group, found };
-    this.books.place({
+    const placed = {
       ...newAllocation(fresh, job),
       ...(version === undefined ? this.books.deployed(group, wanted) : { deploymentId: version.deploymentId }),
       previousAllocation: previous?.id ?? '',
       rescheduleTracker: trackerOf(wanted, this.books.job, nowMs),
-    });
+    };
+    this.added.push(placed);
+    this.books.place(placed);
   }
 
   /** Another allocation may fit in the place of its predecessor, so that the update need not wait for this one. */

@@ -2,10 +2,14 @@ import type { Evaluation } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { blockedEvalOf, learnt } from '../evaluation/blocked-eval.js';
 import { runAttempts } from '../evaluation/run-attempts.js';
+import { isSmallEvaluation } from '../evaluation/small-evaluation.js';
 import { isRefused } from '../evaluation/triggers.js';
+import type { UnwrittenPlans } from '../evaluation/unwritten-plans.js';
+import type { UnwrittenAllocations } from '../placement/placement-context.js';
 import { FollowUps } from '../reconcile/follow-ups.js';
 import { guardRules, type GuardedRule } from '../rules/guarded-rule.js';
 import type { PlacementRule } from '../rules/placement-rule.js';
+import type { SchedulingState } from '../state/scheduling-state.js';
 import type { Planner } from '../worker/planner.js';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
 import { GenericAttempt } from './generic-attempt.js';
@@ -18,6 +22,8 @@ export interface SchedulerDeps {
   readonly rules?: readonly PlacementRule[];
   /** Receives the failures of rules. */
   readonly logger?: Logger;
+  /** Shared by the schedulers of one thread. @internal */
+  readonly unwrittenPlans?: UnwrittenPlans;
 }
 
 const MAX_ATTEMPTS = { service: 5, batch: 2 } as const;
@@ -38,13 +44,19 @@ export class GenericScheduler implements SchedulerContribution {
   /** @throws REFRESH_MISSING */
   async process(evaluation: Evaluation, planner: Planner): Promise<void> {
     if (await isRefused(this.type, evaluation, planner)) return;
-    const { random, clock } = this.#deps;
+    const { random, clock, unwrittenPlans } = this.#deps;
     const nowMs = clock.now();
     const followUps = new FollowUps(evaluation, { random, nowMs });
+    const make = (state: SchedulingState, unwritten?: UnwrittenAllocations): GenericAttempt =>
+      new GenericAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules, unwritten }, { random });
+    const refresh = planner.refresh?.bind(planner);
     const { attempt, isExhausted } = await runAttempts(
       planner,
       { limit: MAX_ATTEMPTS[this.type], followUps, retriesWithoutRefresh: false },
-      (state) => new GenericAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules }, { random }),
+      (state) =>
+        unwrittenPlans !== undefined && refresh !== undefined && isSmallEvaluation(evaluation, state)
+          ? unwrittenPlans.decide({ evaluation, state, refresh, make })
+          : { attempt: make(state) },
     );
     await this.#finish(evaluation, attempt, isExhausted, planner);
   }

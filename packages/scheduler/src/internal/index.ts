@@ -15,3 +15,11 @@ export { holdsSlot, isJobOver } from '../core/needed-records.js';
 export { DESCRIPTIONS } from '../reconcile/descriptions.js';
 export { isDisplaced } from '../reconcile/replacement-history.js';
 export { hasOutrunDrain } from '../reconcile/succeeded-work.js';
+export { nodeProblem } from '../plan/evaluate-plan.js';
+export { isSmallEvaluation } from '../evaluation/small-evaluation.js';
+export {
+  UnwrittenPlans,
+  type AttemptRequest,
+  type Decided,
+  type TentativeAttempt,
+} from '../evaluation/unwritten-plans.js';

@@ -1,6 +1,6 @@
 import { isClientTerminal, isTerminalAllocation, type Allocation, type AllocationStop, type Job } from '@steppe/domain';
 import { ClaimLedger } from '../csi/claim-ledger.js';
-import { usedBy, type Usage } from '../resources/node-fit.js';
+import { usedBy, withUsage, type Usage } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan } from '../worker/planner.js';
@@ -26,6 +26,9 @@ export interface ProposedOnNode extends NodeLoad {
   readonly hold?: IngressHold | undefined;
 }
 
+/** New allocations of plans whose commit is under way, by node id. */
+export type UnwrittenAllocations = ReadonlyMap<string, readonly Allocation[]>;
+
 /** The job's fields that a plan needs. */
 export type PlannedJob = Pick<Job, 'namespace' | 'id' | 'priority' | 'allAtOnce'>;
 
@@ -46,6 +49,8 @@ export class PlacementContext {
   #csi: ClaimLedger | undefined;
   #names: ReadonlyMap<string, string> | undefined;
   readonly #changedNodes: string[] = [];
+  #unwritten: UnwrittenAllocations | undefined;
+  #hasSeenUnwritten = false;
 
   /** @param job - the job that is planned, or what is known of a purged one */
   constructor(state: SchedulingState, job: PlannedJob) {
@@ -66,6 +71,16 @@ export class PlacementContext {
   /** The claims on CSI volumes, with the plan applied. */
   get csi(): ClaimLedger {
     return (this.#csi ??= new ClaimLedger(this.state, this.#job.namespace, this.#stoppedIds));
+  }
+
+  get hasSeenUnwritten(): boolean {
+    return this.#hasSeenUnwritten;
+  }
+
+  /** Lets these allocations hold their resources in all further steps. */
+  countUnwritten(unwritten: UnwrittenAllocations): void {
+    this.#unwritten = unwritten;
+    this.#proposed.clear();
   }
 
   stop(allocation: Allocation, stop: Omit<AllocationStop, 'allocationId'>): void {
@@ -109,7 +124,7 @@ export class PlacementContext {
   proposedOn(nodeId: string): ProposedOnNode {
     const known = this.#proposed.get(nodeId);
     if (known !== undefined) return known;
-    const { allocations, used } = this.#withPlan(nodeId, nodeLoad(this.state.allocationsOfNode(nodeId)));
+    const { allocations, used } = this.#withPlan(nodeId, this.#loadOf(nodeId));
     const hold = ingressHold(this.state, nodeId, this.#job);
     const proposed = {
       allocations,
@@ -162,6 +177,19 @@ export class PlacementContext {
       nodeAllocation: Object.fromEntries(this.#placed),
       ...(nodePreemptions && { nodePreemptions }),
     };
+  }
+
+  #loadOf(nodeId: string): NodeLoad {
+    const stored = this.state.allocationsOfNode(nodeId);
+    const load = nodeLoad(stored);
+    const planned = this.#unwritten?.get(nodeId);
+    if (planned === undefined) return load;
+    // A plan is in the state a moment before its worker learns of that.
+    const byId = new Map(planned.map((each) => [each.id, each]));
+    for (const { id } of stored) byId.delete(id);
+    const unwritten = [...byId.values()];
+    this.#hasSeenUnwritten ||= unwritten.length > 0;
+    return { allocations: load.allocations.concat(unwritten), used: withUsage(load.used, usedBy(unwritten)) };
   }
 
   #withPlan(nodeId: string, before: NodeLoad): NodeLoad {

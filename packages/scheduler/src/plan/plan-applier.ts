@@ -18,9 +18,11 @@ export interface PlanStore {
    * evaluation with a new modify index, as one change on top of the newest state. Writes nothing once leadership is lost.
    * @param turns - the time slices of the plan check, which the write continues
    * @returns index of the write
-   * @throws PLAN_OUTDATED if the plan's volumes or nodes have gone, or its placements are late; it is then checked again
+   * @throws PLAN_OUTDATED if the plan's volumes, nodes or room have gone, or its placements are late; it is then checked again
    */
   write(plan: Plan, result: PlanResult, turns: TimeSlicer): Promise<number>;
+  /** Whether `write` checks this plan against earlier ones of its commit, so that it need not wait for them. @internal */
+  canShareCommit?(plan: Plan): boolean;
 }
 
 export interface PlanApplierDeps {
@@ -38,10 +40,8 @@ export interface PlanApplierDeps {
 const STATE_TIMEOUT_MS = 10_000;
 
 /**
- * Applies plans on the leader, one at a time. Each plan is checked against the result of the previous one.
- *
- * Differs from Nomad: a plan is checked after the previous one is written, not during the write; both see the same
- * state.
+ * Applies plans on the leader. Each is checked against the result of the previous ones: small plans of different jobs
+ * within the commit that they share, and all others after those are written.
  */
 export class PlanApplier {
   readonly #deps: PlanApplierDeps;
@@ -53,11 +53,22 @@ export class PlanApplier {
 
   /** Runs until the queue is disabled. Never rejects. @param signal - aborts when leadership is lost */
   async run(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      const pending = await this.#deps.queue.take();
-      if (pending === undefined) return;
+    const { queue, store } = this.#deps;
+    /** By job. */
+    const sharing = new Map<string, Promise<void>>();
+    for (let pending = await queue.take(); pending !== undefined; pending = await queue.take()) {
+      const job = `${pending.plan.job.namespace}/${pending.plan.job.id}`;
+      if (!sharing.has(job) && store.canShareCommit?.(pending.plan) === true) {
+        sharing.set(
+          job,
+          this.#apply(pending, signal).finally(() => sharing.delete(job)),
+        );
+        continue;
+      }
+      if (sharing.size > 0) await Promise.all(sharing.values());
       await this.#apply(pending, signal);
     }
+    await Promise.all(sharing.values());
   }
 
   async #apply({ plan, resolve, reject }: PendingPlan, signal: AbortSignal): Promise<void> {
@@ -91,7 +102,7 @@ export class PlanApplier {
     this.#report(plan, refusals);
     if (isNoOp(result)) return result;
     const allocIndex = await this.#measure('planApply', () => store.write(plan, result, turns));
-    this.#lastIndex = allocIndex;
+    this.#lastIndex = Math.max(this.#lastIndex, allocIndex);
     const refreshIndex = result.refreshIndex === 0 ? 0 : Math.max(result.refreshIndex, allocIndex);
     return { ...result, allocIndex, refreshIndex };
   }

@@ -6,6 +6,7 @@ export type WorkerStatus = 'Starting' | 'Started' | 'Pausing' | 'Paused' | 'Resu
 /** The life of one worker, whatever its work. Pausing and stopping take effect between steps, so that no work is lost. */
 export class WorkerLoop {
   readonly #stopping = new AbortController();
+  #leaving: AbortController | undefined;
   #status: WorkerStatus = 'Starting';
   #unpause: (() => void) | undefined;
   /** Ends a wait during which the worker holds no work. */
@@ -25,9 +26,16 @@ export class WorkerLoop {
     return this.#stopping.signal;
   }
 
+  /** Aborts when the worker is next told to pause or stop. */
+  get leaving(): AbortSignal {
+    if (this.#leaving?.signal.aborted !== false) this.#leaving = new AbortController();
+    return this.#leaving.signal;
+  }
+
   pause(): void {
     if (this.#status !== 'Starting' && this.#status !== 'Started' && this.#status !== 'Resuming') return;
     this.#status = 'Pausing';
+    this.#leaving?.abort(new Error('the worker is pausing'));
     this.wake();
   }
 
@@ -43,6 +51,7 @@ export class WorkerLoop {
     if (this.#status === 'Stopped' || this.#status === 'Stopping') return;
     this.#status = 'Stopping';
     this.#stopping.abort(new Error('the worker is stopping'));
+    this.#leaving?.abort(this.stopping.reason);
     this.wake();
     this.#unpause?.();
   }

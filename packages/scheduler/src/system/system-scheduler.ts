@@ -37,7 +37,9 @@ export class SystemScheduler implements SchedulerContribution {
     const { attempt, isExhausted } = await runAttempts(
       planner,
       { limit, followUps, retriesWithoutRefresh: true },
-      (state) => new SystemAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules }, { random }),
+      (state) => ({
+        attempt: new SystemAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules }, { random }),
+      }),
     );
     const { failures, books } = attempt;
     const { queued, annotations } = books;

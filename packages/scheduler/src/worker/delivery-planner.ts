@@ -21,6 +21,8 @@ export interface DeliveryPlannerDeps {
   readonly onDidRetry?: (isWaiting: boolean) => void;
   /** Called when the evaluation's result is on its way to the leader. */
   readonly onDidDecide?: () => void;
+  /** @internal */
+  readonly onDidFreeWorker?: () => void;
 }
 
 const REFRESH_TIMEOUT_MS = 5_000;
@@ -30,7 +32,7 @@ const RETRYABLE = ['No cluster leader', 'plan queue is disabled'];
 
 /** The {@link Planner} of one delivery: stamps outgoing evaluations, and retries while there is no leader. */
 export class DeliveryPlanner implements Planner {
-  readonly state: SchedulingState;
+  state: SchedulingState;
   readonly #evaluation: Evaluation;
   readonly #token: string;
   readonly #deps: DeliveryPlannerDeps;
@@ -51,8 +53,17 @@ export class DeliveryPlanner implements Planner {
     };
     const result = await this.#retry<PlanResult>(() => this.#deps.link.submitPlan(plan));
     if (result.refreshIndex === 0) return { result, newState: undefined };
-    const options = { timeoutMs: REFRESH_TIMEOUT_MS, signal: this.#deps.signal };
-    return { result, newState: await this.#deps.link.stateAt(result.refreshIndex, options) };
+    return { result, newState: await this.#stateAt(result.refreshIndex) };
+  }
+
+  /** @internal */
+  async refresh(): Promise<SchedulingState> {
+    return (this.state = await this.#stateAt(this.state.index));
+  }
+
+  /** @internal */
+  freeWorker(): void {
+    this.#deps.onDidFreeWorker?.();
   }
 
   updateEval(evaluation: Evaluation): Promise<void> {
@@ -71,6 +82,10 @@ export class DeliveryPlanner implements Planner {
     if (!isSameQueued(evaluation, this.#evaluation) || hasOtherCauses(evaluation, this.#evaluation))
       await this.updateEval(evaluation);
     return this.#retry(() => this.#deps.link.reblockEval(this.#stamped(evaluation), this.#token));
+  }
+
+  #stateAt(index: number): Promise<SchedulingState> {
+    return this.#deps.link.stateAt(index, { timeoutMs: REFRESH_TIMEOUT_MS, signal: this.#deps.signal });
   }
 
   #stamped(evaluation: Evaluation): Evaluation {

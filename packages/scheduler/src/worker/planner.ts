@@ -22,6 +22,10 @@ export interface Planner {
   createEval(evaluation: Evaluation): Promise<void>;
   /** Blocks the evaluation again, with the latest class eligibility. */
   reblockEval(evaluation: Evaluation): Promise<void>;
+  /** Replaces `state` with the newest one. @internal */
+  refresh?(): Promise<SchedulingState>;
+  /** Lets the worker take its next evaluation while this one goes on. @internal */
+  freeWorker?(): void;
 }
 
 /** Provides planners with the region's state, and sends their plans and evaluations to the leader. */

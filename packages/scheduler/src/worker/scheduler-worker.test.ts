@@ -492,3 +492,29 @@ describe('while results are being stored', () => {
     expect(await unacked).toBe(0);
   });
 });
+
+describe('a worker that an evaluation has freed', () => {
+  test('takes a limited number of further ones, and is shown as busy until they have ended', async () => {
+    const written = new Deferred<void>();
+    const { worker, clock, broker } = setUp({
+      process: (_evaluation, planner) => {
+        planner.freeWorker?.();
+        return written.promise;
+      },
+    });
+    void worker.run();
+    broker.enqueue(evaluationOf('first', { modifyIndex: 0 }));
+    await clock.advance(0);
+    expect(shown(worker)).toBe('Started Scheduling');
+    worker.pause();
+    await clock.advance(0);
+    expect(shown(worker)).toBe('Pausing Scheduling');
+    worker.resume();
+    for (let at = 0; at < 100; at += 1) broker.enqueue(evaluationOf(`${at}`, { jobId: `${at}`, modifyIndex: 0 }));
+    await clock.advance(0);
+    expect(broker.stats().unacked).toBe(65);
+    written.resolve();
+    await clock.advance(0);
+    expect([shown(worker), broker.stats().ready]).toEqual(['Started WaitingToDequeue', 0]);
+  });
+});

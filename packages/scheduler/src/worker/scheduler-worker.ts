@@ -39,9 +39,10 @@ export interface SchedulerWorkerDeps {
   readonly metrics: Metrics;
 }
 
-type PlannerHooks = Pick<DeliveryPlannerDeps, 'onDidRetry' | 'onDidDecide'>;
+type PlannerHooks = Pick<DeliveryPlannerDeps, 'onDidRetry' | 'onDidDecide' | 'onDidFreeWorker'>;
 
 const DEQUEUE_TIMEOUT_MS = 500;
+const LONG_POLL_MS = 20_000;
 const DEQUEUE_RETRIES = { baseMs: 20, maxMs: 10_000 };
 /** Used while servers are upgraded. */
 const VERSION_BACKOFF_MS = 30_000;
@@ -60,8 +61,8 @@ const CATCH_UP_TIMEOUT_MS = 50_000;
 const MAX_FINISHING = 64;
 
 /**
- * Worker loop: takes an evaluation, runs its scheduler and reports the result. It takes the next one while that result is
- * being stored, so that results share commits; the broker holds back the job until then. Pausing and stopping take
+ * Worker loop: takes an evaluation, runs its scheduler and reports the result. It takes the next one while that result, or
+ * a small plan, is being stored, so that they share commits; the broker holds back the job until then. Pausing and stopping take
  * effect between evaluations, so that none is lost.
  */
 export class SchedulerWorker {
@@ -74,6 +75,9 @@ export class SchedulerWorker {
   readonly #dequeueRetries = new Backoff(DEQUEUE_RETRIES);
   /** The evaluations that have not been acked or nacked yet. */
   readonly #unfinished = new Set<Promise<void>>();
+  /** What those of them do that have no result yet, by token. */
+  readonly #undecided = new Map<string, 'Scheduling' | 'Backoff'>();
+  #onDidFinish: (() => void) | undefined;
   #workload: WorkloadStatus = 'UnknownStatus';
   /** When the current series of dequeue errors began; `undefined` after a success. */
   #failingSince: number | undefined;
@@ -90,10 +94,14 @@ export class SchedulerWorker {
   }
 
   get status(): WorkerStatus {
-    return this.#loop.status;
+    const { status } = this.#loop;
+    if (this.#undecided.size === 0) return status;
+    return status === 'Paused' ? 'Pausing' : status === 'Stopped' ? 'Stopping' : status;
   }
 
   get workloadStatus(): WorkloadStatus {
+    const [oldest] = this.#undecided.values();
+    if (oldest !== undefined) return oldest;
     if (this.#loop.status === 'Stopped') return 'Stopped';
     return this.#loop.isPaused ? 'Paused' : this.#workload;
   }
@@ -121,16 +129,16 @@ export class SchedulerWorker {
   }
 
   async #runOnce(): Promise<void> {
-    const signal = this.#loop.stopping;
+    const signal = this.#loop.leaving;
     this.#workload = 'WaitingToDequeue';
     let delivery: Delivery | undefined;
     try {
-      const options = { timeoutMs: DEQUEUE_TIMEOUT_MS, signal };
+      const options = { timeoutMs: DEQUEUE_TIMEOUT_MS, longPollMs: LONG_POLL_MS, signal };
       delivery = await measure(this.#deps, { name: SCHEDULER_METRICS.workerDequeue }, () =>
         this.#deps.source.dequeue(this.enabledSchedulers, options),
       );
     } catch (error) {
-      await this.#backOff(error);
+      if (!signal.aborted) await this.#backOff(error);
       return;
     }
     this.#dequeueRetries.reset();
@@ -142,19 +150,25 @@ export class SchedulerWorker {
 
   /** Resolves when the worker is free for the next evaluation. */
   async #decide(delivery: Delivery): Promise<void> {
-    const decided = new Deferred<void>();
-    const turn = { isOver: false };
+    const { token } = delivery;
+    const freed = new Deferred<void>();
     const finished = this.#process(delivery, {
       onDidRetry: (isWaiting) => {
-        if (!turn.isOver) this.#workload = isWaiting ? 'Backoff' : 'Scheduling';
+        if (this.#undecided.has(token)) this.#undecided.set(token, isWaiting ? 'Backoff' : 'Scheduling');
       },
+      onDidFreeWorker: () => freed.resolve(),
       onDidDecide: () => {
-        if (this.#unfinished.size <= MAX_FINISHING) decided.resolve();
+        this.#undecided.delete(token);
+        freed.resolve();
       },
-    }).finally(() => this.#unfinished.delete(finished));
+    }).finally(() => {
+      this.#unfinished.delete(finished);
+      this.#undecided.delete(token);
+      this.#onDidFinish?.();
+    });
     this.#unfinished.add(finished);
-    await Promise.race([decided.promise, finished]);
-    turn.isOver = true;
+    await Promise.race([freed.promise, finished]);
+    if (this.#unfinished.size > MAX_FINISHING) await new Promise<void>((resolve) => (this.#onDidFinish = resolve));
   }
 
   async #process(delivery: Delivery, hooks: PlannerHooks): Promise<void> {
@@ -197,6 +211,7 @@ export class SchedulerWorker {
       return false;
     }
     this.#workload = 'Scheduling';
+    this.#undecided.set(token, 'Scheduling');
     try {
       const scheduler = schedulers.get(evaluation.type);
       if (scheduler === undefined) throw new Error(`no scheduler for evaluations of type ${evaluation.type}`);
@@ -234,8 +249,6 @@ export class SchedulerWorker {
   }
 
   async #backOff(error: unknown): Promise<void> {
-    // The broker may have stopped before this worker.
-    if (this.#loop.status === 'Stopping') return;
     this.#workload = 'Backoff';
     const text = errorMessage(error);
     this.#report(text);

@@ -2,10 +2,11 @@ import { Reloadable } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import { PlacementRule } from '@steppe/extension';
 import { LeaderPause, LeaderSchedulingClient, SchedulerThreads } from '@steppe/region';
+import { EvaluationRouter } from '@steppe/region/internal';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { waitForMicrotasks } from '@steppe/runtime/internal';
-import { builtInScheduler, CoreScheduler, type BuiltInScheduler } from '@steppe/scheduler';
+import { builtInScheduler, CoreScheduler } from '@steppe/scheduler';
 import {
   BatchScheduler,
   SchedulerContribution,
@@ -85,10 +86,15 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
     ({ host, ...deps }) => new SchedulerReload({ cpuCount: host.cpuCount }, deps),
   );
   bind(Reloadable).toService(SchedulerReload);
+  provide(
+    bind(EvaluationRouter),
+    { ...SCHEDULER_DEPS, threads: SchedulerThreads, state: StateStore, leadership: Leadership },
+    (deps) => new EvaluationRouter(deps),
+  );
   const builtIn = new Set<SchedulerContribution>();
   for (const { token, type } of THREADED) {
-    provide(rebind(token), { ...SCHEDULER_DEPS, threads: SchedulerThreads }, ({ threads, ...deps }) => {
-      const scheduler = inThreads(builtInScheduler(type, deps), threads, type);
+    provide(rebind(token), { router: EvaluationRouter }, ({ router }) => {
+      const scheduler = router.schedulerOf(type);
       builtIn.add(scheduler);
       return scheduler;
     });
@@ -104,18 +110,3 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
     },
   );
 });
-
-function inThreads(
-  here: SchedulerContribution,
-  threads: SchedulerThreads,
-  type: BuiltInScheduler,
-): SchedulerContribution {
-  if (!threads.areAvailable) return here;
-  const threaded = threads.schedulerOf(type);
-  return {
-    type,
-    // The threads only know the region's state, which does not contain a planned job.
-    process: (evaluation, planner, options) =>
-      (evaluation.annotatePlan || !threads.areAvailable ? here : threaded).process(evaluation, planner, options),
-  };
-}

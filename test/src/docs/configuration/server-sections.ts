@@ -64,7 +64,8 @@ export const SERVER_SECTIONS: readonly Section[] = [
     keys: {
       num_schedulers: ['Number of scheduler workers, from 0 to the number of CPUs.', 'the number of CPUs'],
       enabled_schedulers: ['Job types that the workers process: `service`, `batch`, `system`, `sysbatch`.', 'all'],
-      scheduler_threads: 'Runs schedulers in one worker thread instead of the main thread, except with `-dev`.',
+      scheduler_threads:
+        'Runs schedulers in one worker thread instead of the main thread, except with `-dev` and for small jobs in small regions.',
       job_default_priority: 'Priority of a job that sets `priority = 0`; as in Nomad, a job without the key gets 50.',
       job_max_priority: 'Highest priority that a job may have.',
       job_max_count: "Maximum sum of the counts of a job's groups; 0 disables the limit.",

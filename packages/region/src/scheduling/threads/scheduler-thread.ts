@@ -11,6 +11,7 @@ import {
   type SchedulerDeps,
   type SchedulingState,
 } from '@steppe/scheduler';
+import { UnwrittenPlans } from '@steppe/scheduler/internal';
 import { errorMessage } from '@steppe/values';
 import type { loadThreadRules } from './load-thread-rules.js';
 import { fullResult } from './omitted-fields.js';
@@ -30,6 +31,7 @@ export interface SchedulerThreadDeps {
   readonly random: Random;
   readonly loadRules: typeof loadThreadRules;
   readonly post: (message: FromThread) => void;
+  readonly unwrittenPlans?: UnwrittenPlans;
 }
 
 /** Log records that wait for the next message. Beyond that, only errors are kept. */
@@ -135,6 +137,7 @@ export class SchedulerThread {
     return {
       state: this.#view(state),
       submitPlan: (plan) => this.#submit(work, plan),
+      refresh: async () => this.#view((await this.#call(work, { method: 'refresh' }))?.refreshed ?? state),
       updateEval: (evaluation) => send({ method: 'updateEval', evaluation }),
       createEval: (evaluation) => send({ method: 'createEval', evaluation }),
       reblockEval: (evaluation) => send({ method: 'reblockEval', evaluation }),
@@ -149,7 +152,7 @@ export class SchedulerThread {
 
   async #submit(work: number, plan: DraftPlan): Promise<PlanOutcome> {
     const answer = await this.#call(work, { method: 'submitPlan', plan });
-    if (answer === undefined) throw new Error('no result for the submitted plan');
+    if (answer?.result === undefined) throw new Error('no result for the submitted plan');
     return { result: fullResult(answer.result, plan), newState: answer.refreshed && this.#view(answer.refreshed) };
   }
 
@@ -174,8 +177,8 @@ function freezeAll(value: unknown): void {
   for (const part of Object.values(Object.freeze(value))) freezeAll(part);
 }
 
-const schedulersWith = (deps: SchedulerDeps): Schedulers =>
-  new Map(BUILT_IN_SCHEDULERS.map((type) => [type, builtInScheduler(type, deps)]));
+const schedulersWith = ({ unwrittenPlans = new UnwrittenPlans(), ...deps }: SchedulerDeps): Schedulers =>
+  new Map(BUILT_IN_SCHEDULERS.map((type) => [type, builtInScheduler(type, { ...deps, unwrittenPlans })]));
 
 /** Makes records for the server, whose logger filters them by level. */
 function threadLogger(send: (record: ThreadRecord) => void, name = '', shared: LogFields = {}): Logger {

@@ -144,6 +144,10 @@ export class ThreadLink {
   async #callPlanner({ planner, copy, preempted }: Work, ask: PlannerCall): Promise<PlanAnswer | undefined> {
     const { state } = this.#deps;
     const current = (id: string): Allocation | undefined => state.snapshot().get(ALLOCATIONS, id);
+    if (ask.method === 'refresh') {
+      await planner.refresh?.();
+      return { refreshed: await this.#jobs.update(copy, state.snapshot()) };
+    }
     if (ask.method !== 'submitPlan') {
       await planner[ask.method](withPreempted(ask.evaluation, (id) => preempted.get(id) ?? current(id)));
       return undefined;

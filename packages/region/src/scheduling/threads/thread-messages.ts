@@ -13,6 +13,7 @@ import type { BriefResult } from './omitted-fields.js';
 /** A scheduler's request to the worker that sent the evaluation. */
 export type PlannerCall =
   | { readonly method: 'submitPlan'; readonly plan: DraftPlan }
+  | { readonly method: 'refresh' }
   | { readonly method: 'updateEval' | 'createEval' | 'reblockEval'; readonly evaluation: Evaluation };
 
 /** Where a thread gets its placement rules. */
@@ -49,9 +50,9 @@ export interface JobState {
   readonly ingress?: IngressPlace | undefined;
 }
 
-/** The response to a plan. */
+/** The response to a plan, or to a request for the newest state. */
 export interface PlanAnswer {
-  readonly result: BriefResult;
+  readonly result?: BriefResult;
   /** Present if the plan was based on an outdated state. */
   readonly refreshed: JobState | undefined;
 }
