@@ -76,6 +76,8 @@ export const PLAN_JUDGED = 'plan judged';
 export const OUTCOME_JUDGED = 'outcome of an evaluation judged';
 export const CLAIM_JUDGED = 'answer to a claim judged';
 export const PLAN_REJECTED = 'plan rejected by a node';
+export const UNWRITTEN_SEEN = 'decided beside an unwritten plan';
+export const HINDERED = 'decided again after an unwritten plan';
 
 /** Rare paths through the servers. A batch of seeds that misses one says nothing about it. */
 export const BRANCHES: readonly string[] = [
@@ -83,6 +85,8 @@ export const BRANCHES: readonly string[] = [
   ...Object.values(OF_DELETIONS),
   VOLUME_CLAIMED,
   PLAN_REJECTED,
+  UNWRITTEN_SEEN,
+  HINDERED,
   PLAN_JUDGED,
   OUTCOME_JUDGED,
   CLAIM_JUDGED,

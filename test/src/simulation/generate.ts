@@ -7,6 +7,7 @@ import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 import type { Machine } from './machine.js';
 import { RARE_FEATURES, withRareInputs } from './rare-inputs.js';
 import { SCENES, type Scene } from './scenes.js';
+import { withBursts } from './burst-inputs.js';
 import { withWaitingGroup } from './waiting-group-inputs.js';
 
 const USUAL_FEATURES = [
@@ -56,7 +57,7 @@ const USUAL_FEATURES = [
 
 type Feature = (typeof USUAL_FEATURES)[number];
 
-export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress', 'waiting-group'];
+export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress', 'waiting-group', 'bursts'];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
 const THEMES: readonly (readonly Feature[])[] = [
@@ -84,26 +85,23 @@ const WAITS = [0, 0, 0.01, 0.3, 2, 8, 15, 15, 40, 40, 90, 90, 400, 700, 1_500, 5
 
 /** Every seventh seed has rare inputs too. */
 const RARE_REMAINDER = 2;
-/** Every eleventh has the ingress. */
-const INGRESS_REMAINDER = 3;
-/** Every thirteenth has a group that waits for canaries. */
-const WAITING_REMAINDER = 5;
+/** Further inputs, for the seeds with this remainder. */
+const ADDITIONS = [
+  { feature: 'ingress', divisor: 11, remainder: 3, add: withIngress },
+  { feature: 'waiting-group', divisor: 13, remainder: 5, add: withWaitingGroup },
+  { feature: 'bursts', divisor: 17, remainder: 1, add: withBursts },
+];
 
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */
 export function generate(seed: number): History & { readonly features: readonly string[] } {
   const generator = new Generator(seed);
   const steps = generator.steps();
   const rare = seed % 7 === RARE_REMAINDER ? withRareInputs(steps, new SeededRandom(seed)) : { features: [], steps };
-  const features = [...generator.features, ...rare.features];
-  const history =
-    seed % 11 === INGRESS_REMAINDER
-      ? { seed, features: [...features, 'ingress'], steps: withIngress(rare.steps, new SeededRandom(seed)) }
-      : { seed, features, steps: rare.steps };
-  if (seed % 13 !== WAITING_REMAINDER) return history;
+  const additions = ADDITIONS.filter(({ divisor, remainder }) => seed % divisor === remainder);
   return {
     seed,
-    features: [...history.features, 'waiting-group'],
-    steps: withWaitingGroup(history.steps, new SeededRandom(seed)),
+    features: [...generator.features, ...rare.features, ...additions.map(({ feature }) => feature)],
+    steps: additions.reduce((all, { add }) => add(all, new SeededRandom(seed)), rare.steps),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Plan } from '@steppe/domain';
+import type { Allocation, Plan } from '@steppe/domain';
 import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
 import { silentLogger, sleep, type LogFields, type Clock, type Logger } from '@steppe/runtime';
 import { SeededRandom } from '@steppe/runtime/simulation';
@@ -25,12 +25,14 @@ import type { LogLevel } from './promises/logs.js';
 import { Server } from './server.js';
 import type { CommitModel } from './storage.js';
 import { MINUTE, RegionTime, SECOND } from './time.js';
+import type { Sight } from './watched-attempts.js';
 import { watchedBackend, type Processing } from './watched-backend.js';
 
 export interface RegionObserver {
   didCommit(commit: Commit, before: StateSnapshot): void;
   /** @param basis - the state that the worker has read */
-  didPlan(plan: Plan, basis: StateSnapshot): void;
+  didPlan(plan: Plan, basis: StateSnapshot, unwritten: readonly Allocation[]): void;
+  didSee(sight: Sight): void;
   didProcess(processing: Processing, basis: StateSnapshot): void;
   didSync(node: ModelNode): void;
   didClaim(claim: Claim): void;
@@ -44,6 +46,7 @@ export interface RegionObserver {
 /** Long enough for several steps, and within the age that a plan may have. */
 const DELAY_MS = 2 * SECOND;
 const KEPT_STATES = 200;
+const IN_THREAD = ['none', 'all', 'large', 'all', 'some', 'all'] as const;
 
 /** A leader and its nodes in virtual time. The first error of its observer ends the run. */
 export class Region implements Network {
@@ -65,7 +68,9 @@ export class Region implements Network {
   tracksRejections = false;
   readonly #random: SeededRandom;
   readonly #termRandom: SeededRandom;
-  readonly #hasThread: boolean;
+  readonly #inThread: (typeof IN_THREAD)[number];
+  /** By the ids of evaluations, until their plan is submitted. */
+  readonly #sights = new Map<string, Sight>();
   readonly #observer: RegionObserver | undefined;
   /** Ends the calls in flight. */
   readonly #calls = new Set<(result: undefined) => void>();
@@ -78,7 +83,7 @@ export class Region implements Network {
     this.#termRandom = new SeededRandom(seed);
     this.#random = new SeededRandom(seed);
     this.#observer = observer;
-    this.#hasThread = seed % 2 === 1;
+    this.#inThread = IN_THREAD[seed % IN_THREAD.length] ?? 'none';
     this.#server = this.#newServer(image);
     this.time.clock.setTicker(30 * MINUTE, () => this.#pollDisconnected());
   }
@@ -207,12 +212,17 @@ export class Region implements Network {
       warn: (...line) => this.#observe(() => this.#observer?.didLog('warn', ...line)),
       error: (...line) => this.#observe(() => this.#observer?.didLog('error', ...line)),
     };
+    this.#sights.clear();
     return new Server(image, {
       time: this.time,
       random: this.#random,
       termRandom: this.#termRandom,
       logger,
-      hasThread: this.#hasThread,
+      inThread: this.#inThread,
+      didSee: (evalId, sight) => {
+        this.#sights.set(evalId, sight);
+        this.#observe(() => this.#observer?.didSee(sight));
+      },
       tracksRejections: this.tracksRejections,
       commit: this.#fateOfCommit.bind(this),
       intercept: this.#intercept.bind(this),
@@ -247,11 +257,16 @@ export class Region implements Network {
     return watchedBackend(backend, {
       willSubmit: (plan, isRepeated) => {
         // A further attempt rests on the newest state, but still names the first one.
-        this.#observe(() => this.#observer?.didPlan(plan, isRepeated ? this.state : stateAt(plan.snapshotIndex)));
+        const { index = isRepeated ? this.state.index : plan.snapshotIndex, unwritten = [] } =
+          this.#sights.get(plan.evalId) ?? {};
+        this.#sights.delete(plan.evalId);
+        this.#observe(() => this.#observer?.didPlan(plan, stateAt(index), unwritten));
         return this.mishaps.delete('delay-plan') ? sleep(clock, DELAY_MS) : undefined;
       },
-      didProcess: (processing) =>
-        this.#observe(() => this.#observer?.didProcess(processing, stateAt(processing.evaluation.snapshotIndex))),
+      didProcess: (processing) => {
+        this.#sights.delete(processing.evaluation.id);
+        this.#observe(() => this.#observer?.didProcess(processing, stateAt(processing.evaluation.snapshotIndex)));
+      },
     });
   }
 

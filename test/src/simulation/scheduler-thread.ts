@@ -1,9 +1,9 @@
 import type { SchedulerThreadPort } from '@steppe/region';
 import { SchedulerThread } from '@steppe/region/internal';
-import type { Clock, Random } from '@steppe/runtime';
+import type { SchedulerDeps } from '@steppe/scheduler';
 
 /** The scheduler's thread, within this one. It gets only the parts of the state that its messages carry. */
-export function inProcessThread(deps: { readonly clock: Clock; readonly random: Random }): SchedulerThreadPort {
+export function inProcessThread(deps: SchedulerDeps): SchedulerThreadPort {
   const listeners: ((message: unknown) => void)[] = [];
   const thread = new SchedulerThread({
     ...deps,

@@ -18,6 +18,7 @@ import {
   AbandonedDeletions,
   CsiAttachments,
   CsiPluginCalls,
+  EvaluationRouter,
   loadCsiOperations,
   RegionLineage,
   RestartSlots,
@@ -33,6 +34,7 @@ import { Container, type ServiceIdentifier } from 'inversify';
 import { inProcessThread } from './scheduler-thread.js';
 import { SimulatedEngine, type CommitModel } from './storage.js';
 import { DAY, MINUTE, type RegionTime } from './time.js';
+import { WatchedAttempts, type Sight } from './watched-attempts.js';
 
 interface ServerDeps {
   readonly time: RegionTime;
@@ -40,7 +42,9 @@ interface ServerDeps {
   /** For the IDs of terms, which must not change the other choices of a seed. */
   readonly termRandom: Random;
   readonly logger: Logger;
-  readonly hasThread: boolean;
+  /** Which evaluations run in the scheduler thread. */
+  readonly inThread: 'none' | 'all' | 'large' | 'some';
+  readonly didSee: (evalId: string, sight: Sight) => void;
   readonly tracksRejections: boolean;
   readonly commit: CommitModel;
   /** Stands between the workers and the leader. */
@@ -93,7 +97,7 @@ export class Server {
   #csiOperations: ReturnType<typeof loadCsiOperations> | undefined;
 
   constructor(image: StateImage, deps: ServerDeps) {
-    const { time, random, logger, hasThread, tracksRejections, commit, intercept, send } = deps;
+    const { time, random, logger, inThread, didSee, tracksRejections, commit, intercept, send } = deps;
     const container = this.#container;
     const clock = time.createClock(this, time.clock);
     container.load(stateModule, schedulerModule, serverRoleModule);
@@ -115,11 +119,23 @@ export class Server {
       .rebind(PlannerBackend)
       .toDynamicValue((context) => intercept(context.get(LeaderSchedulingClient), clock))
       .inSingletonScope();
-    const spawn = hasThread ? (): SchedulerThreadPort => inProcessThread({ clock, random }) : undefined;
+    const spawn =
+      inThread === 'none'
+        ? undefined
+        : (): SchedulerThreadPort => inProcessThread({ clock, random, unwrittenPlans: new WatchedAttempts(didSee) });
     container
       .rebind(SchedulerThreads)
       .toConstantValue(new SchedulerThreads({ state: this.get(EngineStateStore), spawn, clock, logger }));
     const ofDuty = { state: this.get(EngineStateStore), leadership: this.get(DefaultLeadership), clock, logger };
+    container.rebind(EvaluationRouter).toConstantValue(
+      new EvaluationRouter({
+        ...ofDuty,
+        random,
+        threads: this.get(SchedulerThreads),
+        unwrittenPlans: new WatchedAttempts(didSee),
+        ...(inThread !== 'large' && { isQuick: (job) => inThread === 'some' && job?.type === 'service' }),
+      }),
+    );
     container.bind(AbandonedDeletions).toConstantValue(new AbandonedDeletions(ofDuty));
     container.rebind(RegionLineage).toConstantValue(new RegionLineage({ ...ofDuty, random: deps.termRandom }));
     const sendIfAlive: typeof send = (...call) => (this.isAlive ? send(...call) : new Promise(() => undefined));
@@ -147,9 +163,9 @@ export class Server {
 const holdsLeases = ({ serviceIdentifier }: { readonly serviceIdentifier: ServiceIdentifier }): boolean =>
   serviceIdentifier === NodeRegistry || serviceIdentifier === RestartSlots;
 
-/** Idle workers would otherwise ask twice a second. */
+/** Idle workers would otherwise keep asking. */
 const withLongPolls = (source: EvalSource): EvalSource => ({
-  dequeue: (types, options) => source.dequeue(types, { ...options, timeoutMs: DAY }),
+  dequeue: (types, options) => source.dequeue(types, { ...options, longPollMs: DAY }),
   ack: (id, token) => source.ack(id, token),
   nack: (id, token) => source.nack(id, token),
 });

@@ -1,10 +1,18 @@
-import type { Plan } from '@steppe/domain';
+import type { Allocation, Plan } from '@steppe/domain';
 import type { CsiCall } from '@steppe/domain/csi/internal';
 import { jobVersions } from '@steppe/region';
 import type { LogFields, Timer } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
 import { CSI_VOLUMES } from '@steppe/state/internal';
-import { branchesOf, CLAIM_JUDGED, OUTCOME_JUDGED, PLAN_JUDGED, PLAN_REJECTED } from './branches.js';
+import {
+  branchesOf,
+  CLAIM_JUDGED,
+  OUTCOME_JUDGED,
+  PLAN_JUDGED,
+  HINDERED,
+  UNWRITTEN_SEEN,
+  PLAN_REJECTED,
+} from './branches.js';
 import { PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
 import { isBatch } from './job-file.js';
@@ -30,6 +38,7 @@ import { deploymentOf, isLive, jobIn, jobsIn, keyOf, label } from './rows.js';
 import { STORAGE_FAULT } from './storage.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 import { describeChange } from './trace.js';
+import type { Sight } from './watched-attempts.js';
 import type { Processing } from './watched-backend.js';
 
 export interface Outcome {
@@ -130,9 +139,13 @@ class Run implements RegionObserver {
     this.#awaitLull(LULL_MS);
   }
 
-  didPlan(plan: Plan, state: StateSnapshot): void {
+  didSee({ unwritten, isHindered }: Sight): void {
+    if (unwritten.length > 0) this.reached.add(`branch: ${isHindered ? HINDERED : UNWRITTEN_SEEN}`);
+  }
+
+  didPlan(plan: Plan, state: StateSnapshot, unwritten: readonly Allocation[]): void {
     this.reached.add(`branch: ${PLAN_JUDGED}`);
-    checkPlan({ ...this.#view, state }, plan);
+    checkPlan({ ...this.#view, state }, plan, unwritten);
   }
 
   didProcess(processing: Processing, state: StateSnapshot): void {

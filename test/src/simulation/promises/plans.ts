@@ -5,6 +5,7 @@ import type { LogFields } from '@steppe/runtime';
 import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, JOB_VERSIONS, NODES, type StateSnapshot } from '@steppe/state';
 import { CSI_VOLUMES } from '@steppe/state/internal';
 import { indexOf } from '../rows.js';
+import { StateWithUnwritten } from '../watched-attempts.js';
 import { checkPlannedDeployment } from './deployments.js';
 import { expectThat, type View } from './ledger.js';
 import { checkDecision } from './placements.js';
@@ -43,7 +44,8 @@ export function decisionOf(view: View, plan: Plan): Decision {
   };
 }
 
-export function checkPlan(view: View, plan: Plan): void {
+/** @param unwritten - those of other plans that the scheduler has seen. They may only change its choice among nodes with room */
+export function checkPlan(view: View, plan: Plan, unwritten: readonly Allocation[]): void {
   const { state, ledger } = view;
   const decision = decisionOf(view, plan);
   const written = Object.values(plan.nodeAllocation).flat();
@@ -59,9 +61,12 @@ export function checkPlan(view: View, plan: Plan): void {
     const old = state.get(ALLOCATIONS, each.id);
     if (old !== undefined) checkInPlace(decision, old, each);
   }
-  for (const each of decision.added)
-    for (const check of [checkDecision, checkVersion, checkScores, checkReschedule, checkPreemption])
-      check(decision, each);
+  const seen = unwritten.length === 0 ? decision : { ...decision, state: new StateWithUnwritten(state, unwritten) };
+  for (const each of decision.added) {
+    for (const check of [checkDecision, checkVersion, checkReschedule, checkPreemption]) check(decision, each);
+    if (seen !== decision) checkDecision(seen, each);
+    checkScores(seen, each);
+  }
   checkPlannedDeployment(decision);
   checkContents(decision);
   checkRandomPorts(decision);
