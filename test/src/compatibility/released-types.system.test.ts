@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { RELEASES, replayed } from '../upgrade/releases.js';
 import { brokenUses, programsOf } from './broken-uses.js';
 import { userProgram } from './user-program.js';
 
@@ -19,7 +20,7 @@ test('programs written for each release still compile', async () => {
       Object.values(byReason).flatMap((subjects) => subjects.map((subject) => `${release} ${subject}`)),
     ),
   );
-  const programs = Object.keys(exceptions).flatMap((release) => programsOf(root, release));
+  const programs = replayed(RELEASES).flatMap((release) => programsOf(root, release));
   const broken = await brokenUses(root, programs);
   expect(Object.entries(broken).filter(([subject]) => !allowed.has(subject))).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { eventually, jobSpec } from '@steppe/testing';
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { realTasksModule } from '../kit/real-tasks.js';
 import { startDevAgent } from '../kit/test-agent.js';
-import { RELEASES, type Release } from '../upgrade/releases.js';
+import { RELEASES, replayed, type Release } from '../upgrade/releases.js';
 import { readServices, type ReleasedService } from './released-members.js';
 
 type Token = ServiceIdentifier<object>;
@@ -40,58 +40,55 @@ function wrap(inner: object, { members }: ReleasedService): object {
   return Object.freeze(wrapper);
 }
 
-test.each(RELEASES.flatMap((release) => (['onActivation', 'rebind'] as const).map((way) => [release, way] as const)))(
-  'an agent works if every service has a wrapper of %s, from %s',
-  async (release, way) => {
-    const services = await servicesOf(release);
-    const lacking = new Set<string>();
-    const wrapped = new Set<string>();
-    const check = (token: Token, service: object) => {
-      const { name = '', members = [] } = today.get(token) ?? {};
-      wrapped.add(name);
-      // The agent asks no more of these than of any `TaskDriver`.
-      if (/^Default\w+Driver$/.test(name)) return service;
-      for (const member of members)
-        if (!member.isOptional && !(member.name in service)) lacking.add(`${name}.${member.name}`);
-      return service;
-    };
-    const module = new ContainerModule(({ bind, isBound, onActivation, rebind }) => {
-      for (const [token, service] of services) {
-        if (!isBound(token)) continue;
-        const [builtIn] = [...services].find(([, { name }]) => name === `Default${service.name}`) ?? [];
-        if (way === 'onActivation') {
-          onActivation(token, (_, inner) => wrap(inner, service));
-          onActivation(token, (_, result) => check(token, result));
-        } else if (builtIn !== undefined) {
-          rebind(token).toDynamicValue((context) => wrap(context.get(builtIn), service));
-          bind(HttpRouteContribution).toDynamicValue((context) => check(token, context.get(token)) && { routes: [] });
-        }
+test.each(
+  replayed(RELEASES).flatMap((release) => (['onActivation', 'rebind'] as const).map((way) => [release, way] as const)),
+)('an agent works if every service has a wrapper of %s, from %s', async (release, way) => {
+  const services = await servicesOf(release);
+  const lacking = new Set<string>();
+  const wrapped = new Set<string>();
+  const check = (token: Token, service: object) => {
+    const { name = '', members = [] } = today.get(token) ?? {};
+    wrapped.add(name);
+    // The agent asks no more of these than of any `TaskDriver`.
+    if (/^Default\w+Driver$/.test(name)) return service;
+    for (const member of members)
+      if (!member.isOptional && !(member.name in service)) lacking.add(`${name}.${member.name}`);
+    return service;
+  };
+  const module = new ContainerModule(({ bind, isBound, onActivation, rebind }) => {
+    for (const [token, service] of services) {
+      if (!isBound(token)) continue;
+      const [builtIn] = [...services].find(([, { name }]) => name === `Default${service.name}`) ?? [];
+      if (way === 'onActivation') {
+        onActivation(token, (_, inner) => wrap(inner, service));
+        onActivation(token, (_, result) => check(token, result));
+      } else if (builtIn !== undefined) {
+        rebind(token).toDynamicValue((context) => wrap(context.get(builtIn), service));
+        bind(HttpRouteContribution).toDynamicValue((context) => check(token, context.get(token)) && { routes: [] });
       }
-    });
-    const starting = startDevAgent({
-      modules: way === 'rebind' ? [module, realTasksModule] : [realTasksModule, module],
-      tokens: {},
-      strict: false,
-    });
-    await starting.catch(() => undefined);
-    // Make such a member optional, or add its service to `GROWN_SERVICES`.
-    expect([...lacking]).toEqual([]);
-    const agent = await starting;
-    try {
-      expect([...wrapped]).toEqual(
-        expect.arrayContaining(way === 'rebind' ? ['StateStore'] : ['EvalBroker', 'Random']),
-      );
-      const request = (path: string, init = {}) => agent.request(`/v1/${path}`, { token: 'root', ...init });
-      const Job = jobSpec('one', { job: { Type: 'batch' }, task: { Config: { command: 'true' } } });
-      expect(await request('jobs', { method: 'PUT', body: JSON.stringify({ Job }) })).toMatchObject({ status: 200 });
-      await eventually(async () =>
-        expect((await request('job/one/allocations')).json()).toMatchObject([{ ClientStatus: 'complete' }]),
-      );
-      for (const path of ['agent/health', 'agent/self', 'agent/members', 'client/metadata', 'metrics', 'nodes', 'vars'])
-        expect([path, (await request(path)).status]).toEqual([path, 200]);
-    } finally {
-      await agent.stop();
     }
-    expect(agent.log.filter((line) => line.includes('[ERROR]'))).toEqual([]);
-  },
-);
+  });
+  const starting = startDevAgent({
+    modules: way === 'rebind' ? [module, realTasksModule] : [realTasksModule, module],
+    tokens: {},
+    strict: false,
+  });
+  await starting.catch(() => undefined);
+  // Make such a member optional, or add its service to `GROWN_SERVICES`.
+  expect([...lacking]).toEqual([]);
+  const agent = await starting;
+  try {
+    expect([...wrapped]).toEqual(expect.arrayContaining(way === 'rebind' ? ['StateStore'] : ['EvalBroker', 'Random']));
+    const request = (path: string, init = {}) => agent.request(`/v1/${path}`, { token: 'root', ...init });
+    const Job = jobSpec('one', { job: { Type: 'batch' }, task: { Config: { command: 'true' } } });
+    expect(await request('jobs', { method: 'PUT', body: JSON.stringify({ Job }) })).toMatchObject({ status: 200 });
+    await eventually(async () =>
+      expect((await request('job/one/allocations')).json()).toMatchObject([{ ClientStatus: 'complete' }]),
+    );
+    for (const path of ['agent/health', 'agent/self', 'agent/members', 'client/metadata', 'metrics', 'nodes', 'vars'])
+      expect([path, (await request(path)).status]).toEqual([path, 200]);
+  } finally {
+    await agent.stop();
+  }
+  expect(agent.log.filter((line) => line.includes('[ERROR]'))).toEqual([]);
+});

@@ -4,11 +4,11 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { UPLOADED } from './node-workload.js';
-import { isSince, RELEASES } from './releases.js';
+import { isSince, RELEASES, replayed } from './releases.js';
 import { CENTURY_HOURS, NO_CONSUL, NOW_MS, SecureRegion, type Issued } from './secure-region.js';
 import { extract, secureArchiveOf } from './stored-regions.js';
 
-describe.each(RELEASES.filter((release) => isSince(release, '4397b76a')))('a backup by %s', (release) => {
+describe.each(replayed(RELEASES.filter((release) => isSince(release, '4397b76a'))))('a backup by %s', (release) => {
   let region: SecureRegion;
   afterEach(() => region.stop());
 

@@ -20,6 +20,12 @@ export const SECURE_RELEASES: readonly Release[] = RELEASES.filter((release) => 
 /** Releases that have `steppe app` and `steppe ingress`. */
 export const APP_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, 'c4a3c6ba'));
 
+/** The oldest and the newest, so that the usual run does not grow with each release; all with `STEPPE_TEST_ALL_RELEASES=1`. */
+export const replayed = <T>(byRelease: readonly T[]): readonly T[] =>
+  byRelease.filter(
+    (_, at) => process.env['STEPPE_TEST_ALL_RELEASES'] === '1' || at === 0 || at === byRelease.length - 1,
+  );
+
 /** Removes the variables with which this checkout would affect another. */
 export const RELEASE_ENVIRONMENT = Object.fromEntries(
   Object.keys(process.env)

@@ -14,7 +14,7 @@ import { root } from '../workspace/workspace-dirs.js';
 import { CNI_ADDRESS, CSI_SECRETS, OTLP_PORT, UPLOADED } from './node-workload.js';
 import type { Evicted } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
-import { isSince, SECURE_RELEASES } from './releases.js';
+import { isSince, replayed, SECURE_RELEASES } from './releases.js';
 import { NOW_MS, SecureRegion, type Issued } from './secure-region.js';
 import { NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
@@ -27,7 +27,7 @@ const ADDED_FIELDS = new Set(['regionId', 'dnsNamespaces', 'serversFile']);
 const asRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
 
 // The tests of a release are the steps of one story.
-describe.each(SECURE_RELEASES)('the machines that %s has set up', (release) => {
+describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (release) => {
   // Vault is sealed, so a task can get its token and secrets only from the records.
   const sealedVault: RequestListener = (_, response) => response.writeHead(503).end('{"errors":["Vault is sealed"]}');
   let region: SecureRegion;

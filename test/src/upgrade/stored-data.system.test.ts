@@ -7,6 +7,7 @@ import { MANAGEMENT_TOKEN, type AllocationStub, type RegionOperator } from './re
 import { startRelease } from './release-agents.js';
 import { describeEtcdData, ETCD_FORMATS } from './etcd-data.js';
 import { expectContent, listIds, removeRegion, startAgents, useFormat2 } from './stored-content.js';
+import { replayed } from './releases.js';
 import { emptyRegion, snapshotOf, STORED_REGIONS, unpack } from './stored-regions.js';
 import { jobFiles, webJob } from './workload.js';
 
@@ -32,7 +33,7 @@ async function restarted(sinceMs: number): Promise<readonly unknown[]> {
   return wanted(all).map(({ ID, DesiredStatus, TaskStates }) => [ID, DesiredStatus, TaskStates?.['main']?.StartedAt]);
 }
 
-const SINGLE_SERVERS = STORED_REGIONS.filter(({ engine }) => engine === 'lmdb');
+const SINGLE_SERVERS = replayed(STORED_REGIONS.filter(({ engine }) => engine === 'lmdb'));
 
 describe.each(SINGLE_SERVERS)('the data directory of $release', (stored) => {
   afterEach(() => removeRegion(region));
