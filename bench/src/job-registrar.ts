@@ -5,29 +5,34 @@ import { Agent as TlsAgent } from 'node:https';
 import { pause } from './server-regions.js';
 
 const WITHIN_MS = 300_000;
-const CHECK_MS = 200;
+const CHECK_MS = 100;
 const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }' };
 
 const PARENT = 'parent';
 
-function jobOf(id: string, count = 0): object {
+export interface JobShape {
+  readonly count: number;
+  readonly memoryMb: number;
+  readonly type: 'batch' | 'service';
+}
+
+function jobOf(id: string, { count, memoryMb, type }: JobShape): object {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
-  const small = { ...task, Resources: { CPU: 1, MemoryMB: 10 }, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } };
+  const small = { ...task, Resources: { CPU: 1, MemoryMB: memoryMb }, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } };
   const group = count === 0 ? { Tasks: [task] } : { Tasks: [small], EphemeralDisk: { SizeMB: 10 } };
   return {
     ID: id,
     Name: id,
-    Type: 'batch',
+    Type: type,
     Datacenters: ['*'],
-    TaskGroups: [{ Name: 'main', Count: count, ...group }],
+    TaskGroups: [{ Name: 'main', Count: count, ...group, ...(type === 'service' && { Update: { MaxParallel: 0 } }) }],
   };
 }
 
 /** Registers jobs, using a token with a policy. */
 export class JobRegistrar {
   readonly servers: readonly BuiltAgent[];
-  /** The count of the jobs. */
-  count = 0;
+  shape: JobShape = { count: 0, memoryMb: 10, type: 'batch' };
   /** Costs less than `fetch`, which matters because the benchmark shares the cores with the servers. */
   readonly #agent: Agent;
   #token: string;
@@ -58,12 +63,12 @@ export class JobRegistrar {
   async register(writer = 0): Promise<void> {
     this.#registered += 1;
     if (this.#dispatches) await this.#ask(writer, `/v1/job/${PARENT}/dispatch`, {});
-    else await this.#ask(writer, '/v1/jobs', { Job: jobOf(`job-${this.#registered}`, this.count) });
+    else await this.#ask(writer, '/v1/jobs', { Job: jobOf(`job-${this.#registered}`, this.shape) });
   }
 
   /** Makes all further jobs dispatches of one parent. */
   async useDispatches(): Promise<void> {
-    await this.#ask(0, '/v1/jobs', { Job: { ...jobOf(PARENT), ParameterizedJob: {} } });
+    await this.#ask(0, '/v1/jobs', { Job: { ...jobOf(PARENT, this.shape), ParameterizedJob: {} } });
     this.#dispatches = true;
   }
 

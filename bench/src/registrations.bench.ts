@@ -5,14 +5,13 @@ import { CLIENT_KEY, type BuiltAgent, type Cluster } from '@steppe/test/kit';
 import { eventually, removeDirectory } from '@steppe/testing';
 import { comparedConfiguration } from './compared-agents.js';
 import { comparisonTable, type ComparedValue } from './comparison-table.js';
+import { measureBurst, WRITERS, type Burst } from './job-burst.js';
 import { JobRegistrar } from './job-registrar.js';
-import { cpuMsOf } from './process-tree.js';
 import { createComparedCluster, hasNomad, NO_NOMAD, type Product } from './products.js';
 import { pause, startServers } from './server-regions.js';
 import { median } from './statistics.js';
 
 const JOBS = [1_000, 10_000];
-const WRITERS = 32;
 const SAMPLES = 100;
 /** Time for a server to evaluate a job, so that the next registration finds it idle. */
 const IDLE_MS = 30;
@@ -23,19 +22,13 @@ interface Workload {
   readonly isSecure: boolean;
 }
 
-interface Rate {
-  readonly perSecond: number;
-  /** Of all processes of all servers, including the job's evaluation. */
-  readonly cpuMsPerJob: number;
-}
-
 /** Each list has one entry for each number of jobs. */
 interface Timings {
   readonly responsesMs: readonly number[];
-  readonly rates: readonly Rate[];
+  readonly rates: readonly Burst[];
   /** Only for the first number of jobs. */
-  readonly dispatches: readonly Rate[];
-  readonly placements: readonly Rate[];
+  readonly dispatches: readonly Burst[];
+  readonly placements: readonly Burst[];
 }
 
 /** Runs `step` for each number of jobs, in one new region. */
@@ -71,19 +64,8 @@ async function responseMs(registrar: JobRegistrar, jobs: number): Promise<number
   return median(times);
 }
 
-async function rate(registrar: JobRegistrar, jobs: number): Promise<Rate> {
-  const cpuMs = (): number => registrar.servers.reduce((sum, server) => sum + cpuMsOf(server.pid), 0);
-  const added = jobs - registrar.registered;
-  const cpuMsBefore = cpuMs();
-  const begunMs = performance.now();
-  await registrar.growTo(jobs, WRITERS);
-  const perSecond = (1_000 * added) / (performance.now() - begunMs);
-  await registrar.evaluated();
-  return { perSecond, cpuMsPerJob: (cpuMs() - cpuMsBefore) / added };
-}
-
 /** The node is killed once it is ready, so that its tasks take no CPU time from the servers. */
-async function placingRate(registrar: JobRegistrar, jobs: number, cluster: Cluster, product: Product): Promise<Rate> {
+async function placingRate(registrar: JobRegistrar, jobs: number, cluster: Cluster, product: Product): Promise<Burst> {
   const [first] = registrar.servers as [BuiltAgent];
   const node = { name: 'node', allocations: `${cluster.directory}/allocations`, server: first.host };
   const key = product === 'Steppe' ? `key = "${CLIENT_KEY}"` : '';
@@ -95,24 +77,22 @@ async function placingRate(registrar: JobRegistrar, jobs: number, cluster: Clust
     if (stub?.Status !== 'ready') throw new Error(agent.program.output);
   });
   process.kill(agent.pid, 'SIGKILL');
-  registrar.count = 1;
-  const measured = await rate(registrar, jobs);
-  const { length } = await first.json<readonly unknown[]>('/v1/allocations');
-  if (length !== jobs) throw new Error(`${jobs} jobs have placed ${length} allocations`);
-  return measured;
+  registrar.shape = { ...registrar.shape, count: 1 };
+  return measureBurst(registrar, jobs, jobs);
 }
 
 const measure = async (product: Product, { jobs, isSecure }: Workload): Promise<Timings> => ({
   placements: await inRegion(product, { size: 3, jobs: jobs.slice(0, 1), isSecure }, placingRate),
   responsesMs: await inRegion(product, { size: 1, jobs: [0, ...jobs], isSecure }, responseMs),
-  rates: await inRegion(product, { size: 3, jobs, isSecure }, rate),
+  rates: await inRegion(product, { size: 3, jobs, isSecure }, (registrar, count) => measureBurst(registrar, count)),
   dispatches: await inRegion(product, { size: 3, jobs: jobs.slice(0, 1), isSecure }, async (registrar, count) => {
     await registrar.useDispatches();
-    return rate(registrar, count);
+    return measureBurst(registrar, count);
   }),
 });
 
 const inMs = (ms: number): string => `${ms.toFixed(1)} ms`;
+const perSecond = (rate: number): string => `${rate.toFixed(0)} per second`;
 
 const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
   ...[0, ...jobs].map(
@@ -122,32 +102,33 @@ const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
       text: inMs,
     }),
   ),
-  ...jobs.flatMap((count, i): readonly ComparedValue<Timings>[] => [
-    {
-      name: `three servers: jobs registered by ${WRITERS} writers, up to job ${count.toLocaleString('en')}`,
-      valueOf: ({ rates }) => rates[i]?.perSecond ?? Number.NaN,
-      text: (perSecond) => `${perSecond.toFixed(0)} per second`,
-      ratio: ['≥', 1],
-    },
-    {
-      name: 'the same: CPU time of all servers per job, with its evaluation',
-      valueOf: ({ rates }) => rates[i]?.cpuMsPerJob ?? Number.NaN,
-      text: inMs,
-    },
-  ]),
-  {
-    name: `three servers: the first ${jobs[0]?.toLocaleString('en')} dispatches of one job by ${WRITERS} writers`,
-    valueOf: ({ dispatches }) => dispatches[0]?.perSecond ?? Number.NaN,
-    text: (perSecond) => `${perSecond.toFixed(0)} per second`,
-    ratio: ['≥', 1],
-  },
-  {
-    name: `three servers: the first ${jobs[0]?.toLocaleString('en')} jobs that each place an allocation, by ${WRITERS} writers`,
-    valueOf: ({ placements }) => placements[0]?.perSecond ?? Number.NaN,
-    text: (perSecond) => `${perSecond.toFixed(0)} per second`,
-    ratio: ['≥', 1],
-  },
+  ...jobs.flatMap((count, i) =>
+    burstValues(`empty jobs up to ${count.toLocaleString('en')}`, 'evaluated', ({ rates }) => rates[i]),
+  ),
+  ...burstValues('dispatches of an empty job', 'evaluated', ({ dispatches }) => dispatches[0]),
+  ...burstValues('jobs of one allocation', 'placed', ({ placements }) => placements[0]),
 ];
+
+function burstValues(
+  what: string,
+  finished: 'evaluated' | 'placed',
+  of: (timings: Timings) => Burst | undefined,
+): readonly ComparedValue<Timings>[] {
+  const row = (name: string, key: keyof Burst, text: (value: number) => string): ComparedValue<Timings> => ({
+    name: `three servers, ${what}: ${name}`,
+    valueOf: (timings) => of(timings)?.[key] ?? Number.NaN,
+    text,
+  });
+  return [
+    row('accepted', 'acceptedPerSecond', perSecond),
+    { ...row(finished, 'finishedPerSecond', perSecond), ...(finished === 'placed' && { ratio: ['≥', 1.2] }) },
+    row('CPU time of all servers for each', 'cpuMsPerJob', inMs),
+    {
+      ...row('commits for each', 'commitsPerJob', (value) => value.toFixed(2)),
+      ...(finished === 'placed' && { value: ['≤', 0.2] }),
+    },
+  ];
+}
 
 async function compare(workload: Workload): Promise<string> {
   const rows = values(workload.jobs).map((row) =>
@@ -165,5 +146,6 @@ export async function run(jobs: readonly number[] = JOBS): Promise<string> {
   if (!HAS_ETCD) return 'Not measured: `etcd` is not installed on this machine.';
   const plain = await compare({ jobs, isSecure: false });
   const secure = await compare({ jobs: jobs.slice(0, 1), isSecure: true });
-  return [plain, secure, ...(hasNomad ? [] : [NO_NOMAD])].join('\n\n');
+  const method = `${WRITERS} writers send ${jobs[0]?.toLocaleString('en')} jobs, or the number named, to new servers. Jobs are accepted at the last reply, and evaluated or placed once no evaluation is pending. The region has one node. A commit is a step of the index.`;
+  return [method, plain, secure, ...(hasNomad ? [] : [NO_NOMAD])].join('\n\n');
 }

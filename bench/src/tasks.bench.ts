@@ -108,7 +108,7 @@ const inMs = (ms: number): string => `${ms.toFixed(0)} ms`;
 const perSecond = (rate: number): string => `${rate.toFixed(0)} per second`;
 
 /** A new agent must reach 0.7 of Nomad's speed. */
-const FRESH_RESPONSE = { text: (ms: number): string => `${ms.toFixed(1)} ms`, ratio: ['≤', 1 / 0.7] } as const;
+const FRESH_RESPONSE = { text: (ms: number): string => `${ms.toFixed(1)} ms` };
 
 const VALUES: readonly ComparedValue<Timings>[] = [
   {

@@ -3,6 +3,7 @@ import { eventually, removeDirectory } from '@steppe/testing';
 import { createSteppeCluster } from '../products.js';
 import { addServers } from '../server-regions.js';
 import { Fleet } from './fleet.js';
+import { ServerProbe } from './server-probe.js';
 
 export interface FleetRegionOptions {
   /** Default: one, which uses LMDB. More use etcd. */
@@ -29,9 +30,13 @@ export class FleetRegion {
   /** Has a policy, unlike the management token, so that requests pay for its evaluation. */
   token = '';
   readonly cluster: Cluster;
+  readonly probe = new ServerProbe();
 
   private constructor({ servers = 1, main = steppePath, settings = '', simulators }: FleetRegionOptions) {
-    this.cluster = createSteppeCluster({ hasAcl: true, defaults: { executable: main, config: LIMITS } });
+    this.cluster = createSteppeCluster({
+      hasAcl: true,
+      defaults: { executable: main, runner: this.probe.runner, config: LIMITS },
+    });
     this.servers = addServers(this.cluster, servers, settings);
     this.fleet = new Fleet(
       { seeds: this.servers.map(({ host }) => `${host}:4647`), clientKey: CLIENT_KEY },
@@ -74,6 +79,7 @@ export class FleetRegion {
   async stop(): Promise<void> {
     await this.fleet.stop();
     await this.cluster.stop();
+    this.probe.close();
     removeDirectory(this.cluster.directory);
   }
 

@@ -25,6 +25,8 @@ export interface RegionCosts {
   readonly connectedMb: number;
   readonly filledMb: number;
   readonly peakMb: number;
+  /** Growth of the live heap. */
+  readonly allocationKb: number;
 }
 
 export interface WatchedFill {
@@ -78,6 +80,7 @@ export const measureCosts = (
     const emptyMb = memoryMb(pid, 'VmRSS');
     const connect = await spent(pid, () => region.fleet.growTo(nodes));
     const connectedMb = memoryMb(pid, 'VmRSS');
+    const connectedHeapMb = await region.probe.readLiveHeapMb(pid);
     const filling = await spent(pid, () => fill(region, allocations));
     const placeSmall = (name: string, jobs: number): Promise<void> =>
       placeJobs(region, name, { jobs, count: 1, backlog: SMALL_JOBS.atOnce });
@@ -97,6 +100,9 @@ export const measureCosts = (
       connectedMb,
       filledMb,
       peakMb: memoryMb(pid, 'VmHWM'),
+      allocationKb:
+        (1_000 * ((await region.probe.readLiveHeapMb(pid)) - connectedHeapMb)) /
+        (allocations + SMALL_JOBS.warmUp + SMALL_JOBS.measured),
     };
   });
 
