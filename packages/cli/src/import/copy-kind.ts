@@ -7,6 +7,8 @@ import type { SourceItem, SourceKind } from './source-kinds.js';
 export interface CopyOptions {
   readonly nomad: NomadReader;
   readonly destination: Destination;
+  /** Why an object must not be copied, if so. */
+  readonly holdReason?: ((item: ReadItem) => string | undefined) | undefined;
   readonly onResult?: (item: ReadItem, result: ImportResult) => void;
   /** Called with the number of objects that are done. */
   readonly onProgress: (count: number) => void;
@@ -23,7 +25,7 @@ export interface KindReport {
   readonly orphans: readonly string[];
 }
 
-interface ReadItem extends SourceItem {
+export interface ReadItem extends SourceItem {
   readonly object: unknown;
   readonly failure?: string;
 }
@@ -33,7 +35,7 @@ const BATCH_BYTES = 1_024 * 1_024;
 
 /** Streams the objects of one kind from Nomad to the destination, in batches. */
 export async function copyKind(source: SourceKind, options: CopyOptions): Promise<KindReport> {
-  const { nomad, destination, onResult, onProgress } = options;
+  const { nomad, destination, holdReason, onResult, onProgress } = options;
   const counts = { created: 0, updated: 0, unchanged: 0, conflict: 0, refused: 0 };
   const findings: (ImportResult & { readonly name: string })[] = [];
   const seen = new Set<string>();
@@ -41,7 +43,10 @@ export async function copyKind(source: SourceKind, options: CopyOptions): Promis
   const items = readAhead(source.list(nomad), async (listed) => {
     const item = await readItem(listed);
     const reason = item.skipReason?.(item.object);
-    if (reason === undefined) return item;
+    if (reason === undefined) {
+      const failure = item.object === undefined ? undefined : holdReason?.(item);
+      return failure === undefined ? item : { ...item, failure };
+    }
     skipped.push({ name: item.name, reason });
     seen.add(item.key ?? item.name);
     return { ...item, object: undefined };
@@ -65,7 +70,7 @@ export async function copyKind(source: SourceKind, options: CopyOptions): Promis
   return { source, counts, findings, skipped, orphans: imported.filter((key) => !seen.has(key)) };
 }
 
-async function readItem(item: SourceItem): Promise<ReadItem> {
+export async function readItem(item: SourceItem): Promise<ReadItem> {
   try {
     return { ...item, object: await item.read() };
   } catch (error) {
@@ -74,15 +79,13 @@ async function readItem(item: SourceItem): Promise<ReadItem> {
   }
 }
 
-/** An item that is unreadable or large forms its own batch, so that its failure affects no other. */
+/** An item that is unreadable, held or large forms its own batch, so that its failure affects no other. */
 async function* splitIntoBatches(items: AsyncIterable<ReadItem>): AsyncGenerator<readonly ReadItem[], undefined> {
   let batch: ReadItem[] = [];
   let bytes = 0;
   for await (const item of items) {
-    if (item.object === undefined) {
-      if (item.failure !== undefined) yield [item];
-      continue;
-    }
+    if (item.failure !== undefined) yield [item];
+    if (item.failure !== undefined || item.object === undefined) continue;
     const size = JSON.stringify(item.object).length;
     if (batch.length === BATCH_OBJECTS || (batch.length > 0 && bytes + size > BATCH_BYTES)) {
       yield batch;

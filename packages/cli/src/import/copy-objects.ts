@@ -6,9 +6,10 @@ import { copyCsiVolumes } from './copy-csi-volumes.js';
 import { copyKind, type CopyOptions, type KindReport } from './copy-kind.js';
 import { CsiUses } from './csi-uses.js';
 import { missingLines } from './import-report.js';
+import { MissingPolicies } from './missing-policies.js';
 import type { NomadAccess, NomadReader } from './nomad-reader.js';
 import { currentVersionOf } from './source-jobs.js';
-import { SOURCE_KINDS } from './source-kinds.js';
+import { SOURCE_KINDS, type SourceKind } from './source-kinds.js';
 import type { CsiFile } from './volume-files.js';
 
 interface ObjectsCopy extends Omit<CopyOptions, 'onProgress'> {
@@ -35,13 +36,20 @@ export async function copyObjects({ access, files, io, onReport, ...options }: O
   );
   const reports: KindReport[] = [];
   const uses = new CsiUses();
-  const onResult: CopyOptions['onResult'] = (item, result) => {
-    if (item.job !== undefined) uses.addJob(item.job, currentVersionOf(item.object));
-    options.onResult?.(item, result);
-  };
+  const policies = new MissingPolicies();
+  const copy = async (source: SourceKind): Promise<KindReport> =>
+    copyKind(source, {
+      ...options,
+      holdReason: await policies.prepareCheck(source, options),
+      onProgress: progress(source.title, io),
+      onResult(item, result) {
+        if (item.job !== undefined) uses.addJob(item.job, currentVersionOf(item.object));
+        policies.record(source.kind, item, result);
+        options.onResult?.(item, result);
+      },
+    });
   for (const source of sources) {
-    const onProgress = progress(source.title, io);
-    const report = await runUnlessInterrupted(io, copyKind(source, { ...options, onResult, onProgress }));
+    const report = await runUnlessInterrupted(io, copy(source));
     onReport?.(report);
     reports.push(report);
   }

@@ -1,4 +1,5 @@
 import { UnexpectedResponse, type ApiClient, type ImportRequest, type ImportResult } from '@steppe/api';
+import { isRefusal } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
@@ -9,6 +10,8 @@ export interface Destination {
   /** @returns one result for each object */
   write(kind: ImportRequest['Kind'], objects: readonly unknown[]): Promise<readonly ImportResult[]>;
   readImportedKeys(kind: ImportRequest['Kind']): Promise<readonly string[]>;
+  /** Default: it has. */
+  hasAcls?(): Promise<boolean>;
 }
 
 const TIMEOUT_MS = 300_000;
@@ -30,6 +33,13 @@ export function steppeDestination({ address, client }: Connection, overwrite: bo
         });
       }),
     readImportedKeys: (kind) => send((signal) => fetchImportedKeys(client, kind, signal)),
+    hasAcls: () =>
+      send((signal) =>
+        client.get('/v1/acl/policies', {}, { signal }).then(
+          () => true,
+          (error: unknown) => !isRefusal(error, 'ACL_DISABLED'),
+        ),
+      ),
   };
 }
 

@@ -110,6 +110,50 @@ test('a binding rule of a deleted auth method is skipped', async () => {
   });
 });
 
+test.each(['refused', 'conflict'])('whatever has a policy whose outcome is %s is held back', async (outcome) => {
+  const objects = (list: string, one: string, all: Record<string, object>): Script => {
+    const named = Object.entries(all).map(([ID, rest]) => ({ ID, Name: ID, AccessorID: ID, ...rest }));
+    const each = named.map((object) => [`GET /v1/acl/${one}/${object.ID}`, object]);
+    return { [`GET /v1/acl/${list}`]: named, ...Object.fromEntries(each) };
+  };
+  const job = { Namespace: 'default', ID: 'web', ParentID: '', Version: 0 };
+  const source = {
+    ...NOMAD,
+    ...objects('policies', 'policy', { ban: { JobACL: { Namespace: 'default', JobID: 'web' } }, all: {} }),
+    ...objects('roles', 'role', { guest: { Policies: [{ Name: 'ban' }] }, staff: { Policies: [{ Name: 'all' }] } }),
+    ...objects('tokens', 'token', {
+      direct: { Policies: ['all', 'ban'] },
+      indirect: { Policies: ['all'], Roles: [{ ID: 'guest' }] },
+      free: { Policies: ['all', 'deleted'] },
+    }),
+    ...objects('auth-methods', 'auth-method', { sso: {}, teams: {}, ci: {} }),
+    ...objects('binding-rules', 'binding-rule', {
+      sibling: { AuthMethod: 'sso', BindType: 'policy', BindName: 'all' },
+      guests: { AuthMethod: 'sso', BindType: 'role', BindName: 'guest' },
+      computed: { AuthMethod: 'teams', BindType: 'policy', BindName: '${value.team}' },
+      builds: { AuthMethod: 'ci', BindType: 'policy', BindName: 'ci-${value.team}' },
+    }),
+    'GET /v1/vars': [],
+    'GET /v1/jobs': [job],
+    'GET /v1/job/web': job,
+    'GET /v1/job/web/versions': { Versions: [job] },
+  };
+  const sent: string[] = [];
+  const { code, out } = await importing(source, {
+    ...STEPPE,
+    'GET /v1/operator/import': ({ query }) => ({ body: query['kind'] === 'acl-tokens' ? ['direct'] : [] }),
+    'PUT /v1/operator/import': ({ body }) => ({
+      body: (body as { Objects: { ID: string }[] }).Objects.map(({ ID }) => {
+        sent.push(ID);
+        return { Key: ID, Outcome: ID === 'ban' ? outcome : 'created', Reason: '', Omissions: [] };
+      }),
+    }),
+  });
+  expect([code, sent]).toEqual([2, ['ban', 'all', 'staff', 'free', 'sso', 'teams', 'ci', 'builds']]);
+  expect(out).toMatch(/token direct .*policy "ban".*earlier import/);
+  expect(out).toMatch(/job default\/web: .*policy "ban"/);
+});
+
 test('a refused token gets advice about the flags for Nomad', async () => {
   const denied = () => ({ status: 403, body: 'Permission denied' });
   const nomad = await start({ 'GET /v1/acl/tokens': denied, 'GET /v1/jobs': denied });

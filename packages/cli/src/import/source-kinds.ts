@@ -87,7 +87,7 @@ export const SOURCE_KINDS: readonly SourceKind[] = [
     needsAcls: true,
     async *list(nomad) {
       for (const role of await nomad.list((api, options) => api.get('/v1/acl/roles', {}, options))) {
-        yield complete(role.Name, role);
+        yield { ...complete(role.Name, role), key: role.ID };
       }
     },
   },
