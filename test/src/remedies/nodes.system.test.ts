@@ -36,7 +36,7 @@ cluster.describe('the remedies for nodes', () => {
       seenFrom: 'c1',
       stage: () => s1(EVICT),
       follow: async (advice) => {
-        const command = '`steppe-worker leave -force -delete-data`';
+        const command = '`steppe-worker leave -role=client -force -delete-data`';
         await expect(cluster.join('c1', 'client')).rejects.toThrow(command);
         await expect(c1(reconfigure(''))).rejects.toThrow(command);
         await returnAsNewNode(advice);

@@ -22,6 +22,11 @@ import { deleteData, findCsiMounts, listData, uninstall, type NodeCleanup } from
 export const LEAVE_COMMAND = {
   flags: {
     dir: { kind: 'string', value: 'directory', usage: 'the directory that init or join was given' },
+    role: {
+      kind: 'string',
+      oneOf: ['client', 'server'],
+      usage: 'only the client or the server of a machine that has both',
+    },
     deadline: {
       kind: 'string',
       value: 'duration',
@@ -54,12 +59,16 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
   const { configDir } = layout;
   refuseIfAny(checkDirectoryTrust(configDir, host));
   await withLock(configDir, host.clock, async () => {
-    if (deletes && findInstallations(flags.dir, host).length === 0) {
-      host.warn(`Nothing was deleted: ${configDir} has no agent. One in another place needs its user and its -dir.`);
+    const isChosen = (agent: Installation): boolean => (flags.role ?? agent.layout.role) === agent.layout.role;
+    if (deletes && !findInstallations(flags.dir, host).some(isChosen)) {
+      host.warn(
+        `Nothing was deleted: ${configDir} has no ${flags.role ?? 'agent'}. One in another place needs its user and its -dir.`,
+      );
       return;
     }
     // The client goes first, because its drain may need the server beside it.
-    const agents = requireInstallations(flags.dir, host).toReversed();
+    const agents = requireInstallations(flags.dir, host).filter(isChosen).toReversed();
+    if (agents.length === 0) throw refusal({ cause: `${configDir} has no ${flags.role}.`, remedy: 'Leave out -role.' });
     const server = agents.find((agent) => agent.layout.role === 'server');
     const isLast = server !== undefined && (await checkServer(server, flags, host));
     const outcomes: LeaveOutcome[] = [];
@@ -76,20 +85,20 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
       // Also after a failure, because a repetition no longer knows the agents that are deleted by then.
       if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
     }
-    if (!deletes) host.print(`\n${describeNextSteps(outcomes, invocationOf(layout, host))}`);
+    if (!deletes) host.print(`\n${describeNextSteps(outcomes, flags, invocationOf(layout, host))}`);
   });
 }
 
-function describeNextSteps(outcomes: readonly LeaveOutcome[], invocation: Invocation): string {
+function describeNextSteps(outcomes: readonly LeaveOutcome[], { role }: LeaveFlags, invocation: Invocation): string {
   if (outcomes.some(isEvicted)) return `The client can only return as a new node. ${evictionRemedy(invocation)}`;
   const isForced = outcomes.some(({ status }) => status === 'failed');
   const isLast = outcomes.some(({ status }) => status === 'last');
   const start = commandLine(invocation, 'start');
   const erase = commandLine(
     invocation,
-    `leave${isForced ? ' -force' : ''}${isLast ? ' -last-server' : ''} -delete-data`,
+    `leave${role === undefined ? '' : ` -role=${role}`}${isForced ? ' -force' : ''}${isLast ? ' -last-server' : ''} -delete-data`,
   );
-  return `\`${start}\` brings this machine back${isForced ? ', if its region still admits it' : ''}. \`${erase}\` deletes its state and dynamic host volumes.`;
+  return `\`${start}\` brings this ${role ?? 'machine'} back${isForced ? ', if its region still admits it' : ''}. \`${erase}\` deletes its state and dynamic host volumes.`;
 }
 
 /** Refuses before a client beside it is drained. @returns whether it is the last server */

@@ -19,7 +19,7 @@ export const commandLine = ({ program, dir }: Invocation, command: string): stri
 
 /** It has -force because a stopped agent cannot confirm the eviction. */
 export const evictionRemedy = (invocation: Invocation): string =>
-  `Copy the data that you need from its volumes. Then run \`${commandLine(invocation, 'leave -force -delete-data')}\`, which also deletes any server beside this client, and \`${commandLine(invocation, 'join')} ADDRESS TOKEN\` with a new token.`;
+  `Copy the data that you need from its volumes. Then run \`${commandLine(invocation, 'leave -role=client -force -delete-data')}\`, and \`${commandLine(invocation, 'join')} ADDRESS TOKEN\` with a new token.`;
 
 export const copyRemedy = (invocation: Invocation): string =>
   `If this machine is a copy, run \`${commandLine(invocation, 'join -new-machine')} ADDRESS TOKEN\`, with -name if it has kept the host name.\nTo use it instead of the other one, turn that off, and run \`${commandLine(invocation, 'start')}\`. It lacks what that one has written since the copy, and allocations may be replaced.`;
