@@ -184,5 +184,9 @@ test('writing an object again repairs it, and an allocation ends only when its r
   expectUntouched('allocation');
   expect((await discard('allocations', idOf('allocation'))).status).toBe(200);
   await eventually(() => expect(isAlive(Number(tasks.get('allocation')?.output))).toBe(false));
+  await eventually(async () =>
+    expect(JSON.stringify(await region.json('/v1/agent/self'))).toContain(idOf('allocation')),
+  );
+  expect(readOutput(idOf('allocation'))).toBe(tasks.get('allocation')?.output);
   expectUntouched('job', 'record', 'nothing');
 });

@@ -20,13 +20,12 @@ const snapshot = () => region.state.snapshot();
 const put = async (nodeId: string, ...ids: string[]) =>
   (await region.state.transact((tx) => ids.map((id) => putTombstone(tx, id, nodeId)))).index;
 
-test('a node gets the tombstones that it has not seen, and those without a node', async () => {
+test('a node gets the tombstones that it has not seen', async () => {
   const seen = await put('n1', 'old');
   await put('n1', 'new');
   await put('n10', 'other');
-  await put('', 'unreadable');
-  expect(tombstonesOf(snapshot(), 'n1', seen)).toEqual(['new', 'unreadable']);
-  expect(tombstonesOf(snapshot(), 'n1', 0)).toEqual(['old', 'new', 'unreadable']);
+  expect(tombstonesOf(snapshot(), 'n1', seen)).toEqual(['new']);
+  expect(tombstonesOf(snapshot(), 'n1', 0)).toEqual(['old', 'new']);
 });
 
 test('the oldest tombstone is displaced, and its absence then proves nothing', async () => {

@@ -1,6 +1,5 @@
 import type { JobKey } from '@steppe/domain';
 import {
-  ALLOCATIONS,
   JOB_VERSIONS,
   jobKey,
   JOBS,
@@ -14,7 +13,6 @@ import {
 } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError, type RegionError } from '../errors.js';
-import { putTombstone } from '../nodes/alloc-tombstones.js';
 
 export const isUnreadable = (reader: StateReader, table: Table, key: string): boolean =>
   reader.unreadable?.(table).has(key) === true;
@@ -42,7 +40,7 @@ export const unreadableRows = (snapshot: StateSnapshot): readonly UnreadableRow[
   [...snapshot.tables()].flatMap(({ unreadable }) => [...unreadable.values()]);
 
 /**
- * Deletes an unreadable row, of which the state keeps a copy.
+ * Deletes an unreadable row, of which the state keeps a copy. An allocation gets no tombstone, so its node keeps the data.
  * @throws ROW_REQUEST_REFUSED, and what a transaction throws
  */
 export function discardUnreadableRow(state: StateStore, name: string, key: string): Promise<Indexed<void>> {
@@ -59,6 +57,5 @@ export function discardUnreadableRow(state: StateStore, name: string, key: strin
       );
     }
     tx.delete(table, key);
-    if (name === ALLOCATIONS.name) putTombstone(tx, key, '');
   });
 }

@@ -1,15 +1,15 @@
 import type { NodeCredentials } from '@steppe/domain';
 import { uploadDigestsOf } from '@steppe/domain/internal';
 import { ALLOCATIONS, type StateReader } from '@steppe/state';
-import { uploadKey, UPLOADS } from '@steppe/state/internal';
+import { ALLOC_TOMBSTONES, uploadKey, UPLOADS } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import type { Upload } from './upload-rows.js';
 
 /**
- * Returns an upload that the group of one of the node's allocations names. The allocation may be terminal, because
- * poststop tasks start then.
+ * Returns an upload that the group of one of the node's allocations names. The allocation may be terminal or purged,
+ * because poststop tasks start then.
  * @throws NODE_SECRET_MISMATCH; UPLOAD_NOT_FOUND, which does not reveal whether others have the upload
  */
 export function authorizeUploadRead(
@@ -18,10 +18,19 @@ export function authorizeUploadRead(
   { allocId, digest }: { readonly allocId: string; readonly digest: string },
 ): Upload {
   requireNodeSecret(reader, node.id, node.secret);
-  const allocation = reader.get(ALLOCATIONS, allocId);
-  if (allocation?.nodeId !== node.id) throw regionError('UPLOAD_NOT_FOUND');
-  const groups = jobOfAllocation(reader, allocation)?.taskGroups.filter(({ name }) => name === allocation.taskGroup);
-  const row = reader.get(UPLOADS, uploadKey({ namespace: allocation.namespace, digest }));
-  if (row === undefined || !uploadDigestsOf(groups ?? []).includes(digest)) throw regionError('UPLOAD_NOT_FOUND');
+  const row = readableKeys(reader, node.id, allocId)
+    .map((key) => reader.get(UPLOADS, key))
+    .find((each) => each?.digest === digest);
+  if (row === undefined) throw regionError('UPLOAD_NOT_FOUND');
   return row;
+}
+
+function readableKeys(reader: StateReader, nodeId: string, allocId: string): readonly string[] {
+  const allocation = reader.get(ALLOCATIONS, allocId);
+  if (allocation?.nodeId !== nodeId) {
+    const tombstone = reader.get(ALLOC_TOMBSTONES, allocId);
+    return tombstone?.nodeId === nodeId ? (tombstone.uploads ?? []) : [];
+  }
+  const groups = jobOfAllocation(reader, allocation)?.taskGroups.filter(({ name }) => name === allocation.taskGroup);
+  return uploadDigestsOf(groups ?? []).map((digest) => uploadKey({ namespace: allocation.namespace, digest }));
 }

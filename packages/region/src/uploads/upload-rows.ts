@@ -1,6 +1,6 @@
-import type { Job } from '@steppe/domain';
+import { isClientTerminal, type Allocation, type Job } from '@steppe/domain';
 import { uploadDigestsOf } from '@steppe/domain/internal';
-import { JOB_VERSIONS, type StateReader, type StateTransaction } from '@steppe/state';
+import { JOB_VERSIONS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { APP_CONTENTS, uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
@@ -10,6 +10,9 @@ export const LEASE_MS = 3_600_000;
 
 /** Keeps the transaction of a job within the limits of etcd. Further leases expire by themselves. */
 const MAX_ENDED_LEASES = 16;
+
+/** Keeps a tombstone small. */
+const MAX_POSTSTOP_UPLOADS = 16;
 
 export type Upload = Pick<UploadRow, 'namespace' | 'digest' | 'size'>;
 
@@ -24,6 +27,20 @@ export function isInUse(reader: StateReader, upload: Upload): boolean {
   const [version] = versionsWith(reader, upload);
   const unreadable = [JOB_VERSIONS, APP_CONTENTS].flatMap((table) => [...(reader.unreadable?.(table).keys() ?? [])]);
   return version !== undefined || unreadable.some((key) => key.startsWith(`${upload.namespace}/`));
+}
+
+/** The keys of the uploads that an allocation still needs when it is purged. */
+export function poststopUploads(reader: StateReader, allocation: Allocation): readonly string[] {
+  if (isClientTerminal(allocation)) return [];
+  const { namespace, jobId, jobModifyIndex, taskGroup } = allocation;
+  const group = [...reader.find(JOB_VERSIONS, 'job', jobKey({ namespace, id: jobId }))]
+    .find(({ modifyIndex }) => modifyIndex === jobModifyIndex)
+    ?.taskGroups.find(({ name }) => name === taskGroup);
+  if (group === undefined) return [];
+  const tasks = group.tasks.filter(({ lifecycle }) => lifecycle?.hook === 'poststop');
+  return uploadDigestsOf([{ ...group, tasks }])
+    .slice(0, MAX_POSTSTOP_UPLOADS)
+    .map((digest) => uploadKey({ namespace, digest }));
 }
 
 /** @throws JOB_INVALID if the job's namespace lacks one of its uploads */

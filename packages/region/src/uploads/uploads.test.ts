@@ -12,6 +12,7 @@ import { text } from 'node:stream/consumers';
 import { Namespaces } from '../jobs/namespaces.js';
 import { putJob } from '../jobs/put-job.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
+import { deleteJob } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { authorizeUploadRead } from './authorize-node.js';
 import { UploadCollector } from './upload-collector.js';
@@ -220,10 +221,14 @@ test('a node may read only the uploads of the groups that it runs', async () => 
   await own.start();
   await own.addNode('a');
   await own.state.transact((tx) => {
-    for (const content of ['mine', 'other']) tx.put(UPLOADS, { ...uploadOf(content), leaseEndMs: 0, unusedSinceMs: 0 });
+    for (const content of ['mine', 'other', 'last'])
+      tx.put(UPLOADS, { ...uploadOf(content), leaseEndMs: 0, unusedSinceMs: 0 });
   });
   const TaskGroups = [
-    { Name: 'g', Tasks: tasksWith('mine') },
+    {
+      Name: 'g',
+      Tasks: [...tasksWith('mine'), { ...tasksWith('last')[0], Name: 'last', Lifecycle: { Hook: 'poststop' } }],
+    },
     { Name: 'h', Tasks: tasksWith('other') },
   ];
   await own.run({ TaskGroups });
@@ -236,6 +241,10 @@ test('a node may read only the uploads of the groups that it runs', async () => 
   expect(() => read('a', 'other')).toThrow('upload not found');
   expect(() => read('b', 'mine')).toThrow('upload not found');
   expect(() => read('a', 'mine', 'guess')).toThrow(/secret/i);
+  await own.state.transact((tx) => deleteJob(tx, { namespace: 'default', id: 'web' }));
+  expect(read('a', 'last')).toMatchObject(uploadOf('last'));
+  expect(() => read('a', 'mine')).toThrow('upload not found');
+  expect(() => read('b', 'last')).toThrow('upload not found');
   await own.stop();
 });
 

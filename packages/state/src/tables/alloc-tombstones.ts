@@ -1,4 +1,4 @@
-import { fields, type Infer } from '@steppe/domain/schema/internal';
+import { fields, list, type Infer } from '@steppe/domain/schema/internal';
 import { reservedName } from '@steppe/values/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
@@ -6,10 +6,11 @@ import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
 
 const ALLOC_TOMBSTONE_ROW = fields({
   id: v.string(),
-  /** Empty if the allocation's row was unreadable. */
   nodeId: v.string(),
   /** Of the transaction that has deleted the allocation. */
   index: v.number(),
+  /** The keys of the uploads that its poststop tasks may still fetch. */
+  uploads: v.exactOptional(list(v.string())),
 });
 /** Orders a node to remove a deleted allocation with its data. */
 export interface AllocTombstone extends Infer<typeof ALLOC_TOMBSTONE_ROW>, RowIndexes {}
