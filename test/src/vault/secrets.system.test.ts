@@ -45,11 +45,11 @@ async function startServer(): Promise<void> {
   launched.push(server);
 }
 
-async function startWorker({ enabled = true } = {}): Promise<void> {
+async function startWorker({ enabled = true, restarts = false } = {}): Promise<void> {
   const settings = `log_level = "TRACE"
     client {
       cpu_total_compute = 4000
-      options { "driver.allowlist" = "raw_exec" "alloc_dir.mounts" = "false" }
+      options { "driver.allowlist" = "raw_exec" "alloc_dir.mounts" = "false" "secret.restart_on_expiry" = "${restarts}" }
       template {
         wait { min = "10ms" max = "100ms" }
         vault_retry { attempts = 3 backoff = "50ms" max_backoff = "500ms" }
@@ -486,6 +486,15 @@ skipUnless(
     await hasEvent('late', 'needs Vault, which this node has not configured');
     await isRunning('late', 0);
     expect(await waitForFile('late', 0)).toBe('unsealed');
+  });
+
+  test('with secret.restart_on_expiry, a task restarts with a new secret', async () => {
+    await worker.stop('SIGTERM');
+    await startWorker({ restarts: true });
+    await run('renewed', [], { Secrets: [block('s', 'short/creds/block')], Env: { VALUE: '${secret.s.username}' } });
+    const first = await waitForFile('renewed', 'starts');
+    expect(await waitForFile('renewed', 'starts', first)).not.toBe(first + first);
+    await stop('renewed');
   });
 
   test('no secret has reached a log', () => {

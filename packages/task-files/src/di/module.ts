@@ -55,14 +55,19 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(
     bind(AllocationHook),
     {
+      config: AgentConfig,
       providers: many(SecretProvider),
       programs: SecretPrograms,
       store: optional(SecretStore),
       clock: Clock,
       random: Random,
     },
-    ({ providers, programs, ...deps }) =>
-      new SecretsHook({ ...deps, providers: new SecretProviders(providers, programs) }),
+    ({ config, providers, programs, ...deps }) =>
+      new SecretsHook({
+        ...deps,
+        providers: new SecretProviders(providers, programs),
+        restartsOnExpiry: (config.client.options['secret.restart_on_expiry'] ?? 'false') !== 'false',
+      }),
   );
   provide(
     bind(Fingerprinter),

@@ -4,7 +4,8 @@ import { TaskCaller } from '../calls/task-caller.js';
 import { TaskSecrets, type TaskSecretsDeps } from './task-secrets.js';
 import { VaultBlocks, type VaultBlocksDeps } from './vault-blocks.js';
 
-type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> & Pick<VaultBlocksDeps, 'store'>;
+type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> &
+  Pick<VaultBlocksDeps, 'store' | 'restartsOnExpiry'>;
 
 /** Concurrent reads of the node, of a namespace and of a job. */
 const MAX_READS = [128, 96, 32];

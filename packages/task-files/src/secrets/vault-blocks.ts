@@ -1,19 +1,22 @@
 import { hookFailure, TASK_EVENTS, type TaskHookContext, type Variables } from '@steppe/client';
 import type { SecretRequest } from '@steppe/extension';
 import type { SecretStore, StoredSecret, StoreFailure, StoreTask } from '@steppe/extension/internal';
-import type { Clock, Timer } from '@steppe/runtime';
+import { sleep, type Clock, type Timer } from '@steppe/runtime';
 import { SecretRecords } from './secret-records.js';
 import { finalText, missingCause } from './store-failure.js';
 
 export interface VaultBlocksDeps extends Pick<StoreTask, 'allocationId' | 'inTurn'> {
   /** `undefined` if the node has no Vault. */
   readonly store: SecretStore | undefined;
-  readonly task: Pick<TaskHookContext, 'name' | 'folders' | 'note'>;
+  readonly task: Pick<TaskHookContext, 'name' | 'folders' | 'note' | 'state' | 'restart' | 'rollingRestart'>;
+  /** The client option `secret.restart_on_expiry`. */
+  readonly restartsOnExpiry?: boolean;
   readonly clock: Clock;
 }
 
 /** Delay before a waiting task gets an event, and the minimum time between such events. */
 const MISSING_AFTER_MS = 3_000;
+const RESTART_RETRY_MS = 5_000;
 
 /** Reads the `secret` blocks of one task from Vault, and renews their leases. */
 export class VaultBlocks {
@@ -78,8 +81,23 @@ export class VaultBlocks {
 
   async #renewUntilEnding(name: string, secret: StoredSecret, signal: AbortSignal): Promise<void> {
     if (!(await secret.renew(signal)) || signal.aborted) return;
+    if (this.#deps.restartsOnExpiry === true) return this.#restart(name, signal);
     const text = `Secret "${name}" is expiring and cannot be renewed; a restart of the task reads a new one`;
     this.#deps.task.note({ ...TASK_EVENTS.template(text), type: 'Secret' });
+  }
+
+  /** A task that is still starting has the old secret too, but can only be restarted once it runs. */
+  async #restart(name: string, signal: AbortSignal): Promise<void> {
+    const { clock, task } = this.#deps;
+    const cause = TASK_EVENTS.restartSignaled(`Secret "${name}" is expiring and cannot be renewed`);
+    while (!signal.aborted && task.state().state !== 'dead') {
+      try {
+        await (task.rollingRestart?.(cause) ?? task.restart(cause));
+        return;
+      } catch {
+        await sleep(clock, RESTART_RETRY_MS, { signal }).catch(() => undefined);
+      }
+    }
   }
 
   #open(request: SecretRequest): StoredSecret | undefined {

@@ -1,0 +1,47 @@
+import { expect, test } from '@jest/globals';
+import { TASK_STATE_WIRE } from '@steppe/domain';
+import type { StoredSecret } from '@steppe/extension/internal';
+import { createTempDirectory, SimClock } from '@steppe/testing';
+import { VaultBlocks } from './vault-blocks.js';
+
+const EXPIRING: StoredSecret = {
+  follow: async () => undefined,
+  staleness: () => undefined,
+  wake: () => undefined,
+  values: async () => ({}),
+  renew: async () => true,
+};
+
+test.each([
+  [false, ['running'], ['note']],
+  [true, ['running', 'running'], ['restart']],
+  [true, ['pending', 'running'], ['restart']],
+  [true, ['dead', 'running'], []],
+])(
+  'with secret.restart_on_expiry %s, an expiring secret of a task that is %j causes %j',
+  async (restartsOnExpiry, states, expected) => {
+    const [clock, root] = [new SimClock(), createTempDirectory()];
+    const seen: string[] = [];
+    let [state = ''] = states;
+    const blocks = new VaultBlocks({
+      restartsOnExpiry,
+      clock,
+      allocationId: 'alloc',
+      inTurn: (send) => send(),
+      store: { open: () => EXPIRING },
+      task: {
+        name: 'web',
+        folders: () => ({ root, local: root, secrets: root, shared: root, logs: root }),
+        state: () => ({ ...TASK_STATE_WIRE.empty, state }),
+        note: () => void seen.push('note'),
+        restart: async () => {
+          if (state !== 'running') throw new Error('the task is not running');
+          seen.push('restart');
+        },
+      },
+    });
+    blocks.renew('db', { path: 'database/creds/shop', parameters: {} });
+    for (state of states) await clock.advance(60_000);
+    expect(seen).toEqual(expected);
+  },
+);
