@@ -249,3 +249,13 @@ describe('scheduler configuration', () => {
     expect((await agent.put('/v1/system/reconcile/summaries')).status).toBe(200);
   });
 });
+
+test('safeguards appear once they are set, and survive a write without them', async () => {
+  const path = '/v1/operator/scheduler/configuration';
+  expect(await agent.get(path)).not.toHaveProperty('SchedulerConfig.Safeguards');
+  await agent.put(path, { Safeguards: { HaltDrains: true } });
+  await agent.put(path, { SchedulerAlgorithm: 'binpack' });
+  expect(await agent.get(path)).toHaveProperty('SchedulerConfig.Safeguards.HaltDrains', true);
+  await agent.put(path, { Safeguards: { HaltDrains: false } });
+  expect(await agent.get(path)).toHaveProperty('SchedulerConfig.Safeguards.HaltDrains', false);
+});

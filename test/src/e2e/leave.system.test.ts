@@ -23,6 +23,10 @@ const TRACES = `(ip -o link; ip netns; nft list tables; iptables -S; cat /proc/m
   grep -E 'nomad-[b]|[0-9]: v[0-9a-f]{8}@|id: [0-9]|ip stepp[e]|stepp[e]:|stepp[e]-(worker|task|name)|^/bin/sleep|^${CGROUP}' | grep -v defunct || true`;
 const JOB = `job "web" {
   type = "system"
+  constraint {
+    attribute = "\${node.unique.name}"
+    value = "client"
+  }
   group "web" {
     network {
       mode = "bridge"
@@ -98,6 +102,25 @@ skipUnless(
     await steppe('client', 'join -systemd 10.0.0.11 CLIENT_TOKEN');
     expect(await steppe('desk', 'node status')).toContain(' eligible');
     await until('job allocs web', /run +running/);
+  });
+
+  test('an evicted client returns as a new node, and the server beside it stays', async () => {
+    expect(await refused('server-3', 'leave -role=client')).toContain('has no client');
+    await steppe('server-3', 'join -http-port=4656 10.0.0.11 CLIENT_TOKEN');
+    await steppe('desk', `node evict $(steppe node status | awk '/server-3/ { print $1 }')`);
+    await steppe('server-3', 'leave -role=client -force -delete-data');
+    await reader.on('server-3', 'ls /etc/steppe | xargs', 'server-keys server.hcl');
+    const [token] = /steppe\d+-client-\S+/.exec(await steppe('desk', 'join-token create -role=client')) ?? [];
+    await steppe('server-3', `join -http-port=4656 10.0.0.11 ${token}`);
+    expect(await steppe('server-3', 'leave -role=client')).toContain('leave -role=client -delete-data`');
+    await steppe('server-3', 'leave -role=client -delete-data');
+    expect(await countVoters()).toBe(3);
+  });
+
+  test('the region has the safeguards of init', async () => {
+    await steppe('desk', 'operator scheduler set-config -halt-drains=false');
+    expect(await steppe('desk', 'operator scheduler get-config')).toMatch(/Drains += false\nHalt Restarts += true/);
+    expect(await steppe('desk', 'doctor || true')).toContain('-halt-drains`');
   });
 
   test('commands survive the first server, and no other one may leave meanwhile', async () => {

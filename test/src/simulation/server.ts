@@ -15,7 +15,6 @@ import {
   type SchedulerThreadPort,
 } from '@steppe/region';
 import {
-  AbandonedDeletions,
   CsiAttachments,
   CsiPluginCalls,
   loadCsiOperations,
@@ -81,7 +80,6 @@ const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSigna
   PeriodicLauncher,
   RestartSlots,
   CsiAttachments,
-  AbandonedDeletions,
 ];
 
 /** The process of a leader, wired by the production modules with the default configuration. */
@@ -120,7 +118,6 @@ export class Server {
       .rebind(SchedulerThreads)
       .toConstantValue(new SchedulerThreads({ state: this.get(EngineStateStore), spawn, clock, logger }));
     const ofDuty = { state: this.get(EngineStateStore), leadership: this.get(DefaultLeadership), clock, logger };
-    container.bind(AbandonedDeletions).toConstantValue(new AbandonedDeletions(ofDuty));
     container.rebind(RegionLineage).toConstantValue(new RegionLineage({ ...ofDuty, random: deps.termRandom }));
     const sendIfAlive: typeof send = (...call) => (this.isAlive ? send(...call) : new Promise(() => undefined));
     container

@@ -46,7 +46,13 @@ export class DrainMonitor {
   async #followNode(controller: AbortController): Promise<void> {
     const { nodeId } = this.#options;
     const nodes = this.#client.watch('/v1/node/{id}', { id: nodeId }, controller);
+    let told = '';
     for await (const node of nodes) {
+      const { Subsystem, Message = '', Details } = node.Events?.at(-1) ?? {};
+      if (Subsystem === 'Drain' && Details?.['unhealthy_alloc'] !== undefined && Message !== told) {
+        told = Message;
+        this.#io.writeError(`Warning: ${oneLine(Message)}\n`);
+      }
       if (node.Drain) continue;
       this.#outcome = node.LastDrain?.Status === 'canceled' ? 'canceled' : 'complete';
       this.#io.writeOut(`Node ${goQuote(nodeId)} drain ${this.#outcome}\n`);

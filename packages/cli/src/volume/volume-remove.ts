@@ -78,14 +78,24 @@ export const volumeDeregister = defineCommand({
 });
 
 export const volumeDetach = defineCommand({
-  flags: CLIENT_FLAGS,
+  flags: {
+    ...CLIENT_FLAGS,
+    force: {
+      kind: 'bool',
+      usage: 'also from an unreachable node whose stopped task may still write; switch that off first',
+    },
+  },
   takes: '<volume id> <node id or prefix>',
   help: 'Detaches a CSI volume from a node that no longer uses it, or says what prevents that. Servers do this by themselves for the attachments that they know of. Needs the whole ID of the volume.',
   run: async ({ flags, args: [id = '', given = ''], io }) => {
     if (id === '' || given === '') throw new UsageError('This command takes two arguments: <vol id> <node id>');
     const client = createCommandClient({ flags, io });
     await withErrorPrefix('Error detaching volume: ', async () =>
-      client.delete('/v1/volume/csi/{id}/detach', { id, node: await resolveAttachedNode(client, id, given) }),
+      client.delete('/v1/volume/csi/{id}/detach', {
+        id,
+        node: await resolveAttachedNode(client, id, given),
+        ...(flags.force === true && { force: true }),
+      }),
     );
     return 0;
   },

@@ -13,7 +13,11 @@ const PENDING_RESTART = v.object({
 /** A restart that a task waits for. Times are Unix milliseconds. */
 export type PendingRestart = Readonly<v.InferOutput<typeof PENDING_RESTART>>;
 
-const STORED = lenient.object({ restarts: lenient.list(PENDING_RESTART), slotUntilMs: lenient.optional(v.number()) });
+const STORED = lenient.object({
+  restarts: lenient.list(PENDING_RESTART),
+  slotUntilMs: lenient.optional(v.number()),
+  isUntilHealthy: lenient.flag,
+});
 
 type Memory = Pick<AllocHookContext, 'recall' | 'remember'>;
 
@@ -22,11 +26,13 @@ export class PendingRestarts {
   readonly #memory: Memory;
   readonly #restarts = new Map<string, PendingRestart>();
   #slotUntilMs: number | undefined;
+  #isUntilHealthy: boolean;
 
   constructor(memory: Memory) {
     this.#memory = memory;
-    const { restarts, slotUntilMs } = decodeValue(STORED, memory.recall());
+    const { restarts, slotUntilMs, isUntilHealthy } = decodeValue(STORED, memory.recall());
     this.#slotUntilMs = slotUntilMs;
+    this.#isUntilHealthy = isUntilHealthy;
     for (const restart of restarts) this.#restarts.set(restart.task, restart);
   }
 
@@ -37,6 +43,11 @@ export class PendingRestarts {
   /** The deadline of the allocation's slot, Unix milliseconds; `undefined` if it has none. */
   get slotUntilMs(): number | undefined {
     return this.#slotUntilMs;
+  }
+
+  /** Whether the slot is kept beyond its deadline. */
+  get isUntilHealthy(): boolean {
+    return this.#isUntilHealthy;
   }
 
   /** Merges a restart into the one that its task already waits for. Resolves when it is stored. */
@@ -58,12 +69,17 @@ export class PendingRestarts {
     return wasPending;
   }
 
-  setSlot(untilMs: number | undefined): Promise<void> {
+  setSlot(untilMs: number | undefined, { isUntilHealthy = false } = {}): Promise<void> {
     this.#slotUntilMs = untilMs;
+    this.#isUntilHealthy = isUntilHealthy;
     return this.#save();
   }
 
   #save(): Promise<void> {
-    return this.#memory.remember({ restarts: this.all, slotUntilMs: this.#slotUntilMs });
+    return this.#memory.remember({
+      restarts: this.all,
+      slotUntilMs: this.#slotUntilMs,
+      isUntilHealthy: this.#isUntilHealthy,
+    });
   }
 }

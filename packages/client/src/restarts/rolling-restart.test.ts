@@ -318,3 +318,17 @@ describe('holding a slot', () => {
     expect(web.history.at(-1)).toMatch(/^release/);
   });
 });
+
+test('a slot without a deadline is held until the allocation is healthy, also by the next agent', async () => {
+  const web = await started({}, { ...GRANTED, isUntilHealthy: true });
+  await web.change();
+  web.health = 'failing';
+  await web.clock.advance(70_000);
+  expect(web.texts().filter((text) => text.includes('The other allocations wait'))).toHaveLength(1);
+  await web.restartAgent();
+  await web.clock.advance(70_000);
+  expect(web.history.join()).not.toContain('release');
+  web.health = 'passing';
+  await web.clock.advance(11_000);
+  expect(web.history.join()).toContain('release');
+});

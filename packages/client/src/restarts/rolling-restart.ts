@@ -43,9 +43,9 @@ const RESTART_EVENTS = {
       `Waiting to restart: the servers do not answer. Restarting within ${formatDurationMs(Math.round(timeoutMs))}`,
     ),
   outOfTurn: (reason: string) => event(`Restarting out of turn: ${reason}`),
-  unhealthy: (deadlineMs: number) =>
+  unhealthy: (deadlineMs: number, isHalted: boolean) =>
     event(
-      `Not healthy by healthy_deadline of ${formatDurationMs(Math.round(deadlineMs))} after the restart. The next allocation may restart`,
+      `Not healthy by healthy_deadline of ${formatDurationMs(Math.round(deadlineMs))} after the restart. ${isHalted ? 'The other allocations wait until this one is healthy or stopped' : 'The next allocation may restart'}`,
     ),
 } as const;
 
@@ -145,7 +145,7 @@ export class RollingRestart implements AttachedHook {
       }
       const answer = await this.#slot.acquire(signal);
       signal.throwIfAborted();
-      if (answer.status === 'granted') return this.#pending.setSlot(this.#now() + answer.remainingMs);
+      if (answer.status === 'granted') return this.#pending.setSlot(this.#now() + answer.remainingMs, answer);
       if (answer.status === 'unsupported') return this.#restartOutOfTurn(undefined);
       if (answer.status === 'unreachable') {
         return this.#restartOutOfTurn(RESTART_EVENTS.outOfTurn('the servers do not answer'));
@@ -195,8 +195,7 @@ export class RollingRestart implements AttachedHook {
     const { clock } = this.#deps;
     const { signal } = this.#end;
     // Limited, because the clock may have been set back.
-    const deadlineMs =
-      clock.monotonic() + Math.min(untilMs - this.#now(), slotHoldMs(this.#allocation.current().group));
+    let deadlineMs = clock.monotonic() + Math.min(untilMs - this.#now(), slotHoldMs(this.#allocation.current().group));
     this.#restarted.clear();
     this.#health.reset();
     const renewal = clock.setTicker(RENEW_MS, () => void this.#slot.renew(signal));
@@ -208,7 +207,8 @@ export class RollingRestart implements AttachedHook {
         else if (this.#health.isStable(clock.monotonic())) break;
         if (clock.monotonic() >= deadlineMs) {
           this.#reportUnhealthy();
-          break;
+          if (!this.#pending.isUntilHealthy) break;
+          deadlineMs = Infinity;
         }
         await sleep(clock, EVALUATE_MS, { signal });
       }
@@ -234,7 +234,10 @@ export class RollingRestart implements AttachedHook {
   }
 
   #reportUnhealthy(): void {
-    const event = RESTART_EVENTS.unhealthy(this.#allocation.current().group.update?.healthyDeadlineMs ?? 0);
+    const event = RESTART_EVENTS.unhealthy(
+      this.#allocation.current().group.update?.healthyDeadlineMs ?? 0,
+      this.#pending.isUntilHealthy,
+    );
     for (const task of this.#allocation.tasks()) if (task.state().state !== 'dead') task.note(event);
   }
 

@@ -10,8 +10,8 @@ export interface SlotHolder {
 
 /** The leader's answer to an allocation that wants to restart. */
 export type SlotReply =
-  /** `remainingMs`: the time that the allocation has to become healthy again. */
-  | { readonly status: 'granted'; readonly remainingMs: number }
+  /** `remainingMs`: the time that the allocation has to become healthy again. With `isUntilHealthy`, it keeps the slot beyond that. */
+  | { readonly status: 'granted'; readonly remainingMs: number; readonly isUntilHealthy?: boolean }
   /** The allocation keeps its place in the queue if it asks again after `retryMs`. */
   | { readonly status: 'queued'; readonly retryMs: number; readonly holder?: SlotHolder };
 

@@ -102,11 +102,17 @@ export const CSI_API = defineResource({
       path: `${VOLUME}/detach`,
       methods: ['DELETE'],
       summary: 'Detach a CSI volume from a node that no longer uses it.',
-      describes: { query: { ...NAMESPACE, node: REQUIRED } },
+      describes: {
+        query: {
+          ...NAMESPACE,
+          node: REQUIRED,
+          force: { ...FLAG, description: 'Even if a stopped task on an unreachable node may still write.' },
+        },
+      },
       acl: withPluginRead(inNamespace('csi-mount-volume')),
       parameters: (query) => {
         if (query.get('node') === '') throw csiError('CSI_REQUEST_INVALID', 'detach requires node ID');
-        return { nodeId: query.get('node') };
+        return { nodeId: query.get('node'), force: flagParameter(query, 'force') };
       },
     }),
     listExternal: defineContract({

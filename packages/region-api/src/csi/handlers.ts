@@ -58,9 +58,9 @@ export class CsiHandlers implements HandlersOf<typeof CSI_API> {
     return empty(200, headers(await removals.delete(keyOf(request), headerSecrets(request), request.signal)));
   }
 
-  async detach(request: ApiRequest<{ readonly nodeId: string }>): Promise<Reply> {
+  async detach(request: ApiRequest<{ readonly nodeId: string; readonly force: boolean }>): Promise<Reply> {
     const { removals } = await this.#operations();
-    await removals.detach(keyOf(request), request.parameters.nodeId, request.signal);
+    await removals.detach(keyOf(request), request.parameters, request.signal);
     return empty(200, headers(this.#deps.state));
   }
 

@@ -1,7 +1,7 @@
 import { StateReads } from '@steppe/region';
-import { AbandonedDeletions, CsiPluginCalls, loadCsiOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
-import { Leadership, StateStore } from '@steppe/state/di';
+import { CsiPluginCalls, loadCsiOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { Clock, provide } from '@steppe/runtime/di';
+import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { EventSource, SearchContext } from '../shared/tokens.js';
 import { CSI_API } from './contract.js';
@@ -13,11 +13,6 @@ export const csiModule = new ContainerModule(({ bind }) => {
     bind(CSI_API.handlers),
     { reads: StateReads, state: StateStore, clock: Clock, calls: CsiPluginCalls },
     ({ reads, ...deps }) => new CsiHandlers({ reads, state: deps.state, load: () => loadCsiOperations(deps) }),
-  );
-  provide(
-    bind(Startable),
-    { state: StateStore, leadership: Leadership, clock: Clock, logger: namedLogger('nomad') },
-    (deps) => new AbandonedDeletions(deps),
   );
   bind(EventSource).toConstantValue(CSI_EVENTS);
   bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.csiVolumes);

@@ -1,4 +1,5 @@
-import { encodeTimestamp, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain';
+import { encodeSchedulerConfiguration } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { schedulerConfiguration, type ForcedGc, type SchedulerSettings, type StateReads } from '@steppe/region';
 import type { UploadCollector } from '@steppe/region/internal';
@@ -67,7 +68,7 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
 
   async readConfig(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [SETTINGS]);
-    const configuration = SCHEDULER_CONFIGURATION_WIRE.encode(schedulerConfiguration(read.value));
+    const configuration = encodeSchedulerConfiguration(schedulerConfiguration(read.value));
     return json({ SchedulerConfig: configuration, ...queryMeta(read) }, readHeaders(read));
   }
 

@@ -1,5 +1,6 @@
 import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
-import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME, written } from '@steppe/http/schema';
+import { SAFEGUARDS_WIRE } from '@steppe/domain/internal';
+import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME, withFields, written } from '@steppe/http/schema';
 import { READ_META } from '../shared/read-meta.js';
 
 export const WORKERS = named(
@@ -48,6 +49,12 @@ export const WORKER_CONFIGURATION_REQUEST = named(
 
 export const CONFIGURATION = named(
   'SchedulerConfigurationResponse',
-  objectOf({ ...READ_META, SchedulerConfig: written(SCHEDULER_CONFIGURATION_WIRE) }),
+  objectOf({
+    ...READ_META,
+    SchedulerConfig: written(
+      SCHEDULER_CONFIGURATION_WIRE,
+      withFields('SchedulerConfiguration', {}, { Safeguards: written(SAFEGUARDS_WIRE) }),
+    ),
+  }),
 );
 export const CHANGED = named('SchedulerSetConfigurationResponse', objectOf({ Index: INTEGER, Updated: FLAG }));

@@ -4,6 +4,7 @@ import { Backoff, type Clock, type Logger } from '@steppe/runtime';
 import {
   ALLOCATIONS,
   NODES,
+  SCHEDULER_CONFIGURATION,
   type StateReader,
   type StateStore,
   type StateTransaction,
@@ -21,6 +22,7 @@ import { errorMessage } from '@steppe/values';
 import { usesAttachment } from '../nodes/drained-volumes.js';
 import { describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf, volumeRequestsOf } from './attachment-rules.js';
 import { isNodeLost } from './claims.js';
+import { findHolder, HOLD_PROBLEM, isHeld, withHolder } from './held-attachments.js';
 import { controllerCapabilities, type CsiPluginCalls } from './plugin-calls.js';
 import { aliasesOf } from './shared-storage.js';
 
@@ -64,10 +66,14 @@ export class AttachmentReconciler {
     const wait = async (targets: readonly WatchTarget[], timeoutMs: number): Promise<void> => {
       await state.waitBeyond([...usersWatch(row), ...targets], snapshot.index, { timeoutMs, signal: this.#signal });
     };
-    const isUsed = usersOf(snapshot, row).length > 0;
-    if (row.status === 'attached' && isUsed) return wait([{ table: CSI_ATTACHMENTS, key: this.#key }], IDLE_MS);
+    const users = usersOf(snapshot, row);
+    const isUsed = users.length > 0;
+    const holder = isUsed ? findHolder(snapshot, row, users) : row.heldBy;
+    if (row.status === 'attached' && isUsed && holder === row.heldBy)
+      return wait([{ table: CSI_ATTACHMENTS, key: this.#key }, { table: SCHEDULER_CONFIGURATION }], IDLE_MS);
     try {
       if (row.status === 'detaching') await this.#detach(snapshot, row);
+      else if (holder !== row.heldBy) await this.#update(row, (tx) => tx.put(CSI_ATTACHMENTS, withHolder(row, holder)));
       else if (isUsed) await this.#attach(snapshot, row);
       else await this.#markDetaching(row);
       this.#backoff.reset();
@@ -132,6 +138,7 @@ export class AttachmentReconciler {
     if ('reply' in release && !release.reply.isReleased)
       throw new Error(release.reply.problem || 'the volume is still mounted');
     if ('failure' in release && !isNodeLost(state.snapshot(), nodeId)) throw new Error(release.failure.message);
+    if ('failure' in release && isHeld(state.snapshot(), row)) throw new Error(HOLD_PROBLEM);
     // The last volume of a disk detaches it.
     if (sharesDisk(state.snapshot(), row)) {
       return this.#update(row, (tx) => {
@@ -184,11 +191,13 @@ function argumentsOf(reader: StateReader, attachment: CsiAttachmentRow): CsiGran
   return grant;
 }
 
-/** What adds or ends a claim on the attachment's node. */
+/** What adds, changes or ends a claim on the attachment's node. */
 function usersWatch(row: CsiAttachmentRow): readonly WatchTarget[] {
   const { nodeId } = row;
   const useOf = (each: Allocation | undefined): string | undefined =>
-    each && !isClientTerminal(each) && usesAttachment(each, row) ? each.desiredStatus : undefined;
+    each && !isClientTerminal(each) && usesAttachment(each, row)
+      ? `${each.desiredStatus} ${each.jobModifyIndex}`
+      : undefined;
   const claims: WatchTarget<Allocation> = {
     table: ALLOCATIONS,
     where: { index: 'node', value: nodeId },
@@ -202,13 +211,23 @@ function usersWatch(row: CsiAttachmentRow): readonly WatchTarget[] {
   return [claims, node];
 }
 
-/** What makes a retry worthwhile before its time: corrected secrets, or a controller that returns. */
-function retryWatch({ namespace, volumeId, pluginId }: CsiAttachmentRow): readonly WatchTarget[] {
+/** What makes a retry worthwhile before its time: corrected secrets, a controller that returns, or the end of a hold. */
+function retryWatch(row: CsiAttachmentRow): readonly WatchTarget[] {
+  const { namespace, volumeId, pluginId } = row;
   const isHealthy = (node: Node | undefined): boolean => node?.csiControllerPlugins?.[pluginId]?.healthy === true;
   const controllers: WatchTarget<Node> = {
     table: NODES,
     where: { index: 'csiController', value: pluginId },
     matters: (before, after) => !isHealthy(before) && isHealthy(after),
   };
-  return [controllers, { table: CSI_VOLUMES, key: csiVolumeKey(namespace, volumeId) }];
+  const hold: WatchTarget<CsiAttachmentRow> = {
+    table: CSI_ATTACHMENTS,
+    key: csiAttachmentKey(row),
+    matters: (before, after) => before?.heldBy !== after?.heldBy,
+  };
+  return [
+    controllers,
+    ...(row.heldBy === undefined ? [] : [hold]),
+    { table: CSI_VOLUMES, key: csiVolumeKey(namespace, volumeId) },
+  ];
 }

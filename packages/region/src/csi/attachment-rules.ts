@@ -1,7 +1,6 @@
 import { isClientTerminal, isServerTerminal, volumeName, type Allocation, type VolumeRequest } from '@steppe/domain';
 import {
   claimsConflict,
-  hasReadOnlyFlag,
   isSingleNodeMode,
   isWriteClaim,
   type CsiClaim,
@@ -23,6 +22,8 @@ import { usesAttachment } from '../nodes/drained-volumes.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { claimsAmong, isNodeLost, type HeldClaim } from './claims.js';
+import { HOLD_PROBLEM, isHeld } from './held-attachments.js';
+import { chooseMountFlags, mountFlagsProblem } from './mount-flags.js';
 import { controllerCapabilities } from './plugin-calls.js';
 import { hasController } from './plugins.js';
 import { openVolumeSecrets } from './volume-secrets.js';
@@ -57,6 +58,8 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
     return refused('the allocation has no claim');
   if (volume === undefined) return refused('the volume does not exist');
   if (volume.isDeleting) return refused('the volume is being deleted');
+  const flagsProblem = mountFlagsProblem(reader, request);
+  if (flagsProblem !== undefined) return refused(flagsProblem);
   if (isNodeLost(reader, nodeId)) return waiting('the node has missed its heartbeats');
   const conflict = csiHoldProblem(reader, volume, held.claim) ?? findConflict(reader, held);
   if (conflict !== undefined) return waiting(conflict);
@@ -105,6 +108,7 @@ function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): st
     if (!claimsConflict(claim, { accessMode: other.accessMode, readOnly: false }, false)) continue;
     // Its last user may have been the single writer, whose data is safe only once it is unmounted.
     if (other.status === 'detaching' || usersOf(reader, other).length === 0) return describeAttachment(other);
+    if (isHeld(reader, other)) return `${describeAttachment(other)}: ${HOLD_PROBLEM}`;
   }
   return undefined;
 }
@@ -172,7 +176,8 @@ export function grantOf(reader: StateReader, { volume, attachment, request }: Vo
   const opened = openVolumeSecrets(reader, volume);
   if (opened === undefined) return undefined;
   const { namespace, volumeId, pluginId, accessMode, attachmentMode, publishContext } = attachment;
-  const { fsType = '', mountFlags = [] } = request?.mountOptions ?? {};
+  const { fsType = '', mountFlags: ofJob = [] } = request?.mountOptions ?? {};
+  const { mountFlags, stagingFlags } = chooseMountFlags(reader, ofJob, opened.mountFlags);
   return {
     namespace,
     volumeId,
@@ -182,30 +187,13 @@ export function grantOf(reader: StateReader, { volume, attachment, request }: Vo
       accessMode,
       attachmentMode,
       fsType: fsType || volume.fsType,
-      mountFlags: mountFlags.length > 0 ? mountFlags : opened.mountFlags,
+      mountFlags,
     },
-    ...(accessMode.endsWith('writer') &&
-      hasReadOnlyFlag(mountFlags) && { stagingFlags: withoutReadOnly(mountFlags, opened.mountFlags) }),
+    ...(accessMode.endsWith('writer') && stagingFlags !== undefined && { stagingFlags }),
     readOnly: request !== undefined && !isWriteClaim(request),
     secrets: opened.secrets,
     context: volume.context,
     publishContext,
     expandTo: volume.needsNodeExpansion ? volume.capacity : 0,
   };
-}
-
-/** The last two skip the replay of a journal, which only a read-only mount may do. */
-const READ_ONLY_FLAGS: ReadonlySet<string> = new Set(['ro', 'noload', 'norecovery']);
-
-/** All users on a node share the staged mount, so the first one must not make it read-only for later writers. */
-function withoutReadOnly(requested: readonly string[], ofVolume: readonly string[]): readonly string[] {
-  const others = requested
-    .map((entry) =>
-      entry
-        .split(',')
-        .filter((flag) => !READ_ONLY_FLAGS.has(flag))
-        .join(),
-    )
-    .filter((entry) => entry !== '');
-  return others.length > 0 ? others : ofVolume;
 }

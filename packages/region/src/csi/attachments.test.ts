@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
 import type { CsiCall } from '@steppe/domain/csi/internal';
 import { ALLOCATIONS, imageOf, imagePieces, NODES } from '@steppe/state';
@@ -6,10 +6,12 @@ import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { putCsiHold } from '../import/csi-holds.js';
 import { deleteJob } from '../scheduling/job-rows.js';
+import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import { CsiAttachments } from './attachments.js';
 import { CsiPluginCalls } from './plugin-calls.js';
+import { csiPluginStatus } from './plugins.js';
 import { withCurrentAttachments } from './restored-attachments.js';
 import { VolumeLocks } from './volume-locks.js';
 import { VolumeRemovals } from './volume-removals.js';
@@ -96,9 +98,14 @@ const put = (id: string, changes: Partial<Allocation>) =>
     }),
   );
 
-async function place(id: string, nodeId: string, accessMode = 'single-node-writer', request: object = {}) {
+async function place(
+  id: string,
+  nodeId: string,
+  accessMode = 'single-node-writer',
+  { Disconnect, ...request }: Record<string, unknown> = {},
+) {
   const data = { Type: 'csi', Source: 'data', AccessMode: accessMode, AttachmentMode: 'file-system', ...request };
-  await region.run({ ID: id }, { Volumes: { data } });
+  await region.run({ ID: id }, { Volumes: { data }, Disconnect });
   await put(id, {
     nodeId,
     nodeName: nodeId,
@@ -276,11 +283,11 @@ test('a restore moves the volume back, after its current node has released it', 
   ]);
 });
 
-async function detach(id: string, nodeId: string) {
+async function detach(id: string, nodeId: string, force = false) {
   const removals = new VolumeRemovals({ state: region.state, clock: region.clock, calls }, new VolumeLocks());
   await Promise.all([
-    removals.detach({ namespace: 'default', id }, nodeId, new AbortController().signal),
-    region.settle(),
+    removals.detach({ namespace: 'default', id }, { nodeId, force }, new AbortController().signal),
+    region.settle(20_000),
   ]);
 }
 
@@ -312,15 +319,93 @@ test('controller calls wait only for those about the same volume or snapshot', a
   await Promise.allSettled(pending);
 });
 
-test('a controller that only a job has is awaited, and one that no job or node has is not', async () => {
-  const nodes = region.state.snapshot().rows(NODES);
-  await region.state.transact((tx) => {
-    for (const node of nodes) tx.put(NODES, { ...node, csiControllerPlugins: {} });
+describe('after the job of its controller is gone', () => {
+  async function setControllers(csiControllerPlugins: NonNullable<Node['csiControllerPlugins']>) {
+    await region.state.transact((tx) => {
+      for (const node of tx.rows(NODES)) tx.put(NODES, { ...node, csiControllerPlugins });
+    });
+    await region.settle();
+  }
+  const WAITING = { status: 'waiting', reason: 'CSI plugin disks has no healthy controller' };
+
+  async function removeController(capabilities: string[]) {
+    await setControllers({ disks: { ...PLUGIN, capabilities } });
+    await setControllers({});
+    expect(await place('a', 'n1')).toEqual(WAITING);
+    await region.state.transact((tx) => deleteJob(tx, { namespace: 'default', id: 'plugin' }));
+  }
+
+  test('a plugin that attaches nothing works without it', async () => {
+    await removeController([]);
+    expect([await claim('a'), methods()]).toMatchObject([GRANTED, []]);
   });
-  expect(await place('a', 'n1')).toEqual({ status: 'waiting', reason: 'CSI plugin disks has no healthy controller' });
-  await region.state.transact((tx) => deleteJob(tx, { namespace: 'default', id: 'plugin' }));
-  expect(await claim('a')).toMatchObject(GRANTED);
-  expect(methods()).toEqual([]);
+
+  test('a plugin that attaches volumes needs it for as long as it has any', async () => {
+    await removeController(PLUGIN.capabilities);
+    expect(await claim('a')).toEqual(WAITING);
+    await region.state.transact((tx) => tx.delete(CSI_VOLUMES, 'default/data'));
+    await region.settle();
+    expect(csiPluginStatus(region.state.snapshot(), 'disks').requiresController).toBe(false);
+  });
+});
+
+describe('with hold_csi_volumes, a purged writer on a lost node', () => {
+  const HELD = { status: 'waiting', reason: expect.stringContaining('volume detach -force') };
+
+  async function loseWriter(Replace: boolean, mode = 'single-node-writer') {
+    await place('a', 'n1', mode, { Disconnect: { LostAfter: 3_600e9, Replace } });
+    await enableSafeguards(region);
+    await region.settle();
+    alive.delete('n1');
+    await region.state.transact((tx) => deleteJob(tx, { namespace: 'default', id: 'a' }));
+    await region.settle(120_000);
+    return place('b', 'n2', mode);
+  }
+
+  test('keeps its volume until that is detached by force, also without the node', async () => {
+    expect(await loseWriter(false)).toEqual(HELD);
+    await region.state.transact((tx) => tx.delete(NODES, 'n1'));
+    for (const isLeader of [false, true]) region.lead(isLeader);
+    await expect(detach('data', 'n1')).rejects.toThrow('may still write');
+    expect(await claim('b')).toEqual(HELD);
+    await detach('data', 'n1', true);
+    expect(await claim('b')).toMatchObject(GRANTED);
+  });
+
+  test('keeps it until the node confirms that it is unmounted', async () => {
+    expect(await loseWriter(false)).toEqual(HELD);
+    alive.add('n1');
+    await region.settle(20_000);
+    expect(await claim('b')).toMatchObject(GRANTED);
+  });
+
+  test('keeps it beside a reader', async () => {
+    await place('reader', 'n1', 'multi-node-reader-only');
+    expect(await loseWriter(false, 'multi-node-single-writer')).toEqual(HELD);
+  });
+
+  test('gives it up if its group may be replaced', async () => {
+    expect(await loseWriter(true)).toMatchObject(GRANTED);
+  });
+});
+
+describe('with keep_mount_flags', () => {
+  beforeEach(() => enableSafeguards(region));
+  const mount = (...MountFlags: string[]) => place('a', 'n1', 'single-node-writer', { MountOptions: { MountFlags } });
+
+  test('a job adds its flags to those of the volume', async () => {
+    expect(await mount('ro,noload', 'nodev')).toMatchObject({
+      grant: {
+        capability: { mountFlags: ['noatime', 'key=sesame', 'ro', 'noload', 'nodev'] },
+        stagingFlags: ['noatime', 'key=sesame', 'nodev'],
+      },
+    });
+  });
+
+  test.each(['suid', 'ro,ip=192.0.2.1', 'noload'])('a job cannot set %s', async (flag) => {
+    expect(await mount(flag)).toEqual({ status: 'refused', reason: expect.stringContaining('keep_mount_flags') });
+    expect(methods()).toEqual([]);
+  });
 });
 
 test.each([

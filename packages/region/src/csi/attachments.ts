@@ -5,6 +5,7 @@ import { ALLOCATIONS, NODES, type Leadership, type StateReader } from '@steppe/s
 import { CSI_ATTACHMENTS, csiAttachmentKey, csiRivalsValue, csiVolumeKey } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
+import { AttacherRecords } from './attacher-records.js';
 import { AttachmentReconciler, type AttachmentReconcilerDeps } from './attachment-reconciler.js';
 import { volumeRequestsOf, decideClaim, type ClaimDecision } from './attachment-rules.js';
 
@@ -26,6 +27,7 @@ export class CsiAttachments implements Startable {
   readonly name = 'csi-attachments';
   readonly phase: Phase = 'work';
   readonly #deps: CsiAttachmentsDeps;
+  readonly #attachers: AttacherRecords;
   /** By the key of the attachment. */
   readonly #running = new Map<
     string,
@@ -37,6 +39,7 @@ export class CsiAttachments implements Startable {
 
   constructor(deps: CsiAttachmentsDeps) {
     this.#deps = deps;
+    this.#attachers = new AttacherRecords(deps);
   }
 
   async start(): Promise<void> {
@@ -58,11 +61,13 @@ export class CsiAttachments implements Startable {
     );
     this.#isLeading = leadership.isLeader;
     this.#restart();
+    await this.#attachers.start();
   }
 
   async stop(): Promise<void> {
     for (const unsubscribe of this.#subscriptions.splice(0)) unsubscribe();
     for (const key of this.#running.keys()) this.#cancel(key);
+    await this.#attachers.stop();
   }
 
   /**

@@ -3,6 +3,7 @@ import { claimsConflict } from '@steppe/domain/csi/internal';
 import type { StateReader } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
+import { mountFlagsProblem } from './mount-flags.js';
 import { hasCapability } from './volume-status.js';
 
 /** Nomad accepts these uses of CSI volumes, so they are not errors. */
@@ -11,6 +12,7 @@ export const csiVolumeWarnings = (reader: StateReader, { namespace, type, taskGr
     const requests = Object.values(group.volumes).filter((request) => request.type === 'csi');
     return [
       ...requests.flatMap((request) => capabilityWarnings(reader, namespace, request)),
+      ...requests.flatMap((request) => flagWarnings(reader, request)),
       ...(type === 'service' ? requests.flatMap((request) => canaryWarnings(group, request)) : []),
     ].map((warning) => `group ${goQuote(group.name)} ${warning}`);
   });
@@ -22,6 +24,11 @@ function capabilityWarnings(reader: StateReader, namespace: string, request: Vol
   return [
     `uses CSI volume ${goQuote(volume.id)} as ${accessMode} ${attachmentMode}, which is not among its capabilities; the plugin may refuse to mount it`,
   ];
+}
+
+function flagWarnings(reader: StateReader, request: VolumeRequest): readonly string[] {
+  const problem = mountFlagsProblem(reader, request);
+  return problem === undefined ? [] : [`will fail to mount CSI volume ${goQuote(request.source)}: ${problem}`];
 }
 
 function canaryWarnings({ update }: TaskGroup, request: VolumeRequest): readonly string[] {

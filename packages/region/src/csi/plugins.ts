@@ -1,7 +1,7 @@
 import { isTerminalAllocation, type Job, type JobKey, type Node, type TaskGroup } from '@steppe/domain';
 import type { CsiControllerPlugin } from '@steppe/domain/csi/internal';
 import { JOB_VERSIONS, jobKey, NODES, type RowIndexes, type StateReader } from '@steppe/state';
-import { CSI_VOLUMES, csiPluginIdsOf } from '@steppe/state/internal';
+import { CSI_ATTACHERS, CSI_VOLUMES, csiPluginIdsOf } from '@steppe/state/internal';
 import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { isNodeLost } from './claims.js';
 
@@ -56,7 +56,7 @@ export function csiPluginStatus(reader: StateReader, id: string): CsiPluginStatu
     version: described?.providerVersion ?? '',
     requiresController:
       described === undefined
-        ? controllers.jobs.length > 0
+        ? controllers.jobs.length > 0 || isAttacher(reader, id)
         : plugins.some((plugin) => plugin.requiresController) && hasController(reader, id),
     controllers,
     nodes,
@@ -68,15 +68,17 @@ export function csiPluginStatus(reader: StateReader, id: string): CsiPluginStatu
 }
 
 /**
- * Whether a node or a job has a controller of the plugin, even one that is down or stopped. Many plugins announce a
- * controller service in every mode, and are still run without it.
+ * Whether a node or a job has a controller of the plugin, even one that is down or stopped, or one has attached its
+ * volumes. Many plugins announce a controller service in every mode, and are still run without it.
  */
 export function hasController(reader: StateReader, id: string): boolean {
   const [node] = reader.find(NODES, SERVICES.controller.index, id);
   const hasOne = (key: JobKey): boolean =>
     readJob(reader, key)?.taskGroups.some((group) => runsService(group, id, 'controller')) === true;
-  return node !== undefined || csiPluginJobKeys(reader, id).some(hasOne);
+  return node !== undefined || isAttacher(reader, id) || csiPluginJobKeys(reader, id).some(hasOne);
 }
+
+const isAttacher = (reader: StateReader, id: string): boolean => reader.get(CSI_ATTACHERS, id) !== undefined;
 
 const runsService = ({ tasks }: TaskGroup, id: string, type: keyof typeof SERVICES): boolean =>
   tasks.some(({ csiPlugin }) => csiPlugin?.id === id && [type, 'monolith'].includes(csiPlugin.type));

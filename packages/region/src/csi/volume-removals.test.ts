@@ -5,7 +5,6 @@ import { CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey } from '@steppe/state/in
 import { errorMessage } from '@steppe/values';
 import { csiPluginOf, csiVolumeOf, runningPlugin } from '../testing/csi-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';
-import { AbandonedDeletions } from './abandoned-deletions.js';
 import { CsiPluginCalls } from './plugin-calls.js';
 import { VolumeLocks } from './volume-locks.js';
 import { VolumeRemovals } from './volume-removals.js';
@@ -61,8 +60,8 @@ test('only a forced deregistration gives up an attachment that cannot be removed
   await region.state.transact((tx) => tx.put(CSI_ATTACHMENTS, STUCK));
   const reason = 'still being detached from node alder (no plugin)';
   expect(await destroy()).toContain(reason);
-  expect(await outcome(removals.detach(KEY, 'gone', signal))).toContain(reason);
-  expect(await outcome(removals.detach(KEY, 'typo', signal))).toBe('Unknown node: typo');
+  expect(await outcome(removals.detach(KEY, { nodeId: 'gone' }, signal))).toContain(reason);
+  expect(await outcome(removals.detach(KEY, { nodeId: 'typo' }, signal))).toBe('Unknown node: typo');
   expect(await outcome(removals.deregister(KEY, { force: false }, signal))).toContain(reason);
   expect(await outcome(removals.deregister(KEY, { force: true }, signal))).toBe('done');
   expect(region.state.snapshot().count(CSI_ATTACHMENTS)).toBe(0);
@@ -79,14 +78,10 @@ test.each([
   expect([await destroy(), isDeleting()]).toEqual(['done', undefined]);
 });
 
-test('a volume whose deletion was abandoned becomes usable again', async () => {
-  const abandoned = new AbandonedDeletions(region);
-  await abandoned.start();
+test('a volume whose deletion is unfinished stays unusable until it is deregistered', async () => {
   code = 'DEADLINE_EXCEEDED';
   await destroy();
-  await region.settle(9 * 60_000);
-  expect(isDeleting()).toBe(true);
-  await region.settle(2 * 60_000);
-  expect(isDeleting()).toBe(false);
-  await abandoned.stop();
+  code = 'FAILED_PRECONDITION';
+  expect([await destroy(), isDeleting()]).toEqual([expect.stringContaining('jobs cannot use it'), true]);
+  expect(await outcome(removals.deregister(KEY, { force: false }, signal))).toBe('done');
 });

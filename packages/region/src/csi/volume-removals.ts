@@ -13,6 +13,7 @@ import { csiHoldProblem } from '../import/csi-holds.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { newAttachment } from './attachment-rules.js';
+import { withHolder } from './held-attachments.js';
 import type { CsiOperationsDeps } from './operations-deps.js';
 import { refused, requireController, requireReply, requireSecrets, requireVolume } from './refusals.js';
 import { aliasesOf, describeOther } from './shared-storage.js';
@@ -24,7 +25,7 @@ import { csiVolumeTargets, csiVolumeUsage, type CsiVolumeKey, type CsiVolumeUsag
 const RELEASE_WAIT_MS = 15_000;
 /** After these failures, the plugin may still be deleting the volume. */
 const UNFINISHED: ReadonlySet<string> = new Set(['DEADLINE_EXCEEDED', 'ABORTED', 'CANCELLED', 'UNAVAILABLE']);
-const UNKNOWN_OUTCOME = '. The plugin may still delete it, so jobs cannot use it for now: delete it again';
+const UNKNOWN_OUTCOME = '. The plugin may still delete it, so jobs cannot use it: delete it again';
 
 /** Deletes, deregisters and detaches volumes, but never one that a task uses. */
 export class VolumeRemovals {
@@ -64,8 +65,15 @@ export class VolumeRemovals {
     );
   }
 
-  /** Waits until the leader has detached the volume from a node, or says what prevents it. */
-  async detach(key: CsiVolumeKey, nodeId: string, signal: AbortSignal): Promise<void> {
+  /**
+   * Waits until the leader has detached the volume from a node, or says what prevents it.
+   * @param options - `force`: the operator vouches that a stopped writer on a lost node no longer runs
+   */
+  async detach(
+    key: CsiVolumeKey,
+    { nodeId, force = false }: { readonly nodeId: string; readonly force?: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
     const { state } = this.#deps;
     const onNode = (reader: StateReader): CsiVolumeUsage => {
       const { claims, attachments } = csiVolumeUsage(reader, key);
@@ -76,7 +84,11 @@ export class VolumeRemovals {
     };
     await state.transact((tx) => {
       const volume = requireVolume(tx, key);
-      if (isFree(onNode(tx))) assumeAttached(tx, volume, nodeId);
+      const usage = onNode(tx);
+      const [attachment] = usage.attachments;
+      if (isFree(usage)) assumeAttached(tx, volume, nodeId);
+      else if (force && attachment?.heldBy !== undefined && usage.claims.length === 0)
+        tx.put(CSI_ATTACHMENTS, { ...withHolder(attachment, undefined), problem: '' });
     });
     await this.#awaitRelease(key, signal, onNode);
     const { claims, attachments } = onNode(state.snapshot());

@@ -6,6 +6,7 @@ import { AUTH_METHODS, IMPORT_RECORDS } from '@steppe/state/internal';
 import { AuthMethods } from '../auth-methods/auth-methods.js';
 import { openSecrets } from '../auth-methods/method-secrets.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
+import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { ImportingRegion } from '../testing/importing-region.js';
 import { readVariable } from '../variables/change-variable.js';
 import { Variables } from '../variables/variables.js';
@@ -142,11 +143,13 @@ test('a pool that a node has created gets the settings of Nomad', async () => {
   expect((await region.import('node-pools', { Name: 'edge', Description: 'Shops' })).outcome).toBe('updated');
 });
 
-test('a frozen Nomad does not freeze the region', async () => {
+test('a frozen Nomad does not freeze the region, nor end its safeguards', async () => {
+  await enableSafeguards(region);
   const given = { SchedulerAlgorithm: 'spread', PauseEvalBroker: true, RejectJobRegistration: true };
   expect((await region.import('scheduler-configuration', given)).omissions).toHaveLength(2);
   expect(schedulerConfiguration(region.state.snapshot())).toMatchObject({
     algorithm: 'spread',
+    safeguards: { haltDrains: true },
     pauseEvalBroker: false,
     rejectJobRegistration: false,
   });

@@ -6,7 +6,7 @@ import {
   type Namespace,
   type SchedulerConfiguration,
 } from '@steppe/domain';
-import { encodeNamespace } from '@steppe/domain/internal';
+import { encodeNamespace, encodeSchedulerConfiguration } from '@steppe/domain/internal';
 import {
   NAMESPACES,
   NODE_POOLS,
@@ -19,6 +19,7 @@ import { encodeJson } from '@steppe/values';
 import { checkNamespace, namespacesOf, withKeptLimits } from '../jobs/namespaces.js';
 import { checkNodePool } from '../jobs/node-pools.js';
 import { checkedConfiguration } from '../jobs/scheduler-settings.js';
+import { withKeptSafeguards } from '../settings/safeguards.js';
 import { NO_INDEXES, type ObjectKind } from './object-kind.js';
 
 /** The JSON of an object without its indexes. */
@@ -77,12 +78,16 @@ export const SCHEDULER_KIND: ObjectKind = {
     const given = SCHEDULER_CONFIGURATION_WIRE.decode(json, 'SchedulerConfig');
     return {
       key: SCHEDULER_CONFIGURATION_KEY,
-      revision: contentOf(SCHEDULER_CONFIGURATION_WIRE, given),
+      revision: encodeJson(encodeSchedulerConfiguration({ ...given, ...NO_INDEXES })),
       prepare(reader) {
         const stored = reader.get(SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY);
         // Operators freeze the old cluster during a move, which must not freeze the new one.
         const { pauseEvalBroker = false, rejectJobRegistration = false } = stored ?? {};
-        const configuration = checkedConfiguration({ ...given, pauseEvalBroker, rejectJobRegistration });
+        const configuration = checkedConfiguration({
+          ...withKeptSafeguards(reader, given),
+          pauseEvalBroker,
+          rejectJobRegistration,
+        });
         const content = (value: SchedulerConfiguration): string => contentOf(SCHEDULER_CONFIGURATION_WIRE, value);
         return {
           isSame: stored !== undefined && content(stored) === content(configuration),

@@ -39,7 +39,6 @@ export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';
 export { lazyEvent } from '../events/lazy-event.js';
 export type { StateEvent } from '../events/state-event.js';
-export { AbandonedDeletions } from '../csi/abandoned-deletions.js';
 export { loadCsiOperations } from '../csi/load-operations.js';
 export type { CsiOperations } from '../csi/operations.js';
 export { csiPluginIds, csiPluginJobKeys, csiPlugins, csiPluginStatus } from '../csi/plugins.js';

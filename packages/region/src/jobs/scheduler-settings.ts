@@ -4,6 +4,7 @@ import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY, type Indexed, typ
 import { regionError } from '../errors.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
 import { InitialRow, type InitialRowDeps } from '../settings/initial-row.js';
+import { withKeptSafeguards } from '../settings/safeguards.js';
 
 export interface SchedulerSettingsOptions {
   /** Configuration of a new region. */
@@ -45,7 +46,7 @@ export class SchedulerSettings implements Startable {
     const configuration = checkedConfiguration(given);
     return this.#state.transact((tx) => {
       if (cas !== undefined && schedulerConfiguration(tx).modifyIndex !== cas) return false;
-      tx.put(SCHEDULER_CONFIGURATION, configuration);
+      tx.put(SCHEDULER_CONFIGURATION, withKeptSafeguards(tx, configuration));
       return true;
     });
   }

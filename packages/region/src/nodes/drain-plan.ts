@@ -15,6 +15,7 @@ import { isAhead } from '@steppe/runtime/internal';
 import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
 import type { CsiAttachmentRow } from '@steppe/state/internal';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
+import { hasSafeguard } from '../settings/safeguards.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
@@ -42,6 +43,8 @@ interface GroupCapacity {
 export interface DrainPlan {
   /** Allocations to migrate, by node ID. */
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
+  /** By node ID: an unhealthy allocation for which `halt_drains` makes the drain wait. */
+  readonly halted: ReadonlyMap<string, Allocation>;
   /** Fully drained nodes: every allocation that must leave is terminal, and its disk and volumes have left too. */
   readonly drainedNodeIds: readonly string[];
   /** When the plan changes even without a write, Unix milliseconds; `Infinity` for never. */
@@ -61,7 +64,7 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
   const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
   const drainedNodeIds = nodes.map(({ id }) => id).filter((id) => round.isDrained(id));
-  return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs, jobs: round.jobs };
+  return { migrate, halted: round.halted, drainedNodeIds, recheckAtMs: round.recheckAtMs, jobs: round.jobs };
 }
 
 /** Revalidates planned migrations against a state that may have changed since. */
@@ -97,6 +100,7 @@ interface NodeDrain {
 class DrainPlanner {
   recheckAtMs = Infinity;
   readonly jobs = new Set<string>();
+  readonly halted = new Map<string, Allocation>();
   readonly #reader: StateReader;
   readonly #nowMs: number;
   readonly #drains = new Map<string, NodeDrain | undefined>();
@@ -233,7 +237,7 @@ class DrainPlanner {
       if (!groups.has(version)) groups.set(version, groupOf(jobOfAllocation(this.#reader, allocation), allocation));
       return this.#isAvailable(allocation, groups.get(version));
     };
-    return groupMigrations(
+    const chosen = groupMigrations(
       candidates.map((allocation) => ({ allocation, isAvailable: isAvailable(allocation) })),
       {
         desired: isCanary(candidates[0]) ? live.length : (group.count ?? 1),
@@ -241,11 +245,18 @@ class DrainPlanner {
         maxParallel: group.migrate?.maxParallel ?? 1,
       },
     );
+    const unhealthy = chosen.length === 0 ? live.find((each) => this.#halts(each)) : undefined;
+    if (unhealthy !== undefined) for (const { nodeId } of candidates) this.halted.set(nodeId, unhealthy);
+    return chosen;
+  }
+
+  #halts({ deploymentStatus }: Allocation): boolean {
+    return deploymentStatus?.healthy === false && hasSafeguard(this.#reader, 'haltDrains');
   }
 
   /** @param group - the group in the allocation's version of the job */
   #isAvailable(allocation: Allocation, group: TaskGroup | undefined): boolean {
-    if (isLeaving(allocation) || this.#isNodeLeaving(allocation.nodeId)) return false;
+    if (isLeaving(allocation) || this.#isNodeLeaving(allocation.nodeId) || this.#halts(allocation)) return false;
     const fromMs = availableFromMs(allocation, group);
     this.#recheckAt(fromMs);
     return fromMs <= this.#nowMs;

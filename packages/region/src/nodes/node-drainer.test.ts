@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { TASK_STATE_WIRE, type Allocation } from '@steppe/domain';
 import { Secret } from '@steppe/values';
+import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { NodeAvailability } from './node-availability.js';
 import { SelfDrains } from './self-drains.js';
@@ -273,4 +274,16 @@ describe('a node that drains itself', () => {
     await new SelfDrains(region).start(self, spec);
     expect(region.node('n1')?.drain).toMatchObject({ deadlineMs, ignoreSystemJobs: false });
   });
+});
+
+test('with halt_drains, a drain waits beside an unhealthy replacement until its deadline, and says so once', async () => {
+  await enableSafeguards(region);
+  await runService(CHECKED);
+  await startDrain(100_000);
+  await region.report(replacement(), 'running', { isHealthy: false, atMs: region.clock.now() });
+  await wait(90);
+  expect(originals()).toHaveLength(1);
+  expect(region.node('n1')?.events.filter(({ message }) => message.startsWith('Drain waits'))).toHaveLength(1);
+  await wait(11);
+  expect(originals()).toHaveLength(0);
 });

@@ -1,4 +1,11 @@
-import { isTerminalAllocation, withTransition, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  withTransition,
+  type Allocation,
+  type Evaluation,
+  type JobKey,
+  type Node,
+} from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import {
@@ -6,8 +13,10 @@ import {
   jobKey,
   JOBS,
   NODES,
+  SCHEDULER_CONFIGURATION,
   type Commit,
   type Leadership,
+  type StateReader,
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
@@ -83,7 +92,7 @@ export class NodeDrainer implements Startable {
     return mutations.some(({ table, key }) => {
       if (table === NODES.name) return true;
       if (draining === undefined) return false;
-      if (table === CSI_ATTACHMENTS.name) return true;
+      if (table === CSI_ATTACHMENTS.name || table === SCHEDULER_CONFIGURATION.name) return true;
       if (table === JOBS.name) return this.#jobs.has(key);
       if (table !== ALLOCATIONS.name) return false;
       const allocation = snapshot.get(ALLOCATIONS, key);
@@ -133,7 +142,7 @@ export class NodeDrainer implements Startable {
       retryAtMs = clock.now() + RETRY_MS;
     };
     try {
-      const { migrate, drainedNodeIds, recheckAtMs, jobs } = planDrains(state.snapshot(), clock.now());
+      const { migrate, halted, drainedNodeIds, recheckAtMs, jobs } = planDrains(state.snapshot(), clock.now());
       this.#jobs = jobs;
       await Promise.all(
         drainedNodeIds.map((id) => this.#complete(id).catch((error: unknown) => failed(error, { node_id: id }))),
@@ -143,6 +152,7 @@ export class NodeDrainer implements Startable {
       for (let start = 0; start < allocations.length; start += BATCH_SIZE) {
         await this.#markBatch(allocations.slice(start, start + BATCH_SIZE), failed);
       }
+      for (const [id, unhealthy] of halted) await this.#recordHalt(id, unhealthy);
       return Math.min(recheckAtMs, retryAtMs);
     } catch (error) {
       failed(error);
@@ -155,6 +165,21 @@ export class NodeDrainer implements Startable {
     const drain = { isDone: false };
     await availability.completeDrain(id, (reader) => (drain.isDone = confirmDrained(reader, id, clock.now())));
     if (drain.isDone) logger.info('node drain complete', { node_id: id });
+  }
+
+  async #recordHalt(nodeId: string, { id, name }: Allocation): Promise<void> {
+    const { state, clock } = this.#deps;
+    const message = `Drain waits because allocation ${id.slice(0, 8)} (${name}) is unhealthy; "steppe alloc stop" replaces it`;
+    const findUntold = (reader: StateReader): Node | undefined => {
+      const node = reader.get(NODES, nodeId);
+      return node?.drain !== undefined && node.events.at(-1)?.message !== message ? node : undefined;
+    };
+    if (findUntold(state.snapshot()) === undefined) return;
+    await state.transact((tx) => {
+      const node = findUntold(tx);
+      if (node !== undefined)
+        putNode(node, { message, subsystem: 'Drain', details: { unhealthy_alloc: id } }, { tx, nowMs: clock.now() });
+    });
   }
 
   /** Marks allocations together. If that fails, each node is tried alone. */
@@ -225,6 +250,7 @@ function recordUnhealthy(tx: StateTransaction, nodeIds: readonly string[], job: 
     const node = tx.get(NODES, nodeId);
     if (node === undefined || unhealthy === undefined) continue;
     const message = `Drain continues although allocation ${unhealthy.id.slice(0, 8)} (${unhealthy.name}) is unhealthy`;
-    if (node.events.at(-1)?.message !== message) putNode(node, { message, subsystem: 'Drain' }, { tx, nowMs });
+    if (node.events.at(-1)?.message !== message)
+      putNode(node, { message, subsystem: 'Drain', details: { unhealthy_alloc: unhealthy.id } }, { tx, nowMs });
   }
 }

@@ -14,6 +14,7 @@ interface EventContext {
 export interface NodeEventInput {
   readonly message: string;
   readonly subsystem: 'Cluster' | 'Drain' | 'Scheduler';
+  readonly details?: Readonly<Record<string, string>>;
 }
 
 /** Writes a changed node with its new event, if there is one. */
@@ -21,6 +22,6 @@ export function putNode(node: Node, happening: NodeEventInput | undefined, { tx,
   const events =
     happening === undefined
       ? node.events
-      : [...node.events, { ...happening, details: {}, timestampMs: nowMs, createIndex: tx.index }];
+      : [...node.events, { details: {}, ...happening, timestampMs: nowMs, createIndex: tx.index }];
   tx.put(NODES, { ...node, events: events.slice(-MAX_EVENTS) });
 }

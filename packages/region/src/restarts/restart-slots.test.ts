@@ -5,6 +5,7 @@ import { ALLOCATIONS } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { SeededRandom } from '@steppe/testing';
 import { Secret } from '@steppe/values';
+import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { RestartSlots } from './restart-slots.js';
 
@@ -104,6 +105,28 @@ test('a slot ends with its lease, and at its deadline even if it is renewed', as
   expect(holders()).toEqual([b.id]);
   await renewFor(b, 10_000);
   expect(holders()).toEqual([]);
+});
+
+test('with halt_restarts, a slot outlasts its deadline, but not its lease', async () => {
+  await enableSafeguards(region);
+  const [a, b] = await place();
+  const reply = await acquire(a);
+  await renewFor(a, 2 * DEADLINE_MS);
+  expect([await status(b), reply]).toMatchObject(['queued', { isUntilHealthy: true }]);
+  await region.settle(SLOT_LEASE_MS);
+  expect(await status(b)).toBe('granted');
+});
+
+test('with halt_restarts, a failed allocation keeps its slot until a replacement keeps running', async () => {
+  await enableSafeguards(region);
+  const [a, b] = await place();
+  await acquire(a);
+  await region.report(a, 'failed');
+  await region.settle(2 * DEADLINE_MS);
+  expect(await status(b)).toBe('queued');
+  await region.startAll();
+  await region.settle(20_000);
+  expect(await status(b)).toBe('granted');
 });
 
 test('a stopped allocation loses its slot, and gets no other', async () => {

@@ -6,8 +6,10 @@ import { ALLOCATIONS, type Leadership, type StateReader, type StateStore } from 
 import { RESTART_SLOTS, type RestartSlot } from '@steppe/state/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
+import { availableFromMs } from '../nodes/alloc-availability.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
-import { jobOfAllocation } from '../scheduling/job-rows.js';
+import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
+import { hasSafeguard } from '../settings/safeguards.js';
 
 export interface RestartSlotsDeps {
   readonly state: StateStore;
@@ -99,7 +101,11 @@ export class RestartSlots implements Startable {
         return slot.deadlineAtMs;
       });
       if (deadlineAtMs !== undefined)
-        return { status: 'granted', remainingMs: Math.max(0, deadlineAtMs - clock.now()) };
+        return {
+          status: 'granted',
+          remainingMs: Math.max(0, deadlineAtMs - clock.now()),
+          ...(hasSafeguard(snapshot, 'haltRestarts') && { isUntilHealthy: true }),
+        };
     }
     const [holder] = holders(snapshot)
       .map((slot) => ({
@@ -184,19 +190,30 @@ function isSlotHeld(
   { isRenewed, nowMs }: { readonly isRenewed: boolean; readonly nowMs: number },
 ): boolean {
   const allocation = reader.get(ALLOCATIONS, allocId);
-  if (allocation === undefined || nowMs >= deadlineAtMs) return false;
+  const isOverdue = nowMs >= deadlineAtMs;
+  if (allocation === undefined || (isOverdue && !hasSafeguard(reader, 'haltRestarts'))) return false;
+  if (allocation.clientStatus !== 'failed') return isRenewed && !isTerminalAllocation(allocation);
   // Otherwise a secret that makes tasks crash would pass through the group as fast as they fail.
-  if (allocation.clientStatus === 'failed') return !hasHealthyReplacement(reader, allocation);
-  return isRenewed && !isTerminalAllocation(allocation);
+  const replacements = replacementsOf(reader, allocation);
+  if (replacements.some((each) => each.clientStatus === 'running' && each.deploymentStatus?.healthy === true))
+    return false;
+  return !isOverdue || isStillDown(reader, replacements.at(-1) ?? allocation, nowMs);
 }
 
-function hasHealthyReplacement(reader: StateReader, failed: Allocation): boolean {
+function replacementsOf(reader: StateReader, failed: Allocation): readonly Allocation[] {
+  const found: Allocation[] = [];
   let next = reader.get(ALLOCATIONS, failed.nextAllocation);
-  for (let count = 0; next !== undefined && count < MAX_REPLACEMENTS; count += 1) {
-    if (next.clientStatus === 'running' && next.deploymentStatus?.healthy === true) return true;
-    next = reader.get(ALLOCATIONS, next.nextAllocation);
-  }
-  return false;
+  for (; next !== undefined && found.length < MAX_REPLACEMENTS; next = reader.get(ALLOCATIONS, next.nextAllocation))
+    found.push(next);
+  return found;
+}
+
+/** A node judges health only once, so a replacement that keeps running counts as recovered. A new job version starts over. */
+function isStillDown(reader: StateReader, latest: Allocation, nowMs: number): boolean {
+  const job = readJob(reader, { namespace: latest.namespace, id: latest.jobId });
+  if (latest.desiredStatus !== 'run' || job?.jobModifyIndex !== latest.jobModifyIndex) return false;
+  const group = job.taskGroups.find(({ name }) => name === latest.taskGroup);
+  return availableFromMs(latest, group) > nowMs;
 }
 
 /**

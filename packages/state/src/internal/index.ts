@@ -29,7 +29,14 @@ export { staticVolumesOf } from '../tables/nodes.js';
 export { orphanedTables } from '../store/orphaned-tables.js';
 export { uploadKey, UPLOADS, type UploadRow } from '../tables/uploads.js';
 export { csiPluginIdsOf } from '../tables/jobs.js';
-export { CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey, csiRivalsValue, csiVolumeKey } from '../tables/csi.js';
+export {
+  CSI_ATTACHERS,
+  CSI_ATTACHMENTS,
+  CSI_VOLUMES,
+  csiAttachmentKey,
+  csiRivalsValue,
+  csiVolumeKey,
+} from '../tables/csi.js';
 export type { CsiAttachmentRow, CsiVolumeRow } from '../tables/csi.js';
 export { defineRenamedTable } from '../table/renamed-table.js';
 export {

@@ -5,7 +5,7 @@ import { ALLOCATIONS } from './allocations.js';
 import { APP_CONTENTS, APPS, DOMAIN_OWNERS } from './apps.js';
 import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
-import { CSI_ATTACHMENTS, CSI_VOLUMES } from './csi.js';
+import { CSI_ATTACHERS, CSI_ATTACHMENTS, CSI_VOLUMES } from './csi.js';
 import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
 import { FORMER_NODES } from './former-nodes.js';
@@ -65,6 +65,7 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   UPLOADS,
   CSI_VOLUMES,
   CSI_ATTACHMENTS,
+  CSI_ATTACHERS,
   ALLOC_TOMBSTONES,
   APPS,
   APP_CONTENTS,

@@ -1,9 +1,10 @@
 import { isSingleNodeMode, isWriteClaim, type CsiClaim } from '@steppe/domain/csi/internal';
 import { fields, list, record, type Infer } from '@steppe/domain/schema/internal';
+import { reservedName } from '@steppe/values/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineRenamedTable } from '../table/renamed-table.js';
-import type { RowIndexes } from '../table/table.js';
+import { defineTable, type RowIndexes } from '../table/table.js';
 
 const textMap = record(v.string());
 
@@ -33,7 +34,7 @@ const VOLUME_ROW = fields({
   /** The secrets and mount flags, encrypted like the items of a variable. Both fields are empty without any. */
   keyId: v.string(),
   sealed: v.string(),
-  /** Set before `DeleteVolume`, so that nothing claims the volume during that call. */
+  /** Set before `DeleteVolume`, and kept while its outcome is unknown, so that nothing claims the volume. */
   isDeleting: v.boolean(),
   createTimeMs: v.number(),
   modifyTimeMs: v.number(),
@@ -69,7 +70,6 @@ export const CSI_VOLUMES = defineRenamedTable<CsiVolumeRow>(
     indexes: {
       plugin: { values: ({ pluginId }) => pluginId },
       externalId: { values: ({ externalId }) => externalId },
-      deleting: { values: ({ isDeleting }) => (isDeleting ? 'true' : undefined) },
       key: { values: ({ keyId }) => keyId || undefined },
     },
   },
@@ -92,6 +92,8 @@ const ATTACHMENT_ROW = fields({
   publishContext: textMap,
   /** Why attaching or detaching has not finished; otherwise empty. */
   problem: v.string(),
+  /** The allocation that may write until the node, or an operator, says otherwise. */
+  heldBy: v.exactOptional(v.string()),
 });
 /** A volume that may be attached to a node. It is stored before the first call to a plugin, and deleted after the last. */
 export interface CsiAttachmentRow extends Infer<typeof ATTACHMENT_ROW>, RowIndexes {}
@@ -119,3 +121,11 @@ export const CSI_ATTACHMENTS = defineRenamedTable<CsiAttachmentRow>(
   },
   ATTACHMENT_ROW,
 );
+
+/** The plugins whose volumes need a controller to attach them, by ID. A row outlives the job of that controller. */
+export const CSI_ATTACHERS = defineTable<{ readonly id: string } & RowIndexes>({
+  name: reservedName('csi_attachers'),
+  isBuiltIn: true,
+  key: ({ id }) => id,
+  codec: checkedJsonCodec(fields({ id: v.string() }), ['id']),
+});

@@ -43,7 +43,7 @@ export const LARGEST_WRITES: Readonly<Record<string, readonly [key: number, valu
   one_time_tokens: [UUID, KIB],
   acl_bootstrap: [9, KIB],
   region_identity: [6, 48 * KIB],
-  'steppe.alloc_tombstones': [UUID, KIB],
+  'steppe.alloc_tombstones': [UUID, 4 * KIB],
   join_tokens: [UUID, 33 * KIB],
   acl_auth_methods: [NAME, 512 * KIB],
   acl_binding_rules: [UUID, BODY],
@@ -52,6 +52,7 @@ export const LARGEST_WRITES: Readonly<Record<string, readonly [key: number, valu
   'steppe.apps': [JOB, 6 * MIB],
   'steppe.app_contents': [JOB, 4 * MIB + 256 * KIB],
   'steppe.domain_owners': [253, 4 * KIB],
+  'steppe.csi_attachers': [TEXT, 2 * TEXT],
   'steppe.csi_volumes': [2 * NAME + 1, MIB],
   'steppe.csi_attachments': [UUID + 2 * NAME + 2, MIB],
 };

@@ -1,10 +1,10 @@
 // Promises about CSI volumes, judged by what the nodes and the storage system have.
-import type { Allocation, Node } from '@steppe/domain';
+import type { Allocation, Node, TaskGroup } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { CSI_ATTACHMENTS, CSI_VOLUMES, type CsiAttachmentRow } from '@steppe/state/internal';
 import type { Mount } from '../csi/model-mounts.js';
-import { collide, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
-import { allocationsOn, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';
+import { collide, CSI_LABEL, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
+import { allocationsOn, configurationOf, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';
 import { MINUTE } from '../time.js';
 import { expectThat, Violation, type View } from './ledger.js';
 import { volumeUses } from './room.js';
@@ -47,12 +47,29 @@ function recordAbandoned({ state, region, ledger }: View): void {
     const isDown = ['down', 'disconnected'].includes(state.get(NODES, node.id)?.status ?? 'down');
     for (const {
       allocation: { id },
+      group,
     } of [...node.tasks.values(), ...node.mounts.all.keys()]) {
       const stored = state.get(ALLOCATIONS, id);
+      if (isProtected(state, group)) continue;
       if (stored?.clientStatus === 'lost' || (isDown && !(stored && isLive(stored)))) ledger.abandoned.add(id);
     }
   }
 }
+
+/** With `hold_csi_volumes`, the servers never give up on the only writer of a volume if it must not be replaced. */
+function isProtected(state: View['state'], { disconnect, volumes }: TaskGroup): boolean {
+  const request = volumes[CSI_LABEL];
+  const isOnlyWriter = request?.readOnly === false && !request.accessMode.endsWith('multi-writer');
+  return isOnlyWriter && disconnect?.replace === false && configurationOf(state).safeguards?.holdCsiVolumes === true;
+}
+
+const isHeld = ({ state, region }: View, id: string): boolean =>
+  state
+    .rows(CSI_ATTACHMENTS)
+    .some(
+      ({ volumeId, nodeId, heldBy }) =>
+        volumeId === id && heldBy !== undefined && !region.nodes.get(nodeId)?.isConnected,
+    );
 
 const trustedMounts = ({ region, ledger }: View): readonly Mount[] =>
   [...region.nodes.values()]
@@ -114,7 +131,11 @@ export function checkVolumesAtRest(view: View): void {
   for (const { id, externalId } of state.rows(CSI_VOLUMES)) {
     const rows = state.rows(CSI_ATTACHMENTS).filter(({ volumeId }) => volumeId === id);
     const isLeaving = rows.some(({ status }) => status === 'detaching');
-    expectThat(!isLeaving || lacksPlugin(view, id), 'every attachment has a claim', `${id} is detaching`);
+    expectThat(
+      !isLeaving || isHeld(view, id) || lacksPlugin(view, id),
+      'every attachment has a claim',
+      `${id} is detaching`,
+    );
     if (isOutOfOrder(view, id)) continue;
     const stray = rows.find(
       ({ nodeId, status }) =>
@@ -146,10 +167,13 @@ function lacksPlugin({ state, region }: View, id: string): boolean {
   return isStuck || without.length === nodes.length;
 }
 
-/** Whether a volume lacks a plugin that it needs, or has lost its disk. */
+/** Whether a volume lacks a plugin that it needs, is held on a lost node, or has lost its disk. */
 export function isOutOfOrder(view: View, id: string): boolean {
   const volume = csiVolumeIn(view.state, id);
-  return volume !== undefined && (lacksPlugin(view, id) || !view.region.storage.disks.has(volume.externalId));
+  return (
+    volume !== undefined &&
+    (lacksPlugin(view, id) || isHeld(view, id) || !view.region.storage.disks.has(volume.externalId))
+  );
 }
 
 /** Whether an allocation cannot get its volume, for a cause outside the servers. */

@@ -7,6 +7,7 @@ import { MIN_HEALTHY_MS } from '../model-task.js';
 import {
   allocationsOf,
   allocationsOn,
+  configurationOf,
   deadlineOf,
   groupIn,
   hasEnded,
@@ -40,7 +41,8 @@ function serves(view: View, allocation: Allocation, atMs: number): boolean {
     return false;
   if (deploymentStatus?.healthy === true) return true;
   const stableMs = (taskStates['main']?.startedAtMs ?? 0) + MIN_HEALTHY_MS;
-  if (deploymentStatus?.healthy === false) return stableMs <= atMs;
+  if (deploymentStatus?.healthy === false)
+    return !configurationOf(view.state).safeguards?.haltDrains && stableMs <= atMs;
   const overdueMs = Math.max(stableMs, createTimeMs + 5 * MINUTE);
   const { services, update, migrate } = specOf(view, allocation).group;
   const rules = allocation.deploymentId === '' || update?.healthCheck === 'manual' ? migrate : update;

@@ -12,7 +12,8 @@ export const DRAINED = 'node drain complete';
 export const LAUNCHED = 'launched periodic job';
 
 /** These warnings follow from faults of nodes and of the storage system. */
-const OUTSIDE_TROUBLE = /^(node TTL expired|failed to reconcile CSI attachment|deletion of a volume did not finish)/;
+const OUTSIDE_TROUBLE =
+  /^(node TTL expired|failed to reconcile CSI attachment|failed to record the capabilities of CSI plugins)/;
 
 export function checkLog(view: View, level: LogLevel, message: string, fields: LogFields): void {
   const { state, ledger, region } = view;

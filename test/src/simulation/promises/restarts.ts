@@ -3,7 +3,7 @@ import type { Allocation } from '@steppe/domain';
 import { ALLOCATIONS, type StateSnapshot } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import type { QueuedReply } from '../network.js';
-import { allocationsOf, isLive, jobIn, label } from '../rows.js';
+import { allocationsOf, configurationOf, isLive, jobIn, label } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { expectThat, hasJustChanged, LULL_MS, PLAN_AGE_MS, slotKey, Violation, type View } from './ledger.js';
 import { specOf } from './room.js';
@@ -157,6 +157,7 @@ export function checkSlotsFreed({ state, region }: View, pastMs: number): void {
     const isNeeded =
       allocation !== undefined &&
       (allocation.clientStatus === 'failed' ? awaitsReplacement(state, allocation) : isLive(allocation));
-    expectThat(isNeeded && deadlineAtMs > pastMs, 'a restart slot is freed', allocId);
+    const isInTime = deadlineAtMs > pastMs || configurationOf(state).safeguards?.haltRestarts === true;
+    expectThat(isNeeded && isInTime, 'a restart slot is freed', allocId);
   }
 }

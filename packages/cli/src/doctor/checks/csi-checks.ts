@@ -21,7 +21,7 @@ const VOLUME_REMEDIES = {
   detaching:
     'Repair the cause: unmounting needs the agent and the node plugin on that node, and detaching the controller. Both steps are retried by themselves.',
   deleting:
-    'Unless the deletion is still running, finish it with `steppe volume delete -type=csi -namespace=NAMESPACE VOLUME_ID`, which deletes the data.',
+    'Unless the deletion is still running, finish it with `steppe volume delete -type=csi -namespace=NAMESPACE VOLUME_ID`, which deletes the data. If the storage still exists and you need it, deregister the volume and register it again.',
 };
 
 function judgePlugin(

@@ -1,4 +1,11 @@
-import type { AgentMember, CSIPlugin, CSIVolumeListStub, NodeListStub, OperatorHealthReply } from '@steppe/api';
+import type {
+  AgentMember,
+  CSIPlugin,
+  CSIVolumeListStub,
+  NodeListStub,
+  OperatorHealthReply,
+  SchedulerConfiguration,
+} from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
 import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
@@ -26,6 +33,7 @@ export interface RegionFacts {
   /** Those with fewer healthy instances than expected. */
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
+  readonly scheduler?: Fact<SchedulerConfiguration> | undefined;
   readonly domains?: DomainFacts | undefined;
   readonly apps?: Fact<readonly AppFacts[]>;
   /** The alive servers, and the nodes that were asked; each agent once. */
@@ -83,6 +91,7 @@ export async function collectRegionFacts(
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
   const domains = collectDomainFacts(client, deadline);
+  const scheduler = reading.leader.then((leader) => (valueOf(leader)?.address ? reader.scheduler() : undefined));
   const apps = reader.apps();
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
     reading.leader.then((leader) => (valueOf(leader)?.address === '' ? readVoters(reader) : undefined)),
@@ -115,6 +124,7 @@ export async function collectRegionFacts(
     seesAllJobs,
     csiPlugins,
     csiVolumes,
+    scheduler: await scheduler,
     domains: await domains,
     apps: await apps,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),

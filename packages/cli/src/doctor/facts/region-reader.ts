@@ -10,6 +10,7 @@ import {
   type Page,
   type RaftServer,
   type RequestOptions,
+  type SchedulerConfiguration,
 } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { hasFaultyHelper, isFromDeploy, META } from '@steppe/apps/internal';
@@ -194,6 +195,13 @@ export class RegionReader {
       );
       return plugins.filter((plugin) => plugin !== undefined);
     });
+  }
+
+  scheduler(): Promise<Fact<SchedulerConfiguration>> {
+    return this.#read(
+      'operator:read',
+      async (options) => (await this.#client.get('/v1/operator/scheduler/configuration', {}, options)).SchedulerConfig,
+    );
   }
 
   csiVolumes(): Promise<Fact<readonly CSIVolumeListStub[]>> {
