@@ -13,6 +13,7 @@ import { cniArgs } from '../networks/cni/cni-args.js';
 import type { CniNetworks } from '../networks/cni/cni-port.js';
 import type { EngineForwarding } from '../networks/engine-forwarding.js';
 import type { NetworkWatch } from '../networks/network-watch.js';
+import type { ResolverWatch } from '../networks/resolver-watch.js';
 import type { TaskNameServer } from '../networks/task-name-server.js';
 import { chooseResolver, type Resolver, type ResolverRequest } from '../drivers/resolver-settings.js';
 import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
@@ -30,6 +31,7 @@ export interface NodeNetworks {
   readonly cni?: CniNetworks | undefined;
   /** Without it, networks are only checked when a task starts. */
   readonly watch?: NetworkWatch | undefined;
+  readonly resolverWatch?: ResolverWatch | undefined;
   /** Finds the configuration files of a local resolver. */
   readonly list?: NameLister | undefined;
   /** The agent's DNS server for tasks. */

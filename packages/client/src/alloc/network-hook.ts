@@ -14,7 +14,7 @@ import { hookFailure } from '../hooks/hook-failure.js';
 
 export interface NetworkHookDeps {
   readonly network: AllocNetwork;
-  readonly networks: Pick<NodeNetworks, 'watch'>;
+  readonly networks: Pick<NodeNetworks, 'watch' | 'resolverWatch'>;
   /** Resolves when the record of the allocation is stored. */
   readonly onChange: () => Promise<void>;
   /** Called when the group's namespace or address has changed. */
@@ -82,6 +82,7 @@ export class NetworkHook implements AttachedHook {
   }
 
   forTask(task: TaskHookContext): TaskHook {
+    const { resolverWatch } = this.#deps.networks;
     return {
       setUp: async () => {
         try {
@@ -91,8 +92,13 @@ export class NetworkHook implements AttachedHook {
         }
         this.#stranded.delete(task);
       },
-      // It may have been starting, or not yet recovered, when the network was replaced.
-      started: async () => this.#restartIfStranded(task),
+      started: async () => {
+        resolverWatch?.add(task);
+        // It may have been starting, or not yet recovered, when the network was replaced.
+        this.#restartIfStranded(task);
+      },
+      stopping: async () => resolverWatch?.delete(task),
+      release: () => resolverWatch?.delete(task),
     };
   }
 

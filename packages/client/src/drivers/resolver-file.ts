@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Directory, using } from '../alloc-fs/directory.js';
+import { Directory, hasCode, using } from '../alloc-fs/directory.js';
 import { recordsDirectory } from '../alloc-fs/records.js';
 import { replaceFile } from '../alloc-fs/regular-file.js';
 import { toolPath } from '../host/system-tools.js';
@@ -26,6 +26,15 @@ export async function writeResolverFile(taskDir: string, dns: DnsSettings): Prom
     replaceFile(records, 'resolv.conf', Buffer.from(resolverText(dns)), { mode: 0o644 }),
   );
   return join(path, 'resolv.conf');
+}
+
+export function hasResolverFile(taskDir: string): boolean {
+  try {
+    return using(Directory.open(recordsDirectory(taskDir)), (records) => records.lstat('resolv.conf') !== undefined);
+  } catch (error) {
+    if (hasCode(error, 'ENOENT')) return false;
+    throw error;
+  }
 }
 
 /** `undefined` for the node's network. */

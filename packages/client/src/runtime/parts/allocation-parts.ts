@@ -19,6 +19,7 @@ import { CNI_RECORDS } from '../../networks/cni/cni-port.js';
 import { lazyCniNetworks } from '../../networks/cni/lazy-cni-networks.js';
 import { EngineForwarding } from '../../networks/engine-forwarding.js';
 import { NetworkWatch } from '../../networks/network-watch.js';
+import { ResolverWatch } from '../../networks/resolver-watch.js';
 import type { ClientRuntimeOptions } from '../../options.js';
 import type { RegionGuard } from '../../region/region-guard.js';
 import type { AllocLink } from '../../servers/alloc-link.js';
@@ -68,10 +69,11 @@ function nodeNetworks(parts: AllocationParts): NodeNetworks {
     await engineForwarding?.reconcile();
   };
   const watch = new NetworkWatch({ reconcile, clock, logger });
+  const resolverWatch = new ResolverWatch({ clock, logger });
   const hasHostNetworks = Object.keys(node.hostNetworks ?? {}).length > 0;
   const records = parts.storage.statePath(CNI_RECORDS);
   const cni = lazyCniNetworks(options.cni, { records, signal: parts.shutdown.signal, clock, logger });
-  return { own, engineForwarding, cni, watch, list: listNames, nameServer, bridge, hasHostNetworks };
+  return { own, engineForwarding, cni, watch, resolverWatch, list: listNames, nameServer, bridge, hasHostNetworks };
 }
 
 /** @throws an `Error` if two hooks have the same name */
