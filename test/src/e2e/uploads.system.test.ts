@@ -103,6 +103,27 @@ skipUnless(
     expect(await run('large', large, 'dist.tar.gz')).toContain('too many files: 3 > 2');
   });
 
+  test('reach the poststop task of a purged job', async () => {
+    const [content, copy] = [Buffer.from('farewell'), join(cluster.directory, 'farewell')];
+    await store(content);
+    const Tasks = [
+      { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/sleep', args: ['600'] } },
+      {
+        Name: 'last',
+        Driver: 'raw_exec',
+        Lifecycle: { Hook: 'poststop' },
+        Config: { command: '/bin/cp', args: ['local/f', copy] },
+        Artifacts: [{ GetterSource: `upload::${digestOf(content)}/f` }],
+      },
+    ];
+    await worker.put('/v1/jobs', { Job: { ID: 'purged', TaskGroups: [{ Name: 'g', Tasks }] } });
+    await eventually(async () =>
+      expect(await worker.json('/v1/job/purged/allocations')).toMatchObject([{ ClientStatus: 'running' }]),
+    );
+    await worker.request('/v1/job/purged?purge=true', { method: 'DELETE' });
+    await eventually(() => expect(existsSync(copy)).toBe(true));
+  });
+
   test('belong to a namespace, and need submit-job', async () => {
     await worker.request('/v1/namespace', { method: 'PUT', body: { Name: 'other' } });
     const Rules = 'namespace "other" { capabilities = ["submit-job"] } namespace "default" { policy = "read" }';

@@ -127,6 +127,20 @@ describe('node drain', () => {
     },
   );
 
+  test('warns once of an unhealthy replacement', async () => {
+    const Events = [{ Subsystem: 'Drain', Message: 'Drain waits', Details: { unhealthy_alloc: 'a' } }];
+    const { run } = await start({
+      [DRAIN]: { NodeModifyIndex: 9 },
+      [`GET /v1/node/${NODE_ID}`]: changing([
+        { ...NODE_STUB, Events, Drain: true },
+        { ...NODE_STUB, Events, LastDrain: { Status: 'canceled' } },
+      ]),
+      [`GET /v1/node/${NODE_ID}/allocations`]: ({ query }) =>
+        query['index'] === undefined ? { index: 20, body: [] } : new Promise(() => undefined),
+    });
+    expect((await run('node drain', ['-enable', NODE_ID])).error).toBe('Warning: Drain waits\n');
+  });
+
   test('-monitor does not change the node', async () => {
     const { run, requests } = await start({ [`GET /v1/node/${NODE_ID}`]: NODE_STUB });
     expect((await run('node drain', ['-monitor', NODE_ID])).out).toBe(`No drain strategy set for node "${NODE_ID}"\n`);

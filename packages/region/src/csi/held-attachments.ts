@@ -31,5 +31,7 @@ export function findHolder(
   })?.allocation.id;
 }
 
-export const withHolder = ({ heldBy: _, ...row }: CsiAttachmentRow, heldBy: string | undefined): CsiAttachmentRow =>
-  heldBy === undefined ? row : { ...row, heldBy };
+export function withHolder(row: CsiAttachmentRow, heldBy: string | undefined): CsiAttachmentRow {
+  const { heldBy: _, ...rest } = row;
+  return heldBy === undefined ? rest : { ...rest, heldBy };
+}
