@@ -15,7 +15,6 @@ import {
   type SchedulerThreadPort,
 } from '@steppe/region';
 import {
-  AbandonedDeletions,
   CsiAttachments,
   CsiPluginCalls,
   EvaluationRouter,
@@ -85,7 +84,6 @@ const SERVICES: readonly ServiceIdentifier<{ start(options: { signal: AbortSigna
   PeriodicLauncher,
   RestartSlots,
   CsiAttachments,
-  AbandonedDeletions,
 ];
 
 /** The process of a leader, wired by the production modules with the default configuration. */
@@ -136,7 +134,6 @@ export class Server {
         ...(inThread !== 'large' && { isQuick: (job) => inThread === 'some' && job?.type === 'service' }),
       }),
     );
-    container.bind(AbandonedDeletions).toConstantValue(new AbandonedDeletions(ofDuty));
     container.rebind(RegionLineage).toConstantValue(new RegionLineage({ ...ofDuty, random: deps.termRandom }));
     const sendIfAlive: typeof send = (...call) => (this.isAlive ? send(...call) : new Promise(() => undefined));
     container
