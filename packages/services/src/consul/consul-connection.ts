@@ -1,10 +1,9 @@
 import { ConsulClient } from '#consul-client';
 import type { ConsulSettings } from '@steppe/config';
-import type { Clock, Logger } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import { ConsulFingerprinter } from './consul-fingerprinter.js';
 import { ConsulRegistry } from './consul-registry.js';
-import { ConsulSync } from './consul-sync.js';
+import { ConsulSync, type ConsulSyncDeps } from './consul-sync.js';
 
 /** The integration with this node's Consul agent. */
 export class ConsulConnection {
@@ -15,7 +14,7 @@ export class ConsulConnection {
 
   constructor(
     settings: ConsulSettings,
-    deps: { readonly clock: Clock; readonly logger: Logger; readonly holds: (service: OfferedService) => boolean },
+    deps: Omit<ConsulSyncDeps, 'client'> & { readonly holds: (service: OfferedService) => boolean },
   ) {
     this.client = new ConsulClient(settings, deps);
     this.#sync = new ConsulSync({ ...deps, client: this.client });

@@ -24,7 +24,7 @@ async function create({ isThere = true, token = '' } = {}) {
   const clock = new SimClock();
   const logger = new RecordingLogger();
   const client = new ConsulClient(settings, { clock: new SystemClock() });
-  const sync = new ConsulSync({ client, clock, logger });
+  const sync = new ConsulSync({ client, clock, logger, owner: { nodeId: 'n1', address: '192.0.2.1:4646' } });
   open.push(consul, { close: () => sync.stop() });
   /** Waits until the node has compared everything since the last call. */
   const compared = () =>
@@ -149,4 +149,35 @@ test('never removes the services and checks of agents', async () => {
   await pass(90_000);
   await sync.replace([], []);
   expect(consul.takeWrites()).toEqual([]);
+});
+
+test('marks its services, and leaves those of other nodes and their checks alone', async () => {
+  const { compared, consul, pass, sync } = await create();
+  const marks = { other: 'n2@192.0.2.1:5646', moved: 'n1@192.0.2.9:4646', wiped: 'n0@192.0.2.1:4646' };
+  for (const [name, mark] of Object.entries(marks)) {
+    const [ServiceID, CheckID] = [`_nomad-task-${name}`, `_nomad-check-${name}`];
+    consul.services.set(ServiceID, { ...registered(ServiceID), Meta: { 'steppe-node': mark } });
+    consul.checks.set(CheckID, { CheckID, ServiceID, Status: 'passing', Output: '' });
+  }
+  // Its service was registered after the list was read.
+  const late = { CheckID: '_nomad-check-late', ServiceID: '_nomad-task-late', Status: 'passing', Output: '' };
+  consul.checks.set(late.CheckID, late);
+  sync.start();
+  await compared();
+  await pass(90_000);
+  await sync.replace([], [{ ...WEB, Meta: { 'steppe-node': 'forged' } }]);
+  expect([...consul.services.values()]).toMatchObject([
+    { ID: '_nomad-task-other' },
+    { ID: WEB.ID, Meta: { 'steppe-node': 'n1@192.0.2.1:4646' } },
+  ]);
+  expect([...consul.checks.keys()]).toEqual(['_nomad-check-other', late.CheckID]);
+});
+
+test('a service with all the meta that Consul allows gets no mark', async () => {
+  const { compared, consul, sync } = await create();
+  sync.start();
+  await compared();
+  const Meta = Object.fromEntries(Array.from({ length: 64 }, (_, i) => [`key${i}`, 'value']));
+  await sync.replace([], [{ ...WEB, Meta }]);
+  expect(consul.services.get(WEB.ID)).toHaveProperty('Meta', Meta);
 });

@@ -8,9 +8,12 @@ import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';
 import { KNOWN_SERVICE, SERVICE_ID_PREFIX, type ConsulService, type KnownService } from './consul-service.js';
 import { isDifferent } from './service-difference.js';
+import { isOfAnotherNode, withOwner, type ServiceOwner } from './service-owner.js';
 
 export interface ConsulSyncDeps {
   readonly client: Pick<ConsulClient, 'read' | 'write'>;
+  /** Default: services get no mark, as with Nomad. */
+  readonly owner?: ServiceOwner | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -39,7 +42,7 @@ interface Plan {
 }
 
 /**
- * Reconciles the Consul agent with this node's services, and deregisters other services that have the prefix of nodes.
+ * Reconciles the Consul agent with this node's services, and deregisters those that it has left behind.
  */
 export class ConsulSync {
   readonly #deps: ConsulSyncDeps;
@@ -92,7 +95,7 @@ export class ConsulSync {
       this.#removed.add(id);
     }
     for (const service of services) {
-      this.#wanted.set(service.ID, service);
+      this.#wanted.set(service.ID, withOwner(service, this.#deps.owner));
       this.#removed.delete(service.ID);
     }
     this.#hasChanged = true;
@@ -197,9 +200,9 @@ export class ConsulSync {
       const query = known[service.ID] === undefined ? '' : '?replace-existing-checks=true';
       writes.push(() => client.write(`/v1/agent/service/register${query}`, service));
     }
-    for (const id of Object.keys(known)) {
+    for (const [id, service] of Object.entries(known)) {
       if (!id.startsWith(SERVICE_ID_PREFIX) || wanted.has(id)) continue;
-      if (!this.#removed.has(id) && this.#mayBeFound()) continue;
+      if (!this.#removed.has(id) && (this.#mayBeFound() || isOfAnotherNode(service, this.#deps.owner))) continue;
       writes.push(() => client.write(`/v1/agent/service/deregister/${encodeURIComponent(id)}`));
     }
     for (const id of this.#removed) if (known[id] === undefined) this.#removed.delete(id);
@@ -217,11 +220,11 @@ export class ConsulSync {
       }
     }
     for (const { CheckID, ServiceID } of Object.values(known)) {
-      // The checks of Nomad's agents have the same prefix.
-      if (!ServiceID.startsWith(SERVICE_ID_PREFIX)) continue;
       const service = wanted.get(ServiceID);
-      const isWanted = service?.Checks?.some((check) => check.CheckID === CheckID) === true;
-      if (!CheckID.startsWith(CHECK_ID_PREFIX) || isWanted || (service === undefined && this.#mayBeFound())) continue;
+      // Other checks belong to other agents, or go with their service.
+      if (service === undefined) continue;
+      const isWanted = service.Checks?.some((check) => check.CheckID === CheckID) === true;
+      if (!CheckID.startsWith(CHECK_ID_PREFIX) || isWanted) continue;
       writes.push(() => client.write(`/v1/agent/check/deregister/${encodeURIComponent(CheckID)}`));
     }
     return performWrites(writes);

@@ -1,7 +1,7 @@
-import { AllocationHook, ConsulApi, Fingerprinter } from '@steppe/client/di';
+import { AllocationHook, ConsulApi, Fingerprinter, NodeIdentity } from '@steppe/client/di';
 import { consulSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
-import { Clock, many, namedLogger, provide, Startable, token } from '@steppe/runtime/di';
+import { Clock, many, namedLogger, optional, provide, Startable, token } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { ServiceChecks } from '../checks/service-checks.js';
 import { ConsulConnection } from '../consul/consul-connection.js';
@@ -25,10 +25,15 @@ const isNative =
 
 /** Binds service registration, health checks, and allocation health. */
 export const servicesModule = new ContainerModule(({ bind }) => {
-  provide(bind(Consul), { config: AgentConfig, clock: Clock, logger: namedLogger('consul') }, ({ config, ...deps }) => {
-    const settings = consulSettings(config);
-    return settings && new ConsulConnection(settings, { ...deps, holds: isForConsul });
-  });
+  provide(
+    bind(Consul),
+    { config: AgentConfig, node: optional(NodeIdentity), clock: Clock, logger: namedLogger('consul') },
+    ({ config, node, ...deps }) => {
+      const settings = consulSettings(config);
+      const owner = node && { nodeId: node.id, address: config.advertise.http };
+      return settings && new ConsulConnection(settings, { ...deps, owner, holds: isForConsul });
+    },
+  );
   provide(
     bind(Startable),
     { consul: Consul },
