@@ -74,11 +74,12 @@ export class Delivery {
 
   /** Logs and counts a loss now, and tells the sink before its next lines. */
   reportGap({ source }: OutputStream, reason: TaskLogGap['reason'], bytes: number): void {
-    if (bytes === 0) return;
+    if (bytes === 0 && reason !== 'truncation') return;
     const { logger, metrics } = this.#deps;
     const { allocId, task, stream } = source;
-    logger.warn('task log sink has missed output', { ...this.#labels, alloc_id: allocId, task, stream, reason, bytes });
-    metrics.incrCounter(TASK_LOG_METRICS.lostBytes, bytes, { ...this.#labels, reason });
+    const message = bytes === 0 ? 'task log sink may have missed output' : 'task log sink has missed output';
+    logger.warn(message, { ...this.#labels, alloc_id: allocId, task, stream, reason, bytes });
+    if (bytes > 0) metrics.incrCounter(TASK_LOG_METRICS.lostBytes, bytes, { ...this.#labels, reason });
     if (this.#gaps.length < MAX_WAITING_GAPS) this.#gaps.push({ ...source, reason, bytes });
   }
 
@@ -147,6 +148,7 @@ export class Delivery {
         allocations.get(owner.id) === owner ? stream.read(sink, maxLines) : undefined,
       );
       this.reportGap(stream, 'rotation', read?.lostBytes ?? 0);
+      if (read?.isReset === true) this.reportGap(stream, 'truncation', 0);
       return read;
     } catch (error) {
       const fields = { alloc_id: owner.id, task: stream.source.task, error: errorMessage(error) };

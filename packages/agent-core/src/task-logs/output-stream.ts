@@ -24,6 +24,8 @@ export interface StreamRead {
   readonly bytes: number;
   /** Bytes before these lines that rotation has deleted, or would have. */
   readonly lostBytes: number;
+  /** Whether the log has begun anew before these lines. */
+  readonly isReset: boolean;
   readonly hasMore: boolean;
   /** Moves the cursor past the lines. */
   readonly commit: () => void;
@@ -148,6 +150,7 @@ export class OutputStream {
       }),
       bytes: length,
       lostBytes: skipped + this.#lostBytes(position, begin),
+      isReset,
       hasMore,
       commit: () => {
         cursor.position = next;

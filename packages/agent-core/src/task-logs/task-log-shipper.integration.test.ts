@@ -254,7 +254,7 @@ test('beyond 256 MiB of retained output, the oldest is dropped and reported', as
   await until(() => expect(sink.gaps.map(({ allocId }) => allocId)).toEqual([all[0].id, all[2].id]));
 });
 
-test('lines after a truncation get new ids', async () => {
+test('a truncation is reported, and the lines after it get new ids', async () => {
   const sink = new Sink();
   const allocation = new Allocation().attach(await start(sink)).write('same\nsame\n');
   await until(() => expect(sink.lines).toHaveLength(2));
@@ -263,6 +263,7 @@ test('lines after a truncation get new ids', async () => {
   await until(() => expect(sink.lines).toHaveLength(3));
   allocation.write('same\n');
   await until(() => expect(new Set(sink.lines.map(({ id }) => id)).size).toBe(4));
+  expect(sink.gaps).toMatchObject([{ reason: 'truncation', bytes: 0 }]);
 });
 
 test('a transient node reports what it cannot deliver before it stops', async () => {
