@@ -141,3 +141,12 @@ test.each(['DELETE /v1/job/shop/cron-sums', 'GET /v1/jobs', 'GET /v1/vars', 'GET
     expect(await shop.run('app destroy -yes')).toMatchObject(refusal('broken'));
   },
 );
+
+test('a token that may not delete the volumes destroys nothing', async () => {
+  const shop = await Shop.deployed(WITH_VOLUME);
+  shop.script['GET /v1/acl/token/self'] = { AccessorID: 'ci' };
+  shop.script['PUT /v1/acl/explain'] = { Allowed: false };
+  expect(await shop.run('app destroy -yes -volumes')).toMatchObject(refusal('"host-volume-delete"'));
+  shop.script['PUT /v1/acl/explain'] = { Allowed: true };
+  await shop.succeed('app destroy -yes -volumes');
+});

@@ -1,3 +1,4 @@
+import type { ApiClient } from '@steppe/api';
 import { deleteAppVolume, destroyApp, findRemains, noSuchApp } from '@steppe/apps/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { requireTarget } from '../deploy/app-identity.js';
@@ -27,6 +28,10 @@ export const appDestroy = defineCommand({
     const doomed = flags.volumes === true ? volumes : [];
     if (!remains.exists && doomed.length === 0) throw noSuchApp(state);
     requireTarget(app, state.spec);
+    if (doomed.length > 0 && !(await mayDeleteVolumes(client, state.namespace)))
+      throw new Error(
+        'Deleting volumes needs the capability "host-volume-delete". Nothing was destroyed; leave out -volumes, or use another token.',
+      );
     const names = oneLine(volumes.map(({ Name }) => Name).join(', '));
     const question = `Destroy the app "${name}" with all its versions and stored values${doomed.length === 0 ? '' : `, and the data of ${names}`}?`;
     if (flags.yes !== true && !(await confirm(io, question))) return 1;
@@ -45,3 +50,14 @@ export const appDestroy = defineCommand({
     return 0;
   },
 });
+
+/** True if the servers do not tell, as without ACLs. */
+async function mayDeleteVolumes(client: ApiClient, namespace: string): Promise<boolean> {
+  try {
+    const { AccessorID: Token } = await client.get('/v1/acl/token/self');
+    const question = { Token, Check: 'NsOpAnyOf', Args: [namespace, 'host-volume-delete'] };
+    return (await client.put('/v1/acl/explain', {}, question)).Allowed;
+  } catch {
+    return true;
+  }
+}
