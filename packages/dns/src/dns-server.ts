@@ -67,7 +67,8 @@ export class DnsServer {
     const source = 'names' in services ? services : this.#connectNode(services);
     const isDisconnected = (): boolean =>
       (client?.pendingRegistration?.() ?? client?.heartbeatProblem?.()) !== undefined;
-    const catalog = new Catalog(settings.namespaces, { ...deps, source, isDisconnected });
+    const { namespaces, shareShortNames } = settings;
+    const catalog = new Catalog(namespaces, { ...deps, source, isDisconnected, shareShortNames });
     const options = { ...settings, ttlSeconds: settings.ttlMs / 1_000 };
     this.#catalog = catalog;
     const { bridgeNetworkName: name, bridgeNetworkSubnet: subnet } = config.client;

@@ -135,6 +135,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'node_namespaces',
     'a node reads the services in node_namespaces with its own identity, and warns about what does not work',
   ),
+  testedIn('packages/dns/src/catalog/catalog.test.ts')(
+    'dns',
+    'share_short_names',
+    'without share_short_names, no other namespace takes a name of the first, even while that has no instance',
+  ),
   e2e('dns-clients.system')(
     'dns',
     'a_record_limit',

@@ -523,7 +523,7 @@ export type AgentConfig = Omit<
   readonly server: WithOptional<Settings['server'], 'uploads'>;
   readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
   readonly serviceDiscovery?: Settings['serviceDiscovery'];
-  readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit'>;
+  readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit' | 'shareShortNames'>;
   readonly otlp?: Partial<Settings['otlp']>;
   /** The `extension` blocks, in the order in which they are loaded. */
   readonly extension?: readonly WithOptional<Settings['extension'][number], 'strict'>[];

@@ -8,7 +8,7 @@ import { Catalog } from './catalog.js';
 import { AccessDenied, type BlockingRead } from './service-source.js';
 
 /** A catalog of the namespaces `a` and `b`. @param services - the address of each `namespace/name` */
-function create(services: Record<string, string>) {
+function create(services: Record<string, string>, shareShortNames = true) {
   const clock = new SimClock();
   const logger = new RecordingLogger();
   const servers = { reads: 0, waiting: 0, failure: undefined as Error | 'silent' | undefined };
@@ -39,6 +39,7 @@ function create(services: Record<string, string>) {
     random: new SeededRandom(1),
     logger,
     metrics: noMetrics,
+    shareShortNames,
   });
   const change = async (apply: () => void): Promise<void> => {
     apply();
@@ -56,6 +57,14 @@ test('the first namespace with a name answers, in any case, and no other namespa
   const { find } = create({ 'a/Web': '1', 'a/web': '2', 'b/web': '3', 'b/db': '4', 'c/secret': '5' });
   expect([await find('web'), await find('web', 'b'), await find('db')]).toEqual([['1', '2'], ['3'], ['4']]);
   expect([await find('secret'), await find('secret', 'c')]).toEqual([[], []]);
+});
+
+test('without share_short_names, no other namespace takes a name of the first, even while that has no instance', async () => {
+  const services: Record<string, string> = { 'a/db': '1', 'b/db': '2' };
+  const { change, find, logger } = create(services, false);
+  expect(await find('db')).toEqual(['1']);
+  await change(() => delete services['a/db']);
+  expect([await find('db'), await find('db', 'b'), logger.lines]).toEqual([[], ['2'], []]);
 });
 
 test('warns once when a namespace takes over the short name of a service', async () => {

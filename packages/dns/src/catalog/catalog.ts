@@ -21,6 +21,8 @@ const DENIED =
 
 export interface CatalogDeps {
   readonly source: ServiceSource;
+  /** Default: true. Otherwise names without a namespace belong to the first. */
+  readonly shareShortNames?: boolean;
   /** Whether the agent already reports that it reaches no server. */
   readonly isDisconnected?: () => boolean;
   readonly clock: Clock;
@@ -82,6 +84,7 @@ export class Catalog {
       const spellings = names.value.get(name);
       if (spellings !== undefined)
         return this.#collectInstances(spellings.map((each) => this.#ensureWatch(namespace, each)));
+      if (this.#deps.shareShortNames === false) break;
     }
     return [];
   }
@@ -149,7 +152,7 @@ export class Catalog {
       logger.faults?.set(`dns/${namespace}`, isDenied ? DENIED : isOutage ? 'DNS cannot read services' : undefined);
       if (isDenied) this.#mirror?.setNames(namespace, undefined);
       hasRead ||= next === undefined;
-      if (next === undefined) this.#warnAboutShadowed();
+      if (next === undefined && this.#deps.shareShortNames !== false) this.#warnAboutShadowed();
     };
     return new Watch(
       async (read) => {

@@ -99,11 +99,12 @@ export class NameServer {
   }
 
   async #lookUp(name: string, only: string | undefined): Promise<Found> {
-    const namespaces = this.#settings?.namespaces.filter((each) => only === undefined || each.toLowerCase() === only);
+    const { namespaces = [], shareShortNames = true } = this.#settings ?? {};
+    const matching = namespaces.filter((each) => only === undefined || each.toLowerCase() === only);
     const copied = (): Found =>
       only !== undefined && isIngress(only, name)
         ? this.#copy.get(only, name)
-        : this.#copy.lookup(name, namespaces ?? []);
+        : this.#copy.lookup(name, shareShortNames ? matching : matching.slice(0, 1));
     if (this.#send === undefined) return copied();
     const id = (this.#lastId += 1);
     const key = `${only ?? ''}.${name}`;

@@ -18,6 +18,7 @@ const SETTINGS = v.object({
   port: v.number(),
   domains: TEXTS,
   namespaces: TEXTS,
+  shareShortNames: v.optional(v.boolean()),
   ttlSeconds: v.number(),
   aRecordLimit: v.optional(v.number()),
   recursors: v.array(v.object({ host: v.string(), port: v.number() })),

@@ -111,6 +111,8 @@ export const AGENT_SECTIONS: readonly Section[] = [
       node_namespaces: 'On servers: namespaces whose services every node may read for DNS, without a token.',
       token: 'ACL token with which a client agent reads services instead; needs `read-job` in each namespace.',
       ttl: 'How long resolvers may cache records.',
+      share_short_names:
+        'Searches all `namespaces` for a name that has none. If `false`, such names belong to the first.',
       a_record_limit: 'Most A or AAAA records of a service in a reply, chosen at random; 0 for all.',
       serve_tasks: 'Makes the agent the name server of sandboxes, containers and tasks in bridge networks.',
       recursors: [
