@@ -154,6 +154,7 @@ describe('while the engine is away', () => {
         'driver.docker.runtimes': 'crun,runc',
         'driver.docker.foreign_namespaces.enabled': '1',
         'driver.docker.unconfined.enabled': '1',
+        'driver.docker.images.shared': '1',
         ...(process.getuid?.() === 0 ? {} : { 'driver.docker.cpuset_management.disabled': '1' }),
       },
       detected: true,

@@ -60,6 +60,8 @@ export interface ContainerDriverDeps {
   readonly engine: Engine;
   readonly health: EngineHealth;
   readonly credentials: CredentialSources;
+  /** Records which namespaces have pulled which images. Default: that is kept in memory. */
+  readonly pullsFile?: string | undefined;
   /** Cores for tasks without reserved ones, such as `0-3`, on nodes that offer none for reservation; empty if unknown. */
   readonly sharedCores: () => string;
   readonly clock: Clock;
@@ -210,12 +212,13 @@ export class ContainerDriver implements TaskDriver {
     const imageId = await this.#images.require({
       settings: asked,
       taskFolder: task.taskFolder,
+      namespace: task.surroundings?.origin.namespace,
       report,
       signal: task.signal,
       isPrefetched: this.#prefetcher.take(task, asked),
     });
-    // An image from an archive has no name that the job knows.
-    const settings = asked.archive === '' ? asked : { ...asked, image: imageId };
+    // An image from an archive has no name that the job knows, and the pull of another namespace can move a name.
+    const settings = asked.archive === '' && this.#images.isShared(asked.image) ? asked : { ...asked, image: imageId };
     await requireMounts(...seccompFiles(settings.securityOpt, task.taskFolder));
     const name = containerName(task);
     const sources = new MountSources({ taskFolder: task.taskFolder, canMount: task.surroundings?.canMount === true });
@@ -339,9 +342,10 @@ export class ContainerDriver implements TaskDriver {
     const stateFile = this.#createStateFile(task);
     const { allocId, taskName } = task;
     const saved = stateFile.readLogs(containerId);
-    const fileBytes = logFileBytes(logConfig(settings, this.#options.plugin, this.#deps.health.abilities));
+    const logging = logConfig(settings, this.#options.plugin, this.#deps.health.abilities);
+    const limit = { fileBytes: logFileBytes(logging), hasLimit: 'max-size' in logging.config };
     const logs = new ContainerLogs(
-      { containerId, task, hasTerminal: settings.tty, fileBytes, positions: saved },
+      { containerId, task, hasTerminal: settings.tty, ...limit, positions: saved },
       {
         ...this.#deps,
         logger: this.#deps.logger.with({ alloc_id: allocId, task: taskName }),

@@ -3,6 +3,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { requireMounts } from '@steppe/runtime/internal';
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { ContainerDriver, type ContainerDriverOptions } from './container-driver.js';
 import { dockerSocket, type SocketContext } from './engine/default-socket.js';
 import { engineEndpoint, type EndpointSettings } from './engine/endpoint.js';
@@ -27,6 +28,8 @@ export interface ContainerDriverSettings {
   readonly config: unknown;
   /** The agent's environment, which may name the engine. */
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** For what the driver remembers across restarts. Default: none. */
+  readonly stateFolder?: string | undefined;
 }
 
 export interface ContainerRuntimeDeps {
@@ -42,7 +45,7 @@ const TEXTS: HealthTexts = {
 
 /** Creates the driver `docker`. @throws PLUGIN_CONFIG_INVALID */
 export function dockerDriver(
-  { config, environment }: ContainerDriverSettings,
+  { config, environment, stateFolder }: ContainerDriverSettings,
   deps: ContainerRuntimeDeps,
 ): ContainerDriver {
   const plugin = readPluginSettings(config);
@@ -56,6 +59,7 @@ export function dockerDriver(
     {
       endpoint: plugin,
       environment,
+      stateFolder,
       engineVariables: environment,
       defaultSocket: dockerSocket,
       texts: TEXTS,
@@ -65,7 +69,7 @@ export function dockerDriver(
   );
 }
 
-export interface EngineDescription {
+export interface EngineDescription extends Pick<ContainerDriverSettings, 'stateFolder'> {
   readonly endpoint: EndpointSettings;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The variables that select the engine, under the names that Docker gives them. */
@@ -83,6 +87,7 @@ export function createContainerDriver(
   {
     endpoint,
     environment,
+    stateFolder,
     engineVariables,
     defaultSocket,
     texts,
@@ -107,6 +112,7 @@ export function createContainerDriver(
       readFile: (path) => requireMounts(path).then(() => readFile(path, 'utf8')),
       run: createHelperRunner({ environment, clock }),
     },
+    pullsFile: stateFolder === undefined ? undefined : join(stateFolder, `${options.name}-images.json`),
     sharedCores: readSharedCores,
     clock,
     logger,

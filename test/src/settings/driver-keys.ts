@@ -129,6 +129,13 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
   { keys: below(PLUGINS, 'allow_foreign_namespaces'), effect: isolation('%s: %j needs allow_foreign_namespaces') },
   { keys: below(PLUGINS, 'allow_unconfined'), effect: isolation('%s: %j needs allow_unconfined') },
   {
+    keys: below(PLUGINS, 'shared_images'),
+    effect: {
+      file: 'packages/containers/src/images/pulled-images.integration.test.ts',
+      name: 'a namespace gets an image outside of shared_images only from its registry, and keeps it after a restart',
+    },
+  },
+  {
     keys: below(PLUGINS, 'pids_limit'),
     effect: isolation('%s: a node with %j and a task with %j limit processes to %i'),
   },

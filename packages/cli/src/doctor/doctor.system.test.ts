@@ -204,6 +204,7 @@ test.each<[string, string, string, Script]>([
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.node.isolation': 'process,sandbox' })],
   ['security.confinement', 'warning', N1, attributes('n1', { 'driver.exec.seccomp': 'unavailable' })],
   ['security.confinement', 'info', N1, attributes('n1', { 'driver.podman.unconfined.enabled': '0' })],
+  ['security.confinement', 'info', N1, attributes('n1', { 'driver.docker.images.shared': '1' })],
   ['nodes.unheard', 'warning', N1, nodes(node('n1', { Unheard: true }), node('n2'))],
   ['nodes.down', 'warning', N1, nodes(node('n1', { Status: 'down' }), node('n2'))],
   ['nodes.down', 'critical', N1, nodes(node('n1', { Status: 'disconnected' }))],

@@ -46,6 +46,8 @@ export interface TaskStart {
 
 /** A task that will start on this node. Its hooks have not run, and its directories do not exist yet. */
 export interface TaskPrefetch extends Pick<TaskStart, 'allocId' | 'taskName'> {
+  /** The namespace of its job. */
+  readonly namespace?: string;
   /** Interpolated driver settings, without the `unresolved` ones. */
   readonly config: Readonly<Record<string, unknown>>;
   /** Names of the settings that depend on hooks, for example on a secret or on the variables of a template. */

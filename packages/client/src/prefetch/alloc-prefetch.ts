@@ -63,7 +63,8 @@ export class AllocPrefetch {
       onProgress();
       runner.note(PREFETCH_EVENTS.progress(progress), task.name);
     };
-    await driver.prefetch({ allocId: runner.id, taskName: task.name, ...settings, report, signal });
+    const { namespace } = runner.assigned.allocation;
+    await driver.prefetch({ allocId: runner.id, taskName: task.name, namespace, ...settings, report, signal });
   }
 
   /** The `validate` hook keeps such a task from reaching its driver. */

@@ -14,6 +14,7 @@ const containerIsolation = {
   pids_limit: int(0, { min: -1 }),
   allow_foreign_namespaces: flag(),
   allow_unconfined: flag(),
+  shared_images: texts(),
 };
 /** Ids that tasks must not run as, such as `0,1000-2000`. */
 const idRanges = () =>

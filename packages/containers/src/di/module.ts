@@ -19,10 +19,10 @@ export const containersModule = new ContainerModule(({ bind }) => {
     provide(
       bind(builtIn),
       { agent: AgentConfig, options: ClientRuntimeOptions, clock: Clock, logger: namedLogger('client') },
-      ({ agent, options: { environment = {} }, ...deps }) => {
+      ({ agent, options: { environment = {}, stateFolder }, ...deps }) => {
         const legacy = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
         const config = agent.plugin.find((block) => block.name === name)?.config ?? legacy;
-        return create({ config, environment }, deps);
+        return create({ config, environment, stateFolder }, deps);
       },
     );
     bind(token).toService(builtIn);

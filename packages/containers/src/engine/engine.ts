@@ -76,6 +76,8 @@ export interface PullRequest {
 export interface LogRequest {
   /** Unix seconds. */
   readonly since: string;
+  /** Unix seconds. Default: the end of the log. */
+  readonly until?: string;
   /** Whether the stream lasts until the container ends. */
   readonly follow: boolean;
   readonly hasTerminal: boolean;
@@ -245,8 +247,8 @@ export class Engine {
   }
 
   /** Reads the output of a container, with a timestamp before each entry. */
-  async logs(id: string, { since, follow, hasTerminal, signal }: LogRequest): Promise<LogResponse> {
-    const query = { follow: follow ? '1' : '0', since, stderr: '1', stdout: '1', timestamps: '1' };
+  async logs(id: string, { since, until, follow, hasTerminal, signal }: LogRequest): Promise<LogResponse> {
+    const query = { follow: follow ? '1' : '0', since, stderr: '1', stdout: '1', timestamps: '1', until };
     const open = (api: string) => this.#client.open({ path: `${api}/containers/${id}/logs`, query, signal });
     const { isPodman: isOfPodman } = await this.#client.detectDialect();
     // Podman ends an entry wherever the program pauses, which only the frames of its own API show.

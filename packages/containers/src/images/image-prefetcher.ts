@@ -46,12 +46,12 @@ export class ImagePrefetcher {
   /** Rejects with DRIVER_CONFIG_INVALID, and like {@link Images.require}. */
   async prefetch(task: TaskPrefetch): Promise<void> {
     const { clock, collector, images, readSettings } = this.#deps;
-    const { config, report, signal, unresolved } = task;
+    const { config, namespace, report, signal, unresolved } = task;
     if (unresolved.some((setting) => PULL_SETTINGS.has(setting))) return;
     const settings = readSettings(config, task);
     // Archives are files of the task, which its artifacts have yet to download.
     if (settings.load !== '' || settings.archive !== '') return;
-    const imageId = await images.require({ settings, taskFolder: '', report, signal });
+    const imageId = await images.require({ settings, taskFolder: '', namespace, report, signal });
     const name = containerName(task);
     const user = `prefetch of ${name}`;
     const release = (): void => {

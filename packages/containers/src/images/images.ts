@@ -7,15 +7,19 @@ import { errorMessage } from '@steppe/values';
 import { basename, dirname, join } from 'node:path';
 import type { Engine } from '../engine/engine.js';
 import { containersError, startRefused } from '../errors.js';
+import { matchesAny } from '../glob.js';
+import { sharesAllImages } from '../settings/isolation-settings.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import { durationMs, type TaskSettings } from '../settings/task-settings.js';
 import { authHeader, findCredentials, type CredentialSources } from './credentials.js';
 import { imageName } from './image-name.js';
 import { PullProgress } from './pull-progress.js';
+import { PulledImages } from './pulled-images.js';
 
 export interface ImagesDeps {
   readonly engine: Engine;
   readonly credentials: CredentialSources;
+  readonly pullsFile?: string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -27,6 +31,8 @@ export interface ImageUser {
     'image' | 'forcePull' | 'imagePullTimeout' | 'load' | 'auth' | 'authSoftFail' | 'platform' | 'archive'
   >;
   readonly taskFolder: string;
+  /** That of its job. */
+  readonly namespace?: string | undefined;
   /** Shows progress to the user. */
   readonly report: (progress: string) => void;
   /** Aborts when the image is no longer needed. */
@@ -61,24 +67,36 @@ export class Images {
   readonly #plugin: PluginSettings;
   readonly #deps: ImagesDeps;
   readonly #pulls = new Map<string, Pull>();
+  readonly #pulled: PulledImages;
 
   constructor(plugin: PluginSettings, deps: ImagesDeps) {
     this.#plugin = plugin;
     this.#deps = deps;
+    this.#pulled = new PulledImages(deps.pullsFile, deps.logger);
+  }
+
+  /** Whether any job may use the node's image of this name. */
+  isShared(image: string): boolean {
+    return matchesAny(this.#plugin.sharedImages ?? ['*'], image);
   }
 
   /**
    * Finds, loads or pulls the image of a task. @returns its id. Rejects with IMAGE_UNAVAILABLE, and with
-   * DRIVER_START_REFUSED for an invalid name. Rejects with the reason of the signal if it aborts during a pull
+   * DRIVER_START_REFUSED for an invalid name or a forbidden archive. Rejects with the reason of the signal if it aborts during a pull
    */
   async require(user: ImageUser): Promise<string> {
     const { engine } = this.#deps;
     const { archive, image, forcePull, load } = user.settings;
+    if ((archive !== '' || load !== '') && !sharesAllImages(this.#plugin))
+      throw startRefused(
+        'loading an image needs shared_images = ["*"] in the plugin, because an archive can replace the images of other jobs',
+      );
     if (archive !== '') return engine.requireImage(await this.#load(archive, user));
     const name = imageName(image);
     // The `latest` tag may have moved.
-    const isFixed = !forcePull && !name.isLatest;
-    const found = isFixed || user.isPrefetched === true ? await engine.image(image) : undefined;
+    const mayReuse = (!forcePull && !name.isLatest) || user.isPrefetched === true;
+    if (!this.isShared(image)) return this.#requireOwn(name, user, mayReuse);
+    const found = mayReuse ? await engine.image(image) : undefined;
     if (found !== undefined) return found;
     if (load === '') await this.#pull(name, user);
     else await this.#load(join('local', load), user);
@@ -92,6 +110,21 @@ export class Images {
     if (found !== undefined) return found;
     const settings = { ...PLAIN_IMAGE, image, imagePullTimeout: `${infraImagePullTimeoutMs}ms` };
     return this.require({ settings, taskFolder: '', report: () => undefined, signal });
+  }
+
+  /** The registry decides whether a namespace gets an image, even one that the node has. */
+  async #requireOwn(name: ImageName, user: ImageUser, mayReuse: boolean): Promise<string> {
+    const { engine } = this.#deps;
+    const { namespace = '' } = user;
+    // An engine may take a short name for an id, or for an image of another registry.
+    const fullName = `${name.repository}${name.tag.includes(':') ? '@' : ':'}${name.tag}`;
+    let id = mayReuse ? await engine.image(fullName) : undefined;
+    if (id === undefined || !this.#pulled.has(namespace, id)) {
+      await this.#pull(name, user);
+      id = await engine.requireImage(fullName);
+    }
+    this.#pulled.add(namespace, id);
+    return id;
   }
 
   async #load(file: string, { taskFolder }: ImageUser): Promise<string> {
@@ -109,9 +142,7 @@ export class Images {
       await abortable(pull.done, user.signal);
     } catch (error) {
       if (user.signal?.aborted === true) throw error;
-      const isHere = (await this.#deps.engine.image(image).catch(() => undefined)) !== undefined;
-      const hint = isHere ? '; a local image exists, use a tag other than latest' : '';
-      const message = `Failed to pull \`${image}\`: ${errorMessage(error)}${hint}`;
+      const message = `Failed to pull \`${image}\`: ${errorMessage(error)}${await this.#findHint(user)}`;
       // Other errors are retried, because an image may reach its registry late.
       if (MISSING.test(errorMessage(error))) throw startRefused(message, error);
       throw containersError({ code: 'IMAGE_UNAVAILABLE', image }, message, error);
@@ -122,6 +153,15 @@ export class Images {
         pull.abort.abort(new Error('no task needs the image any more'));
       }
     }
+  }
+
+  /** What would let a task use the node's own copy of an image. */
+  async #findHint({ settings: { image }, namespace = '' }: ImageUser): Promise<string> {
+    const id = await this.#deps.engine.image(image).catch(() => undefined);
+    if (id === undefined) return '';
+    return this.isShared(image) || this.#pulled.has(namespace, id)
+      ? '; a local image exists, use a tag other than latest'
+      : '; a local image exists, but is not among the shared_images of the plugin';
   }
 
   #forget(key: string, pull: Pull): void {

@@ -110,3 +110,25 @@ test('the rest of a long line is asked for by the time of its beginning', async 
     `since=${Date.UTC(2026, 11, 18, 5, 0, 9) / 1_000}&`,
   );
 });
+
+test.each([
+  [0, 'runs'],
+  [3, 'runs'],
+  [3, 'has ended'],
+])('a log that Podman empties while it is followed is reported (lines: %d, the task %s)', async (dropped, state) => {
+  subject.engine.isPodman = true;
+  const started = await subject.start({ logging: [{ type: 'json-file', config: [{ 'max-size': '1k' }] }] });
+  await eventually(() => expect(subject.engine.containers.get('container1')?.following).toHaveLength(1));
+  print(1, 2, 3);
+  rotate(dropped);
+  print(5);
+  await eventually(() => expect(output()).toBe(lines(1, 2, 3, 5)));
+  const events = dropped === 0 ? [] : [expect.stringContaining('Output may be missing')];
+  if (state === 'runs') {
+    await subject.clock.advance(60_000);
+    await eventually(() => expect(subject.events).toEqual(events));
+  }
+  subject.engine.end('container1', 0);
+  await started.exit;
+  expect(subject.events).toEqual(events);
+});

@@ -3,6 +3,7 @@ import { Backoff, sleep, type Clock, type Logger } from '@steppe/runtime';
 import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
 import { Backlog, MIN_FOLLOWED_BYTES } from './backlog.js';
+import { EmptiedLog } from './emptied-log.js';
 import type { LogEntry } from './log-decoder.js';
 import { readLog } from './log-reader.js';
 import { stampedOutput } from './stamped-output.js';
@@ -16,10 +17,12 @@ export interface LogPositions {
 
 export interface ContainerLogsOptions {
   readonly containerId: string;
-  readonly task: Pick<TaskStart, 'taskName' | 'logFolder' | 'logs'>;
+  readonly task: Pick<TaskStart, 'taskName' | 'logFolder' | 'logs' | 'report'>;
   readonly hasTerminal: boolean;
   /** Size at which the engine rotates its log. */
   readonly fileBytes: number;
+  /** Whether that size is configured, and not assumed. */
+  readonly hasLimit: boolean;
   /** Positions from before the agent restarted; `undefined` for a new container. */
   readonly positions?: LogPositions | undefined;
 }
@@ -51,6 +54,7 @@ export class ContainerLogs {
   readonly #deps: ContainerLogsDeps;
   readonly #stdout: TaskLog;
   readonly #stderr: TaskLog;
+  readonly #emptied: EmptiedLog;
   readonly #stopped = new AbortController();
   #reading: AbortController | undefined;
   /** The same, while new output can follow. */
@@ -69,6 +73,13 @@ export class ContainerLogs {
     this.#deps = deps;
     this.#stdout = openLog(options, 'stdout');
     this.#stderr = openLog(options, 'stderr');
+    const { containerId, fileBytes, hasTerminal } = options;
+    this.#emptied = new EmptiedLog(fileBytes, {
+      open: (request) => deps.engine.logs(containerId, { ...request, follow: false, hasTerminal }),
+      onEmptied: (after) => this.#reportGap({ after }),
+      signal: this.#stopped.signal,
+      clock: deps.clock,
+    });
   }
 
   get positions(): LogPositions {
@@ -77,7 +88,7 @@ export class ContainerLogs {
 
   /** Copies the output in the background until the container ends. */
   start(): void {
-    this.#copying = this.#copy();
+    this.#copying = this.#copy().finally(() => this.#emptied.flush());
   }
 
   /** Copies what is left of the output of a container that has ended. */
@@ -168,7 +179,7 @@ export class ContainerLogs {
 
   async #read({ follow }: { readonly follow: boolean }): Promise<Outcome> {
     const { clock, engine } = this.#deps;
-    const { containerId, fileBytes, hasTerminal } = this.#options;
+    const { containerId, fileBytes, hasLimit, hasTerminal } = this.#options;
     const reading = new AbortController();
     this.#reading = reading;
     this.#following = follow ? reading : undefined;
@@ -184,7 +195,7 @@ export class ContainerLogs {
         const isSafe = entry.time <= latest || backlog.add(entry);
         if (follow && !isSafe) return false;
         if (follow && log.isRepeated(entry, clock)) log.rewind();
-      }
+      } else if (hasLimit && answer.hasFrames) this.#emptied.add(entry);
       if (isFirst && latest !== '' && parseRfc3339(entry.time) > parseRfc3339(latest)) this.#skipGap(entry.time);
       isFirst = false;
       log.add(entry);
@@ -197,11 +208,20 @@ export class ContainerLogs {
   }
 
   #skipGap(time: string): void {
-    const { clock, logger } = this.#deps;
     for (const log of [this.#stdout, this.#stderr]) log.skipGap();
+    this.#reportGap({ before: time });
+  }
+
+  #reportGap(when: { readonly before: string } | { readonly after: string }): void {
+    const { clock, logger } = this.#deps;
+    // A task keeps few events, which further gaps would displace.
+    if (this.#gapWarnedAtMs === Number.NEGATIVE_INFINITY)
+      this.#options.task.report?.(
+        "Output may be missing, because the engine's log was full. A larger max-size in the logging block keeps more",
+      );
     if (clock.monotonic() - this.#gapWarnedAtMs < GAP_WARNING_MS) return;
     this.#gapWarnedAtMs = clock.monotonic();
-    logger.warn('container output may be missing, because the engine has rotated its log', { before: time });
+    logger.warn('container output may be missing, because the engine has rotated its log', when);
   }
 }
 

@@ -20,7 +20,7 @@ const TEXTS: HealthTexts = {
 
 /** Creates the driver `podman`. @throws PLUGIN_CONFIG_INVALID */
 export function podmanDriver(
-  { config, environment }: ContainerDriverSettings,
+  { config, environment, stateFolder }: ContainerDriverSettings,
   deps: ContainerRuntimeDeps,
 ): ContainerDriver {
   const { plugin, dnsServers, timeoutMs } = readPodmanPlugin(config);
@@ -34,6 +34,7 @@ export function podmanDriver(
     {
       endpoint: plugin,
       environment,
+      stateFolder,
       // The variable of podman's own client.
       engineVariables: { DOCKER_HOST: environment['CONTAINER_HOST'] },
       defaultSocket: podmanSocket,

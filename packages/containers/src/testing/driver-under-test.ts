@@ -31,7 +31,10 @@ export class DriverUnderTest {
       name === 'options'
         ? configOfOptions({ 'docker.endpoint': endpoint, ...config })
         : { [name === 'podman' ? 'socket_path' : 'endpoint']: endpoint, ...config };
-    this.#driver = (name === 'podman' ? podmanDriver : dockerDriver)({ config: all, environment: {} }, deps);
+    this.#driver = (name === 'podman' ? podmanDriver : dockerDriver)(
+      { config: all, environment: {}, stateFolder: this.directory },
+      deps,
+    );
     return this;
   }
 

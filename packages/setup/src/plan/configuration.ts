@@ -20,6 +20,8 @@ const DRIVER_BLOCKS = [
       'allow_foreign_namespaces = false',
       'allow_unconfined         = false',
       'pids_limit               = 4096',
+      '# A namespace uses only the images that it has pulled, and loads no archives. List those that you build here.',
+      'shared_images = []',
     ]),
   ),
 ];

@@ -11,6 +11,10 @@ const OF_CONTAINERS: Section['keys'] = {
   allow_foreign_namespaces:
     'Lets containers join the network and other Linux namespaces of containers outside their allocation.',
   allow_unconfined: 'Lets tasks disable or replace the seccomp, AppArmor and SELinux confinement of their containers.',
+  shared_images: [
+    'Images of the node that any job may use [without a pull](../jobs/containers.md#images); `*` is a wildcard.',
+    '`["*"]`',
+  ],
   pids_limit: [
     'Default and maximum number of processes and threads in a container; `-1` or `0` for no limit.',
     '4,096, unless the task names another number',

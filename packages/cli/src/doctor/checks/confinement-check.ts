@@ -23,6 +23,14 @@ const ofEngine = (driver: string): readonly Recommendation[] => [
     remedy: set(inPlugin(driver, 'allow_unconfined = false'), 'Tasks that do so then fail.'),
   },
   {
+    isLacking: (attributes) => attributes[`driver.${driver}.images.shared`] === '1',
+    cause: `Its ${driver} tasks may use and replace the images of other namespaces`,
+    remedy: set(
+      inPlugin(driver, 'shared_images = []'),
+      'Add the images that no registry has. Tasks that load an archive then fail.',
+    ),
+  },
+  {
     isLacking: (attributes) =>
       `driver.${driver}.unconfined.enabled` in attributes && !(`driver.${driver}.pids.limit` in attributes),
     cause: `Its ${driver} tasks may raise their own process limit`,
