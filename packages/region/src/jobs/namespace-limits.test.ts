@@ -1,5 +1,6 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { JOB_WIRE, parseNamespaceHcl } from '@steppe/domain';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { JOB_WIRE, parseNamespaceHcl, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { SCHEDULER_CONFIGURATION } from '@steppe/state';
 import { jobSpec } from '@steppe/testing';
 import { Launches } from '../testing/launches.js';
 import { Namespaces } from './namespaces.js';
@@ -117,4 +118,31 @@ test.each([
   ...['', '0', '65536', '9-8', '80-', '1-2-3', '80;81', '80,none'].map((ports) => `static_ports = "${ports}"`),
 ])('refuses %s', async (line) => {
   await expect(apply(`limits { ${line} }`)).rejects.toThrow(`${line.split(' ')[0]} must be`);
+});
+
+describe.each(['disabled_network_modes = ["host"]', 'enabled_network_modes = ["bridge"]'])('with %s', (rule) => {
+  const BANNED = 'network mode "host", which is not allowed in namespace "default"';
+  const STRICT = SCHEDULER_CONFIGURATION_WIRE.decode({ Safeguards: { StrictNamespaces: true } }, 'SchedulerConfig');
+  const makeStrict = () => region.state.transact((tx) => tx.put(SCHEDULER_CONFIGURATION, STRICT));
+  const inBridge = (mode: string | undefined) => ({
+    Networks: [{ Mode: 'bridge' }],
+    Tasks: [{ Name: 'main', Driver: 'docker', Config: { image: 'box:1', ...(mode && { network_mode: mode }) } }],
+  });
+  beforeEach(() => apply(`capabilities { ${rule} }`));
+
+  test('a group without a network counts as host: it gets a warning, and strict_namespaces refuses it', async () => {
+    expect(JSON.stringify(await register({ ParameterizedJob: {} }))).toContain('-strict-namespaces');
+    await makeStrict();
+    await expect(register({ ParameterizedJob: {} })).rejects.toThrow(BANNED);
+    await expect(dispatch(50)).rejects.toThrow(BANNED);
+    await apply('');
+    await dispatch(50);
+  });
+
+  test('a container cannot leave the network of its group', async () => {
+    await makeStrict();
+    for (const mode of ['host', '${meta.mode}', 'ns:/proc/1/ns/net'])
+      await expect(register({}, inBridge(mode))).rejects.toThrow(BANNED);
+    for (const mode of [undefined, 'none', 'container:side-${NOMAD_ALLOC_ID}']) await register({}, inBridge(mode));
+  });
 });
