@@ -109,7 +109,7 @@ skipUnless(
     await cluster.joinClient('client-1');
     await Promise.all([cluster.joinClient('client-2'), startPeers()]);
     await cluster.reader.on('workstation', 'echo 10.0.0.21 shop.example.com staging.example.com >> /etc/hosts');
-    await cluster.steppe('connection export -app=shop /run/shared/ci.json');
+    await cluster.steppe('connection export -app=shop -shared-namespace /run/shared/ci.json');
   });
   afterAll(() => cluster.hosts.remove());
 

@@ -3,10 +3,15 @@ import { denied, refusal, Shop } from '../testing/shop.js';
 
 const POLICY = 'PUT /v1/acl/policy/deploy-team-shop-4';
 
+const SETTINGS = 'GET /v1/operator/scheduler/configuration';
+const STRICT = { [SETTINGS]: { SchedulerConfig: { Safeguards: { StrictNamespaces: true } } } };
+
 async function exportWith(flags: string, script: object = {}) {
   const shop = await Shop.create();
   Object.assign(shop.script, {
     [POLICY]: {},
+    'PUT /v1/acl/policy/deploy-default-shop-4': {},
+    [SETTINGS]: { SchedulerConfig: {} },
     'PUT /v1/acl/token': { AccessorID: 'a', SecretID: 'new' },
     'GET /v1/jobs': [{ ID: 'shop' }, { ID: 'shop/run' }],
     ...script,
@@ -16,8 +21,8 @@ async function exportWith(flags: string, script: object = {}) {
 }
 
 test('the credential of an app has exactly these rights', async () => {
-  const { code, error, bodies } = await exportWith('-app=shop -namespace=team');
-  expect([code, error]).toEqual([0, expect.not.stringContaining('can also change others')]);
+  const { code, error, bodies } = await exportWith('-app=shop -namespace=team', STRICT);
+  expect([code, error]).toEqual([0, expect.not.stringContaining('Warning: a policy')]);
   expect((bodies[0] as { Rules: string }).Rules.replaceAll(/\s+/g, ' ').trim()).toBe(
     [
       'namespace "team" {',
@@ -36,6 +41,25 @@ test('another job in its reach is named', async () => {
 });
 
 test.each([
+  ['default', {}],
+  ['team', { 'GET /v1/jobs': [{ ID: 'blog' }] }],
+  ['team', { 'GET /v1/vars': [{ Path: 'nomad/jobs/shop/run' }, { Path: 'nomad/jobs/blog/web/app' }] }],
+])('with strict_namespaces, the namespace %s with %j needs -shared-namespace', async (namespace, others) => {
+  const run = (flag: string) => exportWith(`-app=shop -namespace=${namespace}${flag}`, { ...STRICT, ...others });
+  expect(await run('')).toMatchObject({ ...refusal('-shared-namespace'), bodies: [] });
+  expect(await run(' -shared-namespace')).toMatchObject({ code: 0, bodies: [{}, {}] });
+});
+
+test('the first deployment of an app names the credentials of others that reach it', async () => {
+  const shop = await Shop.create();
+  const names = ['deploy-default-shop-4', 'deploy-default-b-wiki-4', 'deploy-default-my-blog-7'];
+  shop.script['GET /v1/acl/policies'] = names.map((Name) => ({ Name }));
+  expect((await shop.succeed('deploy')).error).toContain('the policy deploy-default-my-blog-7');
+  expect((await shop.succeed('deploy')).error).not.toContain('the policy');
+});
+
+test.each([
+  ['-shared-namespace', 'needs -app'],
   ['-app=shop -namespace=*', 'one namespace'],
   ['-app=sh*', 'cannot name a service'],
   ['-app=', 'cannot name a service'],

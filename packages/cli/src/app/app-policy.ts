@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { attributes, block, named, partId, requireName, volumePrefix } from '@steppe/apps/internal';
-import { withErrorPrefix } from '@steppe/values/internal';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
@@ -21,12 +21,22 @@ const CAPABILITIES = [
   'host-volume-read',
 ];
 
+const JOB_PATHS = 'nomad/jobs/';
+const OWN_NAMESPACE = 'Give the app a namespace of its own';
+
+/** The length keeps the app `b-c` in the namespace `a` apart from the app `c` in `a-b`. */
+const policyName = ({ app, namespace }: App): string => `deploy-${namespace}-${app}-${app.length}`;
+
 /** Creates the policy with which `steppe deploy` and `steppe app` work for one app. @returns its name */
-export async function applyAppPolicy(client: ApiClient, { app, namespace }: App, io: CliIo): Promise<string> {
+export async function applyAppPolicy(
+  client: ApiClient,
+  { app, namespace, mayShare }: App & { readonly mayShare: boolean },
+  io: CliIo,
+): Promise<string> {
   if (namespace === '*') throw new UsageError('An app runs in one namespace: name it with -namespace');
 
-  // The length keeps the app `b-c` in the namespace `a` apart from the app `c` in `a-b`.
-  const name = `deploy-${namespace}-${requireName(app)}-${app.length}`;
+  const name = policyName({ app: requireName(app), namespace });
+  if (!mayShare) await requireOwnNamespace(client, { app, namespace }, io);
   const variables = block(
     'variables',
     named('path', `nomad/jobs/${app}/*`, attributes({ capabilities: ['read', 'write', 'destroy'] })),
@@ -40,10 +50,31 @@ export async function applyAppPolicy(client: ApiClient, { app, namespace }: App,
   await withErrorPrefix('Error applying the policy: ', () =>
     client.put('/v1/acl/policy/{name}', { name }, { Name: name, Description: `Deploys the app ${app}`, Rules }),
   );
-  const other = (await client.get('/v1/jobs', {})).find(({ ID }) => ID !== app && !ID.startsWith(partId(app, '')));
-  if (other !== undefined)
-    warnTo(io)(
-      `a policy cannot name single jobs, so the token can also change others in this namespace, such as ${other.ID}. Give the app a namespace of its own`,
-    );
   return name;
+}
+
+/** Warns if the credential of another app reaches a new one. Only a management token sees all policies. */
+export async function warnAboutOtherPolicies(client: ApiClient, { app, namespace }: App, io: CliIo): Promise<void> {
+  const prefix = `deploy-${namespace}-`;
+  const policies = await client.get('/v1/acl/policies', { prefix }).catch(() => []);
+  const other = policies.find(({ Name }) => {
+    const owner = Name.slice(prefix.length, Name.lastIndexOf('-'));
+    return owner !== app && Name === policyName({ app: owner, namespace });
+  });
+  if (other !== undefined)
+    warnTo(io)(`tokens with the policy ${other.Name} can change this app and read its values. ${OWN_NAMESPACE}`);
+}
+
+/** Refuses a namespace in which the token would reach other jobs. Without the safeguard, it only warns. */
+async function requireOwnNamespace(client: ApiClient, { app, namespace }: App, io: CliIo): Promise<void> {
+  const jobs = (await client.get('/v1/jobs', {})).map(({ ID }) => ID);
+  // An app can have values before it has a job.
+  const paths = (await client.get('/v1/vars', { prefix: JOB_PATHS })).map(({ Path }) => Path.slice(JOB_PATHS.length));
+  const other = [...jobs, ...paths].find((id) => id !== app && !id.startsWith(partId(app, '')));
+  if (other === undefined && namespace !== 'default') return;
+  const example = other === undefined ? '' : `, such as ${oneLine(other)}`;
+  const problem = `a policy cannot name single jobs, so the token can change all in the namespace "${namespace}"${example}, and read their values. ${OWN_NAMESPACE}, or pass -shared-namespace`;
+  const { SchedulerConfig } = await client.get('/v1/operator/scheduler/configuration');
+  if (SchedulerConfig.Safeguards?.StrictNamespaces === true) throw new Error(`Nothing was created: ${problem}.`);
+  warnTo(io)(problem);
 }

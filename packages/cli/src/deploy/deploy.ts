@@ -19,6 +19,7 @@ import {
 import type { FlagTable } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { resolve } from 'node:path';
+import { warnAboutOtherPolicies } from '../app/app-policy.js';
 import { warnTo } from '../app/event-printer.js';
 import { CHANGE_FLAGS, runPlan } from '../app/run-plan.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -61,6 +62,8 @@ export const deploy = defineCommand({
     });
     const app = known ?? absentApp(client.namespace, name);
     if (app.spec !== undefined && !force) requireTarget(identity, app.spec);
+    if (app.job === undefined && !output)
+      await warnAboutOtherPolicies(client, { app: name, namespace: app.namespace }, io);
     const request: BuildRequest = {
       settings,
       scope,

@@ -27,6 +27,7 @@ const FLAGS = {
   policy: { kind: 'strings', usage: 'include a new token with this policy; may be repeated' },
   management: { kind: 'bool', usage: 'include a new management token' },
   app: { kind: 'string', usage: 'include a new token that can deploy this app in the namespace, and never expires' },
+  'shared-namespace': { kind: 'bool', usage: 'accept that the token of -app reaches the other jobs of its namespace' },
   name: { kind: 'string', usage: 'name of the token, such as that of its holder' },
   ttl: {
     kind: 'string',
@@ -66,6 +67,8 @@ export const connectionExport = defineCommand({
       throw new UsageError('-management cannot be combined with -policy');
     if (flags.app !== undefined && flags.management === true)
       throw new UsageError('-management cannot be combined with -app');
+    if (flags.app === undefined && flags['shared-namespace'] === true)
+      throw new UsageError('-shared-namespace needs -app');
     if (flags.ttl !== undefined && !NO_END.test(flags.ttl)) positiveDuration('-ttl', flags.ttl);
     if (file !== '-') await requireNewFile(file);
     const connection = await describeCluster(flags, io);
@@ -160,10 +163,11 @@ async function createToken(client: ApiClient, flags: FlagValues<typeof FLAGS>, i
       throw new Error(`There is no policy "${wanted}"; \`steppe acl policy list\` lists them.`);
     });
   }
+  const namespace = connectionOf({ flags, io }).namespace || 'default';
   const own =
     app === undefined
       ? []
-      : [await applyAppPolicy(client, { app, namespace: connectionOf({ flags, io }).namespace || 'default' }, io)];
+      : [await applyAppPolicy(client, { app, namespace, mayShare: flags['shared-namespace'] === true }, io)];
   const policy = [...(flags.policy ?? []), ...own];
   const body = {
     Name: name,
