@@ -47,3 +47,26 @@ test('a service is sent only when its version or the agent has changed, or the a
     await server.stop();
   }
 });
+
+test.each([
+  [undefined, ['A 10.0.0.2']],
+  [false, []],
+])('without an agent, the copy follows share_short_names = %s', async (shareShortNames, answers) => {
+  const deps = { clock: new SimClock(), random: new SeededRandom(1) };
+  const endpoint = { host: ownLoopbackHost(), port: 8_653 };
+  const server = new NameServer(deps);
+  const client = new Forwarder({ ...deps, recursors: () => [endpoint] });
+  const ask = async (name: string) =>
+    summaryOf(await client.forward(queryFor(name), { address: 'task', protocol: 'udp' })).answers;
+  const zone = { domains: ['consul'], namespaces: ['a', 'b'], ttlSeconds: 0, shareShortNames };
+  server.receive({ kind: 'listen', settings: { ...endpoint, ...zone, recursors: [], subnets: ['127.0.0.0/8'] } });
+  server.receive({ kind: 'names', namespace: 'a', names: [] });
+  server.receive({ kind: 'names', namespace: 'b', names: ['db'] });
+  server.receive({ kind: 'service', namespace: 'b', name: 'db', instances: [instance('10.0.0.2')] });
+  try {
+    await eventually(async () => expect(await ask('db.service.b.ns.consul')).toEqual(['A 10.0.0.2']));
+    expect(await ask('db.service.consul')).toEqual(answers);
+  } finally {
+    await server.stop();
+  }
+});

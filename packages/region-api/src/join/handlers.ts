@@ -131,6 +131,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       Role: asked.role,
       Servers: enrollment.servers().map(encodeServer),
       ...(introduction && { IntroductionToken: introduction.token.reveal(), NodePool: introduction.nodePool }),
+      ...(this.#deps.status.hasStrictNamespaces() && { StrictNamespaces: true }),
       ...(proof && { RegionProof: proof }),
       ...(introduction?.nodeClass && { NodeClass: introduction.nodeClass }),
       ...(introduction?.datacenter && {

@@ -1,4 +1,4 @@
-import type { HealthWatch } from '@steppe/region';
+import { schedulerConfiguration, type HealthWatch } from '@steppe/region';
 import { ensureRegionIdentity, regionIdentity } from '@steppe/region/internal';
 import type { Random } from '@steppe/runtime';
 import { NODES, type StateStore } from '@steppe/state';
@@ -35,6 +35,10 @@ export class JoinStatus {
   async ensureRegionId(): Promise<void> {
     const { state, random } = this.#deps;
     if (regionIdentity(state.snapshot()) === undefined) await state.transact((tx) => ensureRegionIdentity(tx, random));
+  }
+
+  hasStrictNamespaces(): boolean {
+    return schedulerConfiguration(this.#deps.state.snapshot()).safeguards?.strictNamespaces === true;
   }
 
   /** @param id - of a node or a server @throws NO_LEADER */

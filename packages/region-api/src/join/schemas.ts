@@ -117,6 +117,7 @@ export const ENROLLMENT = named(
       CertificateTTL: TEXT,
       FixedDatacenter: FIXED,
       DNSNamespaces: listOf(TEXT),
+      StrictNamespaces: FLAG,
       GossipKeys: listOf(TEXT),
       IntroductionToken: described(TEXT, 'Admits a client with this name to the pool of the join token.'),
       IntroductionEnforcement: TEXT,

@@ -10,8 +10,13 @@ const FOUNDING = `
 const pluginBlock = (name: string, lines: readonly string[]): string =>
   `plugin "${name}" {\n  config {\n${lines.map((line) => `    ${line}\n`).join('')}  }\n}\n`;
 
+const OWN_IMAGES = [
+  '# A namespace uses only the images that it has pulled, and loads no archives. List those that you build here.',
+  'shared_images = []',
+];
+
 /** These are stricter than the defaults, which must not break the jobs of existing nodes. */
-const DRIVER_BLOCKS = [
+const driverBlocks = ({ hasStrictNamespaces }: Settings): readonly string[] => [
   pluginBlock('node', ["# The other modes run jobs as the agent's user.", 'allowed_isolation = ["sandbox"]']),
   pluginBlock('exec', ['# "default" also allows user namespaces, io_uring and 32-bit programs.', 'seccomp = "strict"']),
   ...['docker', 'podman'].map((driver) =>
@@ -20,8 +25,7 @@ const DRIVER_BLOCKS = [
       'allow_foreign_namespaces = false',
       'allow_unconfined         = false',
       'pids_limit               = 4096',
-      '# A namespace uses only the images that it has pulled, and loads no archives. List those that you build here.',
-      'shared_images = []',
+      ...(hasStrictNamespaces === true ? OWN_IMAGES : []),
     ]),
   ),
 ];
@@ -45,7 +49,7 @@ bind_addr  = ${quote(bind)}
     ...(bind !== address || isLoopback(address) ? [advertise] : []),
     `ports {\n  http = ${httpPort}\n${serverPorts}}\n`,
     isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
-    ...(isServer ? [] : DRIVER_BLOCKS),
+    ...(isServer ? [] : driverBlocks(settings)),
     ...(settings.dnsNamespaces.length > 0 ? [dnsBlock(settings, layout)] : []),
     tlsBlock(settings, layout),
     `telemetry {\n  prometheus_metrics   = true\n  publish_node_metrics = true\n}\n`,
@@ -125,7 +129,11 @@ ${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network
 `;
 }
 
-function dnsBlock({ dnsNamespaces }: Settings, { role }: Layout): string {
+function dnsBlock({ dnsNamespaces, hasStrictNamespaces }: Settings, { role }: Layout): string {
+  const ownNames = `
+  # Those names belong to the first namespace. The others have NAME.service.NAMESPACE.ns.nomad.
+  share_short_names = false
+`;
   return role === 'server'
     ? `dns {
   # Every node, and so every task, may look up the services in these. Keep it the same on all servers.
@@ -136,7 +144,7 @@ function dnsBlock({ dnsNamespaces }: Settings, { role }: Layout): string {
   # Tasks resolve NAME.service.nomad. The servers must list each namespace in dns.node_namespaces.
   enabled    = true
   namespaces = ${quote(dnsNamespaces)}
-}
+${hasStrictNamespaces === true ? ownNames : ''}}
 `;
 }
 
