@@ -40,6 +40,18 @@ skipUnless(
   });
   afterAll(() => cluster.hosts.remove());
 
+  test('a new cluster keeps namespaces apart, and the credential cannot destroy data', async () => {
+    const exported = await cluster.reader.on(
+      'workstation',
+      'env steppe connection export -namespace=team -app=blog 2>&1 || true',
+    );
+    expect(exported).toMatch(/Nothing was created.*such as shop/);
+    expect(await cluster.reader.on('client-1', 'cat /etc/steppe/worker.hcl')).toMatch(
+      /shared_images = \[][^]*share_short_names = false/,
+    );
+    expect(await refused('steppe app destroy -yes -volumes')).toContain('Nothing was destroyed');
+  });
+
   test('logs name processes and releases, also of later runs, and the status gives causes', async () => {
     await run('setsid steppe app logs -f > /run/shared/followed 2>&1 < /dev/null & true');
     const expectLine = (line: RegExp) =>
