@@ -16,6 +16,7 @@ plugin "docker" {
     volumes { enabled = true selinuxlabel = "z" }
     allow_caps = ["chown", "net_admin"]
     allow_runtimes = ["runc"]
+    shared_images = []
     gc {
       image = "1"
       image_delay = ""
@@ -90,6 +91,8 @@ test('drivers accept every setting that the configuration may contain', () => {
     create({ config: settingsOf(name), environment: {} }, deps).close();
   }
   const blockOf = (name: string) => Object.fromEntries(Object.entries(settingsOf(name) ?? {}));
+  // An empty list must not become the default, which shares all.
+  expect(blockOf('docker')).toHaveProperty('shared_images', []);
   expect(rawExecOptions(blockOf('raw_exec'))).toMatchObject({ enabled: true, deniedVariables: ['AWS_*'] });
   expect(execOptions(blockOf('exec'))).toMatchObject({ pidMode: 'host', deniedIds: { users: '0', groups: '0' } });
 });
