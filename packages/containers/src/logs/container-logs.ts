@@ -88,7 +88,7 @@ export class ContainerLogs {
 
   /** Copies the output in the background until the container ends. */
   start(): void {
-    this.#copying = this.#copy().finally(() => this.#emptied.flush());
+    this.#copying = this.#copy().then(() => this.#emptied.flush());
   }
 
   /** Copies what is left of the output of a container that has ended. */
