@@ -326,7 +326,9 @@ const OF_SERVERS: readonly SettingRow[] = [
     'server.default_scheduler_config',
     `scheduler_algorithm memory_oversubscription_enabled reject_job_registration pause_eval_broker node_limit_for_feasibility_checks
      preemption_config.system_scheduler_enabled preemption_config.sysbatch_scheduler_enabled
-     preemption_config.batch_scheduler_enabled preemption_config.service_scheduler_enabled`,
+     preemption_config.batch_scheduler_enabled preemption_config.service_scheduler_enabled
+     safeguards.hold_csi_volumes safeguards.keep_mount_flags safeguards.halt_drains safeguards.halt_restarts
+     safeguards.strict_namespaces`,
     'a new region starts with default_scheduler_config and autopilot',
   ),
   server(
@@ -393,6 +395,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'client.options',
     'secret_programs.check_owner secret_programs.env.allowlist',
     'the options for secret programs refuse an exposed program and an unlisted variable',
+  ),
+  testedIn('test/src/vault/secrets.system.test.ts')(
+    'client.options',
+    'secret.restart_on_expiry',
+    'with secret.restart_on_expiry, a task restarts with a new secret',
   ),
   node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
   node('client.options', 'network.own_address', 'with network.own_address, ports get the advertised address'),

@@ -57,7 +57,7 @@ const USUAL_FEATURES = [
 
 type Feature = (typeof USUAL_FEATURES)[number];
 
-export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress', 'waiting-group', 'bursts'];
+export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress', 'waiting-group', 'bursts', 'safeguards'];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
 const THEMES: readonly (readonly Feature[])[] = [
@@ -90,6 +90,12 @@ const ADDITIONS = [
   { feature: 'ingress', divisor: 11, remainder: 3, add: withIngress },
   { feature: 'waiting-group', divisor: 13, remainder: 5, add: withWaitingGroup },
   { feature: 'bursts', divisor: 17, remainder: 1, add: withBursts },
+  {
+    feature: 'safeguards',
+    divisor: 5,
+    remainder: 2,
+    add: (steps: readonly Step[]): readonly Step[] => [{ do: 'enable-safeguards' }, ...steps],
+  },
 ];
 
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */

@@ -96,7 +96,13 @@ export class Operator {
       }
       case 'enable-safeguards':
         return this.#configure({
-          safeguards: { holdCsiVolumes: true, keepMountFlags: true, haltDrains: true, haltRestarts: true },
+          safeguards: {
+            holdCsiVolumes: true,
+            keepMountFlags: true,
+            haltDrains: true,
+            haltRestarts: true,
+            strictNamespaces: true,
+          },
         });
       case 'spread-load':
         return this.#configure({ algorithm: 'spread' });

@@ -1413,6 +1413,7 @@ export interface Enrollment {
   Servers: readonly EnrollmentServer[];
   SingleServer?: boolean;
   StateSecret?: string;
+  StrictNamespaces?: boolean;
 }
 
 export interface EnrollmentRequest {
@@ -3333,6 +3334,7 @@ export interface SchedulerConfiguration {
   PauseEvalBroker: boolean;
   PreemptionConfig: PreemptionConfig | null;
   RejectJobRegistration: boolean;
+  Safeguards?: SchedulerSafeguards;
   SchedulerAlgorithm: string;
 }
 
@@ -3344,6 +3346,7 @@ export interface SchedulerConfigurationInput {
   PauseEvalBroker?: boolean | null;
   PreemptionConfig?: PreemptionConfigInput | null;
   RejectJobRegistration?: boolean | null;
+  Safeguards?: SchedulerSafeguardsInput | null;
   SchedulerAlgorithm?: string | null;
 }
 
@@ -3354,6 +3357,22 @@ export interface SchedulerConfigurationResponse {
   LastContact: number;
   NextToken: string;
   SchedulerConfig: SchedulerConfiguration;
+}
+
+export interface SchedulerSafeguards {
+  HaltDrains: boolean;
+  HaltRestarts: boolean;
+  HoldCSIVolumes: boolean;
+  KeepMountFlags: boolean;
+  StrictNamespaces: boolean;
+}
+
+export interface SchedulerSafeguardsInput {
+  HaltDrains?: boolean | null;
+  HaltRestarts?: boolean | null;
+  HoldCSIVolumes?: boolean | null;
+  KeepMountFlags?: boolean | null;
+  StrictNamespaces?: boolean | null;
 }
 
 export interface SchedulerSetConfigurationResponse {
@@ -7704,6 +7723,8 @@ export interface Paths {
         /** Namespace; `*` for all in lists. Default: `default`. */
         namespace?: string;
         node: string;
+        /** Even if a stopped task on an unreachable node may still write. */
+        force?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };

@@ -37,6 +37,7 @@ export const schedulerGetConfig = defineCommand({
             ['Keep Mount Flags', `${safeguards.KeepMountFlags}`],
             ['Halt Drains', `${safeguards.HaltDrains}`],
             ['Halt Restarts', `${safeguards.HaltRestarts}`],
+            ['Strict Namespaces', `${safeguards.StrictNamespaces}`],
           ] as const)),
       ['Modify Index', `${settings.ModifyIndex}`],
     ]);
@@ -65,6 +66,7 @@ const SET_FLAGS = {
   'keep-mount-flags': { kind: 'bool', usage: 'let jobs only add restrictions to the mount flags of CSI volumes' },
   'halt-drains': { kind: 'bool', usage: 'make drains wait for unhealthy replacements' },
   'halt-restarts': { kind: 'bool', usage: 'stop a rolling restart at an allocation that stays unhealthy' },
+  'strict-namespaces': { kind: 'bool', usage: 'keep the networks, images, names and apps of namespaces apart' },
 } as const satisfies FlagTable;
 
 export const schedulerSetConfig = defineCommand({
@@ -79,6 +81,7 @@ export const schedulerSetConfig = defineCommand({
       KeepMountFlags: flags['keep-mount-flags'],
       HaltDrains: flags['halt-drains'],
       HaltRestarts: flags['halt-restarts'],
+      StrictNamespaces: flags['strict-namespaces'],
     });
     const setsSafeguards = Object.keys(safeguards).length > 0;
     const settings = {

@@ -170,6 +170,17 @@ const server = {
         batch_scheduler_enabled: bool(),
         service_scheduler_enabled: bool(),
       }),
+      /** Steppe only. */
+      safeguards: block(
+        {
+          hold_csi_volumes: bool(),
+          keep_mount_flags: bool(),
+          halt_drains: bool(),
+          halt_restarts: bool(),
+          strict_namespaces: bool(),
+        },
+        { wire: false },
+      ),
     },
     { ...OPEN, nullByDefault: true },
   ),
@@ -520,7 +531,9 @@ export type AgentConfig = Omit<
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
   readonly auditLog: WithOptional<Settings['auditLog'], 'waitForDisk'>;
   readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
-  readonly server: WithOptional<Settings['server'], 'uploads'>;
+  readonly server: WithOptional<Omit<Settings['server'], 'defaultSchedulerConfig'>, 'uploads'> & {
+    readonly defaultSchedulerConfig: WithOptional<Settings['server']['defaultSchedulerConfig'], 'safeguards'>;
+  };
   readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
   readonly serviceDiscovery?: Settings['serviceDiscovery'];
   readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit' | 'shareShortNames'>;

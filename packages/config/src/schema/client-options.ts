@@ -18,6 +18,7 @@ export const CLIENT_OPTIONS: ReadonlySet<string> = new Set([
   'alloc_dir.mounts',
   'network.own_address',
   'driver.raw_exec.enable',
+  'secret.restart_on_expiry',
   'secret_programs.check_owner',
   'secret_programs.env.allowlist',
   'docker.endpoint',

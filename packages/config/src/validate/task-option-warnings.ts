@@ -7,7 +7,12 @@ const OWN_DIRECTORY = /^\/(alloc|local|secrets|tmp|proc|dev|sys)(\/|$)/;
 /** Warns about settings that restrict tasks less than their author probably expects. */
 export function taskOptionWarnings({ client: { options, chrootEnv } }: AgentConfig): readonly string[] {
   const warnings: string[] = [];
-  for (const key of ['alloc_dir.mounts', 'secret_programs.check_owner', 'network.own_address']) {
+  for (const key of [
+    'alloc_dir.mounts',
+    'secret_programs.check_owner',
+    'network.own_address',
+    'secret.restart_on_expiry',
+  ]) {
     const { [key]: value = 'true' } = options;
     if (!['true', 'false'].includes(value))
       warnings.push(`${key} must be "true" or "false", so ${JSON.stringify(value)} counts as "true".`);

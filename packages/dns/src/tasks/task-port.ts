@@ -15,7 +15,8 @@ const REPLY_MS = 5_000;
 const FAULT = 'tasks cannot resolve services';
 const REMEDY = `run the agent as root with the program ip, and keep port ${PORT} of its bridge free; or set dns.serve_tasks = false`;
 
-interface TaskPortOptions extends Pick<NameServerSettings, 'domains' | 'namespaces' | 'ttlSeconds' | 'aRecordLimit'> {
+interface TaskPortOptions
+  extends Pick<NameServerSettings, 'domains' | 'namespaces' | 'ttlSeconds' | 'aRecordLimit' | 'shareShortNames'> {
   readonly recursors: readonly string[];
   /** For the name server's socket; `undefined` if tasks end with the agent. */
   readonly directory: string | undefined;
@@ -105,7 +106,7 @@ export class TaskPort {
 
   async #readSettings(): Promise<NameServerSettings> {
     const { gateway } = this.#deps;
-    const { recursors: configured, domains, namespaces, ttlSeconds, aRecordLimit } = this.#options;
+    const { recursors: configured, domains, namespaces, ttlSeconds, aRecordLimit, shareShortNames } = this.#options;
     const recursors = await readRecursors(configured, gateway);
     return {
       host: gateway.address,
@@ -116,6 +117,7 @@ export class TaskPort {
       namespaces,
       ttlSeconds,
       aRecordLimit,
+      shareShortNames,
     };
   }
 

@@ -13,6 +13,7 @@ export const SAFEGUARDS_WIRE = wireSchema('SchedulerSafeguards', {
   keepMountFlags: flag('KeepMountFlags'),
   haltDrains: flag('HaltDrains'),
   haltRestarts: flag('HaltRestarts'),
+  strictNamespaces: flag('StrictNamespaces'),
 });
 
 /** Valid values of `SchedulerAlgorithm`. */

@@ -41,6 +41,7 @@ function initialSettings({
   pauseEvalBroker,
   nodeLimitForFeasibilityChecks,
   preemptionConfig,
+  safeguards,
 }: AgentConfig['server']['defaultSchedulerConfig']): SchedulerConfiguration {
   return {
     ...DEFAULT_SCHEDULER_CONFIGURATION,
@@ -49,6 +50,7 @@ function initialSettings({
     rejectJobRegistration,
     pauseEvalBroker,
     nodeLimitForFeasibilityChecks,
+    ...(safeguards !== undefined && Object.values(safeguards).includes(true) && { safeguards }),
     preemption: {
       system: preemptionConfig.systemSchedulerEnabled,
       sysbatch: preemptionConfig.sysbatchSchedulerEnabled,

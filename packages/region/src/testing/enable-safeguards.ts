@@ -1,7 +1,13 @@
 import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
 import { SCHEDULER_CONFIGURATION, type StateStore } from '@steppe/state';
 
-const safeguards = { holdCsiVolumes: true, keepMountFlags: true, haltDrains: true, haltRestarts: true };
+const safeguards = {
+  holdCsiVolumes: true,
+  keepMountFlags: true,
+  haltDrains: true,
+  haltRestarts: true,
+  strictNamespaces: true,
+};
 
 export async function enableSafeguards({ state }: { readonly state: StateStore }): Promise<void> {
   await state.transact((tx) => tx.put(SCHEDULER_CONFIGURATION, { ...DEFAULT_SCHEDULER_CONFIGURATION, safeguards }));

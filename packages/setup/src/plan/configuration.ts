@@ -95,6 +95,17 @@ ${isSingle ? single : founding}${servers.length > 0 ? joining : ''}
     enforcement = ${quote(settings.enforcement)}
   }
 
+  # Only for a new region. Afterwards, \`steppe operator scheduler set-config\` changes these for all servers.
+  default_scheduler_config {
+    safeguards {
+      hold_csi_volumes  = true
+      keep_mount_flags  = true
+      halt_drains       = true
+      halt_restarts     = true
+      strict_namespaces = true
+    }
+  }
+
   state {
 ${state.join('\n')}  }
 }
@@ -115,6 +126,9 @@ ${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network
 
     # Tasks inherit only these variables from the agent.
     "env.allowlist" = "PATH,HOME,LANG,LANGUAGE,LC_*,TZ,JAVA_HOME,*_PROXY,*_proxy,SSL_CERT_*,NODE_EXTRA_CA_CERTS"
+
+    # A task restarts before a secret of its secret blocks expires.
+    "secret.restart_on_expiry" = "true"
 
     # Secret programs run as the agent. List the variables that jobs may pass to them.
     "secret_programs.env.allowlist" = ""

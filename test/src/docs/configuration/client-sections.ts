@@ -215,6 +215,10 @@ export const CLIENT_SECTIONS: readonly Section[] = [
         "Exact names of the agent's variables that tasks do not inherit; see [Security](../concepts/security.md).",
         'names that look like secrets',
       ],
+      'secret.restart_on_expiry': [
+        '`"true"` restarts a task when the lease of a [`secret` block](../jobs/secrets.md#from-vault) cannot be renewed.',
+        '`"false"`',
+      ],
       'secret_programs.check_owner': [
         '`"true"` refuses [secret programs](../extending/secret-programs.md#owners) that another user can replace.',
         '`"false"`',

@@ -155,6 +155,12 @@ export const SERVER_SECTIONS: readonly Section[] = [
       'preemption_config.sysbatch_scheduler_enabled': 'The same for `sysbatch` jobs.',
       'preemption_config.batch_scheduler_enabled': 'The same for `batch` jobs.',
       'preemption_config.service_scheduler_enabled': 'The same for `service` jobs.',
+      'safeguards.hold_csi_volumes':
+        'Keeps the CSI volume of an unreachable writer with `replace = false` attached; see [Safeguards](../operating/servers.md#safeguards).',
+      'safeguards.keep_mount_flags': 'Lets jobs only add restrictions to the mount flags of CSI volumes.',
+      'safeguards.halt_drains': 'Makes drains wait for unhealthy replacements.',
+      'safeguards.halt_restarts': 'Stops a rolling restart at an allocation that stays unhealthy.',
+      'safeguards.strict_namespaces': 'Keeps the networks, images, DNS names and apps of namespaces apart.',
     },
   },
   {

@@ -3,6 +3,7 @@ import { APP_CHECK } from './app-check.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
+import { SAFEGUARDS_CHECK } from './safeguards-check.js';
 import { DOMAIN_CHECK } from './domain-check.js';
 import { EXTENSION_CHECKS } from './extension-checks.js';
 import { ISOLATION_CHECK } from './isolation-check.js';
@@ -30,6 +31,7 @@ export const CHECKS: readonly Check[] = [
   ...NODE_CHECKS,
   VAULT_CHECK,
   ...CSI_CHECKS,
+  SAFEGUARDS_CHECK,
   VOLUME_CHECK,
   ...JOB_CHECKS,
   APP_CHECK,

@@ -4,6 +4,7 @@ import type { Check, Facts, Finding } from './check.js';
 const FOR_ALL = [
   ['HaltDrains', '-halt-drains', 'a drain goes on beside unhealthy replacements'],
   ['HaltRestarts', '-halt-restarts', 'a bad secret reaches every allocation in turn'],
+  ['StrictNamespaces', '-strict-namespaces', "jobs can evade a namespace's ban on the host network"],
 ] as const;
 const FOR_CSI = [
   ['HoldCSIVolumes', '-hold-csi-volumes', 'stopping a job frees the volume of an unreachable writer'],
