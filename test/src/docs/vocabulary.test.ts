@@ -15,7 +15,20 @@ const BANNED: readonly (readonly [term: string, paraphrase: RegExp])[] = [
   ['placement', /\bwait(?:s|ing)? for a place\b/],
 ];
 
-/** Build output, and data that was recorded elsewhere or by an earlier release. */
+/** In the manual, a release is only a deployed build of an app. */
+const BANNED_IN_MANUAL: typeof BANNED = [
+  ['pre-deploy step', /\brelease (?:step|phase)s?\b/i],
+  [
+    'version',
+    /\breleases? (?:of (?:Steppe|Nomad)|\d+\.\d)|\b(?:Steppe|(?:agent|server|node)s? (?:of|runs?) (?:an? )?\w+) releases?\b/i,
+  ],
+  ['activate', /\breleas(?:es?|ing) (?:an?|the|all) (?:held|imported|jobs?)\b|\bjobs? (?:is|are) released\b/i],
+];
+
+const bannedIn = (path: string): typeof BANNED =>
+  /^(?:README|docs\/.*)\.md$/.test(relative(root, path)) ? [...BANNED, ...BANNED_IN_MANUAL] : BANNED;
+
+/** Build output, and data that was recorded elsewhere or by an earlier version. */
 const SKIPPED =
   /(?:^|\/)(?:\.[^/]+|node_modules|dist|tarballs|recorded-[^/]+|[^/]*fixtures|vectors)$|^test\/(?:stored-data|compatibility)$|^(?:packages|apps)\/[^/]+\/test$/;
 
@@ -38,9 +51,9 @@ function readProse(path: string): readonly string[] {
 test('comments and documents use the terms of the glossary', () => {
   const findings = filesIn(root).flatMap((path) =>
     readProse(path).flatMap((line) =>
-      BANNED.filter(([, paraphrase]) => paraphrase.test(line)).map(
-        ([term]) => `${relative(root, path)}: write "${term}" in: ${line.trim()}`,
-      ),
+      bannedIn(path)
+        .filter(([, paraphrase]) => paraphrase.test(line))
+        .map(([term]) => `${relative(root, path)}: write "${term}" in: ${line.trim()}`),
     ),
   );
   expect(findings).toEqual([]);

@@ -8,7 +8,7 @@ import { CHANGE_FLAGS, changeApp, runPlan } from './run-plan.js';
 export const appRevert = defineCommand({
   flags: CHANGE_FLAGS,
   takes: '[<version or tag>]',
-  help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. It runs no release step, and undoes no migration.',
+  help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. It runs no pre-deploy step, and undoes no migration.',
   run: ({ flags, args: [to], io }) => changeApp({ kind: 'revert', to }, { flags, io }),
 });
 

@@ -23,10 +23,10 @@ export const appLogs = defineCommand({
     ...COMMON_FLAGS,
     ...LOG_FLAGS,
     all: { kind: 'bool', usage: 'include replaced instances and earlier runs' },
-    process: { kind: 'string', usage: 'show only this process, this cron task, or "release" for the release step' },
+    process: { kind: 'string', usage: 'show only this process, this cron task, or "release" for the pre-deploy step' },
   },
   takes: '',
-  help: 'Shows the output of the processes, cron runs and release step of an app. Each line names its process, its release, or v? if that is unknown, and its allocation. -tail, -n and -c apply to each log.',
+  help: 'Shows the output of the processes, cron runs and pre-deploy step of an app. Each line names its process, its release, or v? if that is unknown, and its allocation. -tail, -n and -c apply to each log.',
   run: async ({ flags, io }) => {
     const start = startPosition(flags);
     const identity = chooseApp(flags, io);

@@ -24,7 +24,7 @@ import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
 export const appStatus = defineCommand({
   flags: { ...COMMON_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
-  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, processes, release step, cron tasks and volumes.',
+  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, processes, pre-deploy step, cron tasks and volumes.',
   run: async ({ flags, io }) => {
     const identity = chooseApp(flags, io);
     const { client } = identity;

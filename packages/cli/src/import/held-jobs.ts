@@ -60,11 +60,11 @@ export const importStatus = defineCommand({
 export const importRelease = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
-    all: { kind: 'bool', usage: 'release the held jobs of the namespace, or of all with -namespace=*' },
+    all: { kind: 'bool', usage: 'activate the held jobs of the namespace, or of all with -namespace=*' },
     volume: {
       kind: 'string',
       value: 'volume id',
-      usage: 'release this CSI volume instead, without checking that Nomad has stopped using it',
+      usage: 'activate this CSI volume instead, without checking that Nomad has stopped using it',
     },
   },
   takes: '[<job>...]',

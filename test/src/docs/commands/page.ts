@@ -27,12 +27,33 @@ const hasNoEffect = ([, { usage }]: Flag): boolean => usage === 'no effect';
 
 const isConnectionFlag = ([, spec]: Flag): boolean => CONNECTION_FLAGS.some(([, common]) => common === spec);
 
-async function commandText({ name, alias, load }: CommandEntry): Promise<string> {
-  const { flags, takes, help } = await load();
+type LoadedCommand = CommandEntry & Pick<Awaited<ReturnType<CommandEntry['load']>>, 'flags' | 'takes' | 'help'>;
+
+const flagRow = (flag: Flag): readonly string[] => [flagCell(flag), escaped(flag[1].usage)];
+
+const isSameFlag = (a: Flag, b: Flag): boolean => a[1].usage === b[1].usage && flagCell(a) === flagCell(b);
+
+const MIN_COMMON_USES = 5;
+
+/** The flags that many commands share. A name with several meanings gets its most frequent one. */
+function findCommonFlags(commands: readonly LoadedCommand[]): readonly Flag[] {
+  const all = commands
+    .flatMap(({ flags }): readonly Flag[] => Object.entries(flags))
+    .filter((flag) => !isConnectionFlag(flag) && !hasNoEffect(flag));
+  const frequentLast = all
+    .map((flag) => ({ flag, uses: all.filter((other) => isSameFlag(flag, other)).length }))
+    .filter(({ uses }) => uses >= MIN_COMMON_USES)
+    .toSorted((a, b) => a.uses - b.uses);
+  return [...new Map(frequentLast.map(({ flag }) => flag))].toSorted(([a], [b]) => (a < b ? -1 : 1));
+}
+
+function commandText({ name, alias, flags, takes, help }: LoadedCommand, common: readonly Flag[]): string {
+  const isCommon = (flag: Flag): boolean => common.some((other) => isSameFlag(flag, other));
   const all: readonly Flag[] = Object.entries(flags);
   const connects = all.filter(isConnectionFlag).length === CONNECTION_FLAGS.length;
   const own = connects ? all.filter((flag) => !isConnectionFlag(flag)) : all;
-  const rows = own.filter((flag) => !hasNoEffect(flag)).map((flag) => [flagCell(flag), escaped(flag[1].usage)]);
+  const rows = own.filter((flag) => !hasNoEffect(flag) && !isCommon(flag)).map(flagRow);
+  const shared = own.filter(isCommon).map(([flag]) => code(`-${flag}`));
   const ignored = own.filter(hasNoEffect).map(([flag]) => code(`-${flag}`));
   const usage = ['steppe', name, connects ? '[connection flags]' : '', own.length > 0 ? '[flags]' : '', takes];
   return [
@@ -40,6 +61,7 @@ async function commandText({ name, alias, load }: CommandEntry): Promise<string>
     code(usage.filter((word) => word !== '').join(' ')),
     `${escaped(help)}${alias === undefined ? '' : ` Alias: \`steppe ${alias}\`.`}`,
     ...(rows.length > 0 ? [table(['Flag', 'Effect'], rows)] : []),
+    ...(shared.length > 0 ? [`[Common flags](#common-flags): ${shared.join(', ')}.`] : []),
     ...(ignored.length > 0 ? [`Accepted without effect: ${ignored.join(', ')}.`] : []),
   ].join('\n\n');
 }
@@ -49,10 +71,17 @@ const groupOf = ({ name }: CommandEntry): string => name.replace(/ .*/, '');
 const SORTED: readonly CommandEntry[] = COMMANDS.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 
 async function commandTexts(): Promise<string> {
-  const texts: string[] = [];
+  const commands: LoadedCommand[] = [];
   // One at a time: Jest cannot link modules for concurrent imports.
-  for (const entry of SORTED) texts.push(await commandText(entry));
-  return texts.join('\n\n');
+  for (const entry of SORTED) commands.push({ ...(await entry.load()), ...entry });
+  const common = findCommonFlags(commands);
+  return [
+    '## Common flags',
+    'A command takes only those that its section names.',
+    table(['Flag', 'Effect'], common.map(flagRow)),
+    '## All commands',
+    ...commands.map((command) => commandText(command, common)),
+  ].join('\n\n');
 }
 
 function indexRow([group, entries]: readonly [string, readonly CommandEntry[]]): readonly string[] {
@@ -106,8 +135,6 @@ ${table(
 )}
 
 Except in \`NOMAD_CLI_…\`, the prefix \`STEPPE_\` may replace \`NOMAD_\`, and takes precedence.
-
-## All commands
 
 ${await commandTexts()}
 `;
