@@ -43,9 +43,9 @@ function endpointTables(routes: readonly AnyHttpRoute[]): string {
 function answererOf(route: AnyHttpRoute): string {
   const { answeredBy: rule } = route;
   if (rule?.kind !== 'agent') return answeredBy(route);
-  const fallback = rule.unnamed === 'server' ? 'a server' : 'the receiving agent';
+  const fallback = rule.unnamed === 'server' ? ', or else a server' : '';
   const role = route.role === undefined ? '' : `, which must be a ${route.role.needs}`;
-  return `the [named agent](#reaching-another-agent), or else ${fallback}${role}`;
+  return `the [named agent](#reaching-another-agent)${fallback}${role}`;
 }
 
 function fieldRows({ describes = {} }: AnyHttpRoute, suffix: string): readonly (readonly string[])[] {
