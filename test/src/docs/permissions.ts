@@ -27,11 +27,23 @@ export function withPermissionTable(page: string, routes: readonly AnyHttpRoute[
 
 function permissionTable(routes: readonly AnyHttpRoute[]): string {
   const rows = routes
-    .map(
-      (route) => `| ${methodsOf(route)} | \`${route.path}\` | ${permissionsOf(route) ?? '–'} | ${answeredBy(route)} |`,
-    )
+    .filter(({ describes }) => describes?.isRefused !== true)
+    .map((route) => `| ${methodsOf(route)} | \`${route.path}\` | ${permissionCell(route)} | ${answeredBy(route)} |`)
     .toSorted((a, b) => pathOf(a).localeCompare(pathOf(b)) || a.localeCompare(b));
   return ['| Method | Path | Required permission | Answered by |', '|---|---|---|---|', ...rows, ''].join('\n');
 }
+
+/** What every route needs that stores a job. The page explains it once. */
+const JOB_VOLUMES = [
+  'HvOp(host volumes of the job, mount-readwrite or mount-readonly)',
+  'with CSI volumes NsOpAnyOf(namespace of the job, csi-mount-volume)',
+  'with CSI volumes PluginRead',
+  'with CSI plugins NsOpAnyOf(namespace of the job, csi-register-plugin)',
+];
+
+const permissionCell = (route: AnyHttpRoute): string =>
+  (permissionsOf(route) ?? '–')
+    .replace(JOB_VOLUMES.join(', '), '*job volumes*')
+    .replace(JOB_VOLUMES.join(', for a revert '), '*job volumes*');
 
 const pathOf = (row: string): string => /`([^`]+)`/.exec(row)?.[1] ?? '';

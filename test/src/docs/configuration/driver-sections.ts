@@ -91,17 +91,20 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     oom_score_adj: 'OOM score adjustment of tasks that set none.',
     container_exists_attempts: 'Number of attempts to create a container whose name is taken.',
   }),
-  driver(
-    'podman',
-    '`plugin "nomad-driver-podman"` is an alias, in which errors are only warnings. See [Containers](../jobs/containers.md).',
-    {
-      socket_path: ["Path or URL of Podman's socket.", "`CONTAINER_HOST`, or the socket of the agent's user"],
-      client_http_timeout: ['Timeout of a request to Podman.', '`"5m"`'],
-      allow_privileged: 'Allows privileged containers, all devices, and all capabilities unless `allow_caps` is set.',
-      ...OF_CONTAINERS,
-      'logging.driver': ['Logging driver of the engine for tasks that choose none.', "the engine's"],
-      'logging.options': 'Options of that driver.',
-      dns_servers: 'Name servers of containers.',
-    },
-  ),
+  {
+    ...driver(
+      'podman',
+      '`plugin "nomad-driver-podman"` is an alias, in which errors are only warnings. See [Containers](../jobs/containers.md).',
+      {
+        socket_path: ["Path or URL of Podman's socket.", "`CONTAINER_HOST`, or the socket of the agent's user"],
+        client_http_timeout: ['Timeout of a request to Podman.', '`"5m"`'],
+        allow_privileged: 'Allows privileged containers, all devices, and all capabilities unless `allow_caps` is set.',
+        ...OF_CONTAINERS,
+        'logging.driver': ['Logging driver of the engine for tasks that choose none.', "the engine's"],
+        'logging.options': 'Options of that driver.',
+        dns_servers: 'Name servers of containers.',
+      },
+    ),
+    resembles: 'plugin.docker.config',
+  },
 ];

@@ -47,7 +47,7 @@ const linkTo = (title: string): string =>
     .replace(/[^\w -]/g, '')
     .replaceAll(' ', '-')})`;
 
-function sectionText(section: Section): string {
+function tableOf(section: Section): { readonly head: readonly string[]; readonly rows: readonly string[][] } {
   const keys = keysOf(section);
   const ifReloads = (cell: string): readonly string[] => (keys.some(isReloaded) ? [cell] : []);
   const rows = keys.map((key) => [
@@ -57,8 +57,19 @@ function sectionText(section: Section): string {
     ...ifReloads(isReloaded(key) ? 'yes' : ''),
     key.effect,
   ]);
-  const head = ['Key', 'Type', 'Default', ...ifReloads('Reload'), 'Effect'];
-  return [`## ${titleOf(section)}`, section.opening, table(head, rows)].join('\n\n');
+  return { head: ['Key', 'Type', 'Default', ...ifReloads('Reload'), 'Effect'], rows };
+}
+
+function sectionText(section: Section): string {
+  const { head, rows } = tableOf(section);
+  const start = [`## ${titleOf(section)}`, section.opening];
+  const model = SECTIONS.find(({ block }) => block === section.resembles);
+  if (model === undefined) return [...start, table(head, rows)].join('\n\n');
+  const known = new Set(tableOf(model).rows.map(String));
+  const shared = rows.filter((row) => known.has(String(row))).map(([name]) => name);
+  const own = rows.filter((row) => !known.has(String(row)));
+  const note = `These keys are the same as in ${linkTo(titleOf(model))}: ${shared.join(', ')}.`;
+  return [...start, table(head, own), note].join('\n\n');
 }
 
 /** The defaults that `-dev` changes. */

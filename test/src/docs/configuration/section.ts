@@ -8,6 +8,8 @@ export interface Section {
   /** Default: the path. */
   readonly title?: string;
   readonly opening: string;
+  /** The block of another section, whose rows this one names instead of repeating them. */
+  readonly resembles?: string;
   /** By their paths below the block, in the order of the table. */
   readonly keys: Readonly<Record<string, Description>>;
 }
