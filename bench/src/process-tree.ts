@@ -32,6 +32,36 @@ export function memoryOf(pid: number): number {
   return Number(kib) * 1_024;
 }
 
+/**
+ * The proportional set size that processes would have together on a machine of their own, in bytes: a mapped file counts
+ * once and in full, whichever other processes use it.
+ */
+export function memoryAlone(pids: readonly number[]): number {
+  const files = new Map<string, number>();
+  let ownKib = 0;
+  for (const mapping of pids.flatMap((pid) => readText(`/proc/${pid}/smaps`).split(/^VmFlags:.*\n/m))) {
+    const kib = (name: string): number => Number.parseInt(mapping.split(`\n${name}:`)[1] ?? '0', 10);
+    // The permissions, offset, device and inode.
+    const place = mapping.split(' ', 5).slice(1).join();
+    ownKib += kib('Anonymous');
+    files.set(place, Math.max(files.get(place) ?? 0, kib('Rss') - kib('Anonymous')));
+  }
+  return 1_024 * [...files.values()].reduce((sum, each) => sum + each, ownKib);
+}
+
+/** How often a thread has gone to sleep. The main thread has the id of its process. */
+export const sleepsOfThread = (id: number): number =>
+  Number(/^voluntary_ctxt_switches:\t(\d+)$/m.exec(readText(`/proc/${id}/status`))?.[1] ?? 0);
+
+/** Empty if the process has ended. */
+export function threadsOf(pid: number): readonly number[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`).map(Number);
+  } catch {
+    return [];
+  }
+}
+
 const runningProcesses = (): readonly ProcessEntry[] =>
   readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

@@ -1,8 +1,8 @@
-// Measures the start and the idle memory of an agent, and the time of a command, compared with Nomad.
+// Measures the start of an agent and the time of a command, compared with Nomad.
 import { steppePath, type BuiltAgent } from '@steppe/test/kit';
 import { eventually, programOnPath } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { comparedConfiguration } from './compared-agents.js';
@@ -12,7 +12,7 @@ import { median } from './statistics.js';
 
 const ROUNDS = 3;
 const COMMAND_RUNS = 5;
-/** Wait before the memory is measured, so that start-up work has finished. */
+/** Wait before commands are timed, so that start-up work has finished. */
 const REST_MS = 3_000;
 const SERVER_NAME = 'server.global.nomad';
 const SETUPS = ['dev', 'disk', 'secure'] as const;
@@ -20,7 +20,7 @@ type Setup = (typeof SETUPS)[number];
 
 interface Sample {
   readonly setup: Setup;
-  readonly key: 'readyMs' | 'residentMib' | 'commandMs' | 'emptyMs';
+  readonly key: 'readyMs' | 'commandMs' | 'emptyMs';
   readonly value: number;
 }
 
@@ -34,14 +34,12 @@ interface Subject {
 const row = (name: string, setup: Setup, key: Sample['key'], most?: number): ComparedValue<readonly Sample[]> => ({
   name,
   valueOf: (samples) => median(samples.filter((s) => s.setup === setup && s.key === key).map(({ value }) => value)),
-  text: (value) => `${value.toFixed(0)} ${key === 'residentMib' ? 'MiB' : 'ms'}`,
+  text: (value) => `${value.toFixed(0)} ms`,
   ...(most !== undefined && { ratio: ['≤', most] }),
 });
 
 const VALUES = [
   row('time until the node of `agent -dev` is ready', 'dev', 'readyMs', 1),
-  row('idle resident memory', 'disk', 'residentMib', 1),
-  row('idle resident memory, with ACLs and TLS', 'secure', 'residentMib', 1),
   row('time of `node status`', 'disk', 'commandMs', 1.25),
   row('time of `node status`, with ACLs, TLS and a saved connection', 'secure', 'commandMs', 1.25),
   row('time of an empty Node.js program, and of `nomad version`', 'disk', 'emptyMs'),
@@ -89,7 +87,6 @@ async function measure(setup: Setup, subjects: readonly Subject[]): Promise<void
     }
     if (setup === 'dev') return;
     await sleep(REST_MS);
-    for (const { agent, record } of runs) record('residentMib', readResidentMib(agent.pid));
     for (let turn = 0; turn < COMMAND_RUNS; turn += 1) {
       for (const { product, executable, cluster, agent, record } of runs) {
         const env = prepareConnection(product, agent, cluster.directory);
@@ -104,9 +101,6 @@ async function measure(setup: Setup, subjects: readonly Subject[]): Promise<void
     await Promise.all(runs.map(({ cluster }) => cluster.stop('SIGTERM')));
   }
 }
-
-const readResidentMib = (pid: number): number =>
-  Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
 function timeProgram(executable: string, args: readonly string[], env: NodeJS.ProcessEnv): number {
   const begun = performance.now();

@@ -1,6 +1,7 @@
 // Only the `steppe` program loads this module: a program that embeds an agent decides about its own heap.
 import { heapLimitBytes } from '@steppe/runtime/internal';
 import { totalmem } from 'node:os';
+import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { largerHeapMib } from './heap-plan.js';
 import { smoothMarking } from './smooth-marking.js';
@@ -11,7 +12,6 @@ export { holdYoungGeneration } from '@steppe/runtime/internal';
 const RAISED = 'STEPPE_HEAP_RAISED';
 /** A changed flag invalidates V8's code caches, so agents with smaller heaps keep the defaults. */
 const LARGE_HEAP_BYTES = 128 * 2 ** 20;
-const CHECK_MS = 500;
 
 /** Node.js has it from 22.15 on, except on Windows. */
 type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
@@ -49,11 +49,13 @@ function raiseLimit(): void {
 }
 
 function tuneWhenLarge(): void {
-  const timer = setInterval(() => {
+  // A heap does not grow without collections.
+  const collections = new PerformanceObserver(() => {
     if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
     // By default, a busy heap grows to four times its live size before V8 collects it.
     if (!hasFlag(/--heap-growing-percent/)) setFlagsFromString('--heap-growing-percent=30');
     smoothMarking(hasFlag);
-    clearInterval(timer);
-  }, CHECK_MS).unref();
+    collections.disconnect();
+  });
+  collections.observe({ entryTypes: ['gc'] });
 }

@@ -1,9 +1,12 @@
-import type { Clock, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import { monitorEventLoopDelay, PerformanceObserver } from 'node:perf_hooks';
+import { SystemClock, type Clock, type Metrics, type Phase, type Startable, type Timer } from '@steppe/runtime';
+import { LoopLag, onBeat } from '@steppe/runtime/internal';
+import { createHistogram, PerformanceObserver } from 'node:perf_hooks';
 import { AGENT_METRICS } from './agent-metrics.js';
 
 /** How often the delay of the event loop is sampled. */
-const RESOLUTION_MS = 20;
+const SAMPLING = { busyMs: 20, quietMs: 500 };
+/** The share of a core from which the process counts as busy. */
+const BUSY_SHARE = 0.1;
 const MANY_RESOURCES = 2_000;
 const RECOUNT_MS = 30_000;
 
@@ -14,12 +17,22 @@ export class RuntimeGauges implements Startable {
   readonly #intervalMs: number;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
-  readonly #delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+  readonly #delaysUs = createHistogram();
+  /** The event loop runs in real time, whatever clock the agent has. */
+  readonly #lag = new LoopLag(
+    {
+      clock: new SystemClock(),
+      onLag: (ms) => this.#delaysUs.record(Math.max(1, Math.round(ms * 1e3))),
+      isBusy: () => this.#measureCpuShare() >= BUSY_SHARE,
+    },
+    SAMPLING,
+  );
   #ticker: Timer | undefined;
   #startedAt = 0;
   readonly #collections = new PerformanceObserver((list) => {
     for (const { duration } of list.getEntries()) this.#handleCollected(duration * 1e6);
   });
+  #cpu = { usedMs: 0, atMs: 0 };
   #nextCountMs = 0;
   #gcRuns = 0;
   #gcPauseNs = 0;
@@ -33,15 +46,15 @@ export class RuntimeGauges implements Startable {
 
   async start(): Promise<void> {
     this.#startedAt = this.#clock.monotonic();
-    this.#delay.enable();
+    this.#lag.start();
     this.#collections.observe({ entryTypes: ['gc'] });
-    this.#ticker = this.#clock.setTicker(this.#intervalMs, () => this.#collect());
+    this.#ticker = onBeat(this.#clock, this.#intervalMs, () => this.#collect());
     this.#collect();
   }
 
   async stop(): Promise<void> {
     this.#ticker?.cancel();
-    this.#delay.disable();
+    this.#lag.stop();
     this.#collections.disconnect();
   }
 
@@ -51,10 +64,16 @@ export class RuntimeGauges implements Startable {
     this.#metrics.setGauge(AGENT_METRICS.gcRuns, this.#gcRuns);
     this.#metrics.setGauge(AGENT_METRICS.gcPauseTotal, this.#gcPauseNs);
     this.#metrics.setGauge(AGENT_METRICS.uptime, (this.#clock.monotonic() - this.#startedAt) / 1_000);
-    // The histogram contains the time between two samples, which is the resolution if nothing delays them.
-    const delayMs = this.#delay.percentile(99) / 1e6 - RESOLUTION_MS;
-    if (Number.isFinite(delayMs)) this.#metrics.setGauge(AGENT_METRICS.loopDelay, Math.max(0, delayMs) / 1e3);
-    this.#delay.reset();
+    this.#metrics.setGauge(AGENT_METRICS.loopDelay, this.#delaysUs.percentile(99) / 1e6);
+    this.#delaysUs.reset();
+  }
+
+  /** Since the last call. */
+  #measureCpuShare(): number {
+    const { user, system } = process.cpuUsage();
+    const before = this.#cpu;
+    this.#cpu = { usedMs: (user + system) / 1e3, atMs: process.uptime() * 1e3 };
+    return (this.#cpu.usedMs - before.usedMs) / (this.#cpu.atMs - before.atMs);
   }
 
   /** Node.js lists every socket and timer for this, so large counts are taken less often. */

@@ -4,6 +4,7 @@ import { runProgram, type RunProgram } from '../host/run-program.js';
 import { readText } from '../host/text-reader.js';
 import { BridgeDevice } from './bridge-device.js';
 import { bridgesOf, type BridgeOptions } from './bridge-options.js';
+import { onNetworkChecksum, readNetworkChecksum } from './drift-check.js';
 import { openDnsPort } from './firewall/dns-port.js';
 import { readLinks } from './links.js';
 import { RepairLog } from './repair-log.js';
@@ -19,6 +20,10 @@ export class DnsGateway {
   readonly #run: RunProgram;
   readonly #device: BridgeDevice;
   readonly #log: RepairLog;
+  /** Checksum of a state in which nothing had to be repaired. */
+  #settled: string | undefined;
+  /** What the checks of group networks have read since the last repair. */
+  #overheard: string | undefined;
 
   constructor(
     options: BridgeOptions,
@@ -42,10 +47,34 @@ export class DnsGateway {
     return links.some(({ addresses }) => addresses.includes(this.address));
   }
 
-  /** Creates or repairs the bridge, and opens port 53 in the firewall. Rejects if the node cannot have the bridge. */
-  async prepare(): Promise<void> {
-    await this.#device.prepare(this.#bridge, await readLinks(this.#run));
+  /**
+   * Creates or repairs the bridge, and opens port 53 in the firewall. Rejects if the node cannot have the bridge.
+   * @returns whether there was nothing to do
+   */
+  async prepare(): Promise<boolean> {
+    const { changes } = this.#log;
+    const restored = await this.#device.prepare(this.#bridge, await readLinks(this.#run));
     await openDnsPort(this.#bridge, { run: this.#run, log: this.#log });
+    return restored.length === 0 && changes === this.#log.changes && !this.#log.hasFailed('dns');
+  }
+
+  /** Calls back when the checks of group networks see a change. While they run, a quiet repair starts no program. */
+  onDrift(listener: () => void): () => void {
+    return onNetworkChecksum((checksum) => {
+      this.#overheard = checksum;
+      if (this.#settled !== undefined && checksum !== this.#settled) listener();
+    });
+  }
+
+  /** Prepares again, if the kernel's network state has changed. */
+  async repair(): Promise<void> {
+    const isVouchedFor = this.#overheard !== undefined && this.#overheard === this.#settled;
+    this.#overheard = undefined;
+    if (isVouchedFor) return;
+    const checksum = await readNetworkChecksum(this.#run);
+    if (checksum === this.#settled) return;
+    this.#settled = undefined;
+    if (await this.prepare()) this.#settled = checksum;
   }
 
   /** The IPv4 subnets of groups. */

@@ -5,13 +5,28 @@ import type { RepairLog } from './repair-log.js';
 /** Everything that a repair looks at, without counters and lifetimes. Listing a legacy table would create it. */
 const CHECKSUM = `{
 nft -s -t list ruleset
-nft list table ip "$1"
 for table in $(cat /proc/net/ip_tables_names); do iptables-legacy -w -t $table -S || iptables -w -t $table -S; done
 ip -o -d link show type veth
 ip -br -4 address
 ip -4 route show default
 cd /proc/sys/net && cat ipv4/conf/*/forwarding ipv4/conf/*/route_localnet bridge/bridge-nf-call-iptables
-} 2>&1 | sed 's/[a-z]*_timer  *[0-9.]*//g' | cksum`;
+} 2>&1 | sed 's/[a-z]*_timer  *[0-9.]*//g' | cksum
+[ -z "$1" ] || nft list table ip "$1" 2>&1 | cksum`;
+
+/** The kernel is the same for the whole process. */
+const listeners = new Set<(checksum: string) => void>();
+
+/** A checksum of the kernel's network state, without forwarded ports. */
+export const readNetworkChecksum = async (run: RunProgram): Promise<string> =>
+  withoutPorts(await run('sh', ['-c', CHECKSUM]));
+
+/** Passes on that checksum whenever a {@link DriftCheck} reads it. @returns a function that ends this */
+export function onNetworkChecksum(listener: (checksum: string) => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+const withoutPorts = (output: string): string => output.split('\n')[0] ?? '';
 
 /** Runs a repair only if the kernel's network state has changed, so that a quiet round starts a single shell. */
 export class DriftCheck {
@@ -34,6 +49,7 @@ export class DriftCheck {
   async run(table: string, repair: () => Promise<void>): Promise<void> {
     try {
       const checksum = await this.#run('sh', ['-c', CHECKSUM, 'sh', table]);
+      for (const listener of listeners) listener(withoutPorts(checksum));
       if (checksum === this.#settled) return;
       this.#settled = undefined;
       const { changes } = this.#log;

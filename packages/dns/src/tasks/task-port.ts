@@ -40,6 +40,7 @@ export class TaskPort {
   #onListening: ((error: string | undefined) => void) | undefined;
   #reconciling: Promise<void> | undefined;
   #ticker: Timer | undefined;
+  #ignoreDrift: (() => void) | undefined;
   #problem: string | undefined;
   #isListening = false;
   #isStopped = false;
@@ -63,6 +64,7 @@ export class TaskPort {
   async address(): Promise<string | undefined> {
     if (this.#isStopped) return undefined;
     this.#ticker ??= this.#deps.clock.setTicker(RECONCILE_MS, () => void this.#reconcile());
+    this.#ignoreDrift ??= this.#deps.gateway.onDrift(() => void this.#reconcile());
     if (this.#isListening) this.#sendAllocations();
     else await this.#reconcile();
     return this.#isListening ? this.#deps.gateway.address : undefined;
@@ -71,6 +73,7 @@ export class TaskPort {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#ticker?.cancel();
+    this.#ignoreDrift?.();
     await this.#reconciling;
     this.#sendAllocations();
     await this.#link?.release();
@@ -88,7 +91,7 @@ export class TaskPort {
 
   async #open(): Promise<void> {
     const { gateway, clock, logger } = this.#deps;
-    await gateway.prepare();
+    await (this.#isListening ? gateway.repair() : gateway.prepare());
     const settings = await this.#readSettings();
     const link = this.#link ?? (await this.#attach());
     const reply = new Promise<string | undefined>((resolve) => (this.#onListening = resolve));

@@ -1,5 +1,5 @@
 import { Deferred } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
+import { Duty, untilBeatMs } from '@steppe/runtime/internal';
 import { EtcdMembership, type EngineFault, type EtcdMemberStatus } from '@steppe/state';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
@@ -50,6 +50,7 @@ export class LocalMember {
   /** The cluster that a server without a member is about to join. */
   #target: Cluster | undefined;
   #status = NOT_RUNNING;
+  #others: readonly Peer[] = [];
   #foreignIds: readonly string[] = [];
   #foreignWarning: EngineFault | undefined;
 
@@ -179,6 +180,7 @@ export class LocalMember {
 
   /** @returns the time until the next check */
   async #attempt(): Promise<number> {
+    const before = [this.#status, this.#others];
     try {
       await this.#check();
       // A member that has only just been configured does not run yet.
@@ -189,9 +191,10 @@ export class LocalMember {
         code: isSteppeError(error) ? error.code : undefined,
       });
     }
+    if (!isDeepStrictEqual(before, [this.#status, this.#others])) this.#deps.onChange();
     const { needsOperator = false, message = '' } = this.trouble ?? {};
     if (needsOperator && this.#recovery.accept(this.#deps.clock.now())) this.#recovery.reply({ refusal: message });
-    return this.#status.isWorking || needsOperator ? CHECK_MS.later : CHECK_MS.soon;
+    return this.#status.isWorking || needsOperator ? untilBeatMs(this.#deps.clock, CHECK_MS.later) : CHECK_MS.soon;
   }
 
   /** @throws an `Error` that says what is missing */
@@ -202,6 +205,7 @@ export class LocalMember {
     await this.#connectServers();
     if (this.#wasRemoved) await this.#rejoin('its member was removed from the cluster');
     const others = await this.#peers.ask(this.#stateFile.record?.servers ?? {});
+    this.#others = others;
     await this.#repair.checkFiles(others);
     const { record } = this.#stateFile;
     if (record !== undefined && !this.#repair.isReplacing) {

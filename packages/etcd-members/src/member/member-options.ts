@@ -42,6 +42,8 @@ export interface LocalMemberDeps {
   readonly servers: () => readonly KnownServer[];
   /** `undefined` if servers cannot authenticate each other. */
   readonly tls: () => TunnelTls | undefined;
+  /** Called when a check finds a change in the member's log or health, or in the report of another server. */
+  readonly onChange: () => void;
   readonly earlier: EarlierState;
   /** Whether this server is leaving the region. */
   readonly isLeaving: () => boolean;

@@ -95,6 +95,7 @@ export function createMemberState(
       isLeaving: sources.isLeaving,
       holdings: sources.holdings,
       tls: sources.tls,
+      onChange: () => changes.endRest(),
       earlier: {
         exists: () => (hasEarlierState ??= single.exists()),
         copy: async () => {

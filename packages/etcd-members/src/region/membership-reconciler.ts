@@ -15,6 +15,7 @@ import type { LocalMember } from '../member/local-member.js';
 import type { KnownServer } from '../member/known-server.js';
 import {
   hasQuorumWithout,
+  isSettled,
   nextChange,
   type MembershipChange,
   type MembershipRules,
@@ -33,6 +34,8 @@ export interface MembershipReconcilerDeps {
 }
 
 const CHECK_MS = 2_000;
+/** The pause while the membership is settled. Only fragmentation can grow without an event. */
+const REST_MS = 30_000;
 /** Smaller databases are not worth defragmenting. */
 const SMALL_BYTES = 64 * 2 ** 20;
 /** Backoff after a failed change, in milliseconds. */
@@ -51,6 +54,9 @@ export class MembershipReconciler implements StoragePeers {
   readonly #duty: Duty;
   /** Condition of each server, and since when, in monotonic milliseconds. */
   readonly #since = new Map<string, { readonly condition: string; readonly atMs: number }>();
+  /** The members, for as long as nothing has happened since they were found settled. */
+  #settled: readonly EtcdMember[] | undefined;
+  #events = 0;
 
   constructor(deps: MembershipReconcilerDeps) {
     this.#deps = deps;
@@ -60,17 +66,26 @@ export class MembershipReconciler implements StoragePeers {
 
   /** Starts or stops the loop when leadership changes. */
   lead(isLeading: boolean): void {
+    this.endRest();
     if (isLeading) this.#duty.start();
     else void this.#duty.stop();
   }
 
   /** Called when the servers have changed. */
   wake(): void {
+    this.endRest();
     this.#duty.wake();
   }
 
+  /** Called when the members may have changed. Elections and changes of the membership are entries of etcd's log. */
+  endRest(): void {
+    if (this.#settled !== undefined) this.#duty.wake();
+    this.#settled = undefined;
+    this.#events += 1;
+  }
+
   async list(): Promise<readonly StoragePeer[]> {
-    const members = await this.#membership.list();
+    const members = this.#settled ?? (await this.#membership.list());
     return members.map(({ peerUrls, isLearner }) => {
       const serverId = serverIdOf(peerUrls) ?? '';
       const lastSeen = this.#deps.member.seenServers.find(({ id }) => id === serverId);
@@ -79,7 +94,7 @@ export class MembershipReconciler implements StoragePeers {
   }
 
   async remove(serverId: string): Promise<void> {
-    const members = await this.#verifyHealth(await this.#inspectMembers());
+    const members = await this.#verifyHealth(await this.#inspectMembers(await this.#membership.list()));
     const member = members.find((each) => each.serverId === serverId);
     if (member === undefined) return;
     if (!member.isLearner && !hasQuorumWithout(members, member)) {
@@ -102,10 +117,17 @@ export class MembershipReconciler implements StoragePeers {
   }
 
   async #reconcile(): Promise<number> {
+    const events = this.#events;
+    this.#settled = undefined;
     try {
-      const reported = await this.#inspectMembers();
+      const listed = await this.#membership.list();
+      const reported = await this.#inspectMembers(listed);
       const servers = await this.#listServers(reported);
-      if (nextChange(reported, servers, this.#deps.rules()) === undefined) return CHECK_MS;
+      if (nextChange(reported, servers, this.#deps.rules()) === undefined) {
+        if (events !== this.#events || !isSettled(reported, servers)) return CHECK_MS;
+        this.#settled = listed;
+        return REST_MS;
+      }
       const members = await this.#verifyHealth(reported);
       const change = nextChange(members, servers, this.#deps.rules());
       if (change !== undefined) await this.#make(change, members);
@@ -145,7 +167,7 @@ export class MembershipReconciler implements StoragePeers {
 
   async #remove(member: MemberView, members: readonly MemberView[]): Promise<void> {
     await this.#moveLeaderAway(member, members);
-    await this.#membership.remove(member.id);
+    await this.#membership.remove(member.id).finally(() => this.endRest());
   }
 
   /** Transfers etcd's leadership away from a member, so that the region does not have to wait for an election. */
@@ -155,8 +177,8 @@ export class MembershipReconciler implements StoragePeers {
     await this.#membership.moveLeader(this.#deps.member.addressOf(member.serverId ?? ''), successor.id);
   }
 
-  async #inspectMembers(): Promise<readonly MemberView[]> {
-    return Promise.all((await this.#membership.list()).map((member) => this.#inspectMember(member)));
+  #inspectMembers(members: readonly EtcdMember[]): Promise<readonly MemberView[]> {
+    return Promise.all(members.map((member) => this.#inspectMember(member)));
   }
 
   /** A member whose disk hangs still reports its last leader, and handing it the leadership would block all writes. */

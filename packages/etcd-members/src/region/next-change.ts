@@ -119,6 +119,13 @@ export function nextChange(
   return fragmented === undefined ? undefined : { kind: 'defragment', member: fragmented };
 }
 
+/** Whether exactly the living servers are healthy voters, so that no change is waiting for time to pass. */
+export const isSettled = (members: readonly MemberView[], servers: readonly ServerView[]): boolean =>
+  members.every(({ isHealthy, isLearner }) => isHealthy && !isLearner) &&
+  servers.every(({ id, status, runsMember, isBlank }) =>
+    members.some(({ serverId }) => serverId === id) ? status === 'alive' && runsMember && !isBlank : status !== 'alive',
+  );
+
 /** Whether the remaining voters have a quorum without this member. */
 export function hasQuorumWithout(members: readonly MemberView[], member: MemberView): boolean {
   const others = members.filter((other) => other !== member && !other.isLearner);

@@ -1,6 +1,7 @@
 import type { Member } from '@steppe/values/internal';
 import { Secret } from '@steppe/values';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
+import { LoopLag } from '@steppe/runtime/internal';
 import { KeyringFile, noKeyStorage } from '../keyring/key-storage.js';
 import type { KeyOperations } from '../keyring/key-operations.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
@@ -16,7 +17,6 @@ import { FileSnapshotStore } from '../snapshot/file-snapshot-store.js';
 import { NetTransport } from '../transport/net-transport.js';
 import { joinHosts } from './join-hosts.js';
 import type { JoinResult, Membership } from './membership.js';
-import { LoopLag } from './loop-lag.js';
 import type { Resolver } from './resolver.js';
 
 export interface GossipPoolOptions {

@@ -1,10 +1,10 @@
 import type { Clock } from '@steppe/runtime';
+import { LoopLag } from '@steppe/runtime/internal';
 import { joinHostPort, type Member } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import type { Serf } from '../serf/serf.js';
 import type { EventLoss, MemberEvent } from '../serf/serf-event.js';
 import { joinHosts } from './join-hosts.js';
-import { LoopLag } from './loop-lag.js';
 import type { MemberErrors } from './member-errors.js';
 import type { SeedKeeper } from './seed-keeper.js';
 

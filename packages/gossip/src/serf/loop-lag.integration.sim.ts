@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { LoopLag } from '../membership/loop-lag.js';
+import { LoopLag } from '@steppe/runtime/internal';
 import { SerfCluster } from '../simulation/serf-cluster.js';
 
 /** Runs a member whose event loop stalls repeatedly. @returns how often it suspected a live peer */

@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/values';
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
+import { onBeat } from '@steppe/runtime/internal';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress } from '../transport/transport.js';
 import type { LamportTime } from '../wire/serf-message.js';
@@ -75,7 +76,7 @@ export class SnapshotFile {
     // A line appended to a truncated one would be lost.
     this.#mustRewrite = text !== '' && !text.endsWith('\n');
     this.#written = { clock: state.clock, eventClock: state.eventClock, queryClock: state.queryClock };
-    this.#ticker = this.#deps.clock.setTicker(FLUSH_INTERVAL_MS, () => void this.#flush());
+    this.#ticker = onBeat(this.#deps.clock, FLUSH_INTERVAL_MS, () => void this.#flush());
     return state;
   }
 

@@ -1,7 +1,7 @@
 import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
 import { restartLimit, SLOT_LEASE_MS, slotHoldMs, type SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
-import { ListeningTime } from '@steppe/runtime/internal';
+import { ListeningTime, onBeat } from '@steppe/runtime/internal';
 import { ALLOCATIONS, type Leadership, type StateReader, type StateStore } from '@steppe/state';
 import { RESTART_SLOTS, type RestartSlot } from '@steppe/state/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
@@ -55,7 +55,7 @@ export class RestartSlots implements Startable {
   async start(): Promise<void> {
     const { clock, leadership } = this.#deps;
     this.#time.tick();
-    this.#ticker = clock.setTicker(CHECK_MS, () => this.#check());
+    this.#ticker = onBeat(clock, CHECK_MS, () => this.#check());
     this.#unlisten = leadership.onDidChange(() => {
       this.#renewals.clear();
       this.#queues.clear();

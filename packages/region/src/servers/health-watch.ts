@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { abortable, Duty } from '@steppe/runtime/internal';
+import { abortable, Duty, untilBeatMs } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { REGION_METRICS } from '../metrics.js';
@@ -53,7 +53,7 @@ export class HealthWatch implements Startable, MetricSource {
   constructor(options: HealthWatchOptions, deps: HealthWatchDeps) {
     this.#options = options;
     this.#deps = deps;
-    const round = (signal: AbortSignal): Promise<void> => this.#watch(signal);
+    const round = (signal: AbortSignal): Promise<number> => this.#watch(signal);
     this.#duty = new Duty(
       {
         task: 'list servers',
@@ -93,13 +93,15 @@ export class HealthWatch implements Startable, MetricSource {
     this.#records = new Map();
   }
 
-  async #watch(signal: AbortSignal): Promise<void> {
+  /** @returns the time until the next poll */
+  async #watch(signal: AbortSignal): Promise<number> {
     const poll = this.#poll(signal);
     this.#latest ??= poll;
     const health = await abortable(poll, signal);
     signal.throwIfAborted();
     this.#latest = poll;
     this.#last = health;
+    return untilBeatMs(this.#deps.clock, INTERVAL_MS);
   }
 
   async #poll(signal: AbortSignal): Promise<RegionHealth> {

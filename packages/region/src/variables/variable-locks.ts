@@ -1,6 +1,6 @@
 import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetadata } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import { ListeningTime } from '@steppe/runtime/internal';
+import { ListeningTime, onBeat } from '@steppe/runtime/internal';
 import { variableKey, VARIABLES, type Leadership, type StateStore, type VariableRow } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { regionError } from '../errors.js';
@@ -59,7 +59,7 @@ export class VariableLocks implements Startable {
   async start(): Promise<void> {
     const { clock, leadership } = this.#deps;
     this.#time.tick();
-    this.#ticker = clock.setTicker(CHECK_MS, () => this.#check());
+    this.#ticker = onBeat(clock, CHECK_MS, () => this.#check());
     this.#unlisten = leadership.onDidChange(() => this.#renewals.clear());
   }
 

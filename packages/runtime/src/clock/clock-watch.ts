@@ -1,3 +1,4 @@
+import { onBeat } from './beat.js';
 import type { Clock, Timer } from './clock.js';
 
 /** Smaller differences are ordinary skew, and are waited out. */
@@ -12,7 +13,7 @@ export const isAhead = (eventMs: number, nowMs: number): boolean => eventMs - no
 /** Calls back within a second of each jump of the wall clock, which timers do not notice. */
 export function onClockJump(clock: Clock, callback: () => void): Timer {
   const watch = new ClockWatch(clock);
-  return clock.setTicker(POLL_MS, () => {
+  return onBeat(clock, POLL_MS, () => {
     if (watch.takeJumpMs() !== 0) callback();
   });
 }

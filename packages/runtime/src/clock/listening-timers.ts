@@ -1,3 +1,4 @@
+import { onBeat } from './beat.js';
 import type { Clock, Timer } from './clock.js';
 import { ListeningTime } from './listening-time.js';
 
@@ -35,7 +36,7 @@ export class ListeningTimers {
     if (this.#ticker === undefined) {
       // The time without ticks was not a stall.
       this.#time.tick();
-      this.#ticker = this.#clock.setTicker(TICK_MS, () => this.#tick());
+      this.#ticker = onBeat(this.#clock, TICK_MS, () => this.#tick());
     }
     const dueMs = this.#time.now() + ms;
     let { stalledMs } = this.#time;

@@ -28,10 +28,10 @@ const IN_FLIGHT = { bytes: 64 * 1_024, perMs: 32 };
 /** One call on its own stream. It times out only when no data moves. */
 export class GrpcCall {
   readonly #stream: ClientHttp2Stream;
-  readonly #options: GrpcCallOptions;
   readonly #clock: Clock;
   readonly #handlers: GrpcCallHandlers;
   readonly #reader: FrameReader;
+  #idleTimeoutMs: number;
   #idleTimer: Timer | undefined;
   #isOver = false;
 
@@ -41,7 +41,7 @@ export class GrpcCall {
     { clock, handlers }: { readonly clock: Clock; readonly handlers: GrpcCallHandlers },
   ) {
     this.#stream = stream;
-    this.#options = options;
+    this.#idleTimeoutMs = options.idleTimeoutMs;
     this.#reader = new FrameReader(options.maxMessageBytes);
     this.#clock = clock;
     this.#handlers = handlers;
@@ -66,6 +66,12 @@ export class GrpcCall {
     if (isLast) this.#stream.end();
   }
 
+  /** Replaces the idle timeout, and starts it anew. */
+  setIdleTimeout(ms: number): void {
+    this.#idleTimeoutMs = ms;
+    this.#restartIdleTimer();
+  }
+
   /** Ends the call without calling the handlers. */
   cancel(): void {
     if (this.#isOver) return;
@@ -81,7 +87,7 @@ export class GrpcCall {
   #restartIdleTimer(extraMs = 0): void {
     if (this.#isOver) return;
     this.#idleTimer?.cancel();
-    const { idleTimeoutMs } = this.#options;
+    const idleTimeoutMs = this.#idleTimeoutMs;
     this.#idleTimer = this.#clock.setTimer(idleTimeoutMs + extraMs, () =>
       this.#finish(new GrpcError(GrpcStatus.deadlineExceeded, `no progress for ${Math.round(idleTimeoutMs)} ms`)),
     );

@@ -1,5 +1,5 @@
 import { Backoff, type Clock, type Logger, type Metrics, type Phase, type Startable } from '@steppe/runtime';
-import { abortable, WakeableSleep } from '@steppe/runtime/internal';
+import { abortable, EARLY_MS, untilBeatMs, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import { NEWEST_FORMAT } from '../engine/etcd/etcd-format.js';
@@ -213,10 +213,10 @@ export class EtcdLeadership implements Leadership, Startable {
     for (let renewAt = clock.monotonic(); !this.#stopping.signal.aborted; ) {
       const lease = this.#lease.current;
       if (lease === undefined) return;
-      if (clock.monotonic() >= renewAt) {
+      if (clock.monotonic() >= renewAt - EARLY_MS) {
         await this.#lease.renew(lease);
         this.#backoff.reset();
-        renewAt = clock.monotonic() + lease.ttlMs / 4;
+        renewAt = clock.monotonic() + untilBeatMs(clock, lease.ttlMs / 4);
         void this.#failBack();
       }
       if (!this.#cluster.isFollowed) {

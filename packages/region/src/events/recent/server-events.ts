@@ -1,5 +1,6 @@
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
+import { onBeat } from '@steppe/runtime/internal';
 import type { Leadership } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { RECENT_EVENT_LIST, SERVER_MESSAGES, type RecentEvent } from './recent-event.js';
@@ -60,7 +61,7 @@ export class ServerEvents implements Startable {
   async start(): Promise<void> {
     const { clock, servers } = this.#deps;
     this.#observe();
-    this.#ticker = clock.setTicker(POLL_MS, () => {
+    this.#ticker = onBeat(clock, POLL_MS, () => {
       this.#observe();
       for (const { address, status, isSelf } of servers()) if (status === 'alive' && !isSelf) void this.#copy(address);
     });

@@ -1,5 +1,5 @@
 import { Backoff, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
+import { Duty, untilBeatMs } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { FIRST_INDEX, mutationBytes, type Commit, type Mutation, type StateImage } from '../../change/commit.js';
 import { stateError } from '../../errors.js';
@@ -132,8 +132,8 @@ export class EtcdEngine implements StateEngine {
   async open(sink: EngineSink): Promise<void> {
     this.#sink = sink;
     this.#isReading = true;
-    const every = { intervalMs: POLL_MS, delayMs: POLL_MS };
-    const polling = new Duty({ ...every, task: 'check for missed commits', round: () => this.#poll() }, this.#deps);
+    const round = (): Promise<number> => this.#poll().then(() => untilBeatMs(this.#deps.clock, POLL_MS));
+    const polling = new Duty({ task: 'check for missed commits', delayMs: POLL_MS, round }, this.#deps);
     polling.start();
     this.#stopPolling = () => void polling.stop();
     this.#housekeeping.start();

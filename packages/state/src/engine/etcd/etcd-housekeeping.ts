@@ -81,6 +81,8 @@ export class EtcdHousekeeping {
   /** Revisions and when they were current, oldest first, in monotonic milliseconds. */
   #revisions: readonly { readonly revision: number; readonly atMs: number }[] = [];
   #compacted = 0;
+  /** The revision of the last search for orphans. */
+  #swept: number | undefined;
   /** Value of `#compacted` at the last defragmentation. */
   #defragmented = 0;
   #fault: EngineFault | undefined;
@@ -156,13 +158,13 @@ export class EtcdHousekeeping {
     const { client, keys, logger, isLeader, hasLeader } = this.#deps;
     try {
       const status = await this.#callIfPermitted('Status', client.ask(STATUS, {}));
-      const { alarms = [] } = (await this.#callIfPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
+      const alarms = await this.#fetchAlarms(status);
       if (status !== undefined) this.#measure(status);
       this.#assess(status, alarms);
       this.#note(status ?? (await client.range({ key: keys.format })));
       if (this.#historyMs === 0) return;
       const full = alarms.filter(({ alarm }) => alarm === ALARM_NO_SPACE);
-      if (isLeader()) await this.#deps.deleteOrphans();
+      if (isLeader()) await this.#deleteOrphans();
       // While etcd is full, no server can become the leader.
       if (isLeader() || (full.length > 0 && !hasLeader())) await this.#compact(status);
       const isOurs = isLeader() || !hasLeader();
@@ -173,6 +175,19 @@ export class EtcdHousekeeping {
     } catch (error) {
       logger.debug('etcd maintenance failed', { error: errorMessage(error) });
     }
+  }
+
+  /** Asking for alarms makes every member write to its disk, and the status tells whether there are any. */
+  async #fetchAlarms(status: StatusResponse | undefined): Promise<readonly AlarmMember[]> {
+    if (status?.errors.length === 0) return [];
+    return (await this.#callIfPermitted('Alarm', this.#deps.client.ask(ALARM, { action: ALARM_GET })))?.alarms ?? [];
+  }
+
+  async #deleteOrphans(): Promise<void> {
+    const revision = this.#revisions.at(-1)?.revision;
+    if (revision === this.#swept) return;
+    await this.#deps.deleteOrphans();
+    this.#swept = revision;
   }
 
   /** Some etcd releases require the role `root` for maintenance calls. @returns `undefined` if permission is denied */
@@ -209,8 +224,9 @@ export class EtcdHousekeeping {
     // A follower may still need changes since the last check without having placed a hold yet.
     const keptMs = this.#isLow(status) ? Math.min(this.#checkMs, this.#historyMs) : this.#historyMs;
     const old = this.#revisions.findLast(({ atMs }) => atMs <= clock.monotonic() - keptMs);
+    if (old === undefined || old.revision - 1 <= this.#compacted) return;
     // Watches start one revision before the first that they need.
-    const revision = Math.min(old?.revision ?? 0, await fetchHeldRevision(this.#deps)) - 1;
+    const revision = Math.min(old.revision, await fetchHeldRevision(this.#deps)) - 1;
     if (revision <= this.#compacted) return;
     try {
       await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, idleTimeoutMs: WORK_MS });

@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { onBeat } from '@steppe/runtime/internal';
 import type { GrpcCall, GrpcConnection } from '@steppe/runtime/grpc/internal';
 import { WATCH } from './etcd-calls.js';
 import type { WatchCreateRequest, WatchResponse } from './wire/etcd-messages.js';
@@ -44,7 +45,7 @@ export class EtcdWatch {
 
   constructor(request: Partial<WatchCreateRequest>, deps: EtcdWatchDeps) {
     this.#deps = deps;
-    const ticker = deps.clock.setTicker(PROGRESS_MS, () => {
+    const ticker = onBeat(deps.clock, PROGRESS_MS, () => {
       this.#reached = { earlier: this.#reached.later, later: deps.reached?.() ?? 0 };
       this.#call?.send(WATCH.request.encode({ progress: {} }));
     });

@@ -245,6 +245,8 @@ export interface StatusResponse {
   leader: bigint;
   /** Index of the newest entry in the member's log. */
   raftIndex: number;
+  /** The alarms of the cluster, and the lack of a leader. */
+  errors: readonly string[];
   /** Bytes of the file that are in use. */
   dbSizeInUse: number;
 }
@@ -254,6 +256,7 @@ export const StatusResponse = new MessageCodec<StatusResponse>({
   dbSize: int(3),
   leader: int64(4),
   raftIndex: int(5),
+  errors: { ...text(8), repeated: true },
   dbSizeInUse: int(9),
 });
 
