@@ -1,5 +1,5 @@
 // Measures what every process of an idle machine, and of three idle servers, uses, beside the last release and Nomad.
-import { bundlePath, CLUSTER_KEY, type AgentOptions, type Cluster } from '@steppe/test/kit';
+import { CLUSTER_KEY, type AgentOptions, type Cluster } from '@steppe/test/kit';
 import { ownLoopbackHost } from '@steppe/testing';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { prepareBaseline } from './baseline-build.js';
@@ -84,7 +84,7 @@ async function measure({ servers, restMs }: Setup, subjects: readonly Subject[])
 function createRegion({ product, checkout }: Subject, servers: number): Cluster {
   const cluster = createComparedCluster(product, { isSecure: true });
   const program = (app: 'server' | 'worker'): AgentOptions =>
-    product === 'Steppe' ? { app, executable: bundlePath(app, checkout) } : {};
+    product === 'Steppe' ? { app, ...(checkout && { executable: `${checkout}/apps/${app}/dist/bundle/main.mjs` }) } : {};
   const hosts = Array.from({ length: servers }, () => ownLoopbackHost());
   const config = `${TELEMETRY}
     server {

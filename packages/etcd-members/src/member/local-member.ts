@@ -266,7 +266,7 @@ export class LocalMember {
     await this.#repair.checkSplit(others);
     await this.#approve(program, others);
     const command = { ...program, args: etcdArguments(this.serverId, record, this.#options) };
-    await this.#supervisor.run(command).catch((error: unknown) => {
+    await this.#supervisor.run(command, this.#status).catch((error: unknown) => {
       // The supervisor refuses a binary that was replaced after the check.
       this.#program = undefined;
       throw error;

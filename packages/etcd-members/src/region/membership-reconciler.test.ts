@@ -26,7 +26,8 @@ async function lead(statusOfThird: KnownServer['status'] = 'alive') {
     logger: silentLogger,
     metrics: noMetrics,
     member: member as unknown as LocalMember,
-    servers: () => ids.map((id) => ({ id, name: id, status: id === 'c' ? statusOfThird : 'alive', supervisorAddress: '' })),
+    servers: () =>
+      ids.map((id) => ({ id, name: id, status: id === 'c' ? statusOfThird : 'alive', supervisorAddress: '' })),
     rules: () => ({ cleanupDeadServers: true, minQuorum: 0, stabilizationMs: 0 }),
   });
   reconciler.lead(true);

@@ -51,6 +51,8 @@ export class SupervisorClient {
   #supervisor: JsonCalls | undefined;
   #connecting: Promise<JsonCalls> | undefined;
   #settings: TunnelSettings | undefined;
+  /** The command that this supervisor has accepted, until etcd exits. */
+  #command: EtcdCommand | undefined;
   #isOutdated = false;
 
   constructor(directory: string, options: SupervisorClientOptions, deps: SupervisorClientDeps) {
@@ -75,8 +77,10 @@ export class SupervisorClient {
     this.#settings = settings;
   }
 
-  /** Runs etcd with these arguments, and keeps it running. */
-  async run(command: EtcdCommand): Promise<void> {
+  /** Runs etcd with these arguments, and keeps it running. An etcd that `isWorking` needs no reminder. */
+  async run(command: EtcdCommand, { isWorking = false } = {}): Promise<void> {
+    if (isWorking && isDeepStrictEqual(command, this.#command)) return;
+    this.#command = undefined;
     // An outdated supervisor is replaced only now: its etcd must keep running until a binary has been approved.
     if (this.#isOutdated) {
       const settings = this.#settings;
@@ -84,9 +88,11 @@ export class SupervisorClient {
       if (settings !== undefined) await this.update(settings);
     }
     await (await this.#ensureConnected()).call('run', command, { timeoutMs: CHANGE_MS });
+    this.#command = command;
   }
 
   async halt(): Promise<void> {
+    this.#command = undefined;
     await (await this.#ensureConnected()).call('halt', undefined, { timeoutMs: CHANGE_MS });
   }
 
@@ -117,6 +123,7 @@ export class SupervisorClient {
 
   async #connect(): Promise<JsonCalls> {
     this.#settings = undefined;
+    this.#command = undefined;
     makePrivateFolder(this.#directory);
     let problem = '';
     for (let launches = 0; launches <= MAX_LAUNCHES; launches += 1) {
@@ -146,8 +153,10 @@ export class SupervisorClient {
     if (name === 'line') {
       logEtcdLine(body as string, this.#etcdLogger);
       this.#deps.onLine(body as string);
-    } else if (name === 'ended') this.#deps.onExit(body as EtcdExit);
-    else {
+    } else if (name === 'ended') {
+      this.#command = undefined;
+      this.#deps.onExit(body as EtcdExit);
+    } else {
       const { message, fields, isDebug = false } = body as SupervisorWarning;
       this.#tunnelLogger[isDebug ? 'debug' : 'warn'](message, fields);
     }

@@ -107,6 +107,12 @@ export class EtcdClient {
     this.#deps = deps;
   }
 
+  /** Whether the only member is on this machine. There is then none to fail over to, and its socket closes with it. */
+  get isAlone(): boolean {
+    const addresses = this.#addresses;
+    return this.#options.prefersFirst === true && addresses.length === 1 && addresses[0]?.startsWith('unix:') === true;
+  }
+
   range(request: Partial<RangeRequest>, options?: CallOptions): Promise<RangeResponse> {
     return this.#retry(RANGE, request, options).then(({ reply }) => reply);
   }
@@ -172,6 +178,7 @@ export class EtcdClient {
     const watch = new EtcdWatch(request, {
       clock: this.#deps.clock,
       reached: this.#deps.reached,
+      isAlone: () => this.isAlone,
       connect: async () => {
         const connection = await this.#connect(address, this.#attemptMs);
         return { connection, headers: await this.#buildHeaders(connection, this.#attemptMs) };

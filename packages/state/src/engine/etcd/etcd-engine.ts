@@ -44,6 +44,8 @@ const OPEN_TIMEOUT_MS = 2_000;
 const READ_RETRY = { baseMs: 500, maxMs: 5_000 };
 /** Interval of the check for commits that this server has missed, in milliseconds. */
 const POLL_MS = 1_000;
+/** The same for a leader with the only member. It misses no commit, and only keeps its watch ahead of compaction. */
+const LONE_POLL_MS = 10_000;
 /** Maximum number of retries of a replacement after a write conflict. */
 const MAX_CONFLICTS = 3;
 
@@ -75,6 +77,7 @@ export class EtcdEngine implements StateEngine {
   #isReading = false;
   /** When this server last knew that it had all of the leader's writes, in monotonic milliseconds. */
   #contactAt: number;
+  #polledAt = Number.NEGATIVE_INFINITY;
   #stopPolling: () => void = () => undefined;
 
   constructor(deps: EtcdEngineDeps) {
@@ -275,8 +278,12 @@ export class EtcdEngine implements StateEngine {
   /** Checks for missed commits. Never rejects. */
   async #poll(): Promise<void> {
     if (!this.#isLoaded) return;
-    const { clock, hasLeader, logger } = this.#deps;
+    const { client, clock, hasLeader, logger } = this.#deps;
     const askedAt = clock.monotonic();
+    if (this.isWritable && client.isAlone && askedAt - this.#polledAt < LONE_POLL_MS) {
+      this.#contactAt = askedAt;
+      return;
+    }
     try {
       const target = await this.#fetchNewestRevision();
       const { revision } = this.#header;
@@ -285,6 +292,7 @@ export class EtcdEngine implements StateEngine {
         await this.#compactionGuard.holdDuring(missing, () => this.#revisionWaiter.until(() => this.#has(target)));
       }
       this.#follower.didReach(revision);
+      this.#polledAt = askedAt;
       if (hasLeader()) this.#contactAt = askedAt;
       void this.#failBack();
     } catch (error) {

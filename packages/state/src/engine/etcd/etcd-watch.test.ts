@@ -22,3 +22,18 @@ test.each([
   expect(handlers.onEnd).toHaveBeenCalledTimes(ends);
   watch.stop();
 });
+
+test('a watch asks for progress only while there is another member to move to', async () => {
+  const clock = new SimClock();
+  let isAlone = true;
+  const call = { send: jest.fn(), setIdleTimeout: jest.fn(), cancel: () => undefined };
+  const connect = async () => ({ connection: { call: () => call } as unknown as GrpcConnection, headers: {} });
+  const handlers = { onResponse: () => undefined, onEnd: () => undefined };
+  const watch = new EtcdWatch({}, { clock, connect, handlers, isAlone: () => isAlone });
+  await clock.advance(60_000);
+  expect(call.send).toHaveBeenCalledTimes(1);
+  isAlone = false;
+  await clock.advance(60_000);
+  expect([call.send.mock.calls.length, call.setIdleTimeout.mock.calls.length]).toEqual([61, 60]);
+  watch.stop();
+});

@@ -5,7 +5,7 @@ import { WATCH } from './etcd-calls.js';
 import type { WatchCreateRequest, WatchResponse } from './wire/etcd-messages.js';
 
 export interface WatchHandlers {
-  /** Called at least every second, without events if there are none. */
+  /** Called at least every second, without events if there are none, unless the member is alone. */
   onResponse(response: WatchResponse): void;
   /** Called when the watch ends without having been stopped. */
   onEnd(error: unknown): void;
@@ -20,6 +20,8 @@ export interface EtcdWatchDeps {
   readonly handlers: WatchHandlers;
   /** A revision that the cluster is known to have reached. */
   readonly reached?: (() => number) | undefined;
+  /** Whether there is no other member to move to, so that signs of life are of no use. */
+  readonly isAlone?: () => boolean;
 }
 
 /** How often a member is asked for progress, in milliseconds. */
@@ -47,7 +49,8 @@ export class EtcdWatch {
     this.#deps = deps;
     const ticker = onBeat(deps.clock, PROGRESS_MS, () => {
       this.#reached = { earlier: this.#reached.later, later: deps.reached?.() ?? 0 };
-      this.#call?.send(WATCH.request.encode({ progress: {} }));
+      if (deps.isAlone?.() === true) this.#call?.setIdleTimeout(IDLE_TIMEOUT_MS);
+      else this.#call?.send(WATCH.request.encode({ progress: {} }));
     });
     this.#stopPolling = () => ticker.cancel();
     this.#startRevision = request.startRevision ?? 0;
