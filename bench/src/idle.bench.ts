@@ -16,8 +16,8 @@ interface Setup {
 }
 
 const SETUPS: readonly Setup[] = [
-  { name: 'one machine', servers: 1, restMs: 80_000 },
-  { name: 'three servers', servers: 3, restMs: 40_000 },
+  { name: 'one machine', servers: 1, restMs: 70_000 },
+  { name: 'three servers', servers: 3, restMs: 30_000 },
 ];
 const MEASURE_MS = 30_000;
 const TELEMETRY = 'telemetry { prometheus_metrics = true publish_node_metrics = true }';
@@ -84,7 +84,9 @@ async function measure({ servers, restMs }: Setup, subjects: readonly Subject[])
 function createRegion({ product, checkout }: Subject, servers: number): Cluster {
   const cluster = createComparedCluster(product, { isSecure: true });
   const program = (app: 'server' | 'worker'): AgentOptions =>
-    product === 'Steppe' ? { app, ...(checkout && { executable: `${checkout}/apps/${app}/dist/bundle/main.mjs` }) } : {};
+    product === 'Steppe'
+      ? { app, ...(checkout && { executable: `${checkout}/apps/${app}/dist/bundle/main.mjs` }) }
+      : {};
   const hosts = Array.from({ length: servers }, () => ownLoopbackHost());
   const config = `${TELEMETRY}
     server {
