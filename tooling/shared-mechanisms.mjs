@@ -52,7 +52,7 @@ const BANS = {
   },
   duty: {
     [`Duty or DutyService of ${RUNTIME}, which own the stop, overlap, retries and fault report of background work`]: [
-      `${call('setTicker')} > ArrowFunctionExpression > UnaryExpression[operator="void"] > CallExpression[callee.object.type="ThisExpression"]`,
+      `:matches(${call('setTicker')}, CallExpression[callee.name="onBeat"]) > ArrowFunctionExpression > UnaryExpression[operator="void"] > CallExpression[callee.object.type="ThisExpression"]`,
       'ClassDeclaration[implements.0.expression.name="Startable"] WhileStatement[test.argument.property.name=/^(aborted|isStop)/]',
     ],
   },
