@@ -8,8 +8,8 @@ export interface SystemUpdateStep {
   readonly limit: number;
   /** Whether the next ones are canaries, or have to wait until these are promoted. */
   readonly isCanarying: boolean;
-  /** The canaries that a paused deployment lacks. Only the replacements of failed ones become such. */
-  readonly pausedCanaries?: number;
+  /** The canaries that the group lacks beyond `limit`, as during a pause. Only the replacements of failed ones become such. */
+  readonly heldCanaries?: number;
   /** The group's part of the deployment after the plan; `undefined` if it has none. */
   readonly progress: GroupDeployment | undefined;
 }
@@ -27,8 +27,8 @@ export function systemUpdateStep(work: GroupWork, { inPlace, destructive }: Vers
   const limit = updateLimit(strategy, current, allocations, inPlace);
   if (progress === undefined || !isCanarying(progress)) return { limit, isCanarying: false, progress };
   const lacking = progress.desiredCanaries - liveCanaries(progress, allocations);
-  const pausedCanaries = current?.status === 'paused' ? lacking : 0;
-  return { limit: Math.max(0, Math.min(limit, lacking)), isCanarying: true, pausedCanaries, progress };
+  const allowed = Math.max(0, Math.min(limit, lacking));
+  return { limit: allowed, isCanarying: true, heldCanaries: lacking - allowed, progress };
 }
 
 function liveCanaries({ placedCanaries }: GroupDeployment, allocations: readonly Allocation[]): number {

@@ -129,10 +129,11 @@ export class SystemAttempt {
     books.endDeployments(cancellations(job, deployments));
     if (job === undefined) return;
     for (const { group } of groups) if (unplaceableReason(job, group) !== undefined) this.#unsupported.add(group.name);
-    const lacking = new Map(groups.map((each) => [each.group, this.#update(each, job) || (each.pausedCanaries ?? 0)]));
+    const lacking = new Map(groups.map((each) => [each.group, this.#update(each, job)]));
+    const held = new Map(groups.map(({ group, heldCanaries }) => [group, heldCanaries]));
     for (const each of wanted) {
       const left = lacking.get(each.group) ?? 0;
-      const isCanary = left > 0 && this.#isCanary(each.previous);
+      const isCanary = left + (held.get(each.group) ?? 0) > 0 && this.#isCanary(each.previous);
       const isPlaced = this.#place(each, each.version?.job ?? job, isCanary);
       // A failed canary that cannot be replaced yet must keep its deployment from succeeding.
       const isAwaited = each.previous?.clientStatus === 'failed' && this.#isCanary(each.previous);
