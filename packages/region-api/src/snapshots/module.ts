@@ -2,6 +2,7 @@ import { StatsSection } from '@steppe/agent-core/di';
 import { serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { StateBackups } from '@steppe/region';
+import { regionIdentity } from '@steppe/region/internal';
 import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -24,7 +25,7 @@ export const snapshotsModule = new ContainerModule(({ bind }) => {
       const directory = serverDir(config);
       return new StateBackups(
         { folder: join(directory ?? '', 'backups'), keep, intervalMs: directory === undefined ? 0 : intervalMs },
-        { state, leadership, clock, logger },
+        { state, leadership, clock, logger, regionId: () => regionIdentity(state.snapshot())?.id },
       );
     },
   );

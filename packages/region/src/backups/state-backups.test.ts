@@ -29,11 +29,11 @@ afterEach(async () => {
   await store.stop();
 });
 
-const create = (options: { intervalMs: number; keep: number }) => {
+const create = (options: { intervalMs: number; keep: number }, regionId = (): string | undefined => undefined) => {
   const server = { serverId: 's', rpcAddress: () => '', bootstrapExpect: 1 };
   return new StateBackups(
     { folder: directory, ...options },
-    { state: store, leadership: new SingleServerLeadership(server, { logger }), clock, logger },
+    { state: store, leadership: new SingleServerLeadership(server, { logger }), regionId, clock, logger },
   );
 };
 const write = (name: string) =>
@@ -141,4 +141,20 @@ test('snapshots from a clock that was ahead do not displace newer ones', async (
     expect(readFileSync(older, 'utf8')).toBe('day 2');
     expect(await inspectState(createReadStream(newest))).toMatchObject({ index: store.index });
   });
+});
+
+test('keeps the last snapshot of a region whose database was lost', async () => {
+  let regionId = 'lost';
+  backups = create({ intervalMs: HOUR, keep: 1 }, () => regionId);
+  const { index } = await write('one');
+  await backups.start();
+  await due(1);
+  const [first] = files();
+  regionId = 'new';
+  await write('two');
+  await eventually(async () => {
+    await clock.advance(HOUR);
+    expect(files()).not.toContain(first);
+  });
+  expect(await inspectState(createReadStream(`${directory}-by-region/lost.snap`))).toMatchObject({ index });
 });

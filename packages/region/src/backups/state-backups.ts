@@ -3,7 +3,7 @@ import { Duty, isAhead, makeDirectoryDurably, renameDurably, replaceFile } from 
 import { saveState, type Leadership, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
-import { readdir, rm, stat } from 'node:fs/promises';
+import { link, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { REGION_METRICS } from '../metrics.js';
 
@@ -19,6 +19,8 @@ export interface StateBackupsOptions {
 export interface StateBackupsDeps {
   readonly state: StateStore;
   readonly leadership: Leadership;
+  /** The id of the region that the state belongs to, if it has one yet. */
+  readonly regionId?: () => string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -122,6 +124,7 @@ export class StateBackups implements Startable, MetricSource {
     const { state, leadership, clock, logger } = this.#deps;
     const { folder, keep } = this.#options;
     const snapshot = state.snapshot();
+    const regionId = this.#deps.regionId?.();
     if (snapshot.index === this.#index) return;
     await makeDirectoryDurably(folder, 0o700);
     // Each crash during a backup leaves one, as large as the state.
@@ -136,7 +139,25 @@ export class StateBackups implements Startable, MetricSource {
     this.#index = snapshot.index;
     this.#hasSnapshot = true;
     logger.debug('saved a snapshot of the state', { file, index: snapshot.index });
+    if (regionId !== undefined) await this.#keepForRegion(file, regionId);
     for (const old of (await this.#list(EXTENSION)).slice(0, -keep)) await rm(join(folder, old), { force: true });
+  }
+
+  /** After a loss of the database, the snapshots of the new, empty region must not displace the last one of the old. */
+  async #keepForRegion(file: string, regionId: string): Promise<void> {
+    const folder = `${this.#options.folder}-by-region`;
+    const temporary = join(folder, UNFINISHED);
+    try {
+      await makeDirectoryDurably(folder, 0o700);
+      await rm(temporary, { force: true });
+      await link(file, temporary);
+      await renameDurably(temporary, join(folder, `${encodeURIComponent(regionId)}${EXTENSION}`));
+    } catch (error) {
+      this.#deps.logger.warn('failed to link the newest snapshot of the region', {
+        folder,
+        error: errorMessage(error),
+      });
+    }
   }
 
   /** Names must sort by age. Snapshots that are dated in the future would otherwise displace every new one. */
