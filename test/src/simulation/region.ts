@@ -69,7 +69,7 @@ export class Region implements Network {
   readonly #random: SeededRandom;
   readonly #termRandom: SeededRandom;
   readonly #inThread: (typeof IN_THREAD)[number];
-  /** By the ids of evaluations, until their plan is submitted. */
+  /** By the ids of new allocations. */
   readonly #sights = new Map<string, Sight>();
   readonly #observer: RegionObserver | undefined;
   /** Ends the calls in flight. */
@@ -212,15 +212,14 @@ export class Region implements Network {
       warn: (...line) => this.#observe(() => this.#observer?.didLog('warn', ...line)),
       error: (...line) => this.#observe(() => this.#observer?.didLog('error', ...line)),
     };
-    this.#sights.clear();
     return new Server(image, {
       time: this.time,
       random: this.#random,
       termRandom: this.#termRandom,
       logger,
       inThread: this.#inThread,
-      didSee: (evalId, sight) => {
-        this.#sights.set(evalId, sight);
+      didSee: (sight) => {
+        for (const { id } of sight.added) this.#sights.set(id, sight);
         this.#observe(() => this.#observer?.didSee(sight));
       },
       tracksRejections: this.tracksRejections,
@@ -256,17 +255,17 @@ export class Region implements Network {
     const stateAt = (index: number): StateSnapshot => this.#states.find((each) => each.index <= index) ?? this.state;
     return watchedBackend(backend, {
       willSubmit: (plan, isRepeated) => {
+        const added = Object.values(plan.nodeAllocation)
+          .flat()
+          .find(({ createIndex }) => createIndex === 0);
         // A further attempt rests on the newest state, but still names the first one.
         const { index = isRepeated ? this.state.index : plan.snapshotIndex, unwritten = [] } =
-          this.#sights.get(plan.evalId) ?? {};
-        this.#sights.delete(plan.evalId);
+          this.#sights.get(added?.id ?? '') ?? {};
         this.#observe(() => this.#observer?.didPlan(plan, stateAt(index), unwritten));
         return this.mishaps.delete('delay-plan') ? sleep(clock, DELAY_MS) : undefined;
       },
-      didProcess: (processing) => {
-        this.#sights.delete(processing.evaluation.id);
-        this.#observe(() => this.#observer?.didProcess(processing, stateAt(processing.evaluation.snapshotIndex)));
-      },
+      didProcess: (processing) =>
+        this.#observe(() => this.#observer?.didProcess(processing, stateAt(processing.evaluation.snapshotIndex))),
     });
   }
 

@@ -43,7 +43,7 @@ interface ServerDeps {
   readonly logger: Logger;
   /** Which evaluations run in the scheduler thread. */
   readonly inThread: 'none' | 'all' | 'large' | 'some';
-  readonly didSee: (evalId: string, sight: Sight) => void;
+  readonly didSee: (sight: Sight) => void;
   readonly tracksRejections: boolean;
   readonly commit: CommitModel;
   /** Stands between the workers and the leader. */

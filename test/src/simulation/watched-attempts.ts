@@ -7,12 +7,14 @@ export interface Sight {
   readonly index: number;
   readonly unwritten: readonly Allocation[];
   readonly isHindered: boolean;
+  /** The new allocations of the attempt. Two deliveries of an evaluation can overlap, so only these identify its plan. */
+  readonly added: readonly Allocation[];
 }
 
 export class WatchedAttempts extends UnwrittenPlans {
-  readonly #didSee: (evalId: string, sight: Sight) => void;
+  readonly #didSee: (sight: Sight) => void;
 
-  constructor(didSee: (evalId: string, sight: Sight) => void) {
+  constructor(didSee: (sight: Sight) => void) {
     super();
     this.#didSee = didSee;
   }
@@ -23,7 +25,7 @@ export class WatchedAttempts extends UnwrittenPlans {
       make: (state, byNode) => {
         const attempt = request.make(state, byNode);
         const unwritten = [...byNode.values()].flat();
-        this.#didSee(request.evaluation.id, { index: state.index, unwritten, isHindered: attempt.isHindered });
+        this.#didSee({ index: state.index, unwritten, isHindered: attempt.isHindered, added: attempt.added });
         return attempt;
       },
     });

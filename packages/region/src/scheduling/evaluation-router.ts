@@ -20,7 +20,6 @@ export interface EvaluationRouterDeps extends SchedulerDeps {
   readonly isQuick?: typeof isQuickSearch;
 }
 
-const SLICE_MS = 10;
 /** A busy server reads the thread's answers only now and then. A longer queue would delay urgent evaluations. */
 const MAX_QUEUED_IN_THREAD = 8;
 
@@ -38,7 +37,7 @@ export class EvaluationRouter {
 
   constructor(deps: EvaluationRouterDeps) {
     this.#deps = { unwrittenPlans: new UnwrittenPlans(), ...deps };
-    this.#turns = new TimeSlicer(deps.clock, SLICE_MS);
+    this.#turns = new TimeSlicer(deps.clock);
     this.#hasRules = (deps.rules ?? []).length > 0;
   }
 

@@ -50,7 +50,7 @@ function setUp(dequeueHere: WorkerRequestHandler['dequeue'] = async () => undefi
   };
   const stopping = new AbortController();
   const dequeue = () => link.dequeue(['service'], { timeoutMs: 500, longPollMs: 20_000, signal: stopping.signal });
-  return { asked, clock, dequeue, lead, listeners, stopping };
+  return { asked, clock, dequeue, lead, link, listeners, stopping };
 }
 
 test('stops waiting for an unresponsive leader once another server leads', async () => {
@@ -90,4 +90,12 @@ test('waits long for its own broker, but only while it leads', async () => {
   await clock.advance(0);
   lead(FROZEN);
   expect(await waiting).toBeUndefined();
+});
+
+test('gives up a plan that an unresponsive leader holds once another server leads', async () => {
+  const { clock, lead, link } = setUp();
+  const outcome = link.submitPlan({} as never).catch((error: unknown) => error);
+  await clock.advance(0);
+  lead(SELF);
+  expect(await outcome).toMatchObject({ code: 'NO_LEADER' });
 });

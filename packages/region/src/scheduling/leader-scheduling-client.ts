@@ -84,7 +84,12 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
   }
 
   submitPlan(plan: Plan): Promise<PlanResult> {
-    return this.#call(PlanSubmit, plan, { here: (entrance) => entrance.submitPlan(plan), timeoutMs: PLAN_TIMEOUT_MS });
+    // Other evaluations may wait for this plan, which the next leader will refuse anyway.
+    return this.#call(PlanSubmit, plan, {
+      here: (entrance) => entrance.submitPlan(plan),
+      timeoutMs: PLAN_TIMEOUT_MS,
+      abortOnLeaderChange: true,
+    });
   }
 
   async updateEval(evaluation: Evaluation, token: string): Promise<void> {
@@ -94,7 +99,7 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
 
   async createEval(evaluation: Evaluation, token: string): Promise<void> {
     const here = (entrance: WorkerRequestHandler) => entrance.createEval(evaluation, token).then(nothing);
-    await this.#call(EvalCreate, { evaluation, token }, { here });
+    await this.#call(EvalCreate, { evaluation, token }, { here, abortOnLeaderChange: true });
   }
 
   async reblockEval(evaluation: Evaluation, token: string): Promise<void> {

@@ -15,9 +15,11 @@ export function untilBeatMs(clock: Clock, intervalMs: number): number {
 /** A ticker that pauses for {@link untilBeatMs}. */
 export function onBeat(clock: Clock, intervalMs: number, callback: () => void): Timer {
   const tick = (): void => {
-    timer = clock.setTimer(untilBeatMs(clock, intervalMs), tick);
+    timer.cancel();
+    timer = clock.setTicker(untilBeatMs(clock, intervalMs), tick);
     callback();
   };
-  let timer = clock.setTimer(untilBeatMs(clock, intervalMs), tick);
+  // A clock tells polling from deadlines by the kind of timer.
+  let timer = clock.setTicker(untilBeatMs(clock, intervalMs), tick);
   return { cancel: () => timer.cancel() };
 }

@@ -1,4 +1,4 @@
-import type { Allocation, Evaluation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
 import { Deferred } from '@steppe/runtime';
 import { append, type UnwrittenAllocations } from '../placement/placement-context.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -11,7 +11,6 @@ export interface TentativeAttempt {
 }
 
 export interface AttemptRequest<T> {
-  readonly evaluation: Evaluation;
   readonly state: SchedulingState;
   readonly refresh: () => Promise<SchedulingState>;
   readonly make: (state: SchedulingState, unwritten: UnwrittenAllocations) => T;

@@ -55,7 +55,7 @@ export class GenericScheduler implements SchedulerContribution {
       { limit: MAX_ATTEMPTS[this.type], followUps, retriesWithoutRefresh: false },
       (state) =>
         unwrittenPlans !== undefined && refresh !== undefined && isSmallEvaluation(evaluation, state)
-          ? unwrittenPlans.decide({ evaluation, state, refresh, make })
+          ? unwrittenPlans.decide({ state, refresh, make })
           : { attempt: make(state) },
     );
     await this.#finish(evaluation, attempt, isExhausted, planner);

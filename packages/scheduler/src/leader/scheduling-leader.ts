@@ -1,6 +1,6 @@
 import { SCHEDULER_TYPES } from '@steppe/domain';
 import { TimeSlicer, type Clock, type Logger, type Metrics, type Random, type Timer } from '@steppe/runtime';
-import { SerialQueue } from '@steppe/runtime/internal';
+import { onBeat, SerialQueue } from '@steppe/runtime/internal';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import { CORE_JOBS, coreEvaluation } from '../core/core-scheduler.js';
@@ -84,9 +84,9 @@ export class SchedulingLeader {
     // written.
     void this.#applierRuns.run(() => this.#applier.run(ending.signal));
     const timers = [
-      clock.setTicker(CANCEL_INTERVAL_MS, () => void this.#canceled.reap()),
+      onBeat(clock, CANCEL_INTERVAL_MS, () => void this.#canceled.reap()),
       clock.setTicker(UNBLOCK_FAILED_INTERVAL_MS, () => blocked.unblockFailed()),
-      clock.setTicker(GAUGES_INTERVAL_MS, () => this.#report()),
+      onBeat(clock, GAUGES_INTERVAL_MS, () => this.#report()),
       ...CORE_JOBS.map((jobId) =>
         clock.setTicker((jobId === 'job-gc' && jobGcIntervalMs) || CORE_INTERVAL_MS, () => this.#collect(jobId)),
       ),
