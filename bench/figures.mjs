@@ -8,6 +8,7 @@ const rate = (workload, benchmark, row, more = {}) => ({ workload, benchmark, ro
 const MICROSECONDS = { columns: ['Steppe, µs', 'Nomad, µs'], unit: 'µs' };
 const PER_SECOND = { unit: 'per second' };
 const LARGEST_REGION = { columns: ['5,000 nodes, 100,000 allocations'] };
+const BASELINE = { columns: ['Steppe', 'baseline'] };
 const CHANGE = { columns: ['Change of one line'] };
 const SLOPE = { columns: ['slope of the second half, per minute'], unit: 'MB' };
 
@@ -26,10 +27,11 @@ const TASK_MEMORY = cost(
   'task-memory',
   'growth for each of 50 tasks',
 );
-const FIRST_REGISTRATIONS = rate(
-  'Registrations of jobs that place nothing, three servers, 32 writers: the first 1,000',
+const PLACED = 'with TLS, three servers, jobs of one allocation';
+const JOBS_PLACED = rate(
+  'Jobs placed, three new servers with ACLs and TLS: 1,000 from 32 writers',
   'registrations',
-  'three servers: jobs registered by 32 writers, up to job 1,000',
+  `${PLACED}: placed`,
 );
 const REGISTRATION_RESPONSE = cost(
   'Response to a job registration, one server with 1,000 jobs',
@@ -46,7 +48,7 @@ const SECURE_COMMAND = cost(
 export const TABLES = {
   summary: {
     peer: 'Nomad',
-    figures: [TASK_START, TASKS_OF_MANY_JOBS, TASK_MEMORY, FIRST_REGISTRATIONS, REGISTRATION_RESPONSE, SECURE_COMMAND],
+    figures: [TASK_START, TASKS_OF_MANY_JOBS, TASK_MEMORY, JOBS_PLACED, REGISTRATION_RESPONSE, SECURE_COMMAND],
   },
   api: {
     peer: 'Nomad',
@@ -107,12 +109,16 @@ export const TABLES = {
         'response to the registration of a job, idle agent',
       ),
       REGISTRATION_RESPONSE,
-      FIRST_REGISTRATIONS,
-      rate(
-        'Registrations of jobs that place nothing, three servers, 32 writers: up to 10,000',
-        'registrations',
-        'three servers: jobs registered by 32 writers, up to job 10,000',
-      ),
+      JOBS_PLACED,
+      rate('The same jobs, only accepted', 'registrations', `${PLACED}: accepted`),
+      ...['1,000', '10,000'].flatMap((count) => [
+        rate(
+          `Jobs that place nothing, evaluated: up to job ${count}`,
+          'registrations',
+          `three servers, empty jobs up to ${count}: evaluated`,
+        ),
+        rate('The same jobs, only accepted', 'registrations', `three servers, empty jobs up to ${count}: accepted`),
+      ]),
       rate(
         'Writes of namespaces on three servers, 32 writers',
         'leader',
@@ -121,10 +127,32 @@ export const TABLES = {
       ),
     ],
   },
+  bursts: {
+    peer: '0.4.0',
+    figures: [
+      ...[
+        '1,000 batch jobs, 10 nodes',
+        '1,000 service jobs, 100 nodes',
+        '1,000 service jobs, 1,000 nodes',
+        '10,000 service jobs, 1,000 nodes',
+      ].map((workload) =>
+        rate(`${workload}: placed`, 'bursts', `${workload}: placed per second`, { ...BASELINE, ...PER_SECOND }),
+      ),
+      cost(
+        "The same: 99th percentile of the leader's event loop delay",
+        'bursts',
+        '10,000 service jobs, 1,000 nodes: p99 delay, ms',
+        { ...BASELINE, unit: 'ms' },
+      ),
+    ],
+  },
   memory: {
     peer: 'Nomad',
     figures: [
-      cost('Resident memory of an idle agent with both roles and a data directory', 'start', 'idle resident memory'),
+      cost('Memory of an idle machine with a server and a client agent', 'idle', 'one machine: proportional set size'),
+      cost('Its CPU time per second', 'idle', 'one machine: CPU time per second'),
+      cost('Memory of three idle servers', 'idle', 'three servers: proportional set size'),
+      cost('Their CPU time per second', 'idle', 'three servers: CPU time per second'),
       TASK_MEMORY,
     ],
   },
@@ -195,7 +223,7 @@ export const TABLES = {
         LARGEST_REGION,
       ),
       cost('Of that, for each node', 'scale', 'RSS for each node', LARGEST_REGION),
-      cost('Of that, for each allocation', 'scale', 'RSS for each allocation', LARGEST_REGION),
+      cost('Live heap for each allocation', 'scale', 'live heap for each allocation', LARGEST_REGION),
       cost('Highest resident memory of the server', 'scale', 'highest RSS', LARGEST_REGION),
       cost(
         'Slowest health request while placing, with 100 event streams and 1,000 blocking queries',

@@ -16,12 +16,6 @@ function withNomadVersion(result) {
   return version !== undefined && result.includes('| Nomad') ? `${result}\n\nNomad's version is ${version}.` : result;
 }
 
-/** A build without a start-up snapshot, such as conda-forge's, starts every program more slowly. */
-function describeNodeBuild() {
-  const { node_shared: isShared, node_use_node_snapshot: hasSnapshot } = process.config.variables;
-  return `${isShared === true ? 'shared' : 'static'} build ${hasSnapshot === true ? 'with' : 'without'} a start-up snapshot`;
-}
-
 const names = readdirSync(`${here}src`)
   .filter((name) => name.endsWith('.bench.ts'))
   .map((name) => name.replace('.bench.ts', ''));
@@ -31,8 +25,9 @@ if (unknown !== undefined) {
   process.stderr.write(`unknown benchmark "${unknown}"; available: ${names.join(', ')}\n`);
   process.exit(1);
 }
-const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version} (${describeNodeBuild()})`;
-// The soak takes half an hour, so it runs only when named.
+const { describeNode } = await import(new URL('dist/node-build.js', import.meta.url).href);
+const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${describeNode(process.execPath)}`;
+// The soak takes two hours, so it runs only when named.
 const isWanted = (name) => (wanted.length === 0 ? name !== 'soak' : wanted.includes(name));
 for (const name of names.filter(isWanted)) {
   const { run } = await import(`./dist/${name}.bench.js`);

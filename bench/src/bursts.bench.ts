@@ -24,9 +24,11 @@ const MEASUREMENTS = [
   'accepted per second',
   'CPU time for each, ms',
   'commits for each',
-  'delay, ms',
+  'p99 delay, ms',
+  'longest delay, ms',
   'blocked per second',
-  'delay while blocking, ms',
+  'p99 delay while blocking, ms',
+  'longest delay while blocking, ms',
 ];
 const UNPLACEABLE = { jobs: 200, memoryMb: 8_192 };
 
@@ -37,9 +39,9 @@ export const measure = ({ nodes, jobs, ...shape }: Workload, options: FleetRegio
       await registrar.createToken();
       await fleet.growTo(nodes);
       const { pid } = await agreedLeader(servers);
-      const readDelay = async (): Promise<string> => {
+      const readDelay = async (): Promise<readonly string[]> => {
         const { p99Ms, maxMs } = await probe.readDelay(pid);
-        return `${p99Ms.toFixed(0)}; ${maxMs.toFixed(0)}`;
+        return [p99Ms.toFixed(0), maxMs.toFixed(0)];
       };
       await readDelay();
       registrar.shape = { ...shape, count: 1 };
@@ -52,9 +54,9 @@ export const measure = ({ nodes, jobs, ...shape }: Workload, options: FleetRegio
         placed.acceptedPerSecond.toFixed(0),
         placed.cpuMsPerJob.toFixed(1),
         placed.commitsPerJob.toFixed(2),
-        delay,
+        ...delay,
         blocked.finishedPerSecond.toFixed(0),
-        await readDelay(),
+        ...(await readDelay()),
       ];
     } finally {
       registrar.close();
@@ -72,8 +74,8 @@ export async function run(): Promise<string> {
   }
   return [
     `${WRITERS} writers send jobs of one allocation to three new servers with ACLs and without TLS, and then ${UNPLACEABLE.jobs} that fit on no node. ` +
-      "CPU time and commits include the reports of the simulated nodes. A delay is that of the leader's event loop, as its 99th percentile " +
-      `and its maximum; it includes the wait for a core. The baseline is the build of commit \`${commit}\`.`,
+      "CPU time and commits include the reports of the simulated nodes. A delay is that of the leader's event loop, " +
+      `and includes the wait for a core. The baseline is the build of commit \`${commit}\`.`,
     table(['measurement', 'Steppe', 'baseline'], rows),
   ].join('\n\n');
 }

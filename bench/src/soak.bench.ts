@@ -37,7 +37,7 @@ interface Sample {
 }
 
 export async function run(): Promise<string> {
-  const minutes = Number(process.env['STEPPE_BENCH_SOAK_MINUTES'] ?? 30);
+  const minutes = Number(process.env['STEPPE_BENCH_SOAK_MINUTES'] ?? 120);
   if (!(Number.isInteger(minutes) && minutes >= 2)) {
     throw new Error('STEPPE_BENCH_SOAK_MINUTES must be a whole number, at least 2');
   }

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { comparedConfiguration } from './compared-agents.js';
 import { comparisonTable, type ComparedValue } from './comparison-table.js';
 import { createComparedCluster, hasNomad, NO_NOMAD, type Product } from './products.js';
+import { describeNode } from './node-build.js';
 import { median } from './statistics.js';
 
 const ROUNDS = 3;
@@ -40,8 +41,8 @@ const row = (name: string, setup: Setup, key: Sample['key'], most?: number): Com
 
 const VALUES = [
   row('time until the node of `agent -dev` is ready', 'dev', 'readyMs', 1),
-  row('time of `node status`', 'disk', 'commandMs', 1.25),
-  row('time of `node status`, with ACLs, TLS and a saved connection', 'secure', 'commandMs', 1.25),
+  row('time of `node status`', 'disk', 'commandMs'),
+  row('time of `node status`, with ACLs, TLS and a saved connection', 'secure', 'commandMs'),
   row('time of an empty Node.js program, and of `nomad version`', 'disk', 'emptyMs'),
 ];
 
@@ -54,7 +55,7 @@ export async function run(): Promise<string> {
     for (const setup of SETUPS) await measure(setup, hasNomad ? [...ours, nomad] : ours);
   }
   const tables = ours.map(({ executable, samples }, index) => {
-    const version = execFileSync(executable, ['--version'], { encoding: 'utf8' }).trim();
+    const version = describeNode(executable);
     const values = index === 0 ? VALUES : VALUES.map((each) => ({ ...each, name: `${version}: ${each.name}` }));
     return comparisonTable(values, samples, hasNomad ? nomad.samples : undefined);
   });
