@@ -1,4 +1,4 @@
-import { goQuote, SteppeError } from '@steppe/values';
+import { goQuote, isSteppeError, SteppeError } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 
 /** Error codes of this package. */
@@ -75,3 +75,7 @@ export function versionMismatch(caller: number, leader: number): SchedulerError 
 export function refreshMissing(): SchedulerError {
   return new SteppeError({ code: 'REFRESH_MISSING' }, 'missing state refresh after partial commit');
 }
+
+/** Whether the leader has taken an evaluation back, as it does when it steps down or its broker is paused. */
+export const isTakenBack = (error: unknown): boolean =>
+  ['EVAL_NOT_OUTSTANDING', 'EVAL_TOKEN_MISMATCH', 'PLAN_QUEUE_FLUSHED'].some((code) => isSteppeError(error, code));

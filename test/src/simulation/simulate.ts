@@ -1,6 +1,7 @@
 import type { Allocation, Plan } from '@steppe/domain';
+import { SAFEGUARDS_WIRE } from '@steppe/domain/internal';
 import type { CsiCall } from '@steppe/domain/csi/internal';
-import { jobVersions } from '@steppe/region';
+import { jobVersions, SchedulerSettings } from '@steppe/region';
 import type { LogFields, Timer } from '@steppe/runtime';
 import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
 import { CSI_VOLUMES } from '@steppe/state/internal';
@@ -32,9 +33,9 @@ import { checkProcessing } from './promises/outcomes.js';
 import { checkPlan, checkPlanRejection } from './promises/plans.js';
 import { checkPromptness } from './promises/promptness.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
-import { checkQueued, checkRestarts } from './promises/restarts.js';
+import { checkQueued, checkRestarts, isHalted } from './promises/restarts.js';
 import { Region, type RegionObserver } from './region.js';
-import { deploymentOf, isLive, jobIn, jobsIn, keyOf, label } from './rows.js';
+import { configurationOf, deploymentOf, isLive, jobIn, jobsIn, keyOf, label } from './rows.js';
 import { STORAGE_FAULT } from './storage.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 import { describeChange } from './trace.js';
@@ -236,7 +237,18 @@ class Run implements RegionObserver {
     await this.region.wait(ms);
     await this.#awaitQuiet();
     for (const reason of checkRest(this.#view)) this.reached.add(`at rest: ${reason}`);
+    if (this.region.runningTasks.some(({ allocation }) => isHalted(this.region.state, allocation)))
+      await this.#endHalt();
     await this.#probe();
+  }
+
+  /** Nodes would keep asking for days. Without the safeguards, every restart must get its turn. */
+  async #endHalt(): Promise<void> {
+    const configuration = { ...configurationOf(this.region.state), safeguards: SAFEGUARDS_WIRE.empty };
+    await this.region.request((server) => server.get(SchedulerSettings).set(configuration, undefined));
+    await this.region.wait(SETTLE_MS);
+    await this.#awaitQuiet();
+    checkRest(this.#view);
   }
 
   /** Waits for a gap between the rounds of crash loops and periodic jobs. */

@@ -32,18 +32,22 @@ export class WatchedAttempts extends UnwrittenPlans {
   }
 }
 
-/** A state in which the allocations of unwritten plans are on their nodes. */
+/** A state in which the allocations of unwritten plans are on their nodes, and those whose place they take are stopping. */
 export class StateWithUnwritten extends StateSnapshot {
   readonly #unwritten: readonly Allocation[];
+  readonly #stopped: readonly string[];
 
-  constructor(state: StateSnapshot, unwritten: readonly Allocation[]) {
+  constructor(state: StateSnapshot, unwritten: readonly Allocation[], stopped: readonly string[]) {
     super(state.index, new Map([...state.tables()].map((each) => [each.table.name, each])));
+    this.#stopped = stopped;
     this.#unwritten = unwritten.filter(({ id }) => state.get(ALLOCATIONS, id) === undefined);
   }
 
   override find<Row extends RowIndexes>(table: Table<Row>, index: string, value: string): Iterable<Row> {
-    const stored = super.find(table, index, value);
-    if (table.name !== ALLOCATIONS.name || index !== 'node') return stored;
+    if (table.name !== ALLOCATIONS.name || index !== 'node') return super.find(table, index, value);
+    const stored: readonly RowIndexes[] = Array.from(super.find(ALLOCATIONS, index, value), (each) =>
+      this.#stopped.includes(each.id) ? { ...each, desiredStatus: 'stop' } : each,
+    );
     return [...stored, ...this.#unwritten.filter(({ nodeId }) => nodeId === value)] as Row[];
   }
 }

@@ -4,7 +4,7 @@ import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import type { AwaitIndexOptions } from '../state/await-index.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
-import { schedulerError, type SchedulerError } from '../errors.js';
+import { isTakenBack, schedulerError, type SchedulerError } from '../errors.js';
 import { evaluatePlan, nodeProblem, type EvaluatedPlan } from './evaluate-plan.js';
 import type { PendingPlan, PlanQueue } from './plan-queue.js';
 import type { PlanRejections } from './plan-rejection-tracker.js';
@@ -75,7 +75,10 @@ export class PlanApplier {
     try {
       resolve(await this.#commit(plan, signal));
     } catch (error) {
-      this.#deps.logger.error('failed to apply plan', { eval_id: plan.evalId, error: errorMessage(error) });
+      this.#deps.logger[isTakenBack(error) ? 'debug' : 'error']('failed to apply plan', {
+        eval_id: plan.evalId,
+        error: errorMessage(error),
+      });
       reject(error);
     }
   }

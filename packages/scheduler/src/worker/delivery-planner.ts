@@ -3,6 +3,7 @@ import type { PlacementCause } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { isTakenBack } from '../errors.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan, Planner, PlannerBackend, PlanOutcome } from './planner.js';
 
@@ -33,6 +34,8 @@ const RETRYABLE = ['No cluster leader', 'plan queue is disabled'];
 /** The {@link Planner} of one delivery: stamps outgoing evaluations, and retries while there is no leader. */
 export class DeliveryPlanner implements Planner {
   state: SchedulingState;
+  /** Recorded here, because errors lose their codes on the way through a thread. */
+  wasTakenBack = false;
   readonly #evaluation: Evaluation;
   readonly #token: string;
   readonly #deps: DeliveryPlannerDeps;
@@ -98,6 +101,7 @@ export class DeliveryPlanner implements Planner {
       try {
         return await call();
       } catch (error) {
+        this.wasTakenBack ||= isTakenBack(error);
         const text = errorMessage(error);
         if (!RETRYABLE.some((reason) => text.includes(reason))) throw error;
       }

@@ -4,7 +4,7 @@ import { Deferred, noMetrics, sleep } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { EvalBroker } from '../broker/eval-broker.js';
 import type { EvalSource } from '../broker/eval-source.js';
-import { versionMismatch } from '../errors.js';
+import { schedulerError, versionMismatch } from '../errors.js';
 import { evaluationOf } from '../testing/evaluation-of.js';
 import { MemoryRegion } from '../testing/memory-region.js';
 import type { Planner, PlannerBackend } from './planner.js';
@@ -517,4 +517,18 @@ describe('a worker that an evaluation has freed', () => {
     await clock.advance(0);
     expect([shown(worker), broker.stats().ready]).toEqual(['Started WaitingToDequeue', 0]);
   });
+});
+
+test('a pause of the broker during an evaluation is no error', async () => {
+  const { worker, clock, broker, logger } = setUp({
+    link: { submitPlan: () => Promise.reject(schedulerError('EVAL_NOT_OUTSTANDING')) },
+    process: async (_evaluation, planner) => {
+      broker.setEnabled(false);
+      await planner.submitPlan(DRAFT);
+    },
+  });
+  void worker.run();
+  broker.enqueue(evaluationOf('first', { modifyIndex: 0 }));
+  await clock.advance(0);
+  expect((['info', 'warn', 'error'] as const).map((level) => logger.messages(level).length)).toEqual([1, 0, 0]);
 });

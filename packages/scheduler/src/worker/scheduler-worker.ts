@@ -185,9 +185,12 @@ export class SchedulerWorker {
         this.#deps.source[isDone ? 'ack' : 'nack'](evaluation.id, token),
       );
     } catch (error) {
-      // Too late: the evaluation has been redelivered to another worker.
+      // Too late. A broker that was paused no longer knows the evaluation; otherwise another worker has it.
       const message = isDone ? 'failed to ack evaluation' : 'failed to nack evaluation';
-      this.#deps.logger.warn(message, { eval_id: evaluation.id, error: errorMessage(error) });
+      this.#deps.logger[isSteppeError(error, 'EVAL_NOT_FOUND') ? 'debug' : 'warn'](message, {
+        eval_id: evaluation.id,
+        error: errorMessage(error),
+      });
     }
   }
 
@@ -212,17 +215,21 @@ export class SchedulerWorker {
     }
     this.#workload = 'Scheduling';
     this.#undecided.set(token, 'Scheduling');
+    // Work in progress is finished: stopping only prevents the worker from taking more.
+    const planner = new DeliveryPlanner({ evaluation, token, state }, { link, clock, signal: shutdown, ...hooks });
     try {
       const scheduler = schedulers.get(evaluation.type);
       if (scheduler === undefined) throw new Error(`no scheduler for evaluations of type ${evaluation.type}`);
-      // Work in progress is finished: stopping only prevents the worker from taking more.
-      const planner = new DeliveryPlanner({ evaluation, token, state }, { link, clock, signal: shutdown, ...hooks });
       await measure(this.#deps, { name: `${SCHEDULER_METRICS.invoke}_${evaluation.type}` }, () =>
         scheduler.process(evaluation, planner, { signal: shutdown }),
       );
       return true;
     } catch (error) {
       if (shutdown.aborted) return false;
+      if (planner.wasTakenBack) {
+        logger.info('the leader has taken an evaluation back, and delivers it again', { eval_id: evaluation.id });
+        return false;
+      }
       if (await this.#wasPurged(evaluation, state)) {
         logger.debug('the job was purged during its evaluation', { eval_id: evaluation.id });
         return false;

@@ -27,6 +27,8 @@ export const LULL_MS = 8 * SECOND;
 
 /** The knowledge of a user who has watched the whole run. Unlike the state, it is never collected. */
 export class Ledger {
+  /** By the id of a planned allocation, those that its plan stops. */
+  readonly stopsBeside = new Map<string, readonly string[]>();
   /** The step in progress. */
   step: Step | undefined;
   /** By {@link versionKey}. */

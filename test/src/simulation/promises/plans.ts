@@ -61,7 +61,10 @@ export function checkPlan(view: View, plan: Plan, unwritten: readonly Allocation
     const old = state.get(ALLOCATIONS, each.id);
     if (old !== undefined) checkInPlace(decision, old, each);
   }
-  const seen = unwritten.length === 0 ? decision : { ...decision, state: new StateWithUnwritten(state, unwritten) };
+  for (const { id } of decision.added) ledger.stopsBeside.set(id, [...decision.stops.keys(), ...decision.evicted]);
+  const stopped = unwritten.flatMap(({ id, previousAllocation }) => ledger.stopsBeside.get(id) ?? previousAllocation);
+  const seen =
+    unwritten.length === 0 ? decision : { ...decision, state: new StateWithUnwritten(state, unwritten, stopped) };
   for (const each of decision.added) {
     for (const check of [checkDecision, checkVersion, checkReschedule, checkPreemption]) check(decision, each);
     if (seen !== decision) checkDecision(seen, each);

@@ -27,6 +27,7 @@ import { checkConvergence, type Reason } from './convergence.js';
 import { checkVersions } from './deployments.js';
 import { checkVolumesAtRest, isOutOfOrder, lacksStorage } from './csi-volumes.js';
 import { Violation, type View } from './ledger.js';
+import { isHalted } from './restarts.js';
 
 /** @returns the reasons for which jobs lack something */
 export function checkRest(view: View): readonly (Reason | 'no storage')[] {
@@ -62,7 +63,8 @@ function checkTasks({ state, region }: View): void {
       throw new Violation('a stopped job does not run', label(allocation));
     if (stored === undefined || !isRunning(stored))
       throw new Violation('the servers know what runs', label(allocation));
-    if (restart !== undefined) throw new Violation('every restart gets its turn', label(allocation));
+    if (restart !== undefined && !isHalted(state, stored))
+      throw new Violation('every restart gets its turn', label(allocation));
   }
 }
 

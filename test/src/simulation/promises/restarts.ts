@@ -161,3 +161,17 @@ export function checkSlotsFreed({ state, region }: View, pastMs: number): void {
     expectThat(isNeeded && isInTime, 'a restart slot is freed', allocId);
   }
 }
+
+/** With `halt_restarts`, a group waits while an allocation that has failed in its turn has no running replacement. */
+export function isHalted(state: StateSnapshot, { jobId, taskGroup }: Allocation): boolean {
+  const isDown = (each: Allocation): boolean => {
+    const next = state.get(ALLOCATIONS, each.nextAllocation);
+    return next === undefined ? each.clientStatus !== 'running' : isDown(next);
+  };
+  return (
+    configurationOf(state).safeguards?.haltRestarts === true &&
+    allocationsOf(state, jobId, taskGroup).some(
+      (each) => state.get(RESTART_SLOTS, each.id) !== undefined && each.clientStatus === 'failed' && isDown(each),
+    )
+  );
+}

@@ -114,7 +114,8 @@ function outageOf({ servers: members, voters }: RegionFacts, reports: (code: Hea
   const gathering: Outage = { kind: 'gathering', cause: 'Fewer servers than bootstrap_expect have found each other' };
   const uncounted: Outage = {
     kind: 'lost-quorum',
-    cause: 'Usually, a majority of the voters is down, or cannot be reached on port 4649',
+    cause:
+      'Usually, a majority of the voters is down, or cannot be reached on port 4649. If all servers run, their logs say whether etcd or its disk hangs',
   };
   if (reports('GATHERING')) return gathering;
   if (servers === undefined) return uncounted;
