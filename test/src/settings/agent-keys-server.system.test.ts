@@ -280,7 +280,9 @@ test.each([true, false])('scheduler_threads = %s decides whether evaluations ask
   const { json } = await embedServer(cluster, `server { scheduler_threads = ${isOn} }`, {
     machine: { spawnSchedulerThread },
   });
-  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: sampleJob('web', { Type: 'system' }) });
+  // A simpler job would be decided on the main thread anyway.
+  const Constraints = [{ LTarget: '${node.class}', Operand: 'regexp', RTarget: '.*' }];
+  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: sampleJob('web', { Constraints }) });
   await eventually(async () => {
     const { Status } = await json<{ Status: string }>(`/v1/evaluation/${EvalID}`);
     expect(Status === 'complete' || spawnSchedulerThread.mock.calls.length > 0).toBe(true);

@@ -19,14 +19,6 @@ export interface GrpcRequest extends GrpcCallOptions {
 
 /** Flow control windows in bytes, for one call and for all calls together. */
 const WINDOW_BYTES = { stream: 1_024 * 1_024, session: 8 * 1_024 * 1_024 };
-/** How long a stream waits for its next question. A server that shuts down waits for open streams. */
-const SPARE_MS = 3_000;
-
-/** A stream on which each message gets one reply. */
-interface Dialogue {
-  readonly call: GrpcCall;
-  handlers?: GrpcCallHandlers;
-}
 
 /** A connection to a server that multiplexes any number of calls. */
 export class GrpcConnection {
@@ -34,8 +26,6 @@ export class GrpcConnection {
   readonly #socket: Socket;
   readonly #clock: Clock;
   readonly #options: GrpcConnectionOptions;
-  /** Those without an open question, by path. */
-  readonly #spare = new Map<string, Dialogue>();
 
   constructor(socket: Socket, options: GrpcConnectionOptions, clock: Clock) {
     this.#socket = socket;
@@ -70,7 +60,8 @@ export class GrpcConnection {
       ...headers,
     });
     const onEnd = (error: GrpcError | undefined): void => {
-      this.#closeIfSilent(error, readBefore);
+      // No data has arrived at all. The server may be gone, which TCP would take long to notice.
+      if (error?.code === GrpcStatus.deadlineExceeded && this.#socket.bytesRead === readBefore) this.close();
       handlers.onEnd(error);
     };
     return new GrpcCall(stream, options, { clock: this.#clock, handlers: { ...handlers, onEnd } });
@@ -82,34 +73,10 @@ export class GrpcConnection {
       let reply: Buffer | undefined;
       const onEnd = (error: GrpcError | undefined): void => {
         if (error !== undefined) reject(error);
-        else if (reply === undefined) reject(noReply());
+        else if (reply === undefined) reject(unavailable(new Error('the server has not responded')));
         else resolve(reply);
       };
       this.call(request, { onProgress, onMessage: (bytes) => (reply = bytes), onEnd }).send(message, true);
-    });
-  }
-
-  /** Like {@link ask}, for a streaming method. It reuses the stream, which costs more than a message. */
-  askOnStream(request: GrpcRequest, message: Buffer): Promise<Buffer> {
-    const { path, idleTimeoutMs } = request;
-    const readBefore = this.#socket.bytesRead;
-    return new Promise((resolve, reject) => {
-      const dialogue = this.#spare.get(path) ?? this.#beginDialogue(request);
-      this.#spare.delete(path);
-      dialogue.handlers = {
-        onMessage: (reply) => {
-          this.#spare.set(path, dialogue);
-          dialogue.call.setIdleTimeout(SPARE_MS);
-          resolve(reply);
-        },
-        onEnd: (error) => {
-          if (this.#spare.get(path) === dialogue) this.#spare.delete(path);
-          this.#closeIfSilent(error, readBefore);
-          reject(error ?? noReply());
-        },
-      };
-      dialogue.call.setIdleTimeout(idleTimeoutMs);
-      dialogue.call.send(message);
     });
   }
 
@@ -121,21 +88,4 @@ export class GrpcConnection {
   close(): void {
     this.#session.destroy();
   }
-
-  #beginDialogue(request: GrpcRequest): Dialogue {
-    const dialogue: Dialogue = {
-      call: this.call(request, {
-        onMessage: (reply) => dialogue.handlers?.onMessage(reply),
-        onEnd: (error) => dialogue.handlers?.onEnd(error),
-      }),
-    };
-    return dialogue;
-  }
-
-  /** If no data has arrived at all, the server may be gone, which TCP would take long to notice. */
-  #closeIfSilent(error: GrpcError | undefined, readBefore: number): void {
-    if (error?.code === GrpcStatus.deadlineExceeded && this.#socket.bytesRead === readBefore) this.close();
-  }
 }
-
-const noReply = (): GrpcError => unavailable(new Error('the server has not responded'));

@@ -36,7 +36,7 @@ export const RANGE = call('KV/Range', RangeRequest, RangeResponse);
 export const TXN = call('KV/Txn', TxnRequest, TxnResponse);
 export const GRANT = call('Lease/LeaseGrant', LeaseGrantRequest, LeaseReply);
 export const REVOKE = call('Lease/LeaseRevoke', LeaseId, Nothing);
-/** A streaming method, with one response to each request. */
+/** A streaming method, used here with a single request and response. */
 export const KEEP_ALIVE = call('Lease/LeaseKeepAlive', LeaseId, LeaseReply);
 export const AUTHENTICATE = call('Auth/Authenticate', AuthenticateRequest, AuthenticateResponse);
 export const WATCH = call('Watch/Watch', WatchRequest, WatchResponse);

@@ -282,9 +282,7 @@ export class EtcdClient {
     const connectMs = Math.min(idleTimeoutMs, this.#attemptMs);
     const connection = await this.#connect(address, connectMs);
     const headers = await this.#buildHeaders(connection, connectMs);
-    const request = { path, headers, idleTimeoutMs };
-    if (path === KEEP_ALIVE.path) return connection.askOnStream(request, message);
-    return connection.ask(request, message, onProgress);
+    return connection.ask({ path, headers, idleTimeoutMs }, message, onProgress);
   }
 
   get #attemptMs(): number {
