@@ -7,7 +7,7 @@ export const BOUNDED_BUFFERS: ReadonlyMap<string, string> = new Map([
     'RecentIndexes',
     'the keys that changed last, for blocking queries; 8,192 keys, about 2 MB, for each table and index',
   ],
-  ['EncodedLists', 'replies to list requests; 16 MiB for each route'],
+  ['EncodedLists', 'replies to list requests; 256 replies or 16 MiB for each route'],
   ['LRUCache', 'other caches, such as that for the events of 64 writes; each has a fixed capacity'],
   ['ClientTokenResolver', '128 ACL tokens and 128 refusals'],
   ['RecentEvents', 'the history of jobs, nodes and servers; trimmed at 1,800 events'],

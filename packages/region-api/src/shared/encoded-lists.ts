@@ -29,6 +29,8 @@ interface Pending {
 const MAX_BYTES = 16 * 1024 * 1024;
 /** Overhead of an entry besides its body. */
 const ENTRY_BYTES = 1024;
+/** Lists of deleted jobs are never asked for again, and even a tiny body keeps 8 KiB of Node.js's buffer pool alive. */
+const MAX_ENTRIES = 256;
 
 /**
  * An LRU cache of encoded lists, so that blocking queries that wake up together share one encoding. A list that is sent
@@ -43,6 +45,7 @@ export class EncodedLists {
 
   constructor({ maxBytes = MAX_BYTES }: { readonly maxBytes?: number } = {}) {
     this.#entries = new LRUCache({
+      max: MAX_ENTRIES,
       maxSize: maxBytes,
       sizeCalculation: ({ body }, key) => body.length + key.length + ENTRY_BYTES,
     });
