@@ -20,6 +20,8 @@ export interface EvaluationRouterDeps extends SchedulerDeps {
   readonly isQuick?: typeof isQuickSearch;
 }
 
+/** With less time in each turn of the event loop, placing falls behind a burst of registrations. */
+const SLICE_MS = 10;
 /** A busy server reads the thread's answers only now and then. A longer queue would delay urgent evaluations. */
 const MAX_QUEUED_IN_THREAD = 8;
 
@@ -37,7 +39,7 @@ export class EvaluationRouter {
 
   constructor(deps: EvaluationRouterDeps) {
     this.#deps = { unwrittenPlans: new UnwrittenPlans(), ...deps };
-    this.#turns = new TimeSlicer(deps.clock);
+    this.#turns = new TimeSlicer(deps.clock, SLICE_MS);
     this.#hasRules = (deps.rules ?? []).length > 0;
   }
 

@@ -53,12 +53,12 @@ export class PlanApplier {
 
   /** Runs until the queue is disabled. Never rejects. @param signal - aborts when leadership is lost */
   async run(signal: AbortSignal): Promise<void> {
-    const { queue, store } = this.#deps;
+    const { queue } = this.#deps;
     /** By job. */
     const sharing = new Map<string, Promise<void>>();
     for (let pending = await queue.take(); pending !== undefined; pending = await queue.take()) {
-      const job = `${pending.plan.job.namespace}/${pending.plan.job.id}`;
-      if (!sharing.has(job) && store.canShareCommit?.(pending.plan) === true) {
+      const job = this.#sharingJob(pending.plan);
+      if (job !== undefined && !sharing.has(job)) {
         sharing.set(
           job,
           this.#apply(pending, signal).finally(() => sharing.delete(job)),
@@ -69,6 +69,15 @@ export class PlanApplier {
       await this.#apply(pending, signal);
     }
     await Promise.all(sharing.values());
+  }
+
+  /** The job of a plan that can share a commit. A malformed plan is applied alone, which fails only its caller. */
+  #sharingJob(plan: Plan): string | undefined {
+    try {
+      return this.#deps.store.canShareCommit?.(plan) === true ? `${plan.job.namespace}/${plan.job.id}` : undefined;
+    } catch {
+      return undefined;
+    }
   }
 
   async #apply({ plan, resolve, reject }: PendingPlan, signal: AbortSignal): Promise<void> {
