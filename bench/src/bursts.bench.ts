@@ -32,7 +32,7 @@ const MEASUREMENTS = [
 ];
 const UNPLACEABLE = { jobs: 200, memoryMb: 8_192 };
 
-export const measure = ({ nodes, jobs, ...shape }: Workload, options: FleetRegionOptions): Promise<readonly string[]> =>
+const measure = ({ nodes, jobs, ...shape }: Workload, options: FleetRegionOptions): Promise<readonly string[]> =>
   withRegion({ ...options, servers: 3 }, async ({ servers, fleet, probe }) => {
     const registrar = new JobRegistrar(servers);
     try {

@@ -66,6 +66,11 @@ export class JobRegistrar {
     else await this.#ask(writer, '/v1/jobs', { Job: jobOf(`job-${this.#registered}`, this.shape) });
   }
 
+  /** @param number - of the job, from 1 */
+  async purge(number: number): Promise<void> {
+    await this.#ask(0, `/v1/job/job-${number}?purge=true`, undefined, 'DELETE');
+  }
+
   /** Makes all further jobs dispatches of one parent. */
   async useDispatches(): Promise<void> {
     await this.#ask(0, '/v1/jobs', { Job: { ...jobOf(PARENT, this.shape), ParameterizedJob: {} } });
@@ -102,10 +107,10 @@ export class JobRegistrar {
     this.#agent.destroy();
   }
 
-  #ask(writer: number, path: string, body?: object): Promise<unknown> {
+  #ask(writer: number, path: string, body?: object, method = body === undefined ? 'GET' : 'PUT'): Promise<unknown> {
     const { url } = this.servers[writer % this.servers.length] as BuiltAgent;
     const headers = { 'X-Nomad-Token': this.#token };
-    const options = { method: body === undefined ? 'GET' : 'PUT', agent: this.#agent, headers };
+    const options = { method, agent: this.#agent, headers };
     return new Promise((resolve, reject) => {
       request(url + path, options, (reply) => {
         let text = '';

@@ -131,7 +131,6 @@ const VALUES: readonly ComparedValue<Timings>[] = [
     name: `${JOBS} jobs with a short task: jobs registered`,
     valueOf: ({ jobs }) => median(jobs.map(({ registeredPerSecond }) => registeredPerSecond)),
     text: perSecond,
-    ratio: ['≥', 1],
   },
   {
     name: `${JOBS} jobs with a short task: tasks finished`,

@@ -1,9 +1,10 @@
 // Accounts for the memory of an idle worker, beside a bare Node.js and another build.
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { prepareBaseline } from './baseline-build.js';
 import { askProbe, formatMib, MEMORY_PROBE, readResidentBytes, takeAccount } from './memory-account.js';
+import { describeNode } from './node-build.js';
 import { createComparedCluster } from './products.js';
 import { table } from './statistics.js';
 
@@ -57,7 +58,7 @@ async function measure(node: string, baseline: string): Promise<string> {
     await sleep(SETTLED_MS - EARLY_MS);
     const accounts = await Promise.all(pids.map((pid) => takeAccount(probe, pid)));
     const rows = Object.keys(accounts[0] ?? {}).map((name) => [name].concat(accounts.map((each) => each[name] ?? '')));
-    const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim();
+    const version = describeNode(node);
     return table(
       [`Node.js ${version}`, 'bare', "with the worker's built-in modules", 'worker', 'baseline'],
       [['resident after ten seconds', ...early], ...rows],
