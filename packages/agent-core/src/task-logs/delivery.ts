@@ -73,8 +73,8 @@ export class Delivery {
   }
 
   /** Logs and counts a loss now, and tells the sink before its next lines. */
-  reportGap({ source }: OutputStream, reason: TaskLogGap['reason'], bytes: number): void {
-    if (bytes === 0 && reason !== 'truncation') return;
+  reportGap({ source }: OutputStream, reason: TaskLogGap['reason'], bytes: number, { isCut = false } = {}): void {
+    if (bytes === 0 && !isCut) return;
     const { logger, metrics } = this.#deps;
     const { allocId, task, stream } = source;
     const message = bytes === 0 ? 'task log sink may have missed output' : 'task log sink has missed output';
@@ -148,7 +148,7 @@ export class Delivery {
         allocations.get(owner.id) === owner ? stream.read(sink, maxLines) : undefined,
       );
       this.reportGap(stream, 'rotation', read?.lostBytes ?? 0);
-      if (read?.isReset === true) this.reportGap(stream, 'truncation', 0);
+      if (read?.isReset === true) this.reportGap(stream, 'rotation', 0, { isCut: true });
       return read;
     } catch (error) {
       const fields = { alloc_id: owner.id, task: stream.source.task, error: errorMessage(error) };

@@ -263,7 +263,7 @@ test('a truncation is reported, and the lines after it get new ids', async () =>
   await until(() => expect(sink.lines).toHaveLength(3));
   allocation.write('same\n');
   await until(() => expect(new Set(sink.lines.map(({ id }) => id)).size).toBe(4));
-  expect(sink.gaps).toMatchObject([{ reason: 'truncation', bytes: 0 }]);
+  expect(sink.gaps).toMatchObject([{ reason: 'rotation', bytes: 0 }]);
 });
 
 test('a transient node reports what it cannot deliver before it stops', async () => {

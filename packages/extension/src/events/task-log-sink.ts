@@ -25,8 +25,8 @@ export interface TaskLogLine extends TaskLogSource {
 
 /** Output that was deleted before the sink got it. */
 export interface TaskLogGap extends TaskLogSource {
-  /** `rotation`: newer output has replaced the files; `collection`: the allocation was removed; `truncation`: a file was cut. */
-  readonly reason: 'rotation' | 'collection' | 'truncation';
+  /** `rotation`: newer output has replaced the files; `collection`: the allocation was removed. */
+  readonly reason: 'rotation' | 'collection';
   /** 0 after a truncation, which leaves no trace of how much was unread. */
   readonly bytes: number;
 }
