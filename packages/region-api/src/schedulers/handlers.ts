@@ -73,8 +73,8 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
   }
 
   async writeConfig(request: ApiRequest<{ readonly cas: number | undefined }>): Promise<Reply> {
-    const configuration = await CONFIGURATION_BODY.read(request);
-    const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas);
+    const { configuration, omittedSafeguards } = await CONFIGURATION_BODY.read(request);
+    const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas, omittedSafeguards);
     return json({ Updated: value, Index: index }, { 'X-Nomad-Index': `${index}` });
   }
 

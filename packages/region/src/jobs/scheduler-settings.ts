@@ -39,14 +39,19 @@ export class SchedulerSettings implements Startable {
 
   /**
    * @param cas - writes only if the configuration has this index
+   * @param omittedSafeguards - the names of those that keep their stored value
    * @returns whether it was written
    * @throws SCHEDULER_ALGORITHM_INVALID, and what a transaction throws
    */
-  set(given: SchedulerConfiguration, cas: number | undefined): Promise<Indexed<boolean>> {
+  set(
+    given: SchedulerConfiguration,
+    cas: number | undefined,
+    omittedSafeguards?: readonly string[],
+  ): Promise<Indexed<boolean>> {
     const configuration = checkedConfiguration(given);
     return this.#state.transact((tx) => {
       if (cas !== undefined && schedulerConfiguration(tx).modifyIndex !== cas) return false;
-      tx.put(SCHEDULER_CONFIGURATION, withKeptSafeguards(tx, configuration));
+      tx.put(SCHEDULER_CONFIGURATION, withKeptSafeguards(tx, configuration, omittedSafeguards));
       return true;
     });
   }
