@@ -1,7 +1,7 @@
 import { Clock, many, Metrics, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
-import { redactIfJoinQuery } from '@steppe/config/internal';
+import { redactArguments } from '@steppe/config/internal';
 import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
 import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
 import { parseLogLevel } from '@steppe/runtime';
@@ -52,7 +52,7 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
     }),
   );
   provide(bind(ProcessFacts), { host: AgentHost }, ({ host: { process: facts } }) => ({
-    argv: facts.argv.map(redactIfJoinQuery),
+    argv: redactArguments(facts.argv),
     memoryUsage: () => facts.memoryUsage(),
     activeResources: () => facts.activeResources(),
     threadCount: () => facts.threadCount(),
