@@ -47,6 +47,8 @@ export class LocalMember {
   /** Whether `#program` may open the data, or join the cluster if there is no data. */
   #isApproved = false;
   #wasRemoved = false;
+  /** Whether the running etcd has ever answered. One that starts without a quorum is silent without hanging. */
+  #hasAnswered = false;
   /** The cluster that a server without a member is about to join. */
   #target: Cluster | undefined;
   #status = NOT_RUNNING;
@@ -271,7 +273,9 @@ export class LocalMember {
       this.#program = undefined;
       throw error;
     });
-    if (!(await this.#readStatus())) await this.#repair.checkCrashes(program.version, others);
+    const isAnswering = await this.#readStatus();
+    if (isAnswering) this.#hasAnswered = true;
+    else await this.#repair.checkCrashes(program.version, others);
     if (this.#status.isWorking && (!record.hasWorked || record.isEmpty)) {
       if (record.isEmpty) await this.#deps.earlier.copy();
       this.#stateFile.update({ hasWorked: true, isEmpty: false });
@@ -289,6 +293,8 @@ export class LocalMember {
     if (this.#status.isWorking) return;
     if (others.some(({ report }) => report?.cluster?.isWorking === true))
       throw new SteppeError({ code: 'ETCD_MEMBER_FAILING' }, 'etcd is failing on this server only: see its log');
+    if (!isAnswering && this.#hasAnswered && others.every(({ report }) => report !== undefined))
+      throw new SteppeError({ code: 'ETCD_MEMBER_SILENT' }, 'etcd runs on this server, but has stopped answering');
     throw new SteppeError({ code: 'NO_QUORUM' }, 'the etcd cluster has no quorum');
   }
 
@@ -361,6 +367,7 @@ export class LocalMember {
 
   #onExit({ wasRemoved, reason }: EtcdExit): void {
     this.#repair.crashes.noteExit();
+    this.#hasAnswered = false;
     this.#wasRemoved = wasRemoved;
     if (wasRemoved) this.#duty.wake();
     else if (this.#degraded.isRefusal) {

@@ -28,7 +28,7 @@ const CLOCKS = /^(server|client|peer)-clock$/;
 const COVERED = [LIMITS, CERTIFICATES, CLOCKS, /^(storage|schedulers|eval-broker)$/];
 
 /** Steppe's version is the build metadata of the API's. */
-const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));
+export const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));
 
 function versionFindings({ region }: Facts): readonly Outcome[] {
   const servers = (valueOf(region.servers) ?? [])

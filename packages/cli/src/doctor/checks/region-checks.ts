@@ -118,6 +118,11 @@ function outageOf({ servers: members, voters }: RegionFacts, reports: (code: Hea
       'Usually, a majority of the voters is down, or cannot be reached on port 4649. If all servers run, their logs say whether etcd or its disk hangs',
   };
   if (reports('GATHERING')) return gathering;
+  if (reports('ETCD_MEMBER_SILENT'))
+    return {
+      kind: 'no-storage',
+      cause: 'On the server that was asked, etcd runs but has stopped answering: its process or its disk hangs',
+    };
   if (servers === undefined) return uncounted;
   // Gossip omits voters that were forced to leave, or that it has not seen since a restart.
   const isCounted = needQuorum(servers) && voters !== undefined && voters.length > 0;

@@ -23,6 +23,10 @@ const NO_ACL: Lack = {
   cause: 'ACLs are disabled, so anyone who reaches its API can run jobs and read variables',
   remedy: 'Set acl { enabled = true } on every agent, restart the agents, and run `steppe acl bootstrap`.',
 };
+const OPEN_PROFILES: Lack = {
+  cause: 'With enable_debug, anyone who reaches its API can profile it and read its command line, without a token',
+  remedy: 'Remove enable_debug, and restart the agent. A token can take profiles without that setting.',
+};
 const NO_STATE_SECRET: Lack = {
   cause: 'It has no state secret, so its data and snapshots contain the keys of all variables',
   remedy:
@@ -55,7 +59,9 @@ export const SECURITY_CHECKS: readonly Check[] = [
     id: 'security.acl',
     judge: ({ region }) =>
       eachAgent(region, settingsOf, (settings, { subject }) =>
-        settings.hasAcl ? [] : lacking(subject, settings, NO_ACL),
+        settings.hasAcl && !settings.hasDebug
+          ? []
+          : lacking(subject, settings, settings.hasAcl ? OPEN_PROFILES : NO_ACL),
       ),
   },
   {

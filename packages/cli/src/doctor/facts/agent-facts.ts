@@ -37,6 +37,7 @@ export interface AgentSettings {
   readonly isDev: boolean;
   readonly hasDataDir: boolean;
   readonly hasAcl: boolean;
+  readonly hasDebug: boolean;
   readonly hasHttpTls: boolean;
   readonly hasRpcTls: boolean;
   readonly isGossipEncrypted: boolean;
@@ -98,6 +99,7 @@ const SELF = object({
   config: object({
     Region: text,
     DevMode: flag,
+    EnableDebug: flag,
     DataDir: text,
     ACL: object({ Enabled: flag }),
     TLSConfig: object({ EnableHTTP: flag, EnableRPC: flag }),
@@ -149,6 +151,7 @@ export async function readSettings(
     isDev: config.DevMode,
     hasDataDir: config.DataDir !== '',
     hasAcl: config.ACL.Enabled,
+    hasDebug: config.EnableDebug,
     hasHttpTls: config.TLSConfig.EnableHTTP,
     hasRpcTls: config.TLSConfig.EnableRPC,
     isGossipEncrypted: stats.serf.encrypted === 'true',

@@ -1,0 +1,32 @@
+import { expect, test } from '@jest/globals';
+import { CHECKS } from './all-checks.js';
+import type { Facts } from './check.js';
+
+const NONE = { value: [] };
+
+const judge = (check: string, region: object): unknown =>
+  CHECKS.find(({ id }) => id === check)?.judge({
+    region: { servers: NONE, nodes: NONE, csiVolumes: NONE, agents: [], ...region },
+    machine: { agents: [] },
+  } as unknown as Facts);
+
+test('a hanging etcd is no reason to recover the quorum', () => {
+  const region = {
+    health: { value: [{ message: '', code: 'ETCD_MEMBER_SILENT' }] },
+    leader: { value: { address: '' } },
+  };
+  expect(judge('region.leader', region)).toMatchObject([
+    { kind: 'no-storage', cause: expect.stringContaining('hangs') },
+  ]);
+});
+
+test('enable_debug is a gap in the ACLs', () => {
+  const agents = [true, false].map((hasDebug) => ({ settings: { value: { hasAcl: true, hasDebug } } }));
+  expect(judge('security.acl', { agents })).toMatchObject([{ cause: expect.stringContaining('enable_debug') }]);
+});
+
+test('a node that ignores halt_restarts is named', () => {
+  const scheduler = { value: { Safeguards: { HaltDrains: true, HaltRestarts: true, StrictNamespaces: true } } };
+  const value = ['0.4.0', '0.5.0-dev', '0.5.0'].map((Name) => ({ ID: 'id', Name, Version: `2.0.6+steppe.${Name}` }));
+  expect(judge('region.safeguards', { scheduler, nodes: { value } })).toMatchObject([{ subject: 'node 0.4.0 (id)' }]);
+});
