@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import { EXTENSION_CHECK } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,9 +20,9 @@ export async function checkExtensions(
   const dataDir = mkdtempSync(join(tmpdir(), 'steppe-check-'));
   try {
     const agent = create(withoutFiles(config, dataDir));
-    for (const problem of START_WARNINGS.get(agent) ?? []) writeOut(`==> EXTENSION: ${problem}\n`);
+    for (const problem of START_WARNINGS.get(agent) ?? []) writeOut(`${EXTENSION_CHECK.warning}${problem}\n`);
     await agent.stop();
-    writeOut('==> The agent can be composed.\n');
+    writeOut(`${EXTENSION_CHECK.passed}\n`);
     return 0;
   } catch (error) {
     writeError(`==> ${errorMessage(error)}\n`);

@@ -41,6 +41,7 @@ interface Situation {
   absent?: readonly string[];
   /** What the new version does when it checks an extension. */
   trial?: string;
+  hasLostState?: boolean;
 }
 
 const read = (file: string) => readFileSync(file, 'utf8');
@@ -48,7 +49,14 @@ const BROKEN = 'echo "==> no such module" >&2; exit 1';
 deferCleanup(() => killProcessTrees(({ parent, args }) => parent === process.pid && args.join(' ') === 'sleep 604'));
 
 /** A server from `init`. Its process only sleeps, and its API and its peers are scripted. */
-async function createMachine({ running = '0.4.0', restarted = '0.5.0', peers, absent = [], trial }: Situation = {}) {
+async function createMachine({
+  running = '0.4.0',
+  restarted = '0.5.0',
+  peers,
+  absent = [],
+  trial,
+  hasLostState,
+}: Situation = {}) {
   const [dir, address, clock] = [createTempDirectory(), ownLoopbackHost(), new ImpatientClock()];
   writeFiles(dir, { agent: `case "$*" in *-check-extensions) ${trial ?? ':'};; *) exec sleep 604;; esac` });
   let output = '';
@@ -83,7 +91,13 @@ async function createMachine({ running = '0.4.0', restarted = '0.5.0', peers, ab
         const body =
           url === '/v1/status/peers'
             ? [address, ...others].map((peer) => `${peer}:4647`)
-            : { RegionID: 'r', EtcdClusterID: '', Problem: '', Servers: [{ RPCAddress: 'a:1', GossipAddress: 'a:2' }] };
+            : {
+                RegionID: 'r',
+                EtcdClusterID: '',
+                Problem: '',
+                HasLostState: hasLostState,
+                Servers: [{ RPCAddress: 'a:1', GossipAddress: 'a:2' }],
+              };
         response.writeHead(status, { [VERSION_HEADER]: isRestarted() ? restarted : running }).end(JSON.stringify(body));
       },
       { tls, host: each, port: 4646 },
@@ -155,6 +169,12 @@ skipUnless(
     const machine = await createMachine();
     rmSync(join(machine.layout.dataDir, file));
     expect(await machine.upgrade({ force: true })).toMatchObject(refused(reason));
+  });
+
+  test('does not call a server ready whose region has lost its state', async () => {
+    const { result, output } = await upgrade({ hasLostState: true });
+    expect(result).toContain('has lost its state');
+    expect(output).not.toContain('is ready');
   });
 
   test('prints the notes and warnings of an agent until it is upgraded', async () => {

@@ -141,6 +141,7 @@ export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts } from '../values/version.js';
+export { EXTENSION_CHECK } from '../member/extension-check.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';

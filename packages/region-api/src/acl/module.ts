@@ -51,13 +51,14 @@ export const aclModule = new ContainerModule(({ bind }) => {
     },
   );
   provide(
-    bind(Startable),
+    bind(BootstrapRecord),
     { config: AgentConfig, identity: AgentIdentity, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
     ({ config, identity, ...deps }) => {
       const hasBootstrap = config.acl.enabled && isAuthoritative(config, identity) && !isVolatile(config);
       return new BootstrapRecord(hasBootstrap ? bootstrapFilesOf(config) : undefined, deps);
     },
   );
+  bind(Startable).toService(BootstrapRecord);
   provide(
     bind(AclTokenGc),
     {

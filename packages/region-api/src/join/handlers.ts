@@ -5,7 +5,7 @@ import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp } from '@steppe/domain';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
-import type { JoinTokens } from '@steppe/region/internal';
+import type { BootstrapRecord, JoinTokens } from '@steppe/region/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { NODES } from '@steppe/state';
 import { JOIN_TOKENS, type JoinToken } from '@steppe/state/internal';
@@ -31,6 +31,7 @@ interface JoinHandlersDeps {
   readonly tokens: JoinTokens;
   readonly endpoints: JoinEndpoints;
   readonly enrollment: Enrollment;
+  readonly bootstrap: Pick<BootstrapRecord, 'hasLostState'>;
   readonly status: JoinStatus;
   readonly issuer: Pick<CertificateIssuer, 'readBundle' | 'authority'>;
   readonly reads: StateReads;
@@ -99,12 +100,13 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
   }
 
   async readStatus(request: ApiRequest): Promise<Reply> {
-    const { status, enrollment } = this.#deps;
+    const { status, enrollment, bootstrap } = this.#deps;
     const { regionId, etcdClusterId, problem, awaitsVote } = await status.read(request.path['id'] ?? '');
     const Servers = enrollment.servers().map(encodeServerAddresses);
     return json({
       AwaitsVote: awaitsVote,
       EtcdClusterID: etcdClusterId,
+      ...(bootstrap.hasLostState() && { HasLostState: true }),
       Problem: problem,
       RegionID: regionId,
       Servers,

@@ -1,7 +1,7 @@
 import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
-import { IntroductionTokens, JoinTokens } from '@steppe/region/internal';
+import { BootstrapRecord, IntroductionTokens, JoinTokens } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -35,6 +35,7 @@ export const joinModule = new ContainerModule(({ bind }) => {
       endpoints: JoinEndpoints,
       enrollment: Enrollment,
       status: JoinStatus,
+      bootstrap: BootstrapRecord,
       reads: StateReads,
       clock: Clock,
     },

@@ -91,13 +91,16 @@ export const encodeServer = encoderOf(SERVER);
 
 export const JOIN_STATUS = named(
   'JoinStatus',
-  objectOf({
-    AwaitsVote: described(FLAG, 'True for a server that does not count towards the quorum yet.'),
-    EtcdClusterID: described(TEXT, 'Empty unless the servers run etcd themselves.'),
-    Problem: described(TEXT, 'Empty for a ready and connected node, and for a healthy server.'),
-    RegionID: TEXT,
-    Servers: listOf(SERVER_ADDRESSES),
-  }),
+  objectOf(
+    {
+      AwaitsVote: described(FLAG, 'True for a server that does not count towards the quorum yet.'),
+      EtcdClusterID: described(TEXT, 'Empty unless the servers run etcd themselves.'),
+      Problem: described(TEXT, 'Empty for a ready and connected node, and for a healthy server.'),
+      RegionID: TEXT,
+      Servers: listOf(SERVER_ADDRESSES),
+    },
+    { HasLostState: described(FLAG, 'True if the region has lost the state in which its ACLs were bootstrapped.') },
+  ),
 );
 
 export const ENROLLMENT = named(

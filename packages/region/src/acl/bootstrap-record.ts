@@ -19,13 +19,18 @@ export class BootstrapRecord extends DutyService {
     this.#deps = deps;
   }
 
+  hasLostState(): boolean {
+    const [files, { state }] = [this.#files, this.#deps];
+    if (files === undefined || state.isLoaded === false) return false;
+    return state.snapshot().get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY) === undefined && expectsBootstrap(files);
+  }
+
   protected async round(signal: AbortSignal): Promise<number | undefined> {
     const [files, { state, logger }] = [this.#files, this.#deps];
     if (files === undefined) return undefined;
     const snapshot = state.snapshot();
     const isDone = snapshot.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY) !== undefined;
-    const loss =
-      !isDone && state.isLoaded !== false && expectsBootstrap(files) ? lostStateText(files.isFromInit) : undefined;
+    const loss = this.hasLostState() ? lostStateText(files.isFromInit) : undefined;
     logger.faults?.set(this, loss);
     if (loss !== undefined) logger.error(loss);
     if (isDone && !existsSync(files.recordFile)) await replaceFile(files.recordFile, TEXT);

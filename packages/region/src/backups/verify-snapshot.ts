@@ -8,7 +8,7 @@ import {
   type StateReader,
   type VariableRow,
 } from '@steppe/state';
-import { loadSnapshot, UPLOADS } from '@steppe/state/internal';
+import { CSI_VOLUMES, loadSnapshot, UPLOADS } from '@steppe/state/internal';
 import { isSteppeError, type Secret } from '@steppe/values';
 import { isInUse, type Upload } from '../uploads/upload-rows.js';
 import { openItems } from '../variables/items-cipher.js';
@@ -16,6 +16,7 @@ import { openItems } from '../variables/items-cipher.js';
 export interface VerifiedSnapshot {
   readonly summary: SnapshotSummary;
   readonly counts: Readonly<Record<'jobs' | 'nodes' | 'variables', number>>;
+  readonly hasCsiVolumes: boolean;
   /** The servers could not read these either. They must not keep the rest from being backed up. */
   readonly unreadableVariables: readonly string[];
   /** The uploads that its job versions name. */
@@ -41,6 +42,7 @@ export async function verifySnapshot(
       nodes: state.count(NODES),
       variables: variables.length,
     },
+    hasCsiVolumes: state.count(CSI_VOLUMES) > 0,
     unreadableVariables: variables.filter((row) => !isReadable(state, row)).map(variableKey),
     uploads: state.rows(UPLOADS).filter((row) => isInUse(state, row)),
     managementToken: [...state.ordered(ACL_TOKENS, 'created')].find(

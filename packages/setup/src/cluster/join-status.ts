@@ -14,6 +14,7 @@ export interface JoinStatus {
   /** Empty if the region sees the agent. */
   readonly problem: string;
   readonly awaitsVote: boolean;
+  readonly hasLostState: boolean;
 }
 
 /** `unverified`: no connection, or not with a trusted certificate. `unsupported`: an earlier release has answered. */
@@ -28,6 +29,7 @@ const REPLY = v.object({
   Servers: SERVERS,
   Problem: v.string(),
   AwaitsVote: v.optional(v.boolean(), false),
+  HasLostState: v.optional(v.boolean(), false),
 });
 
 /** @param agentId - `undefined` for an agent that has never run */
@@ -38,5 +40,13 @@ export async function fetchJoinStatus(api: Required<AgentApi>, agentId: string |
   if (status === undefined)
     return { kind: reply.status === 404 ? 'unsupported' : 'unavailable', problem: printable(reply.body) };
   const { RegionID: regionId, EtcdClusterID: etcdClusterId, Servers: servers, AwaitsVote: awaitsVote } = status;
-  return { kind: 'answered', regionId, etcdClusterId, servers, awaitsVote, problem: printable(status.Problem) };
+  return {
+    kind: 'answered',
+    regionId,
+    etcdClusterId,
+    servers,
+    awaitsVote,
+    hasLostState: status.HasLostState,
+    problem: printable(status.Problem),
+  };
 }

@@ -29,6 +29,8 @@ export interface StartFacts {
   readonly hasNewCertificate: boolean;
   /** The server whose region must see the agent. Without one, the agent passes the question on. */
   readonly witness?: Endpoint;
+  /** Whether a region that has lost its state is a failure. `init` goes on to repair one. */
+  readonly needsState?: boolean;
 }
 
 /** The steps from the agent's present state to the wanted one. Each can be repeated. */

@@ -31,6 +31,7 @@ export interface Backup {
   readonly keys: RegionKeys;
   /** A management token that the snapshot has. */
   readonly token: string;
+  readonly hasCsiVolumes: boolean;
   readonly snapshot: Uint8Array;
   /** Streams the uploads from the file. `use` must read the whole content, or reject. */
   forEachUpload(use: (upload: BackedUpUpload) => Promise<void>): Promise<void>;

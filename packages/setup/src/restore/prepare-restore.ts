@@ -17,6 +17,9 @@ import { retireAgent } from '../steps/retire.js';
 import { checkReplacement } from '../steps/survey.js';
 import { settingsFrom, type Backup } from './backup.js';
 
+const CSI_WARNING =
+  'The backup has CSI volumes. If the original region still runs, give this one no client that can reach their storage system: the real nodes count as down here, so a controller would detach their volumes.';
+
 /**
  * Makes sure that `init` finds no server on this machine, or the one that it has set up from this backup.
  * @returns whether it has moved a server's files aside
@@ -27,6 +30,7 @@ export async function prepareRestore(
   host: SetupHost,
 ): Promise<boolean> {
   refuseIfAny(backup === undefined ? checkPlainInit(layout, flags) : conflictsOf(backup, flags));
+  if (backup?.hasCsiVolumes === true) host.warn(CSI_WARNING);
   const earlier = backup && readInstallation(layout, host);
   if (backup === undefined || earlier === undefined || readIfPresent(layout.pendingRestore) === backup.id) return false;
   const hasState = readAgentData(layout, host).id !== undefined;

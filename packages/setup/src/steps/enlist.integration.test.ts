@@ -2,10 +2,13 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames, caPin, issuerIn, namesIn, regionProof, type AgentRole } from '@steppe/certificates/internal';
 import { secretDigest } from '@steppe/domain';
-import { createTempDirectory, MockServer, ownLoopbackHost } from '@steppe/testing';
+import { VERSION_HEADER } from '@steppe/domain/internal';
+import { createTempDirectory, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { Secret } from '@steppe/values';
+import { spawn } from 'node:child_process';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { createProcessHost } from '../machine/setup-host.js';
@@ -13,6 +16,7 @@ import { layoutOf } from '../plan/layout.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import { enlist } from './enlist.js';
 import { generateKeys, issueLocally, randomKey, type FoundingKeys } from './founding-keys.js';
+import { resume } from './resume.js';
 
 const YEAR_MS = 365 * 86_400_000;
 const [oldCa, newCa] = await Promise.all([generateKeys(Date.now() - 2 * YEAR_MS), generateKeys(Date.now() - YEAR_MS)]);
@@ -35,6 +39,8 @@ async function startCluster(
 ) {
   const received: object[] = [];
   const refusals = new Map<string | undefined, number>();
+  /** What the next questions about the agent's status get. */
+  const problems: string[] = [];
   const key = createKey();
   const cert = await issueLocally({ role: 'server', key, settings: DEFAULT_SETTINGS }, authorityOf(keys), Date.now());
   const { port, raw: server } = await MockServer.start(undefined, { tls: { key, cert } });
@@ -42,7 +48,7 @@ async function startCluster(
     const common = { CA: keys.ca, Region: 'global', Time: new Date() };
     if (request.url === '/v1/join/ca') return common;
     const Servers = [{ RPCAddress: `127.0.0.1:${port}`, GossipAddress: `127.0.0.1:${port}` }];
-    if (request.method === 'GET') return { RegionID: id, EtcdClusterID: '', Problem: '', Servers };
+    if (request.method === 'GET') return { RegionID: id, EtcdClusterID: '', Problem: problems.shift() ?? '', Servers };
     const body = (await json(request)) as { Role?: AgentRole; CSR: string };
     const { Role = 'client', CSR } = body;
     received.push({ ...body, from: request.socket.remoteAddress });
@@ -69,19 +75,23 @@ async function startCluster(
         response.writeHead(refusals.get(request.url) ?? 200).end(JSON.stringify(body)),
       ),
   );
-  return { received, refusals, endpoint: { host: '127.0.0.1', port }, pin: caPin(keys.ca) };
+  return { received, refusals, problems, endpoint: { host: '127.0.0.1', port }, pin: caPin(keys.ca) };
 }
 
-function joinAs(role: AgentRole, { endpoint, pin }: Awaited<ReturnType<typeof startCluster>>, more = {}) {
+function createHost() {
   output = '';
   const write = (text: string): void => void (output += text);
-  const host = createProcessHost({
+  return createProcessHost({
     version: '0.4.0',
     environment: {},
     writeOut: write,
     writeError: write,
     input: () => process.stdin,
   });
+}
+
+function joinAs(role: AgentRole, { endpoint, pin }: Awaited<ReturnType<typeof startCluster>>, more = {}) {
+  const host = createHost();
   const flags = { dir, address, name: 'birch', 'no-start': true, ...more };
   const token = { role, id: '0', secret: '0', pin };
   return enlist({ layout: layoutOf(role, dir, host), flags, server: endpoint, token }, host);
@@ -183,4 +193,42 @@ test.each([
   expect(certificate.checkIP(address)).toBe(address);
   expect(namesIn(pem).dnsNames).toContain('server.global.nomad');
   expect(issuerIn(read(layout.ca), pem)).toBe(issuer.ca);
+});
+
+test('-new-machine replaces the unfinished join of the original, and finishes its own', async () => {
+  const cluster = await startCluster(oldCa);
+  const joinForKey = async (flags = {}): Promise<string> => read((await joinAs('server', cluster, flags)).layout.key);
+  const inherited = await joinForKey();
+  const own = await joinForKey({ 'new-machine': true });
+  expect(own).not.toBe(inherited);
+  expect(await joinForKey({ 'new-machine': true })).toBe(own);
+});
+
+skipUnless(
+  test,
+  process.platform === 'linux',
+  'needs Linux',
+)('start leaves a client running that finds its server again', async () => {
+  const { cluster, layout } = await createNode();
+  const client = await joinAs('client', cluster);
+  const tls = { key: read(layout.key), cert: read(layout.certificate) };
+  await MockServer.start((_, response) => void response.setHeader(VERSION_HEADER, '0.4.0').end('{}'), {
+    tls,
+    host: address,
+    port: 4646,
+  });
+  const { host, port } = cluster.endpoint;
+  const settings = { ...client.settings, address: host, bind: host, httpPort: port };
+  const server = { ...client, layout: { ...layout, role: 'server' as const }, settings };
+  const log = openSync(layout.log, 'a');
+  const agent = spawn('sleep', ['600'], { stdio: ['ignore', log, log] });
+  closeSync(log);
+  try {
+    writeFileSync(layout.pid, `${agent.pid}`);
+    cluster.problems.push('the node is connected to no server');
+    await resume(client, { flags: { dir }, server }, { ...createHost(), agent: ['/bin/true', 'agent'] });
+    expect(read(layout.pid)).toBe(`${agent.pid}`);
+  } finally {
+    if (agent.kill()) await once(agent, 'exit');
+  }
 });

@@ -25,7 +25,7 @@ import {
 import { LEAVE_FIRST, otherRoleProblems } from './membership.js';
 import { reconcile } from './reconcile.js';
 import { moveLocalClient } from './resume.js';
-import { findInherited, retireCopy } from './retire.js';
+import { findInherited, NEW_MACHINE_MARK, retireCopy } from './retire.js';
 import { startAgent } from './start-agent.js';
 import { surveyMachine } from './survey.js';
 
@@ -131,7 +131,8 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
     caKey: ofServer.caKey,
     ...(settings.hasStateSecret && { stateSecret: ofServer.stateSecret }),
   };
-  const installation = createInstallation({ layout, settings, certificate }, { ca, key, pendingJoin: '', ...secrets });
+  const pendingJoin = flags['new-machine'] === true ? NEW_MACHINE_MARK : '';
+  const installation = createInstallation({ layout, settings, certificate }, { ca, key, pendingJoin, ...secrets });
   completeInstallation(installation, host);
   if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
   await startAgent(installation, { ...survey, hasNewCertificate: false, witness: server }, host);

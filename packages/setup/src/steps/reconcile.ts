@@ -40,6 +40,8 @@ interface Repair {
   /** Whether a server has the etcd data of a region that has since been rebuilt. */
   readonly isSuperseded: boolean;
   readonly hasStaleKeyring: boolean;
+  /** Whether the agent runs, and may not find its region without a restart. */
+  readonly isStuck: boolean;
   readonly needsRestart: boolean;
 }
 
@@ -59,6 +61,7 @@ export async function reconcile(
   const data = readAgentData(earlier.layout, host);
   const repair = await planRepair(situation, data, host);
   refuseIfAny(obstaclesTo(repair, situation));
+  if (repair.isStuck) host.print(`Restarting the ${earlier.layout.role}, because the region does not see it.`);
   if (repair.needsRestart) await stopAgent(earlier, host);
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
@@ -109,7 +112,7 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   const needsRestart = [isCopy, isLeaving, isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(
     true,
   );
-  return { settings, isWorking, isSuperseded, hasStaleKeyring, needsRestart };
+  return { settings, isWorking, isSuperseded, hasStaleKeyring, isStuck, needsRestart };
 }
 
 async function checkWorking({ earlier, survey, contact }: Situation, host: SetupHost): Promise<boolean> {

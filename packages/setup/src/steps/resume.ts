@@ -1,3 +1,4 @@
+import { sleep } from '@steppe/runtime';
 import { readFileSync } from 'node:fs';
 import { renewCertificate } from '../cluster/enroll.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
@@ -24,6 +25,9 @@ interface Request {
   readonly upgrade?: UpgradeOptions | undefined;
 }
 
+/** A client that needs longer is back sooner after a restart. */
+const RECONNECTION = { polls: 40, pauseMs: 250 };
+
 /** Starts an agent without a join token. The caller holds the lock. @throws SETUP_REFUSED, SETUP_FAILED */
 export async function resume(
   earlier: Installation,
@@ -33,9 +37,11 @@ export async function resume(
   const survey = await surveyMachine({ layout: earlier.layout, flags, earlier, wanted: earlier.settings }, host);
   refuseIfAny(survey.problems);
   const [asked] = await findServers(earlier, survey, server);
+  if (asked !== undefined && survey.running !== undefined && !hasMoved(earlier.settings, survey.settings))
+    await awaitReconnection(earlier, asked, host);
   const contact = asked && (await contactAsNode(earlier, asked, host));
   const { installation, facts } = await reconcile({ earlier, survey, contact }, host);
-  await startAgent(installation, { ...facts, upgrade }, host);
+  await startAgent(installation, { ...facts, upgrade, needsState: true }, host);
   return installation;
 }
 
@@ -62,6 +68,16 @@ async function findServers(
   const apis = settings.servers.flatMap((text) => parseEndpoint(text, port) ?? []).map(({ host }) => ({ host, port }));
   const attempts = await Promise.all(apis.map(tryConnection));
   return apis.filter((_, at) => attempts[at]?.error === undefined);
+}
+
+/** A running client finds a server that has only just started by itself, and then needs no restart. */
+async function awaitReconnection(client: Installation, server: Endpoint, host: SetupHost): Promise<void> {
+  const { id } = readAgentData(client.layout, host);
+  for (let poll = 0; poll < RECONNECTION.polls; poll += 1) {
+    const status = answerIn(await fetchJoinStatus(serverApi(client, server), id));
+    if (status === undefined || status.problem === '') return;
+    await sleep(host.clock, RECONNECTION.pauseMs);
+  }
 }
 
 async function contactAsNode(client: Installation, server: Endpoint, host: SetupHost): Promise<Contact | undefined> {

@@ -4,13 +4,16 @@ import type { JoinFlags } from '../commands/flags.js';
 import { forgetConnection } from '../connection/save-connection.js';
 import { failure, refusal } from '../errors.js';
 import { stopTasks } from '../leave/leave.js';
-import { isPresent, moveAside } from '../machine/files.js';
+import { isPresent, moveAside, readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { disableUnits, hasUnit } from '../machine/systemd.js';
 import type { Installation } from './installation.js';
 import { findInstallations, findRunner, stopAgent } from './local-agents.js';
 import { urlOf } from './reconcile.js';
-import { findAgentProblem } from './start-agent.js';
+import { findAgentProblem, isHeldBack } from './start-agent.js';
+
+/** What `join -new-machine` writes into the file that marks its join as unfinished. */
+export const NEW_MACHINE_MARK = 'new-machine\n';
 
 /** Stops an agent, and moves its files aside. The keys are last, because a repeated run recognizes the agent by them. */
 export async function retireAgent(agent: Installation, host: SetupHost): Promise<void> {
@@ -32,10 +35,14 @@ export async function retireAgent(agent: Installation, host: SetupHost): Promise
 /** The agents that `join -new-machine` retires. @throws SETUP_REFUSED */
 export async function findInherited(flags: JoinFlags, host: SetupHost): Promise<readonly Installation[]> {
   const agents = findInstallations(flags.dir, host).toReversed();
-  // An unfinished join is this command's own.
-  const inherited = agents.filter(({ layout }) => !isPresent(layout.pendingJoin));
-  for (const agent of inherited) {
-    if ((await findRunner(agent, host)) === undefined) continue;
+  const inherited: Installation[] = [];
+  for (const agent of agents) {
+    const isRunning = (await findRunner(agent, host)) !== undefined;
+    // This command finishes its own join, unless that was copied too.
+    const isOwn = readIfPresent(agent.layout.pendingJoin) === NEW_MACHINE_MARK;
+    if (isOwn && !(isRunning && (await isHeldBack(agent)))) continue;
+    inherited.push(agent);
+    if (!isRunning) continue;
     if ((await findAgentProblem(agent, undefined, host)) !== undefined) continue;
     throw refusal({
       cause: `This machine works as the ${agent.layout.role} ${agent.settings.name}, so its region does not take it for a copy.`,

@@ -37,6 +37,9 @@ const POLL_MS = 250;
 const LOG_TAIL_BYTES = 65_536;
 const LOG_LINES = 12;
 
+const LOST_STATE = `The server runs, but its region has lost its state: it has no jobs, and accepts no token.
+Put the data back, or restore a backup or a snapshot: see "The database is lost" in the manual. To begin anew, repeat \`steppe init\` with its flags.`;
+
 const HEALTH = v.record(v.string(), v.object({ message: v.string() }));
 
 const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Promise<void> | void>> = {
@@ -77,9 +80,11 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   // A unit may start another program, and an agent that was still starting has not told its version yet.
   if (wantsSystemd || running !== undefined) await requireOwnVersion(installation, runner, host);
   await awaitRejoin(installation, host);
+  const status = layout.role === 'server' ? answerIn(await fetchStatus(installation, facts.witness, host)) : undefined;
+  if (facts.needsState === true && status?.hasLostState === true) throw failure(LOST_STATE);
   const version = facts.upgrade === undefined ? '' : `, with version ${host.version}`;
   host.print(`The ${layout.role} ${settings.name} is ready${version}.`);
-  if (layout.role === 'server' && answerIn(await fetchStatus(installation, facts.witness, host))?.awaitsVote === true)
+  if (status?.awaitsVote === true)
     host.print(
       '  It has no vote yet. Keep the other servers running until `steppe operator raft list-peers` shows it as a voter.',
     );

@@ -1,3 +1,4 @@
+import { EXTENSION_CHECK } from '@steppe/domain/internal';
 import { captureProgram } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { statSync } from 'node:fs';
@@ -40,11 +41,10 @@ export async function tryVersion({ paths, dataDir, layout }: Candidate, host: Se
   const args = [...program, ...paths.map((path) => `-config=${resolve(path)}`), '-check-extensions'];
   try {
     const { stdout, stderr, code, signal } = await captureProgram(node, args, options);
-    // An extension may end the process with any code.
-    const isComposed = code === 0 && stdout.includes(`${MARK}The agent can be composed.`);
+    const isComposed = code === 0 && stdout.includes(EXTENSION_CHECK.passed);
     const ended = `an extension has ended the process, with ${signal ?? `exit code ${code}`}`;
     const problem = isComposed ? undefined : (after(MARK, stderr).at(-1) ?? ended);
-    return { problem, warnings: after(`${MARK}EXTENSION: `, stdout.toString()) };
+    return { problem, warnings: after(EXTENSION_CHECK.warning, stdout.toString()) };
   } catch (error) {
     return { problem: `the extensions cannot be checked: ${errorMessage(error)}`, warnings: [] };
   }
