@@ -6,7 +6,15 @@ import type { CliIo } from '../shared/cli-io.js';
 import type { Connection } from './connections.js';
 import { copyObjects } from './copy-objects.js';
 import { steppeDestination } from './destination.js';
-import { countsLine, HELD_VOLUMES, orphanLines, section, skippedLines, tokenAdvice } from './import-report.js';
+import {
+  countsLine,
+  HELD_VOLUMES,
+  orphanLines,
+  section,
+  SHARED_VOLUMES,
+  skippedLines,
+  tokenAdvice,
+} from './import-report.js';
 import type { NomadReader } from './nomad-reader.js';
 import type { CsiFile } from './volume-files.js';
 
@@ -45,6 +53,8 @@ export async function copyRegion({ nomad, steppe, overwrite, files, io }: Region
     io.writeOut(`\n${count} held. "steppe import status" lists held jobs, and "steppe import release" starts them.\n`);
   }
   io.writeOut(section(HELD_VOLUMES, heldVolumes));
+  if (reports.some(({ source, counts }) => source.kind === 'csi-volumes' && Object.values(counts).some(Boolean)))
+    io.writeOut(`\n${SHARED_VOLUMES}\n`);
   io.writeOut(section('Skipped:', skippedLines(reports)));
   io.writeOut(section('No longer in Nomad, and kept in Steppe:', orphanLines(reports)));
   io.writeOut(section('Not copied:', missing) || '\nEverything was copied.\n');

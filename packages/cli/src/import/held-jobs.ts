@@ -7,7 +7,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { fetchImportedKeys } from './destination.js';
-import { HELD_VOLUMES, inOneLine, section } from './import-report.js';
+import { HELD_VOLUMES, inOneLine, section, SHARED_VOLUMES } from './import-report.js';
 
 type JobName = Pick<HeldJob, 'Namespace' | 'ID'>;
 
@@ -108,6 +108,7 @@ async function releaseVolume(client: ApiClient, volume: JobName, io: CliIo): Pro
   );
   const name = `CSI volume ${inOneLine(nameOf(volume))}`;
   io.writeOut(result?.Outcome === 'updated' ? `Released ${name}\n` : `${name} is not held\n`);
+  if (result?.Outcome === 'updated') io.writeError(`Warning: ${SHARED_VOLUMES}\n`);
   return 0;
 }
 

@@ -5,6 +5,9 @@ const TITLE_WIDTH = 20;
 
 export const HELD_VOLUMES = 'CSI volumes that are held until an import finds them unused on Nomad:';
 
+export const SHARED_VOLUMES =
+  'Nomad does not know Steppe’s claims. Once a CSI volume has moved, start no job with it on Nomad, and remove it there with "nomad volume deregister": "nomad volume delete" destroys the disk.';
+
 /** One line with the number of objects by outcome. */
 export function countsLine({ source, counts, skipped }: KindReport): string {
   const { conflict, refused, ...copied } = counts;

@@ -233,6 +233,7 @@ describe('CSI volumes', () => {
       { Kind: 'csi-volumes', Objects: [{ ID: 'db[0]', File: { Secrets: { key: 'sesame' } } }] },
     ]);
     expect([code, out.includes('default/db[0]: used by')]).toEqual([0, AccessModes.length > 0]);
+    expect(out).toContain('nomad volume deregister');
   });
 
   test.each([
@@ -262,7 +263,10 @@ describe('CSI volumes', () => {
       'PUT /v1/operator/import': [{ Outcome: 'updated' }],
     });
     expect((await run('import status')).out).toContain('\n  shop/db\n');
-    expect((await run('import release', ['-namespace=shop', '-volume=db'])).out).toBe('Released CSI volume shop/db\n');
+    expect(await run('import release', ['-namespace=shop', '-volume=db'])).toMatchObject({
+      out: 'Released CSI volume shop/db\n',
+      error: expect.stringContaining('nomad volume deregister'),
+    });
     expect(requests.at(-1)?.body).toMatchObject({ Objects: [{ Namespace: 'shop', ID: 'db', AccessModes: [] }] });
   });
 });

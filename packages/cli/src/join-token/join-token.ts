@@ -90,6 +90,9 @@ export const joinTokenList = defineCommand({
   },
 });
 
+const KEPT_CERTIFICATES =
+  'Machines that have used it keep their certificates, and can still register nodes unless server.client_introduction.enforcement is "strict". To shut out a client, run "steppe node evict"; for a server, rotate the CA.';
+
 export const joinTokenRevoke = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<id or token>',
@@ -100,6 +103,7 @@ export const joinTokenRevoke = defineCommand({
     const id = given.length <= 12 ? given : parseJoinToken(given).id;
     await send('revoking join token', () => createCommandClient({ flags, io }).delete('/v1/join-token/{id}', { id }));
     io.writeOut(`Revoked join token ${id}\n`);
+    io.writeError(`${KEPT_CERTIFICATES}\n`);
     return 0;
   },
 });

@@ -557,3 +557,27 @@ test('server force-leave warns about an unknown member', async () => {
     error: 'Warning: unknown member "adler.global"; "steppe server members" lists all names\n',
   });
 });
+
+describe('a command names the access that it leaves open', () => {
+  test('server force-leave', async () => {
+    const { run } = await start({
+      'GET /v1/agent/members': { Members: [{ Name: 'alder.global', Status: 'failed', Tags: { region: 'global' } }] },
+      'PUT /v1/agent/force-leave': null,
+    });
+    expect((await run('server force-leave', ['alder.global'])).error).toContain('joins again if it returns');
+  });
+
+  test('join-token revoke', async () => {
+    const { run } = await start({ 'DELETE /v1/join-token/abc': null });
+    expect((await run('join-token revoke', ['abc'])).error).toContain('keep their certificates');
+  });
+
+  test('acl bootstrap after a reset', async () => {
+    const token = { AccessorID: 'new', SecretID: 'secret', Name: 'Bootstrap Token' };
+    const { run } = await start({
+      'PUT /v1/acl/bootstrap': token,
+      'GET /v1/acl/tokens': [token, { ...token, AccessorID: 'lost' }, { AccessorID: 'other', Name: 'ci' }],
+    });
+    expect((await run('acl bootstrap', ['-json'])).error.match(/token delete \w+/g)).toEqual(['token delete lost']);
+  });
+});

@@ -39,7 +39,7 @@ test('strips byte order mark and line break from a secret', async () => {
   const agent = await startScriptedAgent({ 'PUT /v1/acl/bootstrap': {} });
   try {
     await agent.run('acl bootstrap', [saved(`\ufeff${secret}\r\n`, 'utf8')]);
-    expect(agent.requests.map(({ body }) => body)).toEqual([{ BootstrapSecret: secret }]);
+    expect(agent.requests[0]?.body).toEqual({ BootstrapSecret: secret });
   } finally {
     await agent.stop();
   }
