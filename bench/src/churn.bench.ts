@@ -6,7 +6,8 @@ import { WRITERS } from './job-burst.js';
 import { JobRegistrar } from './job-registrar.js';
 import { table } from './statistics.js';
 
-const ROUNDS = 12;
+/** Enough for the largest buffer, that of shared strings, to be emptied once. */
+const ROUNDS = 40;
 const JOBS = 2_000;
 const NODES = 50;
 

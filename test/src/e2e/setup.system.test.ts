@@ -166,7 +166,7 @@ skipUnless(
     await run(`for file in lost/server-data/agent.pid lost/server-data/server/etcd/etcd.pid; do
       pid=$(grep -oE '[0-9]+' $file | sed -n 1p); kill -INT $pid; while [ -e /proc/$pid/exe ]; do sleep 0.1; done; done`);
     await run(`rm -r lost/server-data/server/etcd/data/member lost/server-data/acl-bootstrapped`);
-    await run(`${steppe} start -dir=lost`);
+    expect(await refused(`${steppe} start -dir=lost`)).toContain('has lost its state');
     expect(await refused(`${steppe} acl bootstrap`)).toContain('repeat `steppe init`');
     expect(await run(`${steppe} operator api /v1/agent/health`)).toContain('has lost the state');
     expect(await run(`${init} 2>&1`)).toContain('Its management token is valid again');

@@ -45,6 +45,21 @@ suite('servers that run their own etcd members', () => {
     });
   });
 
+  test('tell a hanging etcd from a lost quorum', async () => {
+    const region = newRegion();
+    await region.start('a', { expectServers: 1, staysInEtcd: true });
+    const { directory, state } = await region.led();
+    await eventually(() => expect(state.engine.trouble).toBeUndefined());
+    const { pid } = JSON.parse(readFileSync(join(directory, 'etcd/etcd.pid'), 'utf8')) as { pid: number };
+    process.kill(pid, 'SIGSTOP');
+    try {
+      await eventually(() => expect(state.engine.trouble?.code).toBe('ETCD_MEMBER_SILENT'));
+    } finally {
+      process.kill(pid, 'SIGCONT');
+    }
+    await eventually(() => expect(state.engine.trouble).toBeUndefined());
+  });
+
   test('take over the state of a single server when it gets company, and give it back to the last one', async () => {
     const region = newRegion();
     const restart = async (expectServers: number): Promise<Server> => {
