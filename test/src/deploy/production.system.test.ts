@@ -172,7 +172,7 @@ skipUnless(
   test('gets another value without a build, an upload or a migration', async () => {
     writeApp('unfinished');
     const change = async (): Promise<void> =>
-      expect(await run('steppe app env set GREETING=hi')).not.toMatch(/Packing|Uploading|release step/);
+      expect(await run('steppe app env set GREETING=hi')).not.toMatch(/Packing|Uploading|pre-deploy step/);
     expect(await underLoad(change)).toEqual(['two hello', 'two hi']);
     expect((await events()).slice(6)).toEqual(['worker two hi']);
     await expectReport('two hi');
@@ -184,7 +184,7 @@ skipUnless(
     const breakTwice = async (): Promise<void> => {
       writeApp('three', { migration: `sql('alter table missing add x int');` });
       expect(await refused(DEPLOY)).toMatch(
-        /relation "missing" does not exist[^]*The release step failed .*Nothing was rolled out/,
+        /relation "missing" does not exist[^]*The pre-deploy step failed .*Nothing was rolled out/,
       );
       writeApp('four', { prelude: `throw new Error('broken');` });
       expect(await refused(DEPLOY)).toContain('The job was reverted to version 2.');
@@ -211,7 +211,7 @@ skipUnless(
     await run('kill -9 $(cat /run/first.pid)');
     writeApp('six');
     const second = run(`${DEPLOY} > /run/second.log 2>&1; cat /run/second.log`);
-    await eventually(() => run('grep "Waiting for the release step" /run/second.log'));
+    await eventually(() => run('grep "Waiting for the pre-deploy step" /run/second.log'));
     await run('steppe app run -- touch uploads/go');
     expect(await second).toContain('is deployed');
     expect((await events()).slice(before)).toEqual([

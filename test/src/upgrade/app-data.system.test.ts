@@ -55,7 +55,7 @@ for (const release of APP_RELEASES) {
       await eventually(async () => {
         const status = await steppe('app status -name=shop');
         expect(status).toContain('https://shop.example.com');
-        expect(status).toMatch(/Release Step += complete/);
+        expect(status).toMatch(/Pre-deploy Step += complete/);
         expect(status).toMatch(/^mail +1 +1 /m);
         expect(status).toMatch(/^report +0 3 1 7 \* +\d+ /m);
         expect(status).toMatch(/^steppe-shop--data .* ready$/m);

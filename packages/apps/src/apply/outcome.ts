@@ -16,6 +16,6 @@ export interface Outcome {
   readonly addresses?: readonly string[];
   /** The deployment, if it has not succeeded. */
   readonly deployment?: Deployment;
-  /** The allocation of a release step that could not start. */
+  /** The allocation of a pre-deploy step that could not start. */
   readonly allocation?: AllocationListStub;
 }

@@ -28,7 +28,7 @@ export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] 
   build === undefined || stepLine(build) === '' ? [] : [releaseJob(spec.runtime, build.helper, stepLine(build))];
 
 /**
- * Runs the release step, unless it has succeeded for this release. All steps of an app are versions of one job, and a version
+ * Runs the pre-deploy step, unless it has succeeded for this release. All steps of an app are versions of one job, and a version
  * replaces only one that has ended, so no two run side by side.
  * @returns `undefined` unless it has failed
  */
@@ -60,7 +60,7 @@ export async function runReleaseStep(
     if (isActive && !hasWaited)
       report({
         type: 'notice',
-        message: `Waiting for the release step of another deployment. \`steppe job stop ${id}\` ends it.`,
+        message: `Waiting for the pre-deploy step of another deployment. \`steppe job stop ${id}\` ends it.`,
       });
     if (isActive || hasWaited) await sleep(clock, POLL_MS, signal && { signal });
     hasWaited = isActive;
@@ -112,7 +112,7 @@ async function follow(session: Session, { ID: id, Version }: Job): Promise<Outco
   await Promise.all(
     allocation.ClientStatus === 'unknown' ? [] : logs.map((log) => copy(log, false, session.signal)),
   ).catch((error: unknown) =>
-    report({ type: 'warning', message: `cannot read the output of the release step: ${errorMessage(error)}` }),
+    report({ type: 'warning', message: `cannot read the output of the pre-deploy step: ${errorMessage(error)}` }),
   );
   if (hasSucceeded(allocation)) return undefined;
   return {
@@ -124,9 +124,9 @@ async function follow(session: Session, { ID: id, Version }: Job): Promise<Outco
 
 function describeEnd(alloc: AllocationListStub): string {
   if (alloc.ClientStatus === 'unknown')
-    return 'The node of the release step does not answer, so the step may still run.';
-  if (!hasStarted(alloc)) return 'The release step could not start.';
+    return 'The node of the pre-deploy step does not answer, so the step may still run.';
+  if (!hasStarted(alloc)) return 'The pre-deploy step could not start.';
   const exit = alloc.TaskStates?.['app']?.Events?.findLast(({ Type }) => Type === 'Terminated');
-  if (alloc.ClientStatus !== 'failed' || exit === undefined) return 'The release step was stopped.';
-  return `The release step failed (${oneLine(exit.DisplayMessage)}).`;
+  if (alloc.ClientStatus !== 'failed' || exit === undefined) return 'The pre-deploy step was stopped.';
+  return `The pre-deploy step failed (${oneLine(exit.DisplayMessage)}).`;
 }

@@ -111,7 +111,7 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
     changes: [
       ...(isRewritten ? [REWRITTEN] : []),
       ...(compiled.size > 0 ? [`A node compiles ${[...compiled].join(', ')}`] : []),
-      ...(runsStep && app.isRecorded ? ['The release step runs'] : []),
+      ...(runsStep && app.isRecorded ? ['The pre-deploy step runs'] : []),
     ],
     warnings: removed.length === 0 ? [] : [`the service loses ${removed.join(', ')}, which the file does not set`],
   };

@@ -8,7 +8,7 @@ import { specOf } from '../record/read-app.js';
 import { volumeProblem } from '../volumes/own-volumes.js';
 import { volumesNamed } from '../volumes/volume-names.js';
 
-/** Empty for a project without a release step. */
+/** Empty for a project without a pre-deploy step. */
 export const stepLine = ({ commands }: ProjectBuild): string => commands.release.join(' && ');
 
 /** Stands for the command, the code, the values and the volumes of a step. */

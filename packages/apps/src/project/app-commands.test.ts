@@ -34,9 +34,9 @@ test.each([
   expect(read(scripts)).toMatchObject({ web: 'node a.js', ...expected });
 });
 
-test('a part that becomes the release step gets a warning about its files, until the settings name it', () => {
+test('a part that becomes the pre-deploy step gets a warning about its files, until the settings name it', () => {
   const scripts = { prestart: 'node generate.js', start: 'node a.js' };
-  expect(read(scripts).warnings).toEqual([expect.stringMatching(/"prestart" runs as the release step.*"build"/)]);
+  expect(read(scripts).warnings).toEqual([expect.stringMatching(/"prestart" runs as the pre-deploy step.*"build"/)]);
   expect(read(scripts, { steppe: { release: 'node generate.js' } })).toMatchObject({
     release: ['node generate.js'],
     warnings: [],

@@ -40,7 +40,7 @@ export interface AppCommands {
   readonly buildWarnings: readonly string[];
   /** What runs on this machine after the build. */
   readonly buildSteps: readonly Step[];
-  /** The lines of the release step. */
+  /** The lines of the pre-deploy step. */
   readonly release: readonly string[];
   readonly workers: readonly Worker[];
   readonly cron: Readonly<Record<string, CronTask>>;
@@ -160,7 +160,7 @@ function sortEarlierSteps(
     return { buildSteps: isSkipped ? [] : local, release: [], warnings };
   }
   const unknown = remote.filter((step) => !usesVolume(step));
-  const warning = `${describe(unknown)} runs as the release step, so the files that it writes do not reach the app. If the app needs them, move it to the script "build"; if not, ${setting}`;
+  const warning = `${describe(unknown)} runs as the pre-deploy step, so the files that it writes do not reach the app. If the app needs them, move it to the script "build"; if not, ${setting}`;
   return { buildSteps: local, release: remote.map(lineOf), warnings: unknown.length === 0 ? [] : [warning] };
 }
 

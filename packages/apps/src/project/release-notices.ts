@@ -24,7 +24,7 @@ export function describeRelease(subject: Subject, report: Report): void {
   const nameOf = (path: string): string => relativeName(project.directory, path);
   if (entry !== undefined)
     say(entry.isSite ? `Site: ${nameOf(dirname(entry.module))}` : `Entry point: ${nameOf(entry.module)}`);
-  if (commands.release.length > 0) say(`Release step: ${commands.release.join(' && ')}`);
+  if (commands.release.length > 0) say(`Pre-deploy step: ${commands.release.join(' && ')}`);
   for (const { name, run } of workers) detail(`Process ${name}: ${run}`);
   for (const [name, { at, run }] of Object.entries(commands.cron)) detail(`Cron task ${name}, at ${at}: ${run}`);
   for (const warning of [entry, ...workers.map(({ command }) => command)].flatMap((each) => each?.warnings ?? []))

@@ -38,7 +38,7 @@ export const isOfBuildScript = ({ manifest }: Package, { scripts, text }: Step):
   scripts.some((name) => /^(?:pre|post)?build$/.test(name)) ||
   splitCommands(manifest.scripts['build'] ?? '').includes(text);
 
-/** Whether its result is files in the project, which a release step could not pass on. */
+/** Whether its result is files in the project, which a pre-deploy step could not pass on. */
 export function writesFiles({ words: [program = '', ...args] = [] }: Step): boolean {
   if (FILE_TOOLS.test(program)) return !args.some((each) => /^[/~]/.test(each));
   return program !== 'node' && /^(?:build|generate)$/.test(args[0] ?? '');

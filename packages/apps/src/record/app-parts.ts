@@ -6,7 +6,7 @@ import { specOfJob } from './spec-of-job.js';
 export type Part = Pick<Job, 'ID' | 'ParentID' | 'Status' | 'Stop' | 'CreateIndex' | 'SubmitTime'> &
   Partial<Pick<Job, 'Meta'>>;
 
-/** The release step, the cron tasks and the one-off commands of an app, with their launches if the token may list jobs. */
+/** The pre-deploy step, the cron tasks and the one-off commands of an app, with their launches if the token may list jobs. */
 export async function listParts(client: ApiClient, app: string): Promise<readonly Part[]> {
   const jobs =
     (await unlessDenied(client.get('/v1/jobs', { prefix: partId(app, ''), meta: true }))) ??

@@ -24,7 +24,7 @@ export async function withCronReleases(client: ApiClient, { name, record, versio
   return { ...record, CronTasks: await Promise.all(record.CronTasks.map(complete)) };
 }
 
-/** The release of a cron run or a release step; `undefined` if none has its code and values. @param job - as the allocation has it */
+/** The release of a cron run or a pre-deploy step; `undefined` if none has its code and values. @param job - as the allocation has it */
 function releaseOfRun({ record, versions }: AppState, alloc: AllocationListStub, job: Job): number | undefined {
   const process = processOf(alloc);
   const matches = (release: AppRelease): boolean => {

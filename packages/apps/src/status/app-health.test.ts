@@ -14,7 +14,7 @@ const cron = (changes: object = {}) => ({ CronTasks: [{ Name: 'sums', Paused: fa
 test.each<[string, object, object, RegExp]>([
   ['a failing process', {}, { shop: FAILING }, /^failing,why$/],
   ['a reverted release', { Releases: REVERTED }, {}, /^degraded,Release 1 has failed: why$/],
-  ['a failed step', {}, { 'shop/release': FAILING }, /^degraded,The release step .*why$/],
+  ['a failed step', {}, { 'shop/release': FAILING }, /^degraded,The pre-deploy step .*why$/],
   ['a failed step before its release', {}, { 'shop/release': { ...FAILING, SubmitTime: 4 } }, /^healthy$/],
   ['a failed first step', { Releases: [] }, { 'shop/release': FAILING }, /^undeployed,.*why$/],
   ['a failing cron task', cron(), { 'shop/cron-sums': FAILING }, /^degraded,.*sums is failing: why$/],

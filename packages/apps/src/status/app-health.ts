@@ -33,7 +33,7 @@ export function judgeApp(
   else if (newest?.Automatic === true) add('release', 'The last release has failed, and was reverted');
   // A later release outdates the failure.
   if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
-    add('release-step', `The release step is ${step.Status}: ${step.Reason}`);
+    add('release-step', `The pre-deploy step is ${step.Status}: ${step.Reason}`);
   for (const { Name, Paused, Problem } of Stopped ? [] : CronTasks) {
     const health = jobs.get(partId(name, `${CRON_PREFIX}${Name}`));
     if (Problem !== '') add('cron', `The cron task ${Name} does not follow the release: ${Problem}`);

@@ -31,7 +31,7 @@ test('without a framework nothing is public, and the names need no right to the 
   expect(await shop.run('app env list -reveal')).toMatchObject(refusal('Permission denied'));
 });
 
-test('values reach every process and cron task, without a release step, and appear in no job or output', async () => {
+test('values reach every process and cron task, without a pre-deploy step, and appear in no job or output', async () => {
   const shop = await Shop.deployed(ALL_PARTS);
   const { changes, out, error } = await shop.succeed('app env set A=x=sesame B= -', 'C="sesame 2"');
   expect(changes).toEqual([

@@ -12,7 +12,7 @@ async function withHistory(settings: object, ...rollouts: readonly string[]): Pr
   return shop;
 }
 
-test('the cron tasks return with the service, and no release step runs', async () => {
+test('the cron tasks return with the service, and no pre-deploy step runs', async () => {
   const shop = await withHistory(ALL_PARTS, 'successful');
   const { changes, requests } = await shop.succeed('app revert');
   expect(changes).toEqual(['revert shop to 0', 'register shop/cron-sums']);

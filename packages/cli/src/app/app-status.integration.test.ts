@@ -36,7 +36,7 @@ test('the status has every part, with its last run, also on servers without reco
     'Release = 0 serves',
     'Rollout = It is successful',
     'Addresses = https://shop.example.com, http://192.0.2.7:8080',
-    'Release Step = failed',
+    'Pre-deploy Step = failed',
     'web 1 2 0\nmail 0 1 -',
     'sums @daily unknown failed',
     'steppe-shop--data /data fb2170a8 ready',

@@ -107,7 +107,7 @@ function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]):
     ['Node.js', status.NodeVersion],
     ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...status.Addresses].join(', ')],
     ['Private Address', status.PrivateAddress],
-    ['Release Step', ReleaseStep === null ? '' : runText(ReleaseStep)],
+    ['Pre-deploy Step', ReleaseStep === null ? '' : runText(ReleaseStep)],
   ] as const;
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }

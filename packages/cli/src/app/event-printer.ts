@@ -29,8 +29,8 @@ export function eventPrinter(io: CliIo, isVerbose = true): Report {
       case 'step':
         return io.writeOut(
           event.state === 'started'
-            ? '==> Running the release step\n'
-            : 'The release step has already succeeded for this release.\n',
+            ? '==> Running the pre-deploy step\n'
+            : 'The pre-deploy step has already succeeded for this release.\n',
         );
       case 'step-output':
         return (event.stream === 'stdout' ? io.writeOut : io.writeError)(event.bytes);

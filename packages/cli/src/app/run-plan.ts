@@ -81,7 +81,7 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
       if (!isSubmitted)
         return {
           status: 'cancelled',
-          message: 'The release step goes on, but nothing is rolled out until you deploy again.',
+          message: 'The pre-deploy step goes on, but nothing is rolled out until you deploy again.',
         };
       return {
         status: 'pending',

@@ -57,7 +57,7 @@ test.each(['job', 'allocation'])('the step of another release is awaited while i
     return { body };
   };
   const { changes, error } = await shop.write({ 'server.js': '// 2' }).succeed('deploy');
-  expect([changesWhileActive, changes, error.match(/Waiting for the release step/g)?.length]).toEqual([
+  expect([changesWhileActive, changes, error.match(/Waiting for the pre-deploy step/g)?.length]).toEqual([
     [0, 0, 0],
     BOTH,
     1,

@@ -90,7 +90,7 @@ test.each([
   ],
   ['Error planning the job "shop/cron-sums"', { 'PUT /v1/job/shop/cron-sums/plan': denied }],
   ['broken', { 'GET /v1/nodes': broken }],
-])('no release step runs after "%s"', async (text, script) => {
+])('no pre-deploy step runs after "%s"', async (text, script) => {
   const shop = await Shop.create({ ...CRON, release: 'migrate' });
   Object.assign(shop.script, script);
   expect(await shop.run('deploy')).toMatchObject(refusal(text));

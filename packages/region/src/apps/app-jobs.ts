@@ -63,7 +63,7 @@ export const isSameCode = sameWith((group) => ({
 export const needsRollout = ({ taskGroups }: Job): boolean =>
   taskGroups.some(({ count, update }) => count !== 0 && (update?.maxParallel ?? 0) > 0);
 
-/** The digest of a release step, if this allocation of it has succeeded. One that was stopped is complete too. */
+/** The digest of a pre-deploy step, if this allocation of it has succeeded. One that was stopped is complete too. */
 export function succeededStep(job: Job | undefined, { clientStatus, taskStates }: Allocation): string | undefined {
   if (job === undefined || !isAppPart(job) || job.id !== partKey(appKeyOf(job), 'release').id) return undefined;
   const events = new Set(taskStates['app']?.events.map(({ type }) => type));

@@ -100,7 +100,7 @@ export function recordRollout(tx: StateTransaction, key: JobKey): void {
   if (isAppService(readJob(tx, key))) syncApp(tx, key);
 }
 
-/** Records a reported allocation, if it is a release step that has succeeded. */
+/** Records a reported allocation, if it is a pre-deploy step that has succeeded. */
 export function recordStep(tx: StateTransaction, allocation: Allocation): void {
   const { namespace, jobId: id, jobModifyIndex } = allocation;
   if (!id.endsWith('/release')) return;

@@ -176,7 +176,7 @@ test('stopping an app ends its launches, and purging it stops its cron jobs', as
 test.each([
   [['Started', 'Terminated'], ['digest']],
   [['Started', 'Killing'], undefined],
-])('a release step with the events %j leaves %j', async (types, steps) => {
+])('a pre-deploy step with the events %j leaves %j', async (types, steps) => {
   const meta = { steppe_deploy_app: 'shop', steppe_deploy_release: 'digest' };
   await region.jobs.register({ ...cronJob('a', 'migrate'), id: 'shop/release', periodic: undefined, meta }, USER);
   await region.settle();

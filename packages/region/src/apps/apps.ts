@@ -111,7 +111,7 @@ export class Apps {
     });
   }
 
-  /** Leaves a release step alone, because half a migration is worse than a whole one. @throws APP_NOT_FOUND, APP_CONFLICT */
+  /** Leaves a pre-deploy step alone, because half a migration is worse than a whole one. @throws APP_NOT_FOUND, APP_CONFLICT */
   async stop(key: JobKey): Promise<JobWrite> {
     const { state, jobs, follower } = this.#deps;
     requireService(state.snapshot(), key);

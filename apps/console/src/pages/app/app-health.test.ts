@@ -11,7 +11,7 @@ test.each<[string, string, object, object]>([
   ['failing', 'Exit Code: 1', {}, { shop: FAILING }],
   ['degraded', 'Cron task "report": Exit Code: 1', {}, { 'shop/cron-report': FAILING }],
   ['degraded', 'Cron task "report": refused', { CronTasks: [{ ...TASK, Problem: 'refused' }] }, {}],
-  ['degraded', 'Release step: Exit Code: 1', {}, { 'shop/release': { ...FAILING, SubmitTime: 11 } }],
+  ['degraded', 'Pre-deploy step: Exit Code: 1', {}, { 'shop/release': { ...FAILING, SubmitTime: 11 } }],
   ['degraded', 'The last release failed and was reverted', { Releases: [{ ...RELEASE, Automatic: true }] }, {}],
   ['unknown', 'The health of one of its jobs is not known', {}, { 'shop/cron-report': { Namespace: 'other' } }],
   ['not deployed', '', { Releases: [] }, {}],

@@ -46,7 +46,7 @@ export function appHealth(app: App, find: FindHealth): AppHealth {
     ...ofService,
     // The job forgets a failed deployment once that is collected.
     ...(Stopped || ofService[0]?.DeploymentID !== undefined ? [] : recorded('', releaseFailure(app))),
-    ...troubleOf(step, 'Release step: '),
+    ...troubleOf(step, 'Pre-deploy step: '),
     ...tasks.flatMap(({ Name: task, Problem, health }) => {
       const lead = `Cron task "${task}": `;
       return [...troubleOf(health, lead), ...recorded(lead, Problem)];
@@ -55,7 +55,7 @@ export function appHealth(app: App, find: FindHealth): AppHealth {
   const verdict = (status: string, reason = ''): AppHealth => ({ status, reason: causes[0]?.Reason ?? reason, causes });
   if (Stopped) return verdict('stopped');
   if (causes.length > 0) return verdict(ofService[0]?.Status ?? (newest === undefined ? 'failing' : 'degraded'));
-  if (step !== undefined && step.JobStatus !== 'dead') return verdict('deploying', 'The release step is running');
+  if (step !== undefined && step.JobStatus !== 'dead') return verdict('deploying', 'The pre-deploy step is running');
   if (newest === undefined) return verdict('not deployed');
   if (service?.Status === 'deploying') return verdict('deploying', inAppTerms(service.Reason));
   if (service === undefined || tasks.some(({ health, Paused }) => health === undefined && !Paused))

@@ -15,7 +15,7 @@ export function contentOf(job: Job | null | undefined): string {
 }
 
 /**
- * The release whose code and values a cron run, a command or a release step had. Only a step runs before its release.
+ * The release whose code and values a cron run, a command or a pre-deploy step had. Only a step runs before its release.
  * @param contents - by the versions of the service job
  */
 export function releaseOfRun(
