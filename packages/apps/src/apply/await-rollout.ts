@@ -1,6 +1,8 @@
-import type { ApiClient, Deployment, Evaluation, Job } from '@steppe/api';
+import type { ApiClient, Deployment, Evaluation, Job, TaskGroup } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { domainsInTags, parseRollback } from '@steppe/domain/internal';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { watchUntil } from '../cluster/keep-watching.js';
 import { placementFailures } from '../cluster/placement-failure.js';
@@ -10,6 +12,8 @@ import { hasEnded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 
 const UNDER_WAY = new Set(['initializing', 'pending', 'running']);
+/** An instance that takes longer to end is only finishing its requests, or is cut off. */
+const REPLACED_WAIT_MS = 10_000;
 
 /** Follows a version of an app's service, and the revert that its failure causes. */
 export async function awaitRollout(session: Session, job: Job, evaluationId: string): Promise<Outcome> {
@@ -35,17 +39,20 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
   }
   const next = stable === undefined ? undefined : await awaitDeployment(session, name, version + 1);
   warnOfFaultyHelper(job, warn);
-  const web = job.TaskGroups?.find(({ Name }) => Name === 'web');
+  const web = webOf(job);
   const instances = web === undefined ? {} : { addresses: await listAddresses(client, name) };
   if (own !== undefined && own.Status !== 'successful') {
     const status = own.Status === 'failed' || own.Status === 'cancelled' ? own.Status : 'pending';
-    return {
+    const outcome = {
       status,
       version,
       message: oneLine(failureText(own, next)),
       ...instances,
       deployment: own,
-    };
+    } as const;
+    if (next?.Status !== 'successful' || !instances.addresses?.length) return outcome;
+    const reverted = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
+    return { ...outcome, addresses: [...domainUrlsOf(reverted), ...instances.addresses] };
   }
   if (own === undefined) {
     // The scheduler skips a version that another has replaced before its turn.
@@ -63,9 +70,28 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
       version,
       message: `${name} has no healthy instance.\n\`steppe job status ${name}\` shows why.`,
     };
-  const domains = domainsInTags(web?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
+  const domains = domainUrlsOf(job);
+  if (domains.length > 0) await awaitReplaced(session, name);
   return { ...deployed, addresses: [...domains, ...instances.addresses] };
 }
+
+const webOf = (job: Job | undefined): TaskGroup | undefined => job?.TaskGroups?.find(({ Name }) => Name === 'web');
+
+const domainUrlsOf = (job: Job | undefined): readonly string[] =>
+  domainsInTags(webOf(job)?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
+
+/** A deployment succeeds before the proxy has noticed it, so a domain can lead to the old code while that runs. */
+const awaitReplaced = (session: Session, id: string): Promise<unknown> =>
+  withDeadline(
+    { clock: new SystemClock(), timeoutMs: REPLACED_WAIT_MS, signals: [session.signal] },
+    (signal) =>
+      watchUntil(
+        { ...session, signal },
+        (options) => session.client.watch('/v1/job/{id}/allocations', { id }, options),
+        (all) => all.every((each) => each.TaskGroup !== 'web' || each.DesiredStatus === 'run' || hasEnded(each)),
+      ),
+    // The deployment has succeeded, however this wait ends.
+  ).catch(() => undefined);
 
 /** @returns why not everything was placed */
 export const awaitPlacement = async (session: Session, id: string): Promise<string | undefined> =>

@@ -9,13 +9,11 @@ import { releaseJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { ReleaseAction } from '../plan/plan.js';
 import { stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
-import { partId } from '../record/deployed-job.js';
+import { META, partId } from '../record/deployed-job.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 import { readPart, registerJob, requireRoom } from './register-job.js';
 
-/** The key of `meta` with the digest of the step. */
-const RELEASE = 'steppe_deploy_release';
 /** Makes a new version of the job for each attempt. */
 const STARTED = 'steppe_deploy_started';
 /** In this time, a command whose step has ended registers its service. */
@@ -49,7 +47,7 @@ export async function runReleaseStep(
   for (let hasWaited = false; ; ) {
     const job = await readPart(client, runtime.name, id);
     const allocs = job === undefined ? [] : await client.get('/v1/job/{id}/allocations', { id });
-    const isSame = job?.Meta?.[RELEASE] === digest;
+    const isSame = job?.Meta?.[META.step] === digest;
     const isActive = job !== undefined && (job.Status !== 'dead' || !allocs.every(hasEnded));
     if (isSame && isActive && !job.Stop) return follow(session, job);
     const isDone = isSame && allocs.some((each) => each.JobVersion === job.Version && hasSucceeded(each));
@@ -70,7 +68,10 @@ export async function runReleaseStep(
         'APP_CHANGED',
         'The app has changed since this command started. Nothing was deployed; run it again.',
       );
-    const attempt = releaseJob(runtime, build.helper, line, { [RELEASE]: digest, [STARTED]: new Date().toISOString() });
+    const attempt = releaseJob(runtime, build.helper, line, {
+      [META.step]: digest,
+      [STARTED]: new Date().toISOString(),
+    });
     await requireRoom(client, attempt.text);
     signal?.throwIfAborted();
     try {

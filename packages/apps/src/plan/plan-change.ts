@@ -33,6 +33,7 @@ const LONG_STOP =
   'a node cuts stopTimeout to its client.max_kill_timeout, which is 30s unless its operator has raised it';
 const REWRITTEN = 'The job is written anew, which undoes any edit and can replace the instances';
 const HAS_SECRETS = { LTarget: '${attr.plugins.secrets.nomad.version}', Operand: 'is_set', RTarget: '' };
+const RECOVERS = 'A new release with the current code, values and settings follows the failed attempt';
 const STARTS = 'The stopped app starts again';
 
 /** Decides what a change does, without any effect. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
@@ -109,12 +110,22 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
   return {
     action: { type: 'release', kind: kindOf(app.spec, spec), spec, job: jobText(spec, meta), items, build, runsStep },
     changes: [
+      ...(endsInFailure(app) && describeChanges(app.spec, spec).length === 0 ? [RECOVERS] : []),
       ...(isRewritten ? [REWRITTEN] : []),
       ...(compiled.size > 0 ? [`A node compiles ${[...compiled].join(', ')}`] : []),
       ...(runsStep && app.isRecorded ? ['The pre-deploy step runs'] : []),
     ],
     warnings: removed.length === 0 ? [] : [`the service loses ${removed.join(', ')}, which the file does not set`],
   };
+}
+
+/** After a failed rollout or step, the servers record a release even if nothing changes. */
+function endsInFailure({ isRecorded, record, step }: AppState): boolean {
+  const [newest] = record.Releases;
+  if (!isRecorded || newest === undefined) return false;
+  if (newest.Automatic || (newest.Outcome === 'failed' && !record.KeepStopped)) return true;
+  const digest = step?.Meta?.[META.step];
+  return digest !== undefined && (step?.SubmitTime ?? 0) > newest.Time && !record.SucceededSteps.includes(digest);
 }
 
 function draftValues(app: AppState, set: Values, unset: readonly string[]): Draft {

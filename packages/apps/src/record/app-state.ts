@@ -15,6 +15,8 @@ export interface AppState {
   readonly job: Job | undefined;
   /** Its versions, newest first. */
   readonly versions: readonly Job[];
+  /** The job of the last pre-deploy step, if it still exists. */
+  readonly step: Job | undefined;
   /** That of the current version; `undefined` unless the job is an app. */
   readonly spec: AppSpec | undefined;
   /** The stored values of all releases, by their keys; `undefined` if the token may not read them. */
@@ -48,6 +50,7 @@ export const absentApp = (namespace: string, name: string): AppState => ({
   isRecorded: false,
   job: undefined,
   versions: [],
+  step: undefined,
   spec: undefined,
   items: {},
   volumes: undefined,

@@ -28,6 +28,8 @@ export const META = {
   restarted: 'steppe_deploy_restarted',
   /** In a group: the one whose canary it waits for. */
   updateAfter: 'steppe_update_after',
+  /** In the job of a pre-deploy step: its digest. */
+  step: 'steppe_deploy_release',
   /** In the other jobs of an app: its name. */
   app: 'steppe_deploy_app',
 } as const;

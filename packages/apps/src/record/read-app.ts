@@ -6,7 +6,7 @@ import { listAppVolumes } from '../volumes/app-volumes.js';
 import { volumePrefix } from '../volumes/volume-names.js';
 import { APP_SPEC, type AppSpec } from './app-spec.js';
 import { absentApp, releaseAt, type AppState } from './app-state.js';
-import { isFromDeploy, variablePath } from './deployed-job.js';
+import { isFromDeploy, partId, variablePath } from './deployed-job.js';
 import { rightsOf } from './job-rights.js';
 import { specOfJob } from './spec-of-job.js';
 import { readUnrecordedReleases } from './unrecorded-releases.js';
@@ -41,6 +41,7 @@ export async function readAppState(client: ApiClient, name: string): Promise<App
     isRecorded: stored !== undefined,
     job,
     versions,
+    step: stored && own && (await unlessMissing(client.get('/v1/job/{id}', { id: partId(name, 'release') }))),
     spec: own && specOf(record, own),
     items: items && Object.fromEntries(items),
     volumes,

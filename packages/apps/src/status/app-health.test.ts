@@ -14,6 +14,12 @@ const cron = (changes: object = {}) => ({ CronTasks: [{ Name: 'sums', Paused: fa
 test.each<[string, object, object, RegExp]>([
   ['a failing process', {}, { shop: FAILING }, /^failing,why$/],
   ['a reverted release', { Releases: REVERTED }, {}, /^degraded,Release 1 has failed: why$/],
+  [
+    'a reverted release that its job explains',
+    { Releases: REVERTED },
+    { shop: { Status: 'degraded', Reason: 'crash', DeploymentID: 'failed' } },
+    /^degraded,crash$/,
+  ],
   ['a failed step', {}, { 'shop/release': FAILING }, /^degraded,The pre-deploy step .*why$/],
   ['a failed step before its release', {}, { 'shop/release': { ...FAILING, SubmitTime: 4 } }, /^healthy$/],
   ['a failed first step', { Releases: [] }, { 'shop/release': FAILING }, /^undeployed,.*why$/],

@@ -28,9 +28,11 @@ export function judgeApp(
   if (needsAttention(service)) add('process', service.Reason);
   const [newest, previous] = Releases;
   const tried = newest?.Automatic === true && newest.Outcome !== 'failed' ? previous : newest;
-  if (tried?.Outcome === 'failed')
+  // The job tells the cause of a failed deployment, until that is collected.
+  const isTold = needsAttention(service) && service.DeploymentID !== undefined;
+  if (!isTold && tried?.Outcome === 'failed')
     add('release', `Release ${tried.Version} has failed${tried.Description && `: ${tried.Description}`}`);
-  else if (newest?.Automatic === true) add('release', 'The last release has failed, and was reverted');
+  else if (!isTold && newest?.Automatic === true) add('release', 'The last release has failed, and was reverted');
   // A later release outdates the failure.
   if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
     add('release-step', `The pre-deploy step is ${step.Status}: ${step.Reason}`);

@@ -116,3 +116,24 @@ test.each([true, false])(
     expect(JSON.stringify(shop.task().Artifacts).includes('local/previous')).toBe(previousAssets);
   },
 );
+
+test.each([
+  [{}, 'No changes'],
+  [{ Automatic: true }, 'follows the failed'],
+  [{ Outcome: 'failed' }, 'follows the failed'],
+  [{ Time: 1 }, 'follows the failed'],
+])('deploying the code of a release with %j says "%s"', async (facts, text) => {
+  const shop = await Shop.deployed({ release: 'migrate' });
+  const release = { Version: 0, Kind: 'code', Time: 2e18, Spec: specOfJob(shop.region.job()), ...facts };
+  shop.script['GET /v1/steppe/app/shop'] = { ...absentApp('default', 'shop').record, Releases: [release] };
+  expect((await shop.succeed('deploy -dry-run')).out).toContain(text);
+});
+
+test.each([
+  ['server.js', 'exists already'],
+  ['missing/data.tar.gz', 'missing is not a directory'],
+])('a volume is not saved as %s', async (file, text) => {
+  const { agent, directory } = await Shop.deployed(ALL_PARTS);
+  const result = await agent.run('app volume save', ['-name=other', 'data', `${directory}/${file}`]);
+  expect(result).toMatchObject({ code: 1, error: expect.stringContaining(text) });
+});

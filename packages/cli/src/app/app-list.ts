@@ -11,10 +11,9 @@ export const appList = defineCommand({
   run: async ({ flags: given, io }) => {
     const chosen = given.namespace || findProjectNamespace();
     const flags = { ...given, ...(chosen !== undefined && { namespace: chosen }) };
+    const client = createCommandClient({ flags, io });
     const apps = await withErrorPrefix('Error listing the apps: ', () =>
-      listApps(createCommandClient({ flags, io }), (namespace) =>
-        createCommandClient({ flags: { ...flags, namespace }, io }),
-      ),
+      listApps(client, (namespace) => createCommandClient({ flags: { ...flags, namespace }, io })),
     );
     const table = formatTable(
       ['Name', 'Namespace', 'Health', 'Release', 'Domains'],
@@ -26,7 +25,11 @@ export const appList = defineCommand({
         oneLine(app.Domains.join(', ')) || '-',
       ]),
     );
-    io.writeOut(`${flags.json === true ? JSON.stringify(apps, null, 4) : table || 'No apps'}\n`);
+    const none =
+      client.namespace === '*'
+        ? 'No apps'
+        : `No apps in the namespace "${client.namespace}". -namespace="*" lists all.`;
+    io.writeOut(`${flags.json === true ? JSON.stringify(apps, null, 4) : table || none}\n`);
     return 0;
   },
 });

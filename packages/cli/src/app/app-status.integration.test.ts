@@ -27,7 +27,7 @@ test('the status has every part, with its last run, also on servers without reco
   shop.script['GET /v1/allocations'] = [
     allocOf({ ...web, DesiredTransition: { Migrate: true } }),
     allocOf({ ...web, DesiredStatus: 'stop' }),
-    allocOf({ JobID: 'shop/release', ...taskState('failed') }),
+    allocOf({ JobID: 'shop/release', CreateTime: 2e18, ...taskState('failed') }),
     allocOf({ JobID: 'shop/cron-sums/periodic-1', CreateIndex: 1, ...taskState('complete') }),
     allocOf({ JobID: 'shop/cron-sums/periodic-2', CreateIndex: 2, ...taskState('failed') }),
   ];
@@ -58,4 +58,14 @@ test('what is missing or unknown is not shown as well', async () => {
 
 test('an app with only cron tasks has no processes', async () => {
   expect(await status(await deployed({ ...CRON, web: false }))).not.toContain('Process');
+});
+
+test('a later release outdates a failed pre-deploy step', async () => {
+  const shop = await deployed(ALL_PARTS);
+  shop.script['GET /v1/allocations'] = [allocOf({ JobID: 'shop/release', CreateTime: 1, ...taskState('failed') })];
+  expect(await status(shop)).not.toContain('failed');
+});
+
+test('an empty list names its namespace', async () => {
+  expect((await (await Shop.create()).succeed('app list')).out).toContain('No apps in the namespace "default"');
 });

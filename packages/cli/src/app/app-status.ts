@@ -98,6 +98,7 @@ function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]):
   const { Serving, NewestRelease: newest, Stopped, ReleaseStep } = status;
   const other =
     newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
+  const isStepOutdated = ReleaseStep?.Status === 'failed' && ReleaseStep.Time < (newest?.Time ?? 0);
   const facts = [
     ['Name', status.Name],
     ['Namespace', status.Namespace],
@@ -107,7 +108,7 @@ function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]):
     ['Node.js', status.NodeVersion],
     ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...status.Addresses].join(', ')],
     ['Private Address', status.PrivateAddress],
-    ['Pre-deploy Step', ReleaseStep === null ? '' : runText(ReleaseStep)],
+    ['Pre-deploy Step', ReleaseStep === null || isStepOutdated ? '' : runText(ReleaseStep)],
   ] as const;
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }

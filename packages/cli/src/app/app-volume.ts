@@ -1,7 +1,8 @@
 import { restoreVolume, saveVolume } from '@steppe/apps/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
-import { createReadStream, lstatSync } from 'node:fs';
+import { createReadStream, lstatSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
@@ -11,13 +12,11 @@ import { COMMON_FLAGS, findApp } from './find-app.js';
 export const appVolumeSave = defineCommand({
   flags: COMMON_FLAGS,
   takes: '<volume> <file>',
-  help: 'Saves the files of a volume as a gzipped tar archive, or writes that to standard output with "-". The file appears only when it is complete.',
+  help: 'Saves the files of a volume as a gzipped tar archive, or writes that to standard output with "-". The file must be new, and appears only when it is complete.',
   run: async ({ flags, args, io }) => {
     const [name, file] = requireBoth(args);
     if (file === '-' && io.isTerminal) throw new UsageError('An archive cannot go to a terminal: name a file');
-    // A device or a link would be replaced.
-    if (file !== '-' && lstatSync(file, { throwIfNoEntry: false })?.isFile() === false)
-      throw new UsageError(`${file} is not a regular file. "-" writes to standard output`);
+    if (file !== '-') requireNewFile(file);
     const { client, app } = await findApp(flags, io);
     await transfer(io, 'Error saving the volume: ', (signal) =>
       saveVolume({ client, report: eventPrinter(io), signal }, app, name, async (archive) => {
@@ -64,6 +63,14 @@ export const appVolumeRestore = defineCommand({
 function requireBoth([name = '', file = '']: readonly string[]): readonly [string, string] {
   if (name === '' || file === '') throw new UsageError('This command takes two arguments: <volume> <file>');
   return [name, file];
+}
+
+/** An earlier archive may be the only good copy of the data. */
+function requireNewFile(file: string): void {
+  if (statSync(dirname(file), { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new UsageError(`${dirname(file)} is not a directory`);
+  if (lstatSync(file, { throwIfNoEntry: false }) !== undefined)
+    throw new UsageError(`${file} exists already. Name a new file, or "-" for standard output`);
 }
 
 const transfer = (io: CliIo, prefix: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> =>

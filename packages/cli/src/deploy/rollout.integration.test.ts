@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { routeTags } from '@steppe/apps/internal';
 import { allocOf, EVAL_ID, evalOf } from '../testing/job-shapes.js';
+import type { SeenRequest } from '../testing/scripted-agent.js';
 import { ALL_PARTS, broken, CRON, denied, refusal, Shop } from '../testing/shop.js';
 
 test('each part is ready before the next needs it, and a repetition changes nothing', async () => {
@@ -49,6 +50,28 @@ test.each([
   const shop = await Shop.deployed(CRON);
   shop.region.rollout = status;
   expect(await shop.write({ 'server.js': '// 2' }).run('deploy')).toMatchObject(refusal(text, ['register shop']));
+});
+
+test('a failed rollout names the domains that still serve', async () => {
+  const shop = await Shop.deployed({ domain: 'old.example.com' });
+  shop.region.rollout = 'failed';
+  const { error } = await shop.configure({ domain: 'new.example.com' }).run('deploy');
+  expect(error).toContain('running at:\n  https://old.example.com\n  http://');
+});
+
+test('a deployment with a domain ends only after the instance that it replaces', async () => {
+  const shop = await Shop.deployed({ domain: 'shop.example.com' });
+  let ClientStatus = 'running';
+  shop.script['GET /v1/job/shop/allocations'] = ({ query }: SeenRequest) => {
+    if (Number(query['index']) > 0) ClientStatus = 'complete';
+    const old = allocOf({ TaskGroup: 'web', DesiredStatus: 'stop', ClientStatus });
+    return {
+      body: [allocOf({ ID: 'shop.web' }), old],
+      headers: { 'X-Nomad-Index': `${Number(query['index'] ?? 0) + 1}` },
+    };
+  };
+  await shop.succeed('deploy -cpu=7');
+  expect(ClientStatus).toBe('complete');
 });
 
 test('a first rollout that fails schedules no cron task', async () => {

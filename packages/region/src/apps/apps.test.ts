@@ -191,3 +191,17 @@ test.each([
   await region.collect();
   expect([region.job('shop/release'), region.record?.succeededSteps]).toEqual([undefined, steps]);
 });
+
+test.each([
+  ['failed', true],
+  ['running', false],
+] as const)('a release after a %s pre-deploy step stops its job: %s', async (clientStatus, isStopped) => {
+  const meta = { steppe_deploy_app: 'shop', steppe_deploy_release: 'digest' };
+  await region.jobs.register({ ...cronJob('a', 'migrate'), id: 'shop/release', periodic: undefined, meta }, USER);
+  await region.settle();
+  const reported = region.allocations('shop/release').map((each) => ({ ...each, clientStatus }));
+  await region.state.transact((tx) => putReportedAllocations(tx, reported));
+  await region.release('one', { count: 0 });
+  await region.release('one', { count: 0 });
+  expect([region.job('shop/release')?.stop, history()]).toEqual([isStopped, ['0 code deployed']]);
+});

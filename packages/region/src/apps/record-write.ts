@@ -2,9 +2,9 @@ import type { Job } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import type { AppRecord, StoredRelease } from '@steppe/state/internal';
 import { recordOwnersBefore } from '../domains/domain-owners.js';
-import type { JobAuthor } from '../jobs/store-job.js';
+import { storeStoppedJob, type JobAuthor } from '../jobs/store-job.js';
 import { jobVersions, readJob } from '../scheduling/job-rows.js';
-import { appKeyOf, cronNameOf, isAppService, isSameJob, isSameRelease, partKey } from './app-jobs.js';
+import { appKeyOf, cronNameOf, isAppPart, isAppService, isSameJob, isSameRelease, partKey } from './app-jobs.js';
 import { putApp, putContent, rememberCronJobs, syncApp } from './app-rows.js';
 import { afterRegistration, afterStop, NONE, withCronTask } from './cron-tasks.js';
 import type { HandedRelease } from './handed-release.js';
@@ -68,7 +68,9 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
   const previous = readJob(tx, given);
   // A start registers the same release. Another one starts nothing, also if an old command line brings it.
   const staysStopped = before.keepStopped && (handed !== undefined || !isSameRelease(previous, given));
-  const isAnew = handed?.kind === 'code' && endsInFailure(tx, before);
+  const step = readOpenStep(tx, before);
+  // After a failed rollout or step, deploying the code that serves is a release too. Otherwise the failure would stay the last word.
+  const isAnew = handed?.kind === 'code' && (before.releases[0]?.isAutomatic === true || step !== undefined);
   write(staysStopped ? { ...given, stop: true } : given, pinnedVersions(before.releases), isAnew);
   const job = readJob(tx, given) ?? given;
   const releases =
@@ -88,19 +90,18 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
   if (handed !== undefined) app = putHanded(tx, app, handed, author);
   const isStart = previous?.stop === true && !job.stop;
   if (isStart) app = resumedBy(tx, app, author);
-  if (isStart || releases.length > before.releases.length) authorizeCronJobs(tx, before, app.releases[0], author);
+  const isRelease = releases.length > before.releases.length;
+  if (isStart || isRelease) authorizeCronJobs(tx, before, app.releases[0], author);
+  // The release outdates a failed step, whose job would otherwise raise alarms until it is collected.
+  if (isRelease && step?.status === 'dead' && !step.stop) storeStoppedJob(tx, step, { keep: Number.POSITIVE_INFINITY });
   putApp(tx, app);
 }
 
-/** After a failed rollout or step, deploying the code that serves is a release too. Otherwise the failure would stay the last word. */
-function endsInFailure(reader: StateReader, app: AppRecord): boolean {
-  const [newest] = app.releases;
+/** The job of a pre-deploy step that began after the newest release, and has not succeeded. */
+function readOpenStep(reader: StateReader, app: AppRecord): Job | undefined {
   const step = readJob(reader, partKey(app, 'release'));
-  const hasFailedStep =
-    step !== undefined &&
-    step.submitTimeMs > (newest?.timeMs ?? 0) &&
-    !app.succeededSteps.includes(step.meta['steppe_deploy_release'] ?? '');
-  return newest?.isAutomatic === true || hasFailedStep;
+  if (step === undefined || !isAppPart(step) || step.submitTimeMs <= (app.releases[0]?.timeMs ?? 0)) return undefined;
+  return app.succeededSteps.includes(step.meta['steppe_deploy_release'] ?? '') ? undefined : step;
 }
 
 function detailsOf(
