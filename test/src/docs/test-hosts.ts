@@ -127,10 +127,10 @@ export class TestHosts {
     }
   }
 
-  /** Starts the real sshd on all hosts, and gives them a key for each other, and a mirror with this Node.js. */
-  async startSsh(): Promise<void> {
+  /** Starts the real sshd on all hosts, and gives them a key for each other, and a mirror of Node.js. */
+  async startSsh(mirror: string = mirrorOfOwnNode()): Promise<void> {
     const { shared } = this;
-    cpSync(mirrorOfOwnNode(), join(shared, 'mirror'), { recursive: true });
+    cpSync(mirror, join(shared, 'mirror'), { recursive: true });
     spawnSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(shared, 'key')]);
     for (const host of this.all) {
       const { code, output } = await host.run(`mkdir -p /run/sshd ~/.ssh

@@ -1,5 +1,6 @@
 import { writeNodeMirror } from '@steppe/testing';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
@@ -12,6 +13,16 @@ export const mirrorOfOwnNode = (): string =>
   writeNodeMirror([
     { version: process.versions.node, lts: 'Own', files: { 'bin/node': readFileSync(process.execPath) } },
   ]);
+
+/** A mirror whose only release is another Node.js, with the libraries that a build of conda-forge has beside it. */
+export function mirrorOfNode(program: string): string {
+  const node = realpathSync(program);
+  const files: Record<string, Uint8Array> = { 'bin/node': readFileSync(node) };
+  const libraries = execFileSync('ldd', [node], { encoding: 'utf8' }).matchAll(/(\S+) => (\S+\/bin\/\.\.\/lib\/\S+)/g);
+  for (const [, name, path = ''] of libraries) files[`lib/${name}`] = readFileSync(path);
+  const release = execFileSync(node, ['-p', 'process.versions.node'], { encoding: 'utf8' }).trim();
+  return writeNodeMirror([{ version: release, lts: 'Other', files }]);
+}
 
 /** Installs `steppe` as on a Mac, without LMDB for Linux. @returns the program */
 export function copySteppe(directory: string, as: string = version): string {

@@ -1,0 +1,97 @@
+// @needs real-time
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { eventually, programOnPath, skipUnless } from '@steppe/testing';
+import { ACME_FLAGS, IngressCluster, ROOTS, whyNoIngress } from '../ingress/ingress-cluster.js';
+import { mirrorOfNode } from '../machine/workstation.js';
+import { readSteps } from './page-steps.js';
+import { whyNoSshHosts } from './test-hosts.js';
+
+const cluster = new IngressCluster();
+const { hosts, reader } = cluster;
+const MACHINE = '10.0.0.21';
+
+/** The guide, with stand-ins for GitHub, Let's Encrypt and the keyboard. */
+const guide = readSteps('docs/start/first-app.md').map((step) => ({
+  ...step,
+  machines: 'workstation',
+  commands: step.commands.map(({ line, output }) => ({
+    line: line
+      .replace('203.0.113.10', MACHINE)
+      .replace('https://github.com', 'file:///run/github')
+      .replace('ingress enable', `$& ${ACME_FLAGS}`)
+      .replace('steppe backup', '$& -passphrase-file=/run/passphrase')
+      // With `env`, the reader does not repeat a command. Only the first request may have to wait, for the certificate.
+      .replace(step.heading.endsWith('Deploy the app') ? /^steppe/ : /^(?:steppe|curl)/, 'env $&'),
+    output,
+  })),
+}));
+const mistake = guide.findIndex(({ heading }) => heading.endsWith('Break it, and revert'));
+
+/** The archive has the version that we test, so the guide must name that. */
+const WORKSTATION = `
+  ln -s /run/shared/server/main.mjs /usr/local/bin/steppe
+  CURL_CA_BUNDLE=${ROOTS}
+  echo silent > ~/.curlrc
+  echo show-error >> ~/.curlrc
+  echo 'a long passphrase' > /run/passphrase
+  version=v$(traefik version | sed -n 's/^Version: *//p')
+  downloads=/run/github/traefik/traefik/releases/download/$version
+  mkdir -p $downloads
+  tar -hc -C $(dirname $(command -v traefik)) traefik | gzip -1 > $downloads/traefik_\${version}_linux_amd64.tar.gz`;
+
+/** It has no Traefik yet, one core, and what Linux leaves of 2 GB. */
+const SMALL_MACHINE = `
+  umount /usr/local/bin/traefik
+  rm /usr/local/bin/traefik
+  echo "sed -i 's/^client {$/& memory_total_mb = 1900 cpu_total_compute = 2000/' /etc/steppe/worker.hcl" > /run/steppe-worker.before`;
+
+// The app needs `node:sqlite`.
+const node = process.env['STEPPE_TEST_NODE'] ?? programOnPath('node-lts');
+const reason = whyNoSshHosts() ?? whyNoIngress() ?? (node === undefined ? 'node-lts is not installed' : undefined);
+
+skipUnless(
+  describe,
+  reason === undefined,
+  reason ?? '',
+)('the app of the guide', () => {
+  beforeAll(async () => {
+    await hosts.create({ workstation: '10.0.0.2', client: MACHINE });
+    await hosts.startSsh(mirrorOfNode(node ?? ''));
+    await cluster.startPebble();
+    await cluster.point(MACHINE, 'shop');
+    await cluster.run(WORKSTATION);
+    await reader.on('client', SMALL_MACHINE);
+  });
+  afterAll(() => hosts.remove());
+
+  test('is deployed to a small machine with HTTPS, and backed up', async () => {
+    await reader.follow(guide.slice(0, mistake));
+    expect(await cluster.steppe('node status $(steppe node status -quiet)')).toContain('/1.9 GiB');
+  }, 900_000);
+
+  test('is broken, reverted and restored', async () => {
+    await cluster.run(`cp server.js ~; sed -i 's/insert into orders default values/delete from orders/' server.js`);
+    await reader.follow(guide.slice(mistake));
+    await cluster.run('cp ~/server.js .');
+    expect(await cluster.visit('shop/orders', '-X POST')).toBe('Orders: 2\n');
+  });
+
+  test.each(['migrate.js', 'server.js'])(
+    'has one problem after a crash of %s, and none after the repair',
+    async (file) => {
+      await cluster.run(`cp ${file} ~; echo 'throw new Error("mistake")' >> ${file}`);
+      expect(await reader.refused('workstation', 'steppe deploy')).toContain('Error: mistake');
+      expect((await cluster.steppe('app status')).match(/^\* /gm)).toHaveLength(1);
+      expect(await cluster.run(`cp ~/${file} .; steppe deploy`)).toContain('follows the failed attempt');
+      expect(await cluster.steppe('app status')).not.toMatch(/fail|degraded/i);
+      expect(await cluster.steppe('doctor || true')).not.toContain('job shop');
+    },
+  );
+
+  test('serves its data after a restart of the machine', async () => {
+    await reader.on('client', 'systemctl poweroff');
+    await reader.boot('client');
+    await cluster.untilVisit('shop/orders', 'Orders: 2');
+    await eventually(async () => expect(await cluster.steppe('app status')).toMatch(/Health += healthy/));
+  });
+});
