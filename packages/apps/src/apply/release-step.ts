@@ -9,13 +9,11 @@ import { releaseJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { ReleaseAction } from '../plan/plan.js';
 import { stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
-import { partId } from '../record/deployed-job.js';
+import { META, partId } from '../record/deployed-job.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 import { readPart, registerJob, requireRoom } from './register-job.js';
 
-/** The key of `meta` with the digest of the step. */
-const RELEASE = 'steppe_deploy_release';
 /** Makes a new version of the job for each attempt. */
 const STARTED = 'steppe_deploy_started';
 /** In this time, a command whose step has ended registers its service. */
@@ -28,7 +26,7 @@ export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] 
   build === undefined || stepLine(build) === '' ? [] : [releaseJob(spec.runtime, build.helper, stepLine(build))];
 
 /**
- * Runs the release step, unless it has succeeded for this release. All steps of an app are versions of one job, and a version
+ * Runs the pre-deploy step, unless it has succeeded for this release. All steps of an app are versions of one job, and a version
  * replaces only one that has ended, so no two run side by side.
  * @returns `undefined` unless it has failed
  */
@@ -49,7 +47,7 @@ export async function runReleaseStep(
   for (let hasWaited = false; ; ) {
     const job = await readPart(client, runtime.name, id);
     const allocs = job === undefined ? [] : await client.get('/v1/job/{id}/allocations', { id });
-    const isSame = job?.Meta?.[RELEASE] === digest;
+    const isSame = job?.Meta?.[META.step] === digest;
     const isActive = job !== undefined && (job.Status !== 'dead' || !allocs.every(hasEnded));
     if (isSame && isActive && !job.Stop) return follow(session, job);
     const isDone = isSame && allocs.some((each) => each.JobVersion === job.Version && hasSucceeded(each));
@@ -60,7 +58,7 @@ export async function runReleaseStep(
     if (isActive && !hasWaited)
       report({
         type: 'notice',
-        message: `Waiting for the release step of another deployment. \`steppe job stop ${id}\` ends it.`,
+        message: `Waiting for the pre-deploy step of another deployment. \`steppe job stop ${id}\` ends it.`,
       });
     if (isActive || hasWaited) await sleep(clock, POLL_MS, signal && { signal });
     hasWaited = isActive;
@@ -70,7 +68,10 @@ export async function runReleaseStep(
         'APP_CHANGED',
         'The app has changed since this command started. Nothing was deployed; run it again.',
       );
-    const attempt = releaseJob(runtime, build.helper, line, { [RELEASE]: digest, [STARTED]: new Date().toISOString() });
+    const attempt = releaseJob(runtime, build.helper, line, {
+      [META.step]: digest,
+      [STARTED]: new Date().toISOString(),
+    });
     await requireRoom(client, attempt.text);
     signal?.throwIfAborted();
     try {
@@ -112,7 +113,7 @@ async function follow(session: Session, { ID: id, Version }: Job): Promise<Outco
   await Promise.all(
     allocation.ClientStatus === 'unknown' ? [] : logs.map((log) => copy(log, false, session.signal)),
   ).catch((error: unknown) =>
-    report({ type: 'warning', message: `cannot read the output of the release step: ${errorMessage(error)}` }),
+    report({ type: 'warning', message: `cannot read the output of the pre-deploy step: ${errorMessage(error)}` }),
   );
   if (hasSucceeded(allocation)) return undefined;
   return {
@@ -124,9 +125,9 @@ async function follow(session: Session, { ID: id, Version }: Job): Promise<Outco
 
 function describeEnd(alloc: AllocationListStub): string {
   if (alloc.ClientStatus === 'unknown')
-    return 'The node of the release step does not answer, so the step may still run.';
-  if (!hasStarted(alloc)) return 'The release step could not start.';
+    return 'The node of the pre-deploy step does not answer, so the step may still run.';
+  if (!hasStarted(alloc)) return 'The pre-deploy step could not start.';
   const exit = alloc.TaskStates?.['app']?.Events?.findLast(({ Type }) => Type === 'Terminated');
-  if (alloc.ClientStatus !== 'failed' || exit === undefined) return 'The release step was stopped.';
-  return `The release step failed (${oneLine(exit.DisplayMessage)}).`;
+  if (alloc.ClientStatus !== 'failed' || exit === undefined) return 'The pre-deploy step was stopped.';
+  return `The pre-deploy step failed (${oneLine(exit.DisplayMessage)}).`;
 }

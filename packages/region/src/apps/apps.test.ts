@@ -176,7 +176,7 @@ test('stopping an app ends its launches, and purging it stops its cron jobs', as
 test.each([
   [['Started', 'Terminated'], ['digest']],
   [['Started', 'Killing'], undefined],
-])('a release step with the events %j leaves %j', async (types, steps) => {
+])('a pre-deploy step with the events %j leaves %j', async (types, steps) => {
   const meta = { steppe_deploy_app: 'shop', steppe_deploy_release: 'digest' };
   await region.jobs.register({ ...cronJob('a', 'migrate'), id: 'shop/release', periodic: undefined, meta }, USER);
   await region.settle();
@@ -190,4 +190,18 @@ test.each([
   await region.state.transact((tx) => putReportedAllocations(tx, ended));
   await region.collect();
   expect([region.job('shop/release'), region.record?.succeededSteps]).toEqual([undefined, steps]);
+});
+
+test.each([
+  ['failed', true],
+  ['running', false],
+] as const)('a release after a %s pre-deploy step stops its job: %s', async (clientStatus, isStopped) => {
+  const meta = { steppe_deploy_app: 'shop', steppe_deploy_release: 'digest' };
+  await region.jobs.register({ ...cronJob('a', 'migrate'), id: 'shop/release', periodic: undefined, meta }, USER);
+  await region.settle();
+  const reported = region.allocations('shop/release').map((each) => ({ ...each, clientStatus }));
+  await region.state.transact((tx) => putReportedAllocations(tx, reported));
+  await region.release('one', { count: 0 });
+  await region.release('one', { count: 0 });
+  expect([region.job('shop/release')?.stop, history()]).toEqual([isStopped, ['0 code deployed']]);
 });
