@@ -2425,6 +2425,8 @@ export interface JoinStatus {
   /** True for a server that does not count towards the quorum yet. */ AwaitsVote: boolean;
   /** Empty unless the servers run etcd themselves. */
   EtcdClusterID: string;
+  /** True if the region has lost the state in which its ACLs were bootstrapped. */
+  HasLostState?: boolean;
   /** Empty for a ready and connected node, and for a healthy server. */
   Problem: string;
   RegionID: string;

@@ -134,7 +134,7 @@ Jobs      = ${counts.jobs}
 Nodes     = ${counts.nodes}
 Variables = ${counts.variables - unreadableVariables.length} of ${counts.variables} decrypted
 Uploads   = ${uploads.length - missingUploads.length} of ${uploads.length}
-The data in volumes is not included: back it up with your own tools.
+The data in volumes is not included: back it up with \`steppe app volume save\` or your own tools.
 `);
   for (const key of unreadableVariables) io.writeError(`Warning: the variable ${key} cannot be decrypted\n`);
   for (const { namespace, digest } of missingUploads)

@@ -47,6 +47,13 @@ describe('job status', () => {
     });
   });
 
+  test('names another namespace that has the job', async () => {
+    const { run } = await start({
+      'GET /v1/jobs': ({ query }) => ({ body: query['namespace'] === '*' ? [{ ID: 'web', Namespace: 'team' }] : [] }),
+    });
+    expect((await run('job status', ['web'])).error).toContain('add -namespace=team');
+  });
+
   test('shows the state of a job and its blocked placements', async () => {
     const counts = { Queued: 1, Starting: 0, Running: 1, Failed: 0, Complete: 0, Lost: 0, Unknown: 0 };
     const { run, seen } = await start({

@@ -37,11 +37,20 @@ export async function findJob(
   const exact = jobs.filter(({ ID }) => ID === id);
   const found = exact.length > 0 ? exact : jobs;
   const [job] = found;
-  if (job === undefined) throw new Error(`No ${what}(s) with prefix or ID ${goQuote(id)} found`);
+  if (job === undefined)
+    throw new Error(`No ${what}(s) with prefix or ID ${goQuote(id)} found${await suggestNamespace(client, id)}`);
   if (found.length > 1) {
     throw new Error(`Prefix matched multiple jobs\n\n${jobTable(found, { withNamespace: true })}`);
   }
   return { id: job.ID, namespace: job.Namespace };
+}
+
+/** An app gets its namespace from package.json, so its users may never have passed the flag. */
+async function suggestNamespace(client: ApiClient, id: string): Promise<string> {
+  if (client.namespace !== 'default') return '';
+  const jobs = await client.get('/v1/jobs', { namespace: '*', prefix: id, per_page: 20 }).catch(() => []);
+  const other = jobs.find(({ ID, Namespace }) => ID === id && Namespace !== 'default');
+  return other === undefined ? '' : `\nAnother namespace has that job: add -namespace=${other.Namespace}`;
 }
 
 async function fetchCandidates(client: ApiClient, prefix: string): Promise<readonly JobRow[]> {

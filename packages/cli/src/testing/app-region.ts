@@ -49,7 +49,7 @@ export class AppRegion {
   changes: string[] = [];
   /** The status with which rollouts end. A failed one is reverted. */
   rollout = 'successful';
-  /** The state that release steps and one-off commands reach. */
+  /** The state that pre-deploy steps and one-off commands reach. */
   batch = taskState('complete', 'Started', 'Terminated');
   readonly #allocs = new Map<string, object[]>();
   #index = 10;
