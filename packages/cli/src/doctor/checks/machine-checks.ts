@@ -62,7 +62,7 @@ const ofInstalled = (
 function nodeFindings({ machine: { nodeVersion } }: Facts): readonly Outcome[] {
   const [major = 0, minor = 0] = nodeVersion.split('.').map(Number);
   const [oldestMajor, oldestMinor] = OLDEST_NODE;
-  const finding = { subject: MACHINE, remedy: 'Install a current LTS release of Node.js, and restart the agent.' };
+  const finding = { subject: MACHINE, remedy: 'Install a current LTS release of Node.js, and restart any agent here.' };
   if (major < oldestMajor || (major === oldestMajor && minor < oldestMinor)) {
     return [
       { ...finding, severity: 'critical', cause: `Node.js ${nodeVersion} is older than ${OLDEST_NODE.join('.')}` },
