@@ -3,7 +3,7 @@ import { stopCheckingResponses } from '../../openapi/check-responses.js';
 import { root } from '../../workspace/workspace-dirs.js';
 import { CorpusAgent } from './corpus-agent.js';
 import { readEntries, readExtensions, type Results } from './entries.js';
-import { promisedResult, RECORDS } from './records.js';
+import { promisedResult, readRecord, RECORDS } from './records.js';
 import { checkExtensions, runPrograms, runScripts, runTasks } from './run-corpus.js';
 
 const extensions = readExtensions();
@@ -25,7 +25,9 @@ function expectAsReleased(results: Results) {
 test('extensions do what they did, and the log names each that 0.3.0 refused', async () => {
   const results = await checkExtensions(corpus, extensions.keys());
   expectAsReleased(results);
-  const refused = [...extensions.keys()].filter((name) => 'error' in RECORDS[0]!.results[`extensions/${name}`]!);
+  const earlier = readRecord('4397b76a').results;
+  const refused = [...extensions.keys()].filter((name) => 'error' in earlier[`extensions/${name}`]!);
+  expect(refused).not.toEqual([]);
   const warnings = corpus.agent.program.output.match(/WARN.* problem=.*/g)?.join('\n') ?? '';
   expect(refused.filter((name) => !warnings.includes(`extension \\"${name}\\"`))).toEqual([]);
 });
