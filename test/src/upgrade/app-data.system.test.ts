@@ -1,26 +1,26 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { eventually, removeDirectory, skipUnless } from '@steppe/testing';
+import { eventually, jobSpec, removeDirectory, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { get } from '../kit/requests.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { APP_NETWORK, COLLIDING, digestOf, VOLUMES } from './app-workload.js';
-import { APP_RELEASES } from './releases.js';
+import { APP_RELEASES, isSince, replayed } from './releases.js';
 import { NOW_MS, SecureRegion } from './secure-region.js';
 import { appArchiveOf, extract, NEUTRAL } from './stored-regions.js';
+import { PREVIEW } from './team-workload.js';
 
 const asRoot = skipUnless(describe, process.getuid?.() === 0, 'needs root');
 
 // The tests of a release are the steps of one story.
-for (const release of APP_RELEASES) {
+for (const release of replayed(APP_RELEASES)) {
   asRoot(`the region to which ${release} has deployed an app`, () => {
     let region: SecureRegion;
-    const steppe = (line: string) => region.run('server', line.split(' '));
 
-    const expectPage = (text: string) =>
+    const expectPage = (text: string, service = 'shop') =>
       eventually(async () => {
-        const services = await region.request<{ Address: string; Port: number }[]>('/v1/service/shop');
+        const services = await region.request<{ Address: string; Port: number }[]>(`/v1/service/${service}`);
         const pages = await Promise.all(services.map(({ Address, Port }) => get(`http://${Address}:${Port}/`)));
         expect(pages).toMatchObject([{ text }]);
       });
@@ -53,7 +53,7 @@ for (const release of APP_RELEASES) {
     test('the app runs with its value and its volume, and all of its parts are found', async () => {
       await expectPage('second\nmigrated\n');
       await eventually(async () => {
-        const status = await steppe('app status -name=shop');
+        const status = await region.steppe('app status -name=shop');
         expect(status).toContain('https://shop.example.com');
         expect(status).toMatch(/Pre-deploy Step += complete/);
         expect(status).toMatch(/^mail +1 +1 /m);
@@ -62,15 +62,52 @@ for (const release of APP_RELEASES) {
       });
     });
 
+    if (isSince(release, '31196760')) {
+      test('the app has its releases, with their authors and specifications', async () => {
+        const { ModifyIndex: _, ...recorded } = JSON.parse(region.read('shop.json')) as Record<string, unknown>;
+        expect(await region.request('/v1/steppe/app/shop')).toMatchObject(recorded);
+      });
+
+      test('the node deletes an allocation that was purged while it was away', () =>
+        eventually(() => expect(existsSync(region.path(region.read('purged/directory')))).toBe(false)));
+
+      test('the younger app keeps its domain, and the ingress its permission and its certificate', async () => {
+        expect(await region.request('/v1/steppe/ingress')).toMatchObject({ Domains: [{ App: 'shop', Taken: true }] });
+        expect(await region.steppe('ingress allow')).toMatch(/^shop\.example\.com +default /m);
+        expect(await region.steppe('ingress certificate list')).toMatch(/^\*\.example\.com +own /m);
+      });
+
+      test('a stopped app stays so through a release, and starts with the archive of its volume', async () => {
+        await region.steppe(`app env set ${PREVIEW} WORD=later`);
+        expect(await region.request('/v1/job/preview?namespace=team')).toMatchObject({ Stop: true });
+        await region.steppe(`app volume restore ${PREVIEW} -replace data`, region.path('volume.tar.gz'));
+        await region.steppe(`app start -detach ${PREVIEW}`);
+        await expectPage('later\ndrafted\n', 'preview?namespace=team');
+        await eventually(async () =>
+          expect(await region.request('/v1/job/preview%2Fcron-digest?namespace=team')).toMatchObject({ Stop: false }),
+        );
+      });
+
+      test('a first deployment gets the value that was set before it', async () => {
+        await region.steppe('deploy -detach -namespace=team -name=planned', region.path('blog'));
+        await expectPage('early\ndrafted\n', 'planned?namespace=team');
+      });
+
+      test('a namespace keeps its limits', async () => {
+        const Job = jobSpec('urgent', { job: { Namespace: 'team', Priority: 51 } });
+        await expect(region.request('/v1/jobs', { Job })).rejects.toThrow(/priority.*50/);
+      });
+    }
+
     test('a revert gives the earlier value to the app, its cron task and a command', async () => {
-      await steppe('app revert -name=shop');
-      await steppe('job periodic force -detach shop/cron-report');
+      await region.steppe('app revert -name=shop');
+      await region.steppe('job periodic force -detach shop/cron-report');
       await expectPage('first\nmigrated\nreported first\n');
-      expect(await steppe('app run -name=shop -- printenv WORD')).toContain('first');
+      expect(await region.steppe('app run -name=shop -- printenv WORD')).toContain('first');
     });
 
     test('the ingress is enabled with its earlier settings', async () => {
-      await steppe('ingress enable -detach');
+      await region.steppe('ingress enable -detach');
       const args = expect.arrayContaining([expect.stringContaining('email=ops@example.com')]);
       expect(await region.request('/v1/job/steppe-ingress?namespace=steppe-ingress')).toMatchObject({
         Stop: false,
@@ -81,7 +118,7 @@ for (const release of APP_RELEASES) {
     });
 
     test('destroying the app leaves no job, variable or volume', async () => {
-      await steppe('app destroy -yes -volumes -name=shop');
+      await region.steppe('app destroy -yes -volumes -name=shop');
       for (const path of ['/v1/jobs', '/v1/vars', '/v1/volumes?type=host'])
         expect(await region.request(path)).toEqual([]);
     });

@@ -3,7 +3,9 @@ import { writeFiles } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
+import { isSince } from './releases.js';
 import { NO_CONSUL, type SecureRegion } from './secure-region.js';
+import { populateTeam, purgeUnnoticed, shareIngress } from './team-workload.js';
 
 export const APP_NETWORK = 5;
 /** The state names the path of each volume, so it cannot move. The recorder and each system test have a `/run` of their own. */
@@ -67,6 +69,7 @@ require('node:http').createServer((_, reply) => reply.end(process.env.WORD + '\\
 
 /** Sets up both machines, stores all of this, and stops the agents. */
 export async function populateApp(region: SecureRegion): Promise<void> {
+  const isOf050 = isSince(region.release, '31196760');
   await region.prepareServer();
   writeFiles(region.path('server'), { 'notes.mjs': EXTENSION });
   appendFileSync(region.path('server/server.hcl'), SERVER_SETTINGS);
@@ -76,8 +79,15 @@ export async function populateApp(region: SecureRegion): Promise<void> {
   appendFileSync(region.path('worker/worker.hcl'), WORKER_SETTINGS);
   await region.join('worker', joinToken);
   await deployShop(region);
+  // Once there is an ingress, the servers refuse a second app with the same domain.
+  if (isOf050) await populateTeam(region);
   await storeIngress(region);
   await shareTable(region);
+  if (isOf050) {
+    await shareIngress(region);
+    await purgeUnnoticed(region);
+    writeFiles(region.directory, { 'shop.json': JSON.stringify(await region.request('/v1/steppe/app/shop')) });
+  }
   await region.run('server', ['operator', 'snapshot', 'save', region.path('state.snap')]);
   await region.stop();
   execFileSync('mv', [VOLUMES, region.path('volumes')]);

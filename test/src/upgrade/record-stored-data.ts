@@ -1,5 +1,6 @@
-// `node record-stored-data.js RELEASE`: writes its files in `test/stored-data`. Needs root on Linux, etcd 3.4, Vault and GNU tar.
+// `node record-stored-data.js RELEASE [ARCHIVE...]`: writes its files in `test/stored-data`. Needs root on Linux, etcd 3.4, Vault and GNU tar.
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -22,6 +23,7 @@ import {
 import { populate } from './workload.js';
 
 const INSIDE = '--in-namespaces';
+const ARCHIVES = ['app', 'secure', 'lmdb', 'external-etcd', 'own-etcd'];
 
 const run = (program: string, ...args: readonly string[]): void =>
   void execFileSync(program, args, { stdio: 'inherit' });
@@ -36,7 +38,10 @@ async function record(stored: StoredRegion): Promise<void> {
   for (const [i, agent] of agents.entries()) {
     await startRelease(region.cluster, checkout, i === 0 ? agent : { ...agent, server: agent.server + joining });
   }
-  await populate(region, release, checkout, 1);
+  await populate(region, release, checkout, 1).catch((error: unknown) => {
+    for (const { program } of region.cluster.running) process.stderr.write(program.output);
+    throw error;
+  });
   if (stored.hasFormat2) {
     await registerLongJob(region, templateFor(engine));
     await region.settle();
@@ -72,11 +77,14 @@ function pack(directory: string, archive: string): void {
   for (const path of mounts.filter((word) => word.startsWith(`${directory}/`)).toReversed()) run('umount', path);
   const names = readdirSync(directory).filter((name) => !name.endsWith('.hcl'));
   const options = ['--sparse', '--numeric-owner', '--sort=name', '--exclude=*.tmp', '--use-compress-program=gzip -9n'];
-  run('tar', '-cf', archive, ...options, '-C', directory, ...names);
+  run('tar', '-cf', archive, '--warning=no-file-ignored', ...options, '-C', directory, ...names);
 }
 
 const chosen = RELEASES.find((release) => release === process.argv[2]);
 if (chosen === undefined) throw new Error(`name one of the releases: ${RELEASES.join(', ')}`);
+const archives = process.argv.slice(3).filter((word) => word !== INSIDE);
+if (archives.some((name) => !ARCHIVES.includes(name))) throw new Error(`the archives are: ${ARCHIVES.join(', ')}`);
+const isWanted = (name: string): boolean => archives.length === 0 || archives.includes(name);
 const built = buildRelease(chosen);
 if (process.argv[3] === INSIDE) {
   run('hostname', 'example');
@@ -85,10 +93,14 @@ if (process.argv[3] === INSIDE) {
   // Agents must not find the container engines of this machine.
   run('mount', '-t', 'tmpfs', 'tmpfs', '/run');
   run('mount', '--bind', '--mkdir', built, join(NEUTRAL, chosen));
+  // The tests then see a reboot on this machine too, as on any other.
+  writeFileSync('/run/boot_id', `${randomUUID()}\n`);
+  run('mount', '--bind', '/run/boot_id', '/proc/sys/kernel/random/boot_id');
   process.chdir(NEUTRAL);
-  if (APP_RELEASES.includes(chosen)) await recordApp(chosen);
-  if (SECURE_RELEASES.includes(chosen)) await recordSecure(chosen);
-  for (const stored of STORED_REGIONS.filter(({ release }) => release === chosen)) await record(stored);
+  if (isWanted('app') && APP_RELEASES.includes(chosen)) await recordApp(chosen);
+  if (isWanted('secure') && SECURE_RELEASES.includes(chosen)) await recordSecure(chosen);
+  for (const stored of STORED_REGIONS.filter(({ release, engine }) => release === chosen && isWanted(engine)))
+    await record(stored);
   process.exit(0);
 } else {
   const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc'];
@@ -104,5 +116,6 @@ if (process.argv[3] === INSIDE) {
     fileURLToPath(import.meta.url),
     chosen,
     INSIDE,
+    ...archives,
   );
 }

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { EngineStateStore, LmdbEngine, type StateSnapshot } from '@steppe/state';
-import { REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
+import { CSI_ATTACHERS, REGION_IDENTITY, RESTART_SLOTS } from '@steppe/state/internal';
 import { eventually, MockServer, removeDirectory, skipUnless } from '@steppe/testing';
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ import type { Evicted } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
 import { isSince, replayed, SECURE_RELEASES } from './releases.js';
 import { NOW_MS, SecureRegion, type Issued } from './secure-region.js';
-import { NAMESPACE_IMPORT } from './secure-workload.js';
+import { BRIEF_LOCK, NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 
 const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
@@ -38,6 +38,7 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
   let csi: CsiFixture;
   const receiver = new OtlpReceiver();
   const isOf030 = isSince(release, '4397b76a');
+  const isOf050 = isSince(release, '31196760');
 
   function fileNamed(end: string): string {
     const found = files.find((name) => name.endsWith(end));
@@ -55,7 +56,10 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
   async function readState(): Promise<StateSnapshot> {
     const deps = { clock: new SystemClock(), logger: silentLogger, metrics: noMetrics };
     const engine = new LmdbEngine({ folder: dirname(region.path(fileNamed('state.mdb'))) }, deps);
-    const state = new EngineStateStore({ tables: [REGION_IDENTITY, RESTART_SLOTS] }, { ...deps, engine });
+    const state = new EngineStateStore(
+      { tables: [CSI_ATTACHERS, REGION_IDENTITY, RESTART_SLOTS] },
+      { ...deps, engine },
+    );
     await state.start();
     const snapshot = state.snapshot();
     await state.stop();
@@ -220,6 +224,15 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
     });
   }
 
+  if (isOf050) {
+    // The leader would write this row again, because the controller still runs.
+    test('the CSI plugin is known to attach its volumes', () =>
+      expect(stored.rows(CSI_ATTACHERS)).toMatchObject([{ id: 'dir' }]));
+
+    test('an expired lock cannot be taken during its delay', () =>
+      expect(region.request('/v1/var/expired?lock-acquire', BRIEF_LOCK)).rejects.toThrow('409'));
+  }
+
   test('the restart slot names its group and one of its allocations', async () => {
     const slots = stored.rows(RESTART_SLOTS);
     expect(slots).toMatchObject([{ group: '["default","slow","g"]' }]);
@@ -244,6 +257,14 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
     await expect(region.join('late', issued.revokedJoinToken, ...flags)).rejects.toThrow('the join token was revoked');
     await region.join('late', issued.joinToken, ...flags);
     expect(existsSync(region.path('late/worker-data/agent-cert.pem'))).toBe(true);
+  });
+
+  test('the safeguards are on, also for that machine, only if the release has turned them on', async () => {
+    const { SchedulerConfig } = await region.request<{ SchedulerConfig: { Safeguards?: object } }>(
+      '/v1/operator/scheduler/configuration',
+    );
+    expect(Object.values(SchedulerConfig.Safeguards ?? {}).filter(Boolean)).toHaveLength(isOf050 ? 5 : 0);
+    expect(region.read('late/worker.hcl').includes('shared_images')).toBe(isOf050);
   });
 
   test('a repeated import changes nothing, and a held job runs once it is released', async () => {

@@ -83,6 +83,11 @@ export class SecureRegion {
     return program.stdout;
   }
 
+  /** Runs a command on the server. @param line - is split at its spaces */
+  steppe(line: string, ...paths: readonly string[]): Promise<string> {
+    return this.run('server', [...line.split(' '), ...paths]);
+  }
+
   init(...flags: readonly string[]): Promise<string> {
     return this.run('server', ['init', `-dir=${this.path('server')}`, ...flags]);
   }

@@ -85,6 +85,9 @@ const SLOW_GROUP = `count = 2
 /** An import that the test repeats. */
 export const NAMESPACE_IMPORT = { Kind: 'namespaces', Objects: [{ Name: 'moved', CreateIndex: 7, ModifyIndex: 7 }] };
 
+/** It expires during the recording, and its delay outlasts the tests. */
+export const BRIEF_LOCK = { Items: { a: 'b' }, Lock: { TTL: '10s', LockDelay: '10h' } };
+
 /** Their responses do not change with a restart. */
 const STABLE_PATHS = [
   '/.well-known/jwks.json',
@@ -111,9 +114,11 @@ const STABLE_PATHS_OF_030 = [
 export async function populateSecure(region: SecureRegion): Promise<void> {
   const vault = await VaultServer.start();
   const isOf030 = isSince(region.release, '4397b76a');
+  const isOf050 = isSince(region.release, '31196760');
   await initServer(region);
   // A change of the CA ends all join tokens.
   if (isOf030) await rotateKeys(region);
+  if (isOf050) await region.request('/v1/var/expired?lock-acquire', BRIEF_LOCK);
   const [joinToken, revokedJoinToken] = [await region.createJoinToken(), await region.createJoinToken()];
   await region.run('server', ['join-token', 'revoke', revokedJoinToken.split('-')[2] ?? '']);
   await region.join('worker', joinToken, '-no-start');
@@ -137,6 +142,7 @@ export async function populateSecure(region: SecureRegion): Promise<void> {
     await beginCaRotation(region);
     writeFileSync(region.path('events.json'), JSON.stringify(await region.request('/v1/event/recent')));
   }
+  if (isOf050) await untilUnlocked(region);
   const replies: Record<string, unknown> = {};
   for (const path of [...STABLE_PATHS, ...(isOf030 ? STABLE_PATHS_OF_030 : [])])
     replies[path] = await region.request(path);
@@ -224,6 +230,11 @@ async function runJob(region: SecureRegion, id: string, group: string, count = 1
   await region.request('/v1/jobs', { Job: await region.request('/v1/jobs/parse', { JobHCL: job(id, '', group) }) });
   return region.waitForJob(id, count);
 }
+
+const untilUnlocked = (region: SecureRegion): Promise<void> =>
+  eventually(async () => {
+    if ((await region.request<{ Lock?: object }>('/v1/var/expired')).Lock) throw new Error('the lock has not expired');
+  });
 
 const untilContains = (region: SecureRegion, path: string, text: string): Promise<void> =>
   eventually(async () => {
