@@ -27,6 +27,11 @@ export interface EtcdFollowerDeps {
 
 /** Backoff between watches that deliver nothing. */
 const RETRY = { baseMs: 100, maxMs: 3_000 };
+/**
+ * etcd loads the whole backlog of a watch at once, and answers nothing meanwhile. That can outlast our timeouts each time, and
+ * keep the region from electing a leader. So after this many attempts, the state is read in pages instead.
+ */
+const MAX_REPLAYS = 3;
 
 /** Delivers the commits of other servers in order. Each watch resumes where the previous one ended. */
 export class EtcdFollower {
@@ -37,6 +42,8 @@ export class EtcdFollower {
   readonly #backoff = new Backoff(RETRY);
   /** Revision at which the next watch starts. */
   #next = 0;
+  /** Watches that have failed to get beyond `#next`, although their member had that revision. */
+  #failedReplays = 0;
 
   constructor(deps: EtcdFollowerDeps) {
     this.#deps = deps;
@@ -47,12 +54,15 @@ export class EtcdFollower {
     this.stop();
     const { client, keys, logger, clock } = this.#deps;
     const groups = new EventGroups();
+    if (revision !== this.#next) this.#failedReplays = 0;
     this.#next = revision;
+    let hasBacklog = false;
     const range = { key: keys.state, rangeEnd: rangeEnd(keys.state), fragment: true };
     this.#stopWatch = client.watch(
       { ...range, startRevision: revision },
       {
         onResponse: (response) => {
+          if (response.created) hasBacklog = (response.header?.revision ?? 0) >= revision;
           if (!response.created && !response.canceled) this.#backoff.reset();
           if (response.events.length > 0) this.#deps.onProgress();
           const reason = this.#findGap(response, groups);
@@ -63,6 +73,13 @@ export class EtcdFollower {
           }
         },
         onEnd: (error) => {
+          if (this.#next !== revision) this.#failedReplays = 0;
+          else if (hasBacklog) this.#failedReplays += 1;
+          if (this.#failedReplays >= MAX_REPLAYS) {
+            this.#failedReplays = 0;
+            this.#deps.onGap('etcd keeps failing to deliver the missed changes');
+            return;
+          }
           const waitMs = this.#backoff.next();
           const fields = { error: errorMessage(error), retry_ms: waitMs };
           if (this.#backoff.failures === 1) logger.debug('state watch ended', fields);
