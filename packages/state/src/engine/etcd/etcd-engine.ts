@@ -272,6 +272,9 @@ export class EtcdEngine implements StateEngine {
       this.#isLoaded = false;
       this.#resync('etcd was restored from a backup or recreated');
     } else if (now !== undefined && now.revision > this.#header.revision) this.#header = now;
+    // The watch would first have to deliver every row of the replacement.
+    if (newest.revision > this.#head.revision && newest.generation !== this.#head.generation)
+      this.#resync('the state was replaced');
     return newest.revision;
   }
 

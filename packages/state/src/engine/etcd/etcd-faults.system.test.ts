@@ -1,6 +1,7 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { RecordingLogger, skipUnless } from '@steppe/testing';
+import { stateError } from '../../errors.js';
 import { EtcdCluster, HAS_ETCD } from '../../testing/etcd-cluster.js';
 import { EtcdEngines, put, runtime } from '../../testing/etcd-engines.js';
 import { leaderOf, NoteServer, until } from '../../testing/note-server.js';
@@ -82,6 +83,36 @@ suite('etcd that executes writes again later', () => {
       expect.stringMatching(/left$/),
     ]);
     await engine.close();
+  });
+});
+
+suite('a server with a slow etcd', () => {
+  test('reads smaller pages when the usual ones time out', async () => {
+    class SlowClient extends EtcdClient {
+      override async range(...args: Parameters<EtcdClient['range']>) {
+        if ((args[0].limit ?? 0) > 50) throw stateError({ code: 'STATE_ENGINE_UNAVAILABLE' }, 'no progress');
+        return super.range(...args);
+      }
+    }
+    const prefix = engines.newPrefix();
+    const { engine: leader } = await engines.leaderAt(prefix);
+    const rows = Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`r${i}`, 'restored']));
+    await leader.replace(imageOf(rows));
+    const client = new SlowClient({ addresses: cluster.addresses }, runtime);
+    const { engine, sink } = await engines.openedAt(prefix, undefined, { client });
+    expect(sink.rows).toEqual(rows);
+    await Promise.all([leader.close(), engine.close()]);
+  });
+
+  test('reads a replaced state without waiting for its watch', async () => {
+    const prefix = engines.newPrefix();
+    const { engine: leader } = await engines.leaderAt(prefix);
+    const client = Object.assign(engines.newClient(), { watch: () => () => undefined });
+    const { engine, sink } = await engines.openedAt(prefix, undefined, { client });
+    await leader.replace(imageOf({ a: 'restored' }));
+    await engine.catchUp();
+    expect(sink.rows).toEqual({ a: 'restored' });
+    await Promise.all([leader.close(), engine.close()]);
   });
 });
 

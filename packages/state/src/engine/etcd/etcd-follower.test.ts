@@ -10,11 +10,12 @@ import type { WatchHandlers } from './etcd-watch.js';
 import type { WatchResponse } from './wire/etcd-messages.js';
 
 test.each([
-  ['never deliver their backlog', 1, 50, 0],
-  ['each get further', 0, 50, 1],
-  ['have no backlog', 0, 9, 0],
-  ['no member accepts', 0, undefined, 0],
-])('failing watches that %s cause %i reads of the whole state', async (_name, reads, revision, step) => {
+  ['never deliver their backlog', 1, () => 50, 0],
+  ['are confirmed only once', 1, (attempt: number) => (attempt === 1 ? 50 : undefined), 0],
+  ['each get further', 0, () => 50, 1],
+  ['have no backlog', 0, () => 9, 0],
+  ['no member accepts', 0, () => undefined, 0],
+])('failing watches that %s cause %i reads of the whole state', async (_name, reads, revisionAt, step) => {
   const [clock, keys, onGap] = [new SimClock(), etcdKeys('/test/'), jest.fn()];
   const open: WatchHandlers[] = [];
   const watch = (_: unknown, handlers: WatchHandlers) => (open.push(handlers), jest.fn());
@@ -32,7 +33,7 @@ test.each([
   });
   follower.follow(10);
   for (let attempt = 1; attempt <= 10; attempt += 1) {
-    const handlers = open.pop();
+    const [handlers, revision] = [open.pop(), revisionAt(attempt)];
     if (revision !== undefined)
       handlers?.onResponse({ created: true, header: { revision }, events: [] } as unknown as WatchResponse);
     follower.didReach(9 + attempt * step);

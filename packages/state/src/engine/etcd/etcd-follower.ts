@@ -42,7 +42,7 @@ export class EtcdFollower {
   readonly #backoff = new Backoff(RETRY);
   /** Revision at which the next watch starts. */
   #next = 0;
-  /** Watches that have failed to get beyond `#next`, although their member had that revision. */
+  /** Watches that have failed to get beyond `#next`, since a member was seen to have that revision. */
   #failedReplays = 0;
 
   constructor(deps: EtcdFollowerDeps) {
@@ -56,13 +56,14 @@ export class EtcdFollower {
     const groups = new EventGroups();
     if (revision !== this.#next) this.#failedReplays = 0;
     this.#next = revision;
-    let hasBacklog = false;
+    // A member that still works on an earlier attempt does not even confirm this one.
+    let hasBacklog = this.#failedReplays > 0;
     const range = { key: keys.state, rangeEnd: rangeEnd(keys.state), fragment: true };
     this.#stopWatch = client.watch(
       { ...range, startRevision: revision },
       {
         onResponse: (response) => {
-          if (response.created) hasBacklog = (response.header?.revision ?? 0) >= revision;
+          if (response.created) hasBacklog ||= (response.header?.revision ?? 0) >= revision;
           if (!response.created && !response.canceled) this.#backoff.reset();
           if (response.events.length > 0) this.#deps.onProgress();
           const reason = this.#findGap(response, groups);

@@ -1,4 +1,5 @@
 import { GrpcStatus } from '@steppe/runtime/grpc/internal';
+import { isSteppeError } from '@steppe/values';
 import { FIRST_INDEX, type StateImage, type StoredRow } from '../../change/commit.js';
 import { EtcdBlobs } from './etcd-blobs.js';
 import { grpcCodeOf, type CallOptions, type EtcdClient } from './etcd-client.js';
@@ -93,8 +94,10 @@ async function* fetchPages(
     try {
       page = await client.range(request, options);
     } catch (error) {
-      // Row sizes vary: these rows are larger than the previous ones.
-      if (grpcCodeOf(error) !== GrpcStatus.resourceExhausted || limit === 1) throw error;
+      // These rows are larger than the previous ones, or a busy etcd needs too long for so many.
+      const isTooMuch =
+        grpcCodeOf(error) === GrpcStatus.resourceExhausted || isSteppeError(error, 'STATE_ENGINE_UNAVAILABLE');
+      if (!isTooMuch || limit === 1) throw error;
       limit = Math.ceil(limit / 4);
       continue;
     }
