@@ -2,7 +2,8 @@ import { eventually } from '@steppe/testing';
 import { request } from '../kit/requests.js';
 import type { ChaosRegion } from './region.js';
 
-const WITHIN_MS = 60_000;
+/** A restore goes on without its caller, and a second one would run finished batch jobs again. */
+const WITHIN_MS = 300_000;
 /** A paused server does not answer. */
 const REQUEST_TIMEOUT_MS = 6_000;
 

@@ -8,8 +8,8 @@ import { Machine, prepareMachines } from './machine.js';
 import type { RegionStorage } from './region-storage.js';
 
 const WORKERS = 3;
-/** Short intervals, so that lost nodes are detected within seconds. */
-const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
+/** Lost nodes are detected within seconds. A mere restart must fit into the grace, because no disk migrates from a lost node. */
+const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "6s" failover_heartbeat_ttl = "10s"';
 const PATIENT_HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "5m"';
 const WORKER_DISK_MB = 400;
 

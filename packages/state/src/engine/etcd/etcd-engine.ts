@@ -319,7 +319,7 @@ export class EtcdEngine implements StateEngine {
       keys,
       hold: this.#compactionGuard,
       onProgress: () => this.#revisionWaiter.didProgress(),
-      prepare: async (image: StateImage) => this.#sink?.prepare?.(image),
+      prepare: (image: StateImage) => this.#revisionWaiter.during(async () => this.#sink?.prepare?.(image)),
     };
     const { header, position, image, blobs } = await readState(reader, options);
     if (this.#sink === undefined) return;

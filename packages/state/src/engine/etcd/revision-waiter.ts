@@ -24,6 +24,12 @@ export class RevisionWaiter {
     for (const waiter of this.#waiters) waiter.prolong();
   }
 
+  /** Keeps waits from timing out while this server decodes what has arrived. */
+  async during(work: () => Promise<void>): Promise<void> {
+    const ticker = this.#clock.setTicker(IDLE_TIMEOUT_MS / 5, () => this.didProgress());
+    await work().finally(() => ticker.cancel());
+  }
+
   /** Called when nothing more will arrive. */
   close(): void {
     for (const waiter of this.#waiters) waiter.fail();
