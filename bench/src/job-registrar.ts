@@ -4,7 +4,7 @@ import { Agent, request } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
 import { pause } from './server-regions.js';
 
-const WITHIN_MS = 300_000;
+const WITHIN_MS = 1_800_000;
 const CHECK_MS = 100;
 const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }' };
 
