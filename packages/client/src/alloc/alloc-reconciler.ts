@@ -112,6 +112,7 @@ export class AllocReconciler {
 
   /** Decides about an allocation that has a directory but no runner. */
   leftoverAction(id: string, listed: AllocIndexes): LeftoverAction {
+    if (this.#deps.table.isRemoving(id)) return 'keep';
     if (Object.hasOwn(listed, id)) return this.#deps.table.hasTombstone(id) ? 'stop' : 'keep';
     return this.#mayRemove(id) ? 'remove' : 'stop';
   }

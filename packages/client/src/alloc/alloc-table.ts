@@ -32,6 +32,7 @@ export class AllocTable {
   readonly #entries = new Map<string, Entry>();
   /** `allocModifyIndex` by id. */
   readonly #tombstones = new Map<string, number>();
+  readonly #removing = new Set<string>();
 
   constructor(deps: AllocTableDeps) {
     this.#deps = deps;
@@ -123,6 +124,10 @@ export class AllocTable {
     }
   }
 
+  isRemoving(id: string): boolean {
+    return this.#removing.has(id);
+  }
+
   /** Removes an allocation that the servers still list, and leaves a tombstone. */
   async discard(runner: AllocRunner): Promise<void> {
     this.addTombstone(runner.id, runner.assigned.allocation.allocModifyIndex);
@@ -135,6 +140,7 @@ export class AllocTable {
     if (entry?.runner !== runner) return;
     const { directories, logger, region, reporter, store } = this.#deps;
     this.#entries.delete(runner.id);
+    this.#removing.add(runner.id);
     reporter.forget(runner.id);
     try {
       // Waits for a save in progress, which would otherwise create the record again.
@@ -146,5 +152,6 @@ export class AllocTable {
     } catch (error) {
       logger.warn('failed to remove allocation', { alloc_id: runner.id, error: errorMessage(error) });
     }
+    this.#removing.delete(runner.id);
   }
 }

@@ -23,6 +23,7 @@ const create = ({
 } = {}) => {
   const reports: AllocReport[] = [];
   const servers = { areOut: false };
+  const logger = new RecordingLogger();
   const allocations = new Allocations(
     { maxKillTimeoutMs: 30_000, maxAllocs },
     {
@@ -41,7 +42,7 @@ const create = ({
       },
       clock,
       random: new FixedRandom(0),
-      logger: new RecordingLogger(),
+      logger,
     },
   );
   /** Does what the allocation watch would do. */
@@ -62,7 +63,7 @@ const create = ({
     allocations.contact({ isHeartbeat: true, isReconnect: false });
     await clock.advance(0);
   };
-  return { allocations, begin, clock, driver, directories, reports, servers, statuses, store, sync };
+  return { allocations, begin, clock, driver, directories, logger, reports, servers, statuses, store, sync };
 };
 
 const stopped = ({ allocation, ...rest }: AssignedAllocation): AssignedAllocation => ({
@@ -281,6 +282,30 @@ describe('ended allocations', () => {
     await clock.advance(60_000);
     await collected;
     await expect(allocations.collect(allocId(3))).rejects.toMatchObject({ code: 'CLIENT_ALLOC_UNKNOWN' });
+  });
+
+  test('are removed in the order of their ends after a crash, whichever the servers acknowledge first', async () => {
+    const { all, allocations, clock, driver, store } = await ended();
+    const records = new Map(store.records);
+    await allocations.stop({ killTasks: false });
+    for (const [id, record] of records) store.records.set(id, record);
+    driver.keepsExits = true;
+    driver.end('main', GOOD_END);
+    const after = create({ clock, driver, store, maxAllocs: 2 });
+    await after.begin();
+    await clock.advance(1_000);
+    await after.sync(...all);
+    await clock.advance(1_000);
+    expect(after.allocations.ids()).toEqual([allocId(2), allocId(3)]);
+  });
+
+  test('are not taken for allocations without a record while they are being removed', async () => {
+    const { all, allocations, directories, logger, sync } = await ended();
+    directories.remove = () => new Promise(() => undefined);
+    void allocations.collectOldest();
+    allocations.resync();
+    await sync(...all.slice(1));
+    expect(logger.messages().join()).not.toContain('without a record');
   });
 
   test('do not keep a caller waiting after the agent stops', async () => {

@@ -240,7 +240,7 @@ export class Allocations implements WatchedAllocations {
 
   /** Removes the allocation that ended first. @returns whether there was one */
   collectOldest(): Promise<boolean> {
-    return this.#collector.collectOldest(1);
+    return this.#collector.collectOldest();
   }
 
   /** How long it may take to kill all tasks, in milliseconds. */
@@ -355,7 +355,7 @@ export class Allocations implements WatchedAllocations {
   /** Removes the oldest terminal allocations while there are more than `maxAllocs`. */
   #collectExcess(): void {
     const excess = this.#table.size - this.#options.maxAllocs;
-    if (excess > 0 && !this.#isStopping) void this.#collector.collectOldest(excess);
+    if (excess > 0 && !this.#isStopping) void this.#collector.collectExcess(excess);
   }
 }
 

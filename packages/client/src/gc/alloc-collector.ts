@@ -79,15 +79,25 @@ export class AllocCollector<Runner extends Collectable> {
     }
   }
 
-  /** Removes up to `count` of those that ended first. @returns whether there was one */
-  async collectOldest(count: number): Promise<boolean> {
-    const { runners, isRetained, handovers, remove } = this.#deps;
-    const oldest = runners()
-      .filter((runner) => this.#isCollectable(runner) && !isRetained(runner.id) && !handovers.retains(runner))
-      .toSorted((a, b) => a.endedAtMs - b.endedAtMs)
-      .slice(0, count);
-    await Promise.all(oldest.map(remove));
-    return oldest.length > 0;
+  /** Removes the first to have ended of those that can go now. @returns whether there was one */
+  async collectOldest(): Promise<boolean> {
+    const oldest = this.#unneeded().find((runner) => this.#isCollectable(runner));
+    if (oldest !== undefined) await this.#deps.remove(oldest);
+    return oldest !== undefined;
+  }
+
+  /** Removes the `count` that ended first. No newer one goes in place of one that awaits its acknowledgement. */
+  async collectExcess(count: number): Promise<void> {
+    const excess = this.#unneeded().slice(0, count);
+    await Promise.all(excess.filter((runner) => this.#isCollectable(runner)).map(this.#deps.remove));
+  }
+
+  /** The terminal allocations that nothing retains, in the order of their ends. */
+  #unneeded(): readonly Runner[] {
+    const { runners, isRetained, handovers } = this.#deps;
+    return runners()
+      .filter((runner) => runner.isTerminal && !isRetained(runner.id) && !handovers.retains(runner))
+      .toSorted((a, b) => a.endedAtMs - b.endedAtMs);
   }
 
   /** Whether an operator may remove an allocation. */
