@@ -293,9 +293,9 @@ export class LocalMember {
     if (this.#status.isWorking) return;
     if (others.some(({ report }) => report?.cluster?.isWorking === true))
       throw new SteppeError({ code: 'ETCD_MEMBER_FAILING' }, 'etcd is failing on this server only: see its log');
-    if (!isAnswering && this.#hasAnswered && others.every(({ report }) => report !== undefined))
-      throw new SteppeError({ code: 'ETCD_MEMBER_SILENT' }, 'etcd runs on this server, but has stopped answering');
-    throw new SteppeError({ code: 'NO_QUORUM' }, 'the etcd cluster has no quorum');
+    const isHanging = !isAnswering && this.#hasAnswered && others.every(({ report }) => report !== undefined);
+    const cause = isHanging ? ': etcd runs on this server, but has stopped answering' : '';
+    throw new SteppeError({ code: 'NO_QUORUM' }, `the etcd cluster has no quorum${cause}`);
   }
 
   #noteForeign(foreign: readonly Peer[]): void {

@@ -53,7 +53,8 @@ suite('servers that run their own etcd members', () => {
     const { pid } = JSON.parse(readFileSync(join(directory, 'etcd/etcd.pid'), 'utf8')) as { pid: number };
     process.kill(pid, 'SIGSTOP');
     try {
-      await eventually(() => expect(state.engine.trouble?.code).toBe('ETCD_MEMBER_SILENT'));
+      await eventually(() => expect(state.engine.trouble?.message).toContain('has stopped answering'));
+      expect(state.engine.trouble?.code).toBe('NO_QUORUM');
     } finally {
       process.kill(pid, 'SIGCONT');
     }

@@ -12,7 +12,7 @@ const judge = (check: string, region: object): unknown =>
 
 test('a hanging etcd is no reason to recover the quorum', () => {
   const region = {
-    health: { value: [{ message: '', code: 'ETCD_MEMBER_SILENT' }] },
+    health: { value: [{ message: 'etcd has stopped answering', code: 'NO_QUORUM' }] },
     leader: { value: { address: '' } },
   };
   expect(judge('region.leader', region)).toMatchObject([

@@ -5,8 +5,7 @@ import { hasCode } from '../facts/health-codes.js';
 export const REGION = 'the region';
 
 /** Whether `region.leader` has the remedy for a health result. */
-export const explainsOutage = (result: CheckResult): boolean =>
-  hasCode(result, 'NO_QUORUM', 'UNJOINED', 'GATHERING', 'ETCD_MEMBER_SILENT');
+export const explainsOutage = (result: CheckResult): boolean => hasCode(result, 'NO_QUORUM', 'UNJOINED', 'GATHERING');
 
 export const isAlive = ({ Status }: AgentMember): boolean => Status === 'alive';
 export const expectedOf = (servers: readonly AgentMember[]): number =>

@@ -2,7 +2,7 @@ import { shellWord } from '@steppe/command-line';
 import { isEvictionRefusal } from '@steppe/domain/internal';
 import { evictionRemedy } from '@steppe/setup/internal';
 import { valueOf } from '../facts/fact.js';
-import { hasCode, type HealthCode } from '../facts/health-codes.js';
+import { hasCode, saysEtcdHangs, type HealthCode } from '../facts/health-codes.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
@@ -96,7 +96,7 @@ function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
   // Its health has the cause and the remedy.
   if (reports('SERVER_COPIED')) return [{ subject: '', reason: 'the server that was asked is held back' }];
   if (reports('ETCD_MEMBER_FAILING')) return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
-  const { kind, cause } = outageOf(region, reports);
+  const { kind, cause } = health.value.some(saysEtcdHangs) ? HANGING_ETCD : outageOf(region, reports);
   const dataDir = machine.agents.find(({ role }) => role === 'server')?.dataDir;
   return [
     {
@@ -109,6 +109,11 @@ function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
   ];
 }
 
+const HANGING_ETCD: Outage = {
+  kind: 'no-storage',
+  cause: 'On the server that was asked, etcd runs but has stopped answering: its process or its disk hangs',
+};
+
 function outageOf({ servers: members, voters }: RegionFacts, reports: (code: HealthCode) => boolean): Outage {
   const servers = valueOf(members);
   const gathering: Outage = { kind: 'gathering', cause: 'Fewer servers than bootstrap_expect have found each other' };
@@ -118,11 +123,6 @@ function outageOf({ servers: members, voters }: RegionFacts, reports: (code: Hea
       'Usually, a majority of the voters is down, or cannot be reached on port 4649. If all servers run, their logs say whether etcd or its disk hangs',
   };
   if (reports('GATHERING')) return gathering;
-  if (reports('ETCD_MEMBER_SILENT'))
-    return {
-      kind: 'no-storage',
-      cause: 'On the server that was asked, etcd runs but has stopped answering: its process or its disk hangs',
-    };
   if (servers === undefined) return uncounted;
   // Gossip omits voters that were forced to leave, or that it has not seen since a restart.
   const isCounted = needQuorum(servers) && voters !== undefined && voters.length > 0;

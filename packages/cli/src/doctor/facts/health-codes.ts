@@ -13,7 +13,6 @@ export type HealthCode =
   | (typeof CODES_BY_TEXT)[number][1]
   | 'ETCD_DATA_DAMAGED'
   | 'ETCD_DATA_REPLACED'
-  | 'ETCD_MEMBER_SILENT'
   | 'SERVER_COPIED';
 
 interface Coded {
@@ -26,3 +25,7 @@ export const hasCode = ({ message, code }: Coded, ...wanted: readonly HealthCode
 
 /** Nomad's texts, after which Steppe may name the cause. */
 export const saysNoLeader = ({ message }: Coded): boolean => /^no (cluster )?leader(:|$)/i.test(message);
+
+/** This cause has no code of its own, because monitors expect `NO_QUORUM` for it. */
+export const saysEtcdHangs = (result: Coded): boolean =>
+  hasCode(result, 'NO_QUORUM') && result.message.includes('has stopped answering');
