@@ -143,7 +143,7 @@ async function rollBackMember(scene: Scene): Promise<void> {
 async function rollBackRegion(scene: Scene): Promise<void> {
   const { region, api, server, worker, writer, short, watch, startWitness } = scene;
   const others = region.workers.filter((each) => each !== worker);
-  const [writes, job] = [writer.checkpoint(), short.submitted];
+  const [writes, job] = [writer.checkpoint(), short.checkpoint()];
   const image = copyDisk(server.dataDirectory);
   const witness = await startWitness();
   // Every worker sees a part of the history that will be lost.

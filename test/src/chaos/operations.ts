@@ -94,7 +94,7 @@ export class Operations {
 
   /** Goes back to a snapshot from before an update of the counter. @param isRebuilt - into empty servers */
   async #restore({ writer, short, watch }: Observers, isRebuilt: boolean): Promise<void> {
-    const [writes, firstJob] = [writer.checkpoint(), short.submitted];
+    const [writes, firstJob] = [writer.checkpoint(), short.checkpoint()];
     const snapshot = await this.#api.saveSnapshot();
     const lastJob = short.submitted;
     await this.#update(1);

@@ -25,6 +25,7 @@ export class ShortTasks {
   /** Directories of the allocations whose machine has rebooted since their start. */
   readonly #rebooted = new Set<string>();
   #number = 0;
+  #checkpoint: number | undefined;
 
   /** @param urls - of the servers that are up @param options - `pauseMs`: the least time between two jobs */
   constructor(directory: string, urls: () => readonly string[], { pauseMs = 0 }: { readonly pauseMs?: number }) {
@@ -44,8 +45,18 @@ export class ShortTasks {
     return this.#number;
   }
 
-  /** Stops the services again whose stop a restore has taken back. @param first - {@link submitted} before the snapshot; `last`: after it */
+  /**
+   * Submits ever more slowly until {@link restored}. Nodes keep 50 allocations, and a restore rightly repeats batch work that they have
+   * collected. @returns the number of the latest job
+   */
+  checkpoint(): number {
+    this.#checkpoint = this.#number;
+    return this.#number;
+  }
+
+  /** Stops the services again whose stop a restore has taken back. @param first - the checkpoint; `last`: {@link submitted} after the snapshot */
   async restored(first: number, last: number): Promise<void> {
+    this.#checkpoint = undefined;
     for (let n = first - SERVICE_LASTS; n <= last; n += 1) {
       if (!isService(n)) continue;
       this.#revived.add(`${n}`);
@@ -89,7 +100,7 @@ export class ShortTasks {
       await this.#send('PUT', '/v1/jobs', { Job: this.#job(this.#number) });
       const old = this.#number - SERVICE_LASTS;
       if (isService(old)) await this.#send('DELETE', `/v1/job/${PREFIX}${old}`);
-      await pause(pauseMs);
+      await pause(pauseMs + PAUSE_MS * (this.#number - (this.#checkpoint ?? this.#number)));
     }
   }
 
