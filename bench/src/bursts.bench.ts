@@ -19,6 +19,8 @@ const WORKLOADS: readonly Workload[] = [
   { nodes: 1_000, jobs: 1_000, memoryMb: 1_024, type: 'service' },
   { nodes: 1_000, jobs: 10_000, memoryMb: 256, type: 'service' },
 ];
+/** The baseline takes too long for more. */
+const MAX_BASELINE_JOBS = 1_000;
 const MEASUREMENTS = [
   'placed per second',
   'accepted per second',
@@ -69,13 +71,15 @@ export async function run(): Promise<string> {
   for (const workload of WORKLOADS) {
     const { jobs, type, nodes } = workload;
     const name = `${jobs.toLocaleString('en')} ${type} jobs, ${nodes.toLocaleString('en')} nodes`;
-    const [ours, theirs] = [await measure(workload, {}), await measure(workload, { main })];
+    const ours = await measure(workload, {});
+    const theirs = jobs > MAX_BASELINE_JOBS ? [] : await measure(workload, { main });
+    process.stderr.write(`${name}: ${ours[0]} placed per second\n`);
     rows.push(...MEASUREMENTS.map((each, at) => [`${name}: ${each}`, ours[at] ?? '', theirs[at] ?? '']));
   }
   return [
     `${WRITERS} writers send jobs of one allocation to three new servers with ACLs and without TLS, and then ${UNPLACEABLE.jobs} that fit on no node. ` +
       "CPU time and commits include the reports of the simulated nodes. A delay is that of the leader's event loop, " +
-      `and includes the wait for a core. The baseline is the build of commit \`${commit}\`.`,
+      `and includes the wait for a core. The baseline is the build of commit \`${commit}\`, which is spared the largest burst.`,
     table(['measurement', 'Steppe', 'baseline'], rows),
   ].join('\n\n');
 }
