@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation, AllocReport, ReportedService } from '@steppe/domain';
+import { TASK_STATE_WIRE, type Allocation, type AllocReport, type ReportedService } from '@steppe/domain';
 import { HOST_VOLUMES, SERVICE_INSTANCES, type StateStore } from '@steppe/state';
 import { SteppeError } from '@steppe/values';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
@@ -53,6 +53,18 @@ test('a report changes the status of an allocation and nothing that servers own'
     modifyIndex: expect.any(Number),
     modifyTimeMs: expect.any(Number),
   });
+});
+
+test('a repeated report causes no commit, unless its services differ', async () => {
+  const events = [{ type: 'Started', timeMs: 5, message: '', displayMessage: '', details: { b: '1', a: '2' } }];
+  const taskStates = { main: { ...TASK_STATE_WIRE.empty, state: 'running', startedAtMs: 5, events } };
+  const report = (name: string) => running(allocation, { taskStates, services: [service(name)] });
+  await send([report('web')]);
+  const { index } = region.state;
+  await send([report('web')]);
+  expect(region.state.index).toBe(index);
+  await send([report('shard-0-db')]);
+  expect(serviceNames()).toEqual(['shard-0-db']);
 });
 
 test('a node cannot report the allocation of another node', async () => {

@@ -13,7 +13,7 @@ import {
 } from '@steppe/domain';
 import { hasDisconnectStop } from '@steppe/domain/internal';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
-import { rateLimitedLogger } from '@steppe/runtime/internal';
+import { isAhead, rateLimitedLogger } from '@steppe/runtime/internal';
 import { isReplaceable, withHealth } from '@steppe/scheduler';
 import { DESCRIPTIONS, holdsSlot } from '@steppe/scheduler/internal';
 import {
@@ -138,7 +138,7 @@ export class AllocReports {
       // The allocation may have been garbage-collected, and nodes may only report their own.
       if (before === undefined || before.nodeId !== nodeId || !isInEpoch(tx, epoch)) continue;
       const after = reportedAllocation(before, report, nowMs);
-      written.set(after.id, after);
+      if (!isRepetition(before, after)) written.set(after.id, after);
       countHealth(tx, before, after, nowMs);
       if (report.services !== undefined) {
         putServices(tx, after, permittedServices(after, jobOfAllocation(tx, after), report.services));
@@ -177,6 +177,19 @@ function reportedAllocation(before: Allocation, report: AllocReport, nowMs: numb
     ...newHealth(before, health),
     modifyTimeMs: nowMs,
   };
+}
+
+/**
+ * Whether a report has no news. Nodes repeat the reports that time out, so writing these again would keep an overloaded
+ * leader overloaded.
+ */
+function isRepetition(before: Allocation, after: Allocation): boolean {
+  const { clientStatus, deploymentStatus, modifyTimeMs } = before;
+  if (after.clientStatus !== clientStatus || after.deploymentStatus !== deploymentStatus) return false;
+  const { codec } = ALLOCATIONS;
+  return (
+    !isAhead(modifyTimeMs, after.modifyTimeMs) && codec.encode(before) === codec.encode({ ...after, modifyTimeMs })
+  );
 }
 
 /**
