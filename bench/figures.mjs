@@ -8,6 +8,7 @@ const rate = (workload, benchmark, row, more = {}) => ({ workload, benchmark, ro
 const MICROSECONDS = { columns: ['Steppe, µs', 'Nomad, µs'], unit: 'µs' };
 const PER_SECOND = { unit: 'per second' };
 const LARGEST_REGION = { columns: ['5,000 nodes, 100,000 allocations'] };
+const BASELINE = { columns: ['Steppe', 'baseline'] };
 const CHANGE = { columns: ['Change of one line'] };
 const SLOPE = { columns: ['slope of the second half, per minute'], unit: 'MB' };
 
@@ -126,6 +127,21 @@ export const TABLES = {
       ),
     ],
   },
+  bursts: {
+    peer: '0.4.0',
+    figures: [
+      ...['1,000 batch jobs, 10 nodes', '1,000 service jobs, 100 nodes', '1,000 service jobs, 1,000 nodes'].map(
+        (workload) =>
+          rate(`${workload}: placed`, 'bursts', `${workload}: placed per second`, { ...BASELINE, ...PER_SECOND }),
+      ),
+      cost(
+        "The same: 99th percentile of the leader's event loop delay",
+        'bursts',
+        '1,000 service jobs, 1,000 nodes: p99 delay, ms',
+        { ...BASELINE, unit: 'ms' },
+      ),
+    ],
+  },
   memory: {
     peer: 'Nomad',
     figures: [
@@ -203,7 +219,7 @@ export const TABLES = {
         LARGEST_REGION,
       ),
       cost('Of that, for each node', 'scale', 'RSS for each node', LARGEST_REGION),
-      cost('Of that, for each allocation', 'scale', 'RSS for each allocation', LARGEST_REGION),
+      cost('Live heap for each allocation', 'scale', 'live heap for each allocation', LARGEST_REGION),
       cost('Highest resident memory of the server', 'scale', 'highest RSS', LARGEST_REGION),
       cost(
         'Slowest health request while placing, with 100 event streams and 1,000 blocking queries',
