@@ -85,6 +85,7 @@ export function checkDeletion({ ledger, region }: View, mutation: Mutation, befo
   expectThat(deleted.hasEnded, 'garbage collection keeps what has not ended', detail);
   expectThat(mutation.table !== JOBS.name || !ledger.tags.has(deleted.jobId), 'a tagged version is kept', detail);
   const allocation = mutation.table === ALLOCATIONS.name ? before.get(ALLOCATIONS, mutation.key) : undefined;
+  if (allocation !== undefined) ledger.collected.set(allocation.id, { allocation, atMs: region.nowMs });
   const isNeeded = (state: StateSnapshot): boolean =>
     allocation !== undefined && decides({ ledger, region, state }, allocation, region.nowMs) === 'yes';
   expectThat(
@@ -111,14 +112,16 @@ function isDecisive(state: StateSnapshot, deployment: Deployment): boolean {
 }
 
 /** Whether an allocation that has ended still decides something, by its slot, its failure or its disk. */
-function decides({ state }: View, allocation: Allocation, atMs: number): 'yes' | 'maybe' | 'no' {
+function decides({ state, ledger }: View, allocation: Allocation, atMs: number): 'yes' | 'maybe' | 'no' {
   const job = jobIn(state, allocation.jobId);
   const group = groupIn(job, allocation.taskGroup);
   const { desiredStatus, nextAllocation, clientStatus, jobModifyIndex, desiredDescription, modifyTimeMs, name } =
     allocation;
   if (job?.stop !== false) return 'no';
   const isLast = nextAllocation === '';
-  const next = state.get(ALLOCATIONS, nextAllocation);
+  // A collection decides while the successors that it deletes still exist.
+  const gone = ledger.collected.get(nextAllocation);
+  const next = state.get(ALLOCATIONS, nextAllocation) ?? (gone && gone.atMs > atMs ? gone.allocation : undefined);
   if (group?.ephemeralDisk?.sticky) {
     if (next !== undefined && isLive(next) && Object.keys(next.taskStates).length === 0) return 'yes';
     const isAwaited = isLast

@@ -94,6 +94,8 @@ export class Ledger {
   forcedGcAtMs = 0;
   /** Whether the last forced collection has met a quiet region, and nothing else has happened since. */
   isGcUndisturbed = false;
+  /** The allocations that have been deleted, by id. */
+  readonly collected = new Map<string, { readonly allocation: Allocation; readonly atMs: number }>();
   /** By the id of a periodic job: when it was last submitted or launched. */
   readonly launchedAtMs = new Map<string, number>();
 }
