@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { TASK_STATE_WIRE, type Allocation, type AllocReport, type ReportedService } from '@steppe/domain';
 import { HOST_VOLUMES, SERVICE_INSTANCES, type StateStore } from '@steppe/state';
 import { SteppeError } from '@steppe/values';
@@ -65,6 +65,14 @@ test('a repeated report causes no commit, unless its services differ', async () 
   expect(region.state.index).toBe(index);
   await send([report('shard-0-db')]);
   expect(serviceNames()).toEqual(['shard-0-db']);
+});
+
+test('a repeated report corrects a time that lies in the future', async () => {
+  const wrongClock = jest.spyOn(region.clock, 'now').mockReturnValue(region.clock.now() + 86_400_000);
+  await send([running(allocation)]);
+  wrongClock.mockRestore();
+  await send([running(allocation)]);
+  expect(region.allocation(allocation.id)?.modifyTimeMs).toBeLessThanOrEqual(region.clock.now());
 });
 
 test('a node cannot report the allocation of another node', async () => {
