@@ -603,6 +603,9 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../api
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
       '@steppe/command-line':
         specifier: workspace:*
         version: link:../command-line

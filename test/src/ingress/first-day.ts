@@ -19,6 +19,11 @@ export function testFirstDay(cluster: IngressCluster): void {
     ]);
   });
 
+  test('has its own default certificate, so that Traefik generates no key at each change', async () => {
+    const presented = 'openssl s_client -connect 10.0.0.21:443 </dev/null 2>/dev/null | openssl x509 -noout -subject';
+    expect(await cluster.run(presented)).toContain('no-certificate.invalid');
+  });
+
   test('adds a domain with new code, without a failed request or an order of its own accord', async () => {
     expect(await cluster.during('shop', () => cluster.deploy('shop', 'two', SHOP))).toEqual(['one', 'two']);
     await cluster.untilVisit('www', 'two');

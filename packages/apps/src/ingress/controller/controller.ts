@@ -11,7 +11,7 @@ import { catalogOf } from './catalog.js';
 import { CertificateStore } from './certificate-store.js';
 import { awaitIssuer, placeOrders, writeOrders } from './issuer.js';
 import { ORDERS, OrderSchedule } from './order-schedule.js';
-import { proxyConfig } from './proxy-config.js';
+import { proxyConfig, type KeyPair } from './proxy-config.js';
 import { ROUTE_TABLE, withRechecked, type RouteTable } from './route-table.js';
 import { readState, writeState } from './state-file.js';
 
@@ -32,6 +32,7 @@ interface ControllerOptions {
   readonly server: string;
   readonly allocId: string;
   readonly issuerPort: number;
+  readonly defaultCertificate: KeyPair;
 }
 
 interface ControllerDeps {

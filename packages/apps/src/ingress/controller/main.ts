@@ -5,6 +5,7 @@ import { errorMessage } from '@steppe/values';
 import { CATALOG_SOCKET, READY_HOST } from '../layout.js';
 import { Controller } from './controller.js';
 import { awaitHost } from './issuer.js';
+import { createDefaultCertificate } from './proxy-config.js';
 
 const clock = new SystemClock();
 const {
@@ -23,8 +24,10 @@ if (process.argv[2] === 'wait') {
   void awaitHost({ socketPath: CATALOG_SOCKET }, READY_HOST, clock).then(() => process.exit());
 } else {
   const logger = { ...silentLogger, info: log, warn: log, error: log };
-  new Controller(
-    { server, allocId, issuerPort: Number(port) },
-    { client: createClient({ address }), clock, logger },
-  ).start();
+  void createDefaultCertificate(clock.now()).then((defaultCertificate) =>
+    new Controller(
+      { server, allocId, issuerPort: Number(port), defaultCertificate },
+      { client: createClient({ address }), clock, logger },
+    ).start(),
+  );
 }

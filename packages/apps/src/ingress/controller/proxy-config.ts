@@ -1,11 +1,17 @@
+import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { isIP } from 'node:net';
 import type { Certificate } from '../certificates.js';
 import { hostRule } from '../routes.js';
 import { privateRule } from './catalog.js';
 import type { RouteTable } from './route-table.js';
 
+const TEN_YEARS_MS = 3_650 * 86_400_000;
+
+export type KeyPair = Pick<Certificate, 'chain' | 'key'>;
+
 interface ProxyOptions {
-  readonly certificates: readonly Certificate[];
+  readonly certificates: readonly KeyPair[];
+  readonly defaultCertificate: KeyPair;
   readonly issuerPort: number;
   /** The ranges from which the tasks and containers of this node connect. */
   readonly localRanges: readonly string[];
@@ -14,7 +20,7 @@ interface ProxyOptions {
 /** For Traefik's file provider: all that does not depend on instances. It has no text of a tag. */
 export function proxyConfig(
   { Apps, NodeAddresses }: RouteTable,
-  { certificates, issuerPort, localRanges }: ProxyOptions,
+  { certificates, defaultCertificate, issuerPort, localRanges }: ProxyOptions,
 ): object {
   // The default priority is the length of the rule, so these apply while an app has no healthy instance.
   const fallback = (rule: string, entryPoint: string): object => ({
@@ -40,8 +46,23 @@ export function proxyConfig(
       },
       middlewares: { nodes: { ipAllowList: { sourceRange: [...localRanges, ...nodes] } } },
     },
-    ...(certificates.length > 0 && {
-      tls: { certificates: certificates.map(({ chain, key }) => ({ certFile: chain, keyFile: key })) },
-    }),
+    tls: {
+      ...(certificates.length > 0 && { certificates: certificates.map(filesOf) }),
+      stores: { default: { defaultCertificate: filesOf(defaultCertificate) } },
+    },
   };
+}
+
+const filesOf = ({ chain, key }: KeyPair): object => ({ certFile: chain, keyFile: key });
+
+/**
+ * An untrusted certificate for the names that have none. Without it, Traefik generates an RSA key before it applies any change
+ * of routes, which on a busy node can outlast the shutdown delay of an instance.
+ */
+export async function createDefaultCertificate(nowMs: number): Promise<KeyPair> {
+  const lifetime = { nowMs, lifetimeMs: TEN_YEARS_MS };
+  const key = createKey();
+  const request = await createCertificateRequest(key);
+  const ca = await createCa({ name: 'Steppe ingress', ...lifetime });
+  return { chain: await issueCertificate({ request, dnsNames: ['no-certificate.invalid'], ...lifetime }, ca), key };
 }
