@@ -1,6 +1,6 @@
 import type { HeapGraph } from './heap-graph.js';
 
-/** Classes that fill on purpose, with their bounds. What only they keep alive is no leak. */
+/** Classes and tables that fill on purpose, with their bounds. What only they keep alive is no leak. */
 export const BOUNDED_BUFFERS: ReadonlyMap<string, string> = new Map([
   ['LogTail', 'the newest writes, for event streams; halved at 2,048 writes or 8 MiB of encoded rows'],
   [
@@ -14,6 +14,7 @@ export const BOUNDED_BUFFERS: ReadonlyMap<string, string> = new Map([
   ['UsageRing', 'resource usage of the last hour; 240 points'],
   ['PartSharing', 'strings that rows share; 65,536 for each table'],
   ['MetricsRegistry', '10,000 series of each type, with their values of the last minute'],
+  ['table steppe.alloc_tombstones', 'orders to remove the 10,000 allocations that were deleted last'],
 ]);
 
 /** V8 compiles and specializes functions for hours, as they become hot. */

@@ -44,7 +44,7 @@ export class HeapGraph {
     return this.#file.snapshot.meta.node_types[0][this.#field(node, NODE.type)] ?? '';
   }
 
-  /** The constructor of an object, `name()` for a function, and otherwise the type in parentheses. */
+  /** The constructor of an object, `table NAME` for a table of the state, `name()` for a function, and otherwise the type in parentheses. */
   kind(node: number): string {
     const type = this.type(node);
     const name = this.#file.strings[this.#field(node, NODE.name)] ?? '';
@@ -53,6 +53,8 @@ export class HeapGraph {
     if (!['object', 'native', 'synthetic'].includes(type)) return `(${type})`;
     // The library is minified, so its class is known by a field.
     if (name.length <= MINIFIED_LENGTH && this.property(node, 'noDisposeOnSet') !== undefined) return 'LRUCache';
+    if (/^_?TableData$/.test(name))
+      return `table ${this.#text(this.property(this.property(node, 'table') ?? 0, 'name'))}`;
     // The bundler puts an underscore before classes that refer to themselves.
     return name.startsWith('system / Context') ? '(scope)' : name.replace(/^_/, '');
   }
@@ -93,6 +95,12 @@ export class HeapGraph {
       if (this.#edgeName(at) === name) found ??= to;
     });
     return found;
+  }
+
+  #text(node: number | undefined): string {
+    if (node === undefined) return '';
+    if (this.type(node) !== 'concatenated string') return this.#file.strings[this.#field(node, NODE.name)] ?? '';
+    return this.#text(this.property(node, 'first')) + this.#text(this.property(node, 'second'));
   }
 
   #edgeType(at: number): string {
