@@ -55,6 +55,8 @@ skipUnless(
   await server.waitForNodes(2);
   await expectHealth(frozenServer, undefined);
   thaws.push(freezeDisk(frozen.dataDir), freezeDisk(frozenServer.dataDir));
+  // The node records the region's newest commit at its next heartbeat.
+  expect(await server.command('namespace apply', 'other')).toMatchObject({ code: 0 });
   await expectHealth(frozen, 'STORAGE_STALLED', 'initializing');
   await expectHealth(frozenServer, 'STORAGE_STALLED');
   for (const thaw of thaws.splice(0)) thaw();

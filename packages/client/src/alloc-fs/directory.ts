@@ -3,6 +3,7 @@ import {
   chownSync,
   closeSync,
   constants,
+  existsSync,
   fstatSync,
   lstatSync,
   mkdirSync,
@@ -125,7 +126,8 @@ export class Directory extends Entry {
    * @param options - `createWithMode`: creates it and its missing parents
    */
   static open(path: string, { createWithMode }: { readonly createWithMode?: number } = {}): Directory {
-    if (createWithMode !== undefined) mkdirSync(path, { recursive: true, mode: createWithMode });
+    // On a stalled disk, `mkdir` blocks even if the directory exists.
+    if (createWithMode !== undefined && !existsSync(path)) mkdirSync(path, { recursive: true, mode: createWithMode });
     return new Directory(pin(path, O_DIRECTORY), path);
   }
 

@@ -53,7 +53,8 @@ export class FileAllocStore implements AllocStore {
     if (this.#uncopied.has(record.allocation.id)) await this.#keepCopy(record.allocation.id);
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
-    await replaceFile(file, text);
+    // Each task start waits for several of these writes, and blocks on this disk anyway.
+    await replaceFile(file, text, { mayBlock: true });
   }
 
   async remove(allocId: string): Promise<void> {

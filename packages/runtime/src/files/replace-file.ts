@@ -4,12 +4,14 @@ import {
   fsync,
   fsyncSync,
   linkSync,
+  open,
   openSync,
   renameSync,
   unlinkSync,
   writeFile,
   writeFileSync,
 } from 'node:fs';
+import { rename, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Writable } from 'node:stream';
 import { promisify } from 'node:util';
@@ -34,6 +36,11 @@ interface ReplaceOptions {
   readonly temporary?: string;
   /** Called with the written file before it gets its mode and name, for example to change its owner. */
   readonly prepare?: (descriptor: number) => void;
+  /**
+   * Makes the short calls on this thread, which is cheaper, but stops the process while the disk is stalled. Default: only
+   * with `flush: 'none'`.
+   */
+  readonly mayBlock?: boolean;
 }
 
 /**
@@ -46,21 +53,22 @@ export async function replaceFile(
   content: Bytes | AsyncIterable<Uint8Array> | ((out: Writable) => Promise<unknown>),
   options: ReplaceOptions = {},
 ): Promise<void> {
-  const { flush = 'directory', temporary = `${path.toString()}.new` } = options;
-  const descriptor = createTemporary(temporary);
+  const { flush = 'directory', temporary = `${path.toString()}.new`, mayBlock = flush === 'none' } = options;
+  const descriptor = mayBlock ? createTemporarySync(temporary) : await createTemporary(temporary);
   try {
     try {
       if (typeof content === 'function') await writeFromStream(descriptor, content);
       else if (typeof content !== 'string' && !ArrayBuffer.isView(content)) {
         await appendAll(descriptor, content, flush !== 'none');
-      } else if (content.length > MAX_BLOCKING_BYTES) await append(descriptor, content);
+      } else if (!mayBlock || content.length > MAX_BLOCKING_BYTES) await append(descriptor, content);
       else writeFileSync(descriptor, content);
       setAttributes(descriptor, options);
       if (flush !== 'none') await promisify(fsync)(descriptor);
     } finally {
       closeSync(descriptor);
     }
-    renameSync(temporary, path);
+    if (mayBlock) renameSync(temporary, path);
+    else await rename(temporary, path);
   } catch (error) {
     discard(temporary);
     throw error;
@@ -106,7 +114,7 @@ function publishSync(
   move: (from: string, to: string) => void,
 ): void {
   const { flush = 'directory', temporary = `${path}.new` } = options;
-  const descriptor = createTemporary(temporary);
+  const descriptor = createTemporarySync(temporary);
   try {
     try {
       writeFileSync(descriptor, content);
@@ -124,7 +132,15 @@ function publishSync(
 }
 
 /** Never reuses a leftover, which may be a symlink or be open in another process. */
-function createTemporary(path: string): number {
+async function createTemporary(path: string): Promise<number> {
+  const create = (): Promise<number> => promisify(open)(path, 'wx', 0o600);
+  return create().catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EEXIST') throw error;
+    return unlink(path).then(create);
+  });
+}
+
+function createTemporarySync(path: string): number {
   try {
     return openSync(path, 'wx', 0o600);
   } catch (error) {
