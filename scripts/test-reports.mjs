@@ -69,7 +69,8 @@ const readJson = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'ut
  * @param entries - of the reports so far
  */
 export function missingPeers(entries, { STEPPE_REQUIRED_PEERS = '', PATH = '' }) {
-  const reasons = new Set(entries.flatMap((entry) => entry.skipReasons));
+  // A labelled run repeats tests, possibly in a root that lacks the peers of this machine.
+  const reasons = new Set(entries.flatMap(({ label, skipReasons }) => (label === undefined ? skipReasons : [])));
   const isOnPath = (peer) => PATH.split(delimiter).some((directory) => existsSync(join(directory, peer)));
   return STEPPE_REQUIRED_PEERS.split(/\s+/)
     .filter((peer) => peer !== '' && (!isOnPath(peer) || reasons.has(`${peer} is not installed`)))

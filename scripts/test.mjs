@@ -89,7 +89,8 @@ async function runParts() {
   const entries = [];
   for (const { part, suites } of plan) {
     const report = await runPart(part, suites);
-    if (label !== undefined) for (const entry of report) entry.name += ` (${label})`;
+    if (label !== undefined)
+      for (const entry of report) Object.assign(entry, { label, name: `${entry.name} (${label})` });
     saveReport(root, reportName(part), report);
     entries.push(...report);
     if (!continues && report.some(({ failed }) => failed > 0)) {

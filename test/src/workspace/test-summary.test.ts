@@ -104,4 +104,6 @@ test('a required peer fails the run if it is not on the path, or if a test did n
     { name: 'peer etcd', failed: 1 },
     { name: 'peer serf', failed: 1 },
   ]);
+  const inOtherRoot = entries.map((entry) => ({ ...entry, label: 'debian13' }));
+  expect(missingPeers(inOtherRoot, { PATH: checkout, STEPPE_REQUIRED_PEERS: 'etcd' })).toEqual([]);
 });
