@@ -11,7 +11,7 @@ permissions:
 jobs:
   all-tiers:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     container:
       image: node:20-bookworm
       options: --privileged --init
