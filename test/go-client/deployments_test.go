@@ -147,13 +147,16 @@ func TestDispatchedJob(t *testing.T) {
 func TestScalingPolicy(t *testing.T) {
 	client := connect(t)
 	job := rollingJob("scaled", "exec sleep 600", &api.UpdateStrategy{})
+	job.TaskGroups[0].Update.HealthCheck = pointer("manual")
 	job.TaskGroups[0].Scaling = &api.ScalingPolicy{Min: pointer(int64(1)), Max: pointer(int64(3))}
 	_, _, err := client.Jobs().Register(job, nil)
 	must(t, err)
 	purge(t, client, "scaled")
+	active := deployed(t, client, "scaled", 0, func(*api.Deployment) bool { return true })
 	_, _, err = client.Jobs().Scale("scaled", "group", pointer(3), "more", false, nil, nil)
 	refused(t, err, "job scaling blocked due to active deployment")
-	deployed(t, client, "scaled", 0, successful)
+	_, _, err = client.Deployments().Fail(active.ID, nil)
+	must(t, err)
 	_, _, err = client.Jobs().Scale("scaled", "group", pointer(4), "more", false, nil, nil)
 	refused(t, err, "group count was greater than scaling policy maximum: 4 > 3")
 	listed, _, err := client.Scaling().ListPolicies(&api.QueryOptions{Params: map[string]string{"job": "scaled"}})
