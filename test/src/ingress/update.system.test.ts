@@ -1,4 +1,5 @@
 // @needs real-time
+// @needs registry
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { cpSync } from 'node:fs';
@@ -28,7 +29,7 @@ skipUnless(
       cluster.deploy('blog', 'one', { count: 2, ...domainsOf('blog') }, `${OLD} deploy`),
     ]);
     await Promise.all(['shop', 'blog'].map((name) => cluster.untilVisit(name, 'one')));
-  });
+  }, 1_800_000);
   afterAll(() => cluster.hosts.remove());
 
   test('serve through a deployment of today with another domain and sticky sessions', async () => {
