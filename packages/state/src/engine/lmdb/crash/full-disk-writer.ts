@@ -20,6 +20,11 @@ for (let refused = 0; refused < 3; ) {
     writeSync(1, `${isSteppeError(error) ? error.code : 'unknown'}: ${errorMessage(error)}\n`);
   }
 }
+// The refusal of large rows has a long message, which overflows a buffer in the binaries of lmdb 3.5.6.
+const large = ['a', 'b', 'c'].map(
+  (key): Mutation => ({ op: 'put', table: 't', key, value: value.repeat(25), createIndex: 0 }),
+);
+for (let attempt = 0; attempt < 20; attempt += 1) await engine.append(large).catch(() => undefined);
 writeSync(1, `trouble: ${engine.trouble?.message}\n`);
 for (let key = 0; key < written; key += 1) await engine.append([{ op: 'delete', table: 't', key: `${key}` }]);
 await engine.replace({ index: 1, tables: new Map() });
