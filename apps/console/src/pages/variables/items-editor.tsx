@@ -1,5 +1,5 @@
 import { Plus, X } from 'lucide-preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { CodeEditor } from '../../parts/code-editor.js';
@@ -18,7 +18,8 @@ function Fields({ rows, change, isShown }: FieldsProps) {
   const list = useRef<HTMLUListElement>(null);
   const add = useRef<HTMLButtonElement>(null);
   const isAdded = useRef(false);
-  useEffect(() => {
+  // Before the next paint, so that no keystroke goes to the button.
+  useLayoutEffect(() => {
     if (isAdded.current) list.current?.querySelector<HTMLInputElement>('li:last-child input')?.focus();
     isAdded.current = false;
   }, [rows.length]);
