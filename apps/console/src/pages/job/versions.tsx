@@ -1,6 +1,6 @@
 import type { Job, JobVersionTag } from '@steppe/api';
 import { Tag, Undo2 } from 'lucide-preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
@@ -112,7 +112,7 @@ export function Versions({ view }: { readonly view: JobView }) {
 function VersionTag({ of: key, version, tag }: Props) {
   const [name, setName] = useState<string>();
   const field = useRef<HTMLInputElement>(null);
-  useEffect(() => field.current?.focus(), [name === undefined]);
+  useLayoutEffect(() => field.current?.focus(), [name === undefined]);
   const needs = `NsOpAnyOf ${key.namespace} submit-job tag-job-version` as const;
   if (tag !== null) {
     const remove = async (): Promise<string> => {
