@@ -57,4 +57,14 @@ suite('a damaged member', () => {
     await expectRepaired(await region.start('c', { expectServers: 1, staysInEtcd: true }));
     expect(statSync(fileOf('c', 'data.damaged/member/snap/db')).size).not.toBe(50_000);
   });
+
+  test('is replaced while its own server leads the region', async () => {
+    const { signal } = new AbortController();
+    for (const id of ['a', 'c']) await region.servers.get(id)?.state.leadership.stop({ signal });
+    await powerOff('b');
+    writeFileSync(fileOf('b', 'data/member/snap/db'), 'x'.repeat(50_000));
+    const server = await region.start('b');
+    await expectRepaired(server);
+    expect(await region.led()).toBe(server);
+  });
 });

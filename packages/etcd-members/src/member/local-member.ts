@@ -168,8 +168,9 @@ export class LocalMember {
     this.#duty.wake();
   }
 
-  /** Requests the report of another server. */
+  /** Requests the report of a server, which may be this one. */
   async report(serverId: string): Promise<MemberReport> {
+    if (serverId === this.serverId) return this.#ownReport();
     const report = await this.#supervisor.ask<MemberReport>(serverId, 'report');
     this.#repair.noteReport(report);
     return report;
@@ -382,13 +383,16 @@ export class LocalMember {
     if (name === 'pledge')
       return (record ?? damage) === undefined && this.#discovery.acceptProposal(body as BootstrapProposal);
     if (name !== 'report') throw new Error(`unknown peer request "${name}"`);
+    return this.#ownReport();
+  }
+
+  #ownReport(): MemberReport {
+    const { record } = this.#stateFile;
     const leftServers = this.#deps.servers().flatMap(({ id, status }) => (status === 'left' ? id : []));
     const local = { expect: this.#options.expect, etcdVersion: this.#program?.version, leftServers };
-    const report: MemberReport =
-      record === undefined || record.isEmpty || this.#repair.isReplacing
-        ? { ...local, isHeldBack: !this.#isApproved }
-        : { ...local, cluster: { ...record.cluster, ...this.#status, holdings: this.#deps.holdings?.() } };
-    return report;
+    return record === undefined || record.isEmpty || this.#repair.isReplacing
+      ? { ...local, isHeldBack: !this.#isApproved }
+      : { ...local, cluster: { ...record.cluster, ...this.#status, holdings: this.#deps.holdings?.() } };
   }
 }
 

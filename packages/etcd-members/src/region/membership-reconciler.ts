@@ -231,21 +231,20 @@ export class MembershipReconciler implements StoragePeers {
     });
   }
 
+  /** The leader reports too: it can lead through the other members while its own has to be replaced. */
   async #fetchReport({ id, status }: KnownServer): Promise<MemberReport | undefined> {
-    const { member } = this.#deps;
-    return id !== member.serverId && status === 'alive' ? member.report(id).catch(() => undefined) : undefined;
+    return status === 'alive' ? this.#deps.member.report(id).catch(() => undefined) : undefined;
   }
 
   #server({ id, status, supervisorAddress }: KnownServer, report: MemberReport | undefined): ServerView {
-    const isOther = id !== this.#deps.member.serverId;
     const isBlank = report !== undefined && report.cluster === undefined;
     return {
       id,
       status,
       // Only the leader runs this.
-      isLeader: !isOther,
+      isLeader: id === this.#deps.member.serverId,
       // A learner that never starts would block all other joins, because etcd allows only one learner at a time.
-      runsMember: supervisorAddress !== undefined && (!isOther || (report !== undefined && report.isHeldBack !== true)),
+      runsMember: supervisorAddress !== undefined && report !== undefined && report.isHeldBack !== true,
       isBlank,
       sinceMs: this.#trackConditionMs(id, `${status} ${isBlank}`),
     };
