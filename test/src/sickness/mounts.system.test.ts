@@ -1,4 +1,6 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { mountedFileSystems } from '@steppe/client';
+import { listStuckMounts } from '@steppe/runtime/internal';
 import { eventually, jobSpec, listProcesses, programOnPath, signalAll, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
@@ -82,6 +84,14 @@ skipUnless(
     const asked = Array.from({ length: 8 }, () => agent.request(`/v1/client/fs/ls/${id}?path=alloc/data`));
     const [lists] = await Promise.all([Promise.all(asked), expectJobsToRun()]);
     for (const { text } of lists) expect(text).toContain('alloc/data/share does not answer');
+  });
+
+  test('a listing does not wait for a mount that is newer than the cached mount table', async () => {
+    await mountedFileSystems();
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+    heals.push(hangMount(at('new')));
+    await mountedFileSystems().finally(() => now.mockRestore());
+    expect(listStuckMounts()).toContainEqual(expect.objectContaining({ mountpoint: at('new') }));
   });
 
   test('the warning ends when the mounts are gone', async () => {

@@ -4,6 +4,7 @@ import {
   findRemoteMount,
   mapLimit,
   mountOf,
+  noteMounts,
   parseMounts,
   raceDeadline,
   type FileSystemFigures,
@@ -111,15 +112,20 @@ async function listFileSystems(read: TextReader): Promise<readonly FileSystemUsa
 
 /** The file system of a directory, which need not exist yet. Rejects with file system errors. */
 export async function findFileSystem(directory: string, { read = readText }: Reading = {}): Promise<FileSystemUsage> {
+  const mounts = await readMounts(read);
   const remote = findRemoteMount(directory);
   if (remote !== undefined) await readFigures(remote.mountpoint);
   const existing = await findNearestExisting(directory);
-  return readUsage(mountOf(existing, await readMounts(read)) ?? { ...ROOT, mountpoint: existing });
+  return readUsage(mountOf(existing, mounts) ?? { ...ROOT, mountpoint: existing });
 }
 
 const ROOT: Mount = { device: '', mountpoint: '/', type: '' };
 
-const readMounts = (read: TextReader): Promise<readonly Mount[]> => read(MOUNT_TABLE).then(parseMounts, () => []);
+async function readMounts(read: TextReader): Promise<readonly Mount[]> {
+  const mounts = await read(MOUNT_TABLE).then(parseMounts, () => []);
+  noteMounts(mounts);
+  return mounts;
+}
 
 async function readUsage({ device, mountpoint }: Mount): Promise<FileSystemUsage> {
   const { bsize, blocks, bfree, bavail, files, ffree } = await readFigures(mountpoint);

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
-import { mountOf, parseMountInfo, type MountInfo } from './mount-table.js';
+import { mountOf, parseMountInfo, type Mount, type MountInfo } from './mount-table.js';
 
 /** File systems that need no server and no daemon. Every other type counts as remote, also an unknown one. */
 const LOCAL_TYPES: ReadonlySet<string> = new Set(
@@ -20,11 +20,19 @@ export function listRemoteMounts(): readonly MountInfo[] {
   const begunMs = performance.now();
   if (known !== undefined && begunMs < known.untilMs) return known.mounts;
   const uppermost = new Map(parseMountInfo(readTable()).map((mount) => [mount.mountpoint, mount]));
-  // No program could ask the root file system if that hangs.
-  const mounts = [...uppermost.values()].filter(({ mountpoint, type }) => mountpoint !== '/' && !LOCAL_TYPES.has(type));
+  const mounts = [...uppermost.values()].filter(isRemote);
   known = { mounts, untilMs: begunMs + Math.min(MAX_REUSE_MS, (performance.now() - begunMs) * REUSE_FACTOR) };
   return mounts;
 }
+
+/** Call it with a mount table that has just been read, so that none of its remote mounts is taken for a local one. */
+export function noteMounts(mounts: readonly Mount[]): void {
+  const listed = new Set(known?.mounts.map(({ mountpoint }) => mountpoint));
+  if (mounts.some((mount) => isRemote(mount) && !listed.has(mount.mountpoint))) known = undefined;
+}
+
+/** No program could ask the root file system if that hangs. */
+const isRemote = ({ mountpoint, type }: Mount | MountInfo): boolean => mountpoint !== '/' && !LOCAL_TYPES.has(type);
 
 function readTable(): string {
   try {

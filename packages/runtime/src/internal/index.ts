@@ -62,7 +62,7 @@ export { verifyDigest } from '../streams/verify-digest.js';
 export { ChunkReader } from '../streams/chunk-reader.js';
 export { reclaimBuffers } from '../heap/reclaim-buffers.js';
 export { escapeMount, mountOf, parseMountInfo, parseMounts, type Mount, type MountInfo } from '../files/mount-table.js';
-export { findRemoteMount, listRemoteMounts } from '../files/remote-mounts.js';
+export { findRemoteMount, listRemoteMounts, noteMounts } from '../files/remote-mounts.js';
 export { askMount, listStuckMounts, requireMounts, requireMountsBelow } from '../files/mount-calls.js';
 export type { FileSystemFigures } from '../files/mount-calls.js';
 export { abandonLookups, lookUpHost, sharedLookup } from '../net/host-lookup.js';
