@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { opendirSync } from 'node:fs';
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
@@ -23,13 +23,21 @@ export function smoothMarking(hasFlag: (pattern: RegExp) => boolean): void {
 /** All helpers mark at once, which leaves the main thread a third of a core if there are two. */
 function lowerHelpers(): void {
   try {
-    const threads = readdirSync('/proc/self/task')
-      .map(Number)
-      .toSorted((a, b) => a - b);
-    // The IDs have wrapped around, so their order says nothing.
-    if (threads[0] !== process.pid) return;
-    for (const id of threads.slice(FIRST_HELPER, FIRST_HELPER + HELPERS)) setPriority(id, getPriority() + NICENESS);
+    for (const id of listThreads().slice(FIRST_HELPER, FIRST_HELPER + HELPERS))
+      setPriority(id, getPriority() + NICENESS);
   } catch {
     // A sandbox may forbid either call, and the agent works without them.
   }
+}
+
+/** In the order of their starts. `readdirSync` would sort them by their IDs, which wrap around. */
+function listThreads(): readonly number[] {
+  const directory = opendirSync('/proc/self/task');
+  const ids: number[] = [];
+  try {
+    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync()) ids.push(Number(entry.name));
+  } finally {
+    directory.closeSync();
+  }
+  return ids;
 }
