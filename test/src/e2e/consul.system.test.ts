@@ -170,7 +170,8 @@ test.concurrent('an agent without Consul neither loads nor mentions it', async (
   const environment = { NODE_DEBUG: 'esm' };
   const agent = await cluster
     .addWorker({ name: 'quiet', servers: [], config: 'log_level = "trace"', environment })
-    .start();
+    // With that setting, the code cache of the tests crashes Node.js.
+    .start({ runner: [process.execPath] });
   const { program } = agent;
   await program.waitFor('node registration failed');
   await agent.stop('SIGTERM');
