@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { get } from '../kit/requests.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { APP_NETWORK, COLLIDING, digestOf, VOLUMES } from './app-workload.js';
-import { APP_RELEASES, isAfter, replayed } from './releases.js';
+import { APP_RELEASES, isSince, replayed } from './releases.js';
 import { NOW_MS, SecureRegion } from './secure-region.js';
 import { appArchiveOf, extract, NEUTRAL } from './stored-regions.js';
 import { PREVIEW } from './team-workload.js';
@@ -62,7 +62,7 @@ for (const release of replayed(APP_RELEASES)) {
       });
     });
 
-    if (isAfter(release, 'c4a3c6ba')) {
+    if (isSince(release, '9ace4ac8')) {
       test('the app has its releases, with their authors and specifications', async () => {
         const { ModifyIndex: _, ...recorded } = JSON.parse(region.read('shop.json')) as Record<string, unknown>;
         expect(await region.request('/v1/steppe/app/shop')).toMatchObject(recorded);

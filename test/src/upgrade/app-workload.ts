@@ -3,7 +3,7 @@ import { writeFiles } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
-import { isAfter } from './releases.js';
+import { isSince } from './releases.js';
 import { NO_CONSUL, type SecureRegion } from './secure-region.js';
 import { populateTeam, purgeUnnoticed, shareIngress } from './team-workload.js';
 
@@ -69,7 +69,7 @@ require('node:http').createServer((_, reply) => reply.end(process.env.WORD + '\\
 
 /** Sets up both machines, stores all of this, and stops the agents. */
 export async function populateApp(region: SecureRegion): Promise<void> {
-  const isOf050 = isAfter(region.release, 'c4a3c6ba');
+  const isOf050 = isSince(region.release, '9ace4ac8');
   await region.prepareServer();
   writeFiles(region.path('server'), { 'notes.mjs': EXTENSION });
   appendFileSync(region.path('server/server.hcl'), SERVER_SETTINGS);

@@ -3,7 +3,7 @@ import { eventually, jobSpec, writeFiles } from '@steppe/testing';
 import { chmodSync, rmSync } from 'node:fs';
 import { CsiFixture } from '../csi/fixture.js';
 import { OtlpReceiver } from '../otlp/otlp-receiver.js';
-import { isAfter } from './releases.js';
+import { isSince } from './releases.js';
 import type { SecureRegion } from './secure-region.js';
 import { job, lasting } from './workload.js';
 
@@ -59,7 +59,7 @@ async function useCsiVolumes(region: SecureRegion): Promise<void> {
   await csi.waitForPlugin(api, 1);
   const task = { ...SMALL, Config: { command: '/bin/sh', args: ['-c', 'cat /data/content; exec sleep 3600'] } };
   // The attachment of such a group names its holder.
-  const group = isAfter(region.release, 'c4a3c6ba') ? { Disconnect: { Replace: false } } : {};
+  const group = isSince(region.release, '9ace4ac8') ? { Disconnect: { Replace: false } } : {};
   for (const volume of ['used', 'left']) {
     await csi.createVolume(api, volume, { Secrets: CSI_SECRETS });
     writeFiles(csi.storage.dataOf(`vol-${volume}`), { content: 'stored\n' });

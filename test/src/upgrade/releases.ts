@@ -7,14 +7,12 @@ import { bundlePath, runProgram, type App } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code. */
-export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba'] as const;
+export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba', '9ace4ac8'] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = 'c4a3c6ba';
+export const LAST_RELEASE: Release = '9ace4ac8';
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
-
-export const isAfter = (release: Release, earlier: Release): boolean => !isSince(earlier, release);
 
 /** Releases that have `init` and `join`. */
 export const SECURE_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '8ca84cc7'));

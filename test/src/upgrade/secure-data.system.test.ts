@@ -14,7 +14,7 @@ import { root } from '../workspace/workspace-dirs.js';
 import { CNI_ADDRESS, CSI_SECRETS, OTLP_PORT, UPLOADED } from './node-workload.js';
 import type { Evicted } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
-import { isAfter, isSince, replayed, SECURE_RELEASES } from './releases.js';
+import { isSince, replayed, SECURE_RELEASES } from './releases.js';
 import { NOW_MS, SecureRegion, type Issued } from './secure-region.js';
 import { BRIEF_LOCK, NAMESPACE_IMPORT } from './secure-workload.js';
 import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
@@ -38,7 +38,7 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
   let csi: CsiFixture;
   const receiver = new OtlpReceiver();
   const isOf030 = isSince(release, '4397b76a');
-  const isOf050 = isAfter(release, 'c4a3c6ba');
+  const isOf050 = isSince(release, '9ace4ac8');
 
   function fileNamed(end: string): string {
     const found = files.find((name) => name.endsWith(end));

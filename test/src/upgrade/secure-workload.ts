@@ -4,7 +4,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { prepareNode, populateNode } from './node-workload.js';
 import { backUp, beginCaRotation, evictMachine, rotateKeys } from './recovery-workload.js';
 import type { AllocationStub } from './region-operator.js';
-import { isAfter, isSince } from './releases.js';
+import { isSince } from './releases.js';
 import { CENTURY_HOURS, NO_CONSUL, RECORDED_MS, type Issued, type SecureRegion } from './secure-region.js';
 import { job, lasting } from './workload.js';
 
@@ -114,7 +114,7 @@ const STABLE_PATHS_OF_030 = [
 export async function populateSecure(region: SecureRegion): Promise<void> {
   const vault = await VaultServer.start();
   const isOf030 = isSince(region.release, '4397b76a');
-  const isOf050 = isAfter(region.release, 'c4a3c6ba');
+  const isOf050 = isSince(region.release, '9ace4ac8');
   await initServer(region);
   // A change of the CA ends all join tokens.
   if (isOf030) await rotateKeys(region);
