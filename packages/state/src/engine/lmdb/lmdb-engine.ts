@@ -10,6 +10,7 @@ import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
 import { parseRow, putRow, storedKey } from './lmdb-rows.js';
 import {
+  awaitCause,
   commitFailure,
   compactLmdb,
   diskFull,
@@ -63,7 +64,7 @@ export class LmdbEngine implements StateEngine {
   /** Rows read or written since the file was mapped. */
   #touchedRows = 0;
   #remapTimer: Timer | undefined;
-  /** Whether the latest write has failed. Closing the file would then wait for its flush for ever. */
+  /** Whether the latest write has failed. LMDB never reports its flush. */
   #hasFailed = false;
   /** Sampled, because every health request reads it. */
   #diskFault: EngineFault | undefined;
@@ -167,6 +168,8 @@ export class LmdbEngine implements StateEngine {
   async #closeStorage(): Promise<void> {
     const storage = this.#storage;
     this.#storage = undefined;
+    // Closing waits for the flush of the latest transaction, and an empty one needs no space.
+    if (this.#hasFailed) await storage?.root.transaction(() => undefined).catch(awaitCause);
     await storage?.root.close();
   }
 

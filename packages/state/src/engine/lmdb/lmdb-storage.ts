@@ -161,7 +161,7 @@ export async function commitFailure(directory: string, error: unknown): Promise<
 }
 
 /** The cause is a promise that is rejected a moment later. */
-async function awaitCause(failure: unknown): Promise<unknown> {
+export async function awaitCause(failure: unknown): Promise<unknown> {
   const cause =
     typeof failure === 'object' && failure !== null && 'commitError' in failure ? failure.commitError : undefined;
   try {

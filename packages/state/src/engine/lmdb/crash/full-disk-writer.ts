@@ -29,5 +29,7 @@ writeSync(1, `trouble: ${engine.trouble?.message}\n`);
 for (let key = 0; key < written; key += 1) await engine.append([{ op: 'delete', table: 't', key: `${key}` }]);
 await engine.replace({ index: 1, tables: new Map() });
 await engine.append([{ op: 'put', table: 't', key: 'after', value: '', createIndex: 0 }]);
+// Closing must not wait for the flush of a refused write.
+await engine.append(large).catch(() => undefined);
 await engine.close();
 writeSync(1, 'goes on\n');
