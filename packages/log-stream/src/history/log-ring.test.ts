@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   truncateSync,
@@ -238,6 +239,24 @@ describe('LogRing', () => {
     expect(shown(all)).toEqual([[first, first + 3]]);
     await history.close();
     expect(lost).toBe(1);
+  });
+
+  test('failed writes do not displace the stored records', async () => {
+    const path = join(directory, 'ring');
+    const first = start({ path });
+    logMany(first, 0, 2);
+    await first.history.close();
+    const run = start({ path });
+    renameSync(path, `${path}.away`);
+    for (let i = 2; i < 300; i += 1) {
+      logMany(run, i, i + 1);
+      // A search writes the pending records first.
+      await run.history.sequenceAt(Infinity, { signal: never });
+    }
+    renameSync(`${path}.away`, path);
+    logMany(run, 300, 301);
+    const { firstSequence } = run.history;
+    expect(shown(await readItems(run))).toEqual(['0', '1', [firstSequence, firstSequence + 297], '300']);
   });
 
   test('only the agent and its group can read the files', async () => {

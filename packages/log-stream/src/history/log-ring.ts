@@ -2,7 +2,7 @@ import { ClockWatch, makeDirectoryDurablySync, requireMounts } from '@steppe/run
 import { errorMessage } from '@steppe/values';
 import { noMetrics, TimeSlicer, type Clock, type LogLevel, type Metrics, type Timer } from '@steppe/runtime';
 import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
-import { open, type FileHandle } from 'node:fs/promises';
+import { open, unlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { logStreamError } from '../errors.js';
 import type { RecordSink } from '../hub/log-hub.js';
@@ -274,9 +274,18 @@ export class LogRing implements RecordSink, LogHistory {
         // This error cannot be logged. A line may be incomplete, so the file is not written to again.
         for (const _ of batch) this.#countLoss();
         await this.#finishFile();
+        await this.#dropEmptySegment();
       }
     }
     this.#forget();
+  }
+
+  /** Each failed write leaves one, and they would displace the stored records. The first of a run marks its start. */
+  async #dropEmptySegment(): Promise<void> {
+    const segment = this.#segments.at(-1);
+    if (segment === undefined || segment.bytes > 0 || segment.first <= this.firstSequence) return;
+    this.#segments.pop();
+    await unlink(segment.path).catch(() => undefined);
   }
 
   /** The pending records that fit into one file. */
