@@ -8,10 +8,12 @@ import {
   type LogHub,
   type RecordSink,
 } from '@steppe/log-stream';
-import { parseLogLevel, type Clock, type Faults, type Metrics } from '@steppe/runtime';
+import { parseLogLevel, type Clock, type Logger, type Metrics, type Timer } from '@steppe/runtime';
 import { join } from 'node:path';
 import { openLogFile, type LogFile } from '../log-files/open-log-file.js';
 import type { AgentHost } from './agent-host.js';
+
+const PROBE_MS = 60_000;
 
 interface LogOutputDeps {
   readonly host: AgentHost;
@@ -27,20 +29,25 @@ interface LogOutputDeps {
 export class LogOutput {
   readonly #host: AgentHost;
   readonly #bound: BoundSinks;
+  readonly #clock: Clock;
+  /** By the name of the failed output. */
+  readonly #probes = new Map<string, Timer>();
   readonly #file: LogFile | undefined;
   readonly #ring: (LogHistory & RecordSink) | undefined;
   readonly #openSyslog: ((hub: LogHub) => SyslogSink) | undefined;
   #syslog: SyslogSink | undefined;
-  #faults: Faults | undefined;
+  /** `undefined` before the hub is attached, and once closing has begun. */
+  #logger: Logger | undefined;
 
   /** Opens file and ring, so that the composition fails if a path is not writable. */
   constructor(config: AgentConfig, { host, bound, clock, metrics }: LogOutputDeps) {
     this.#host = host;
     this.#bound = bound;
+    this.#clock = clock;
     const reportOn =
       (output: string): ((isWorking: boolean) => void) =>
       (isWorking) =>
-        this.#faults?.set(output, isWorking ? undefined : `the log cannot be written to ${output}`);
+        this.#report(output, isWorking);
     this.#ring = openRing(config, { clock, metrics, onStatus: reportOn('log_ring') });
     const { enableSyslog, syslogFacility: facility } = config;
     if (enableSyslog) {
@@ -80,7 +87,7 @@ export class LogOutput {
 
   /** Connects the destinations to the log hub. */
   attach(hub: LogHub): void {
-    this.#faults = hub.logger('').faults;
+    this.#logger = hub.logger('agent');
     hub.addSink({ write: this.#host.writeLog });
     if (this.#file !== undefined) hub.addSink(this.#file);
     if (this.#ring !== undefined) hub.addRecordSink(this.#ring);
@@ -91,9 +98,25 @@ export class LogOutput {
 
   /** Resolves when every line is on disk. */
   async close(): Promise<void> {
+    this.#logger = undefined;
+    for (const probe of this.#probes.values()) probe.cancel();
     // Bound sinks are closed first, so that the other outputs get their errors.
     await this.#bound.close();
     await Promise.all([this.#file?.close(), this.#ring?.close?.(), this.#syslog?.close()]);
+  }
+
+  /** Only a write shows that an output works again, so an idle agent has to log something. */
+  #report(output: string, isWorking: boolean): void {
+    const logger = this.#logger;
+    if (logger === undefined) return;
+    logger.faults?.set(output, isWorking ? undefined : `the log cannot be written to ${output}`);
+    if (isWorking) {
+      this.#probes.get(output)?.cancel();
+      this.#probes.delete(output);
+    } else if (!this.#probes.has(output)) {
+      const probe = (): void => logger.error('failed to write earlier log lines', { output });
+      this.#probes.set(output, this.#clock.setTicker(PROBE_MS, probe));
+    }
   }
 }
 
