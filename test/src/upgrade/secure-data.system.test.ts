@@ -159,6 +159,10 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
     });
 
     test('a new allocation gets the upload of its job', async () => {
+      // A release may have stopped during the deployment, which blocks scaling.
+      await eventually(async () =>
+        expect(await region.request('/v1/job/files/deployment')).toMatchObject({ Status: 'successful' }),
+      );
       await region.request('/v1/job/files/scale', { Target: { Group: 'g' }, Count: 2 });
       for (const { ID } of await region.waitForJob('files', 2)) {
         expect(region.read(`worker/worker-data/alloc/${ID}/main/local/uploaded`)).toBe(UPLOADED);

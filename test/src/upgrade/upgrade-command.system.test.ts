@@ -174,7 +174,7 @@ for (const [earlier, checkoutOf] of EARLIER) {
       expect(doctor.output).toContain(`It runs version ${earlier}, and the installed steppe is ${version}`);
       const check = await on('s1', 'steppe upgrade -check');
       expect(check).toContain(`Upgrade from ${earlier} to ${version}`);
-      expect(check.includes('default/worker')).toBe(earlier !== '0.5.0');
+      expect(check).toContain('default/worker');
       expect(check.includes('StateTable "uploads" has the name of a built-in')).toBe(earlier !== '0.3.0');
       expect(check.includes('(since 0.3.0)')).toBe(isFirstRelease);
       expect(check).not.toContain('Vault');
