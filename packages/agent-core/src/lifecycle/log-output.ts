@@ -114,7 +114,7 @@ export class LogOutput {
       this.#probes.get(output)?.cancel();
       this.#probes.delete(output);
     } else if (!this.#probes.has(output)) {
-      const probe = (): void => logger.error('failed to write earlier log lines', { output });
+      const probe = (): void => logger.error('retrying a log output whose last write failed', { output });
       this.#probes.set(output, this.#clock.setTicker(PROBE_MS, probe));
     }
   }
