@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
 import { createTempDirectory, SimClock } from '@steppe/testing';
 import {
@@ -13,6 +13,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
 import { closeRings, createFeed, hubWith, readItems, ringIn, shown, type FeedSetup } from '../testing/feed-tools.js';
@@ -257,6 +258,26 @@ describe('LogRing', () => {
     logMany(run, 300, 301);
     const { firstSequence } = run.history;
     expect(shown(await readItems(run))).toEqual(['0', '1', [firstSequence, firstSequence + 297], '300']);
+  });
+
+  test('a failed write deletes its file only if that is empty and not the first of the run', async () => {
+    const run = start();
+    const handle = await open(join(directory, files()[0] ?? ''));
+    const append = jest.spyOn(Object.getPrototypeOf(handle) as typeof handle, 'appendFile');
+    try {
+      const counts = [];
+      for (const [i, fails] of [true, true, false, true].entries()) {
+        if (fails) append.mockRejectedValueOnce(new Error('the disk is full'));
+        logMany(run, i, i + 1);
+        await readItems(run);
+        counts.push(files().length);
+      }
+      expect(counts).toEqual([1, 1, 2, 2]);
+      expect(shown(await readItems(run))).toContain('2');
+    } finally {
+      append.mockRestore();
+      await handle.close();
+    }
   });
 
   test('only the agent and its group can read the files', async () => {
