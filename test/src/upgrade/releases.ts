@@ -6,7 +6,10 @@ import { join } from 'node:path';
 import { bundlePath, runProgram, type App } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
 
-/** Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code. */
+/**
+ * Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code, and `9ace4ac8` for
+ * `0067fc2d`, which adds only fixes.
+ */
 export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba', '9ace4ac8'] as const;
 export type Release = (typeof RELEASES)[number];
 export const LAST_RELEASE: Release = '9ace4ac8';
@@ -34,7 +37,7 @@ export const RELEASE_ENVIRONMENT = Object.fromEntries(
 );
 
 /** Builds a release from the history of this repository, once. Needs the package registry. @returns its checkout */
-export function buildRelease(release: Release): string {
+export function buildRelease(release: string): string {
   // Outside of the repository, whose workspace the tools would otherwise find.
   const cache = process.env['STEPPE_TEST_RELEASES'] ?? join(homedir(), '.cache', 'steppe', 'releases');
   const checkout = join(cache, release);

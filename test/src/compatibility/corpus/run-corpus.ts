@@ -1,11 +1,10 @@
 import { mapLimit } from '@steppe/runtime/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { execFile } from 'node:child_process';
-import { mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bundlePath } from '../../kit/programs.js';
 import { RELEASE_ENVIRONMENT } from '../../upgrade/releases.js';
+import { createProgramDirectory } from '../program-directory.js';
 import { attempt, type CorpusAgent, type TaskRun } from './corpus-agent.js';
 import { readEntries, type Result, type Results } from './entries.js';
 
@@ -60,12 +59,6 @@ export function runScripts({ agent }: CorpusAgent, checkout: string, commands: s
 
 export function runPrograms(checkout: string): Promise<Results> {
   const programs = readEntries('programs');
-  const directory = writeFiles(createTempDirectory(), programs);
-  mkdirSync(join(directory, 'node_modules/@steppe'), { recursive: true });
-  const link = (target: string, name: string): void =>
-    symlinkSync(realpathSync(join(checkout, target)), join(directory, 'node_modules', name));
-  for (const parent of ['packages', 'apps'])
-    for (const name of readdirSync(join(checkout, parent))) link(`${parent}/${name}`, `@steppe/${name}`);
-  for (const name of ['express', 'inversify']) link(`docs/extending/node_modules/${name}`, name);
+  const directory = writeFiles(createProgramDirectory(checkout), programs);
   return each('programs', programs, (name) => attempt(() => output(process.execPath, [name], directory)));
 }
