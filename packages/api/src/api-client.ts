@@ -47,6 +47,12 @@ const DEFAULT_PAGE_SIZE = 100;
 /** Characters that are valid in a header without encoding. */
 const TOKEN = /^[\x21-\x7e]*$/;
 
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- the static block defines the member
+export interface ApiClient {
+  /** The namespace of requests that name none. */
+  readonly namespace: string;
+}
+
 /**
  * Client for the HTTP API of agents. Paths are written as in the OpenAPI document, such as `/v1/job/{id}`; the other
  * parameters become the query. Unsuccessful responses throw {@link UnexpectedResponse}, lost connections
@@ -56,6 +62,19 @@ export class ApiClient {
   readonly #options: ApiClientOptions;
   readonly #transport: Transport;
 
+  static {
+    // Subclasses have members of this name. An accessor in the class would keep them from declaring or assigning one.
+    Object.defineProperty(this.prototype, 'namespace', {
+      configurable: true,
+      get(this: ApiClient): string {
+        return this.#options.namespace || 'default';
+      },
+      set(this: ApiClient, value: unknown): void {
+        Object.defineProperty(this, 'namespace', { value, configurable: true, enumerable: true, writable: true });
+      },
+    });
+  }
+
   constructor(options: ApiClientOptions = {}) {
     this.#options = options;
     this.#transport = options.transport ?? fetchTransport(options.address);
@@ -64,11 +83,6 @@ export class ApiClient {
   /** Whether requests carry an ACL token. */
   get hasToken(): boolean {
     return this.#token() !== '';
-  }
-
-  /** The namespace of requests that name none. */
-  get namespace(): string {
-    return this.#options.namespace || 'default';
   }
 
   /** Parameters for looking up a unique id: all namespaces, unless the client has one of its own. */
