@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { isIP } from 'node:net';
 import type { StatusError } from '../errors/error-table.js';
 import { apiError } from '../errors/api-error.js';
+import { isExpressApp } from '../hosting/express-layers.js';
 import { isRead } from '../pipeline/blocking-query.js';
 import type { ReplyHeaders } from '../reply/reply.js';
 import type { ApiCall } from '../request/api-call.js';
@@ -15,7 +16,10 @@ export interface OriginGuardOptions {
 }
 
 export interface BrowserRequest extends Pick<IncomingMessage, 'method' | 'headers'> {
+  /** The Express app that has passed the request on, if any. */
+  readonly app?: unknown;
   readonly socket: {
+    readonly remoteAddress?: string | undefined;
     readonly localAddress?: string | undefined;
     readonly localPort?: number | undefined;
     readonly encrypted?: boolean;
@@ -82,6 +86,8 @@ export class OriginGuard {
 export function hasAmbientToken({ headers, rawHeaders }: IncomingMessage, response: ServerResponse): boolean {
   // Adapters that make up their requests have no raw headers.
   if (!isFromBrowser(headers) || rawHeaders.length === 0) return false;
+  // No page can set this header, and browsers send it only over HTTPS and to localhost, so never to a rebound name.
+  if (isOwnSite(headers['sec-fetch-site'])) return false;
   if (headers.origin !== undefined && response.getHeader('access-control-allow-origin') === headers.origin)
     return false;
   return !rawHeaders.some(
@@ -89,28 +95,54 @@ export function hasAmbientToken({ headers, rawHeaders }: IncomingMessage, respon
   );
 }
 
+/** `none`: the user has typed the address. */
+const isOwnSite = (site: string | undefined): boolean => site === 'same-origin' || site === 'none';
+
+/**
+ * The host and port that the browser has asked for, according to a proxy that the app's `trust proxy` covers. It is no
+ * evidence against DNS rebinding, because a rebound page connects from loopback and can send these headers itself.
+ */
+export function proxiedHost({ app, headers, socket }: BrowserRequest): string | undefined {
+  const host = firstOf(headers['x-forwarded-host']);
+  if (host === undefined || !isExpressApp(app)) return undefined;
+  const trusts = app.get('trust proxy fn') as (address: string | undefined, hop: number) => boolean;
+  if (!trusts(socket.remoteAddress, 0)) return undefined;
+  const port = firstOf(headers['x-forwarded-port']);
+  return port === undefined || /:\d+$/.test(host) ? host : `${host}:${port}`;
+}
+
+const firstOf = (list: string | string[] | undefined): string | undefined => list?.toString().split(',', 1)[0]?.trim();
+
 const isFromBrowser = (headers: IncomingHttpHeaders): boolean =>
   headers.origin !== undefined ||
   headers['sec-fetch-site'] !== undefined ||
   headers['user-agent']?.startsWith('Mozilla/') === true;
 
-function isSameOrigin({ headers, method }: BrowserRequest, { mutates }: GuardedRoute): boolean {
+function isSameOrigin(request: BrowserRequest, { mutates }: GuardedRoute): boolean {
+  const { headers, method } = request;
   const site = headers['sec-fetch-site'];
-  // `none`: the user has typed the address.
-  if (site !== undefined) return site === 'same-origin' || site === 'none';
+  if (site !== undefined) return isOwnSite(site);
   // Browsers send `Sec-Fetch-Site` only over HTTPS and to localhost.
   const { origin, host, referer } = headers;
+  const proxied = proxiedHost(request);
   const isGet = method === 'GET' || method === 'HEAD';
   // A GET without an origin may come from an `<img>` of any page, which cannot read the reply but still triggers the
   // side effect.
-  if (origin === undefined) return !isGet || mutates !== true || hasHost(referer, host);
+  if (origin === undefined) return !isGet || mutates !== true || hasHost(referer, host) || hasHost(referer, proxied);
   if (hasHost(origin, host)) return true;
   // A proxy may have replaced `Host`. Other origins cannot add these headers, because preflights succeed only for GET.
-  const forwardedHost = headers['x-forwarded-host']?.toString().split(',', 1)[0];
-  return !isGet && (headers['x-requested-with'] !== undefined || hasHost(origin, forwardedHost));
+  const forwardedHost = firstOf(headers['x-forwarded-host']);
+  return (
+    !isGet && (headers['x-requested-with'] !== undefined || hasHost(origin, forwardedHost) || hasHost(origin, proxied))
+  );
 }
 
 const urlOf = (text: string): URL | undefined => (URL.canParse(text) ? new URL(text) : undefined);
 
-const hasHost = (url: string | undefined, host: string | undefined): boolean =>
-  url !== undefined && host !== undefined && urlOf(url)?.host === host.trim().toLowerCase();
+/** Proxies may spell out the default port, which URLs omit. */
+export function hasHost(url: string | undefined, host: string | undefined): boolean {
+  const parsed = url === undefined ? undefined : urlOf(url);
+  if (parsed === undefined || host === undefined) return false;
+  const port = parsed.port || (parsed.protocol === 'https:' ? 443 : 80);
+  return [parsed.host, `${parsed.hostname}:${port}`].includes(host.trim().toLowerCase());
+}
