@@ -5,9 +5,15 @@ export interface Layer {
   readonly name: string;
   /** The part of the path that the last call of `match` has matched, in older routers. Newer ones return it. */
   readonly path?: string | undefined;
-  readonly route?: { readonly path: unknown; readonly methods: Readonly<Record<string, boolean>> } | undefined;
+  readonly route?: Route | undefined;
   readonly handle: { readonly length: number; readonly stack?: readonly Layer[] };
   match(path: string): boolean | { readonly path: string };
+}
+
+interface Route {
+  readonly path: unknown;
+  readonly methods: Readonly<Record<string, boolean>>;
+  readonly stack: readonly Layer[];
 }
 
 /** The types of Express leave out most of this. */

@@ -1,16 +1,15 @@
 import type { Logger } from '@steppe/runtime';
 import type { RequestHandler as Middleware } from 'express';
-import type { IncomingMessage, Server } from 'node:http';
+import { IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { headBytes } from '../listener/input-quota.js';
 import { declineUpgrade } from '../socket/decline-upgrade.js';
 import type { UpgradeHandler } from '../socket/upgrade-handler.js';
 import { currentResponse, ignoreErrors } from '../socket/upgrade-response.js';
 import type { WebSocketCalls } from '../socket/web-socket-calls.js';
-import { createExpressApp, sendError } from './express-host.js';
-import { isExpressApp } from './express-layers.js';
+import { pathThrough } from './handshake-path.js';
 import type { MountedApi } from './mounted-api.js';
-import { HANDLER_NAME, withoutTrailingSlashes, type RequestHandler } from './request-handler.js';
+import { HANDLER_NAME, withoutTrailingSlashes } from './request-handler.js';
 
 export interface HostedUpgradesDeps {
   readonly sockets: WebSocketCalls;
@@ -25,6 +24,10 @@ const OF_AGENT = Symbol.for('steppe.upgrade');
 const SKIPPED = {
   message: 'WebSockets of the API skip the middleware of the application',
   hint: 'pass the Express app or a middleware function: agent.upgradeHandlerAt(path, app)',
+};
+const NOT_MOUNTED = {
+  message: 'a WebSocket of the API got status 404, because the application did not pass it to the agent',
+  hint: 'if that is not intended, mount the agent at this path, or pass a middleware function to upgradeHandlerAt',
 };
 const ANSWERED = {
   message: 'another upgrade listener has answered a WebSocket of the API',
@@ -42,48 +45,55 @@ export class HostedUpgrades {
 
   /** @param first - gets each handshake before the API does */
   handlerAt(path: string, first?: Middleware): UpgradeHandler {
-    const { sockets, api, isOwnApp } = this.#deps;
+    const { sockets, api, isOwnApp, logger } = this.#deps;
     const prefix = withoutTrailingSlashes(path);
     const atPath = api.handlerAt(prefix);
-    const serve = first === undefined || isOwnApp(first) ? atPath : this.#behind(first, atPath);
-    const handler: UpgradeHandler = (request, socket, head) => {
+    const isAgent = (listener: { readonly name: string }): boolean =>
+      listener.name === HANDLER_NAME || isOwnApp(listener);
+    const onNotFound = (): void => this.#warnOnce(NOT_MOUNTED);
+    const serve =
+      first === undefined || isOwnApp(first)
+        ? atPath
+        : pathThrough(first, { api: atPath, isAgent, onNotFound, logger });
+    const handler: UpgradeHandler = (given, socket, head) => {
+      const request = toMessage(given);
       const { url = '' } = request;
       const { server } = request.socket as { readonly server?: Server | null };
       if (!url.startsWith(`${prefix}/`) || !sockets.isHandshake(request, url.slice(prefix.length))) {
-        if (server) declineIfLeft(server, request, socket, head);
+        if (server && request === given) declineIfLeft(server, request, socket, head);
         return false;
       }
       if (!take(request)) return true;
-      if (
-        first === undefined &&
-        server?.listeners('request').some((each) => each.name !== HANDLER_NAME && !isOwnApp(each))
-      )
-        this.#warnOnce(SKIPPED);
+      if (first === undefined && server?.listeners('request').every(isAgent) === false) this.#warnOnce(SKIPPED);
       ignoreErrors(socket);
       afterOtherListeners(request, head, (isAnswered) => {
         if (isAnswered) this.#warnOnce(ANSWERED);
-        else sockets.begin(request, socket, head, serve);
+        else
+          sockets.begin(request, socket, head, (_, response) => {
+            // The program may have changed the URL only for this call, and may read it again when the socket closes.
+            const left = request.url;
+            request.url = url;
+            serve(request, response);
+            if (first === undefined) response.once('finish', () => (request.url = left));
+          });
       });
       return true;
     };
     return Object.assign(handler, { [OF_AGENT]: true });
   }
 
-  #behind(first: Middleware, api: RequestHandler): RequestHandler {
-    if (typeof first !== 'function')
-      throw new TypeError('the second argument of upgradeHandlerAt must be an Express app or a middleware function');
-    const app: RequestHandler = isExpressApp(first) ? first : createExpressApp().use(first);
-    return (request, response) =>
-      app(request, response, (error) => {
-        if (error) sendError(response, error, this.#deps.logger);
-        else api(request, response);
-      });
-  }
-
   #warnOnce(warning: typeof SKIPPED): void {
     if (!this.#warned.has(warning)) this.#deps.logger.warn(warning.message, { hint: warning.hint });
     this.#warned.add(warning);
   }
+}
+
+/** A program may pass a copy of the request, for example with another URL, but middleware needs a stream. */
+function toMessage(request: IncomingMessage): IncomingMessage {
+  if (Object.hasOwn(request, 'socket') && typeof request.resume === 'function') return request;
+  const { method, url, headers, rawHeaders = [] } = request as Partial<IncomingMessage>;
+  const version = { httpVersion: '1.1', httpVersionMajor: 1, httpVersionMinor: 1 };
+  return Object.assign(new IncomingMessage(request.socket), { method, url, headers, rawHeaders, ...version });
 }
 
 /** @returns false if an agent has taken the request before */

@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
-import type { BrowserRequest, OriginGuard } from '../access/origin-guard.js';
+import { hasHost, proxiedHost, type BrowserRequest, type OriginGuard } from '../access/origin-guard.js';
 import { respondUnavailable } from '../hosting/mounted-api.js';
 import type { RequestHandler } from '../hosting/request-handler.js';
 import { encodeReply } from '../reply/encode-reply.js';
@@ -35,6 +35,9 @@ interface Handshake {
   readonly head: Buffer;
 }
 
+/** Shared by all agents, because an app can lead a handshake to another one than that whose listener has taken it. */
+const HANDSHAKES = new WeakMap<IncomingMessage, Handshake>();
+
 type UpgradeRequest = BrowserRequest & Pick<IncomingMessage, 'socket'> & { readonly url: string };
 
 /** Maximum size of a client message and of a close reason, in bytes. */
@@ -54,7 +57,6 @@ export class WebSocketCalls {
   readonly #deps: WebSocketCallsDeps;
   #server: WebSocketServer | undefined;
   readonly #open = new Set<AbortController>();
-  readonly #handshakes = new WeakMap<IncomingMessage, Handshake>();
   #isStopped = false;
 
   constructor(deps: WebSocketCallsDeps) {
@@ -73,22 +75,26 @@ export class WebSocketCalls {
     ignoreErrors(socket);
     afterEarlierResponses(request.socket, () => {
       const reply = new UpgradeResponse(request, socket);
-      this.#handshakes.set(request, { reply, socket, head });
+      HANDSHAKES.set(request, { reply, socket, head });
       handler(request, reply.response);
     });
   }
 
   /** Answers a handshake that has reached its route. @returns false, with no side effect, for any other request */
   accept(request: IncomingMessage, match: PathMatch): boolean {
-    const handshake = this.#handshakes.get(request);
+    const handshake = HANDSHAKES.get(request);
     if (handshake === undefined || !takesWebSockets(match)) return false;
     const { reply, socket, head } = handshake;
-    const { url = '/', headers } = request;
+    const { url = '/' } = request;
+    const origin = request.headers.origin ?? request.headers['sec-websocket-origin']?.toString();
+    // A page cannot add headers to a handshake, so it cannot pose as the proxy.
+    const host = proxiedHost(request);
+    const headers = hasHost(origin, host) ? { ...request.headers, host } : request.headers;
     // Middleware has refused it, and called `next` all the same.
     if (reply.response.headersSent) return true;
     if (this.#isStopped) respondUnavailable(reply.response, 'has stopped');
-    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
-    else if (!isSameOrigin(headers.origin ?? headers['sec-websocket-origin']?.toString(), headers.host))
+    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands. Programs send no origin.
+    else if (origin !== undefined && !hasHost(origin, headers.host))
       refuse(reply.response, 403, 'cross-origin WebSocket connections are not allowed');
     else {
       const upgrade = { url, method: 'GET', headers, socket: request.socket };
@@ -101,9 +107,9 @@ export class WebSocketCalls {
   #createServer(): WebSocketServer {
     const options = { noServer: true, maxPayload: MAX_MESSAGE, perMessageDeflate: false, autoPong: false };
     return new (loadWs().WebSocketServer)(options)
-      .on('headers', (lines, request) => lines.push(...(this.#handshakes.get(request)?.reply.switchProtocols() ?? [])))
+      .on('headers', (lines, request) => lines.push(...(HANDSHAKES.get(request)?.reply.switchProtocols() ?? [])))
       .on('wsClientError', ({ message }, _socket, request) => {
-        const response = this.#handshakes.get(request)?.reply.response.setHeader('Sec-WebSocket-Version', '13, 8');
+        const response = HANDSHAKES.get(request)?.reply.response.setHeader('Sec-WebSocket-Version', '13, 8');
         if (response !== undefined) refuse(response, request.method === 'GET' ? 400 : 405, message);
       });
   }
@@ -166,10 +172,6 @@ export class WebSocketCalls {
 }
 
 class HandshakeError extends Error {}
-
-/** Programs other than browsers send no origin. */
-const isSameOrigin = (origin: string | undefined, host: string | undefined): boolean =>
-  origin === undefined || (URL.canParse(origin) && new URL(origin).host === host?.toLowerCase());
 
 const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
 
