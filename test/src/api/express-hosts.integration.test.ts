@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { ExpressApp } from '@steppe/agent/di';
 import { eventually, MockServer } from '@steppe/testing';
 import type { ErrorRequestHandler, Express, RequestHandler } from 'express';
 import { ContainerModule } from 'inversify';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, RequestListener } from 'node:http';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -121,6 +121,27 @@ describe.each(EXPRESSES.flatMap(([name, express]) => MOUNTS.map(([how, mount]) =
       ]);
     });
 
+    test("the host's parameters and its route stay", async () => {
+      const seen: unknown[] = [];
+      const audit: RequestHandler = (request, response, next) => {
+        response.on('finish', () => {
+          const { path, stack } = request.route as { path: string; stack: { name: string }[] };
+          seen.push([{ ...request.params }, path, stack[0]?.name]);
+        });
+        next();
+      };
+      const app = express().get('/a/:id/v1/regions', guard);
+      for (const path of ['/a/:id', '/b/:team']) app.use(path, audit, mount()[1]);
+      const { url } = await MockServer.start(app);
+      for (const path of ['/a/red/v1/job/blue', '/b/red/v1/job/blue', '/a/red/v1/regions']) await ask(url + path);
+      await eventually(() => expect(seen).toHaveLength(3));
+      expect(seen).toEqual([
+        [{ id: 'red' }, '/v1/job/:id+', 'steppe'],
+        [{ team: 'red', id: 'blue' }, '/v1/job/:id+', 'steppe'],
+        [{ id: 'red' }, '/a/:id/v1/regions', 'guard'],
+      ]);
+    });
+
     test.each(['', '/cluster'])('below "%s", the host keeps its pages and its 404', async (path) => {
       const app = express();
       const { api } = await host(app, path);
@@ -191,7 +212,7 @@ describe.each(EXPRESSES.flatMap(([name, express]) => MOUNTS.map(([how, mount]) =
       const app = express().use(express.json({ limit: '1mb' }));
       app.put('/echo', (request, response) => void response.json(request.body));
       const { url, api, raw } = await host(app);
-      raw.on('upgrade', guarded.agent.upgradeHandlerAt('/second', app));
+      raw.on('upgrade', guarded.agent.upgradeHandlerAt('/second', guard));
       const connections: unknown[] = [];
       raw.on('connection', (socket) => connections.push(socket));
       const options = { method: 'PUT', headers: { ...H2C, 'Content-Type': 'application/json' } };
@@ -229,6 +250,66 @@ describe('upgrades', () => {
       shakeHands(`${url}/cluster${SOCKET}`, { 'x-guard': each }),
     );
     expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([101, 401, 500]);
+  });
+
+  const mounted = (): Express => express5().use('/cluster', plain.agent.requestHandler);
+  test.each<[string, () => RequestListener | undefined]>([
+    ['no listener', () => undefined],
+    ["the agent's handler", () => plain.agent.requestHandlerAt('/cluster')],
+    ['an app with a login for requests', () => express4().use(says('log in'), mounted().router)],
+    ['an app with other routes', () => express4().get('/own', says('own'))],
+    ['a function', () => (request, response) => void mounted()(request, response)],
+  ])('can have an app or router that only guards, on a server with %s', async (_, listener) => {
+    for (const guarding of [express4().use(guard), express5.Router().use(guard)]) {
+      const { url, raw } = await MockServer.start(listener());
+      raw.on('upgrade', plain.agent.upgradeHandlerAt('/cluster', guarding));
+      const answers = await Promise.all([{}, REFUSE].map((headers) => shakeHands(`${url}/cluster${SOCKET}`, headers)));
+      expect(answers.map(({ status }) => status)).toEqual([101, 401]);
+    }
+  });
+
+  test('do not skip the condition of a router that is passed in place of its app', async () => {
+    const staff = express5
+      .Router()
+      .use((request, _response, next) => next(request.get('x-staff') ? undefined : 'router'));
+    const { url, raw } = await MockServer.start(express5().use('/cluster', staff.use(plain.agent.requestHandler)));
+    raw.on('upgrade', plain.agent.upgradeHandlerAt('/cluster', staff));
+    expect((await shakeHands(`${url}/cluster${SOCKET}`)).status).toBe(404);
+    expect((await shakeHands(`${url}/cluster${SOCKET}`, { 'x-staff': '1' })).status).toBe(101);
+  });
+
+  test("get a 404 and a warning if the server's app has no agent", async () => {
+    const app = express5().use(guard);
+    const { url, raw } = await MockServer.start(app);
+    raw.on('upgrade', plain.agent.upgradeHandlerAt('', app));
+    expect((await shakeHands(url + SOCKET)).status).toBe(404);
+    await eventually(() => expect(plain.log.join('')).toContain('did not pass it to the agent'));
+  });
+
+  test.each<[string, (request: IncomingMessage) => unknown]>([
+    ['the request', (request) => Object.assign(request, { url: SOCKET })],
+    ['a copy', ({ method, headers, socket }) => ({ method, headers, socket, url: SOCKET })],
+    ['an heir', (request) => Object.create(request, { url: { value: SOCKET } })],
+  ])('can be passed as %s with another URL', async (_, change) => {
+    const { url, raw } = await MockServer.start();
+    const requests: IncomingMessage[] = [];
+    raw.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+      plain.agent.upgradeHandlerAt()(change(request) as IncomingMessage, socket, head);
+      requests.push(Object.assign(request, { url: '/alias' }));
+    });
+    expect((await shakeHands(`${url}/alias`)).body).toBe('hello');
+    expect(requests[0]?.url).toBe('/alias');
+  });
+
+  test("of the host's own pages pass a proxy that it trusts", async () => {
+    const app = mounted();
+    const { url, raw } = await MockServer.start(app);
+    raw.on('upgrade', plain.agent.upgradeHandlerAt('/cluster', app));
+    const from = async (Origin: string): Promise<unknown> =>
+      (await shakeHands(`${url}/cluster${SOCKET}`, { Origin, 'X-Forwarded-Host': 'shop.test' })).status;
+    expect(await from('http://shop.test')).toBe(403);
+    app.set('trust proxy', 'loopback');
+    expect([await from('http://shop.test'), await from('http://shop.test:81')]).toEqual([101, 403]);
   });
 
   test.each(['end', 'resetAndDestroy'] as const)(
@@ -280,6 +361,37 @@ test("contributions trust the host's proxy, but not on the agent's own port", as
   expect((await ask(`${guarded.url}/v1/jobs`, { headers })).body).toBe('no entry for 127.0.0.1');
 });
 
+test('the host gets a request back without what it has lent', async () => {
+  const app = express5().set('trust proxy', 1).use(guarded.agent.requestHandler);
+  const showsIp: RequestHandler = (request, response) => void response.send(request.ip);
+  const { url } = await MockServer.start(app.use(express5().set('trust proxy', false).use(showsIp)));
+  const { body } = await ask(`${url}/own`, { headers: { 'X-Forwarded-For': '192.0.2.1' } });
+  expect(body).toBe('127.0.0.1');
+});
+
+test('an app that replaces that of the agent keeps its spies, and its listeners see it at the end', async () => {
+  const apps: unknown[] = [];
+  const notes: RequestHandler = (request, response, next) => {
+    response.on('finish', () => apps.push(request.app));
+    next();
+  };
+  const own = express5().use(notes) as Express & { handle(): void };
+  Object.assign(own.router, { strict: true });
+  jest.spyOn(own, 'handle');
+  const replaced = new ContainerModule(({ rebind }) => void rebind(ExpressApp).toConstantValue(own));
+  const started = await startServerAgent({ modules: [replaced] });
+  const host = express5().use(notes, started.agent.requestHandler);
+  const use = jest.spyOn(express5.Router.prototype as Express, 'use');
+  own.use('/own', guard);
+  expect(use).toHaveBeenCalledTimes(1);
+  use.mockRestore();
+  await ask(`${(await MockServer.start(host)).url}/v1/regions`);
+  await started.stop();
+  expect(apps.map((app) => [host, own].indexOf(app as Express))).toEqual([0, 1]);
+  expect(Reflect.get(own, 'handle')).toHaveBeenCalled();
+  expect(own.router).toHaveProperty('strict', true);
+});
+
 test('an app of Express 4 can replace that of the agent', async () => {
   const replaced = new ContainerModule(({ rebind }) => void rebind(ExpressApp).toConstantValue(express4()));
   const started = await startServerAgent({ modules: [replaced, testRoutes, beforeApi(guard)] });
@@ -313,7 +425,7 @@ describe('agent.app', () => {
   });
 });
 
-test('a token that a login adds does not count for a foreign page', async () => {
+test('a token that a login adds does not count for a foreign or rebound page', async () => {
   const secured = await startServerAgent({ settings: { acl: { enabled: true } } });
   const login: RequestHandler = (request, _response, next) => {
     request.headers['x-nomad-token'] = '00000000-0000-4000-8000-000000000000';
@@ -328,5 +440,16 @@ test('a token that a login adds does not count for a foreign page', async () => 
   expect(await write({ ...foreign, Authorization: 'Basic YTpi' })).toMatch(/origin/);
   for (const headers of [{ Origin: url }, { Origin: 'http://a.example' }, { ...foreign, Authorization: 'Bearer a' }])
     expect(await write(headers)).not.toMatch(/origin/);
+  const refusal = async (method: string, headers: Record<string, string>): Promise<unknown> =>
+    /^(HOST|ORIGIN)_|$/.exec(String((await ask(`${url}/v1/jobs`, { method, headers })).headers['x-steppe-error']))?.[1];
+  const named = { Host: `admin.shop.test:${new URL(url).port}`, 'User-Agent': 'Mozilla/5.0', Cookie: 'a=1' };
+  const proxied = { Origin: 'http://shop.test:81', 'X-Forwarded-Host': 'shop.test', 'X-Forwarded-Port': '81' };
+  expect(await refusal('GET', { ...named, 'Sec-Fetch-Site': 'same-origin' })).toBeUndefined();
+  expect(await refusal('POST', { ...foreign, 'Sec-Fetch-Site': 'same-site' })).toBe('ORIGIN');
+  expect(await refusal('POST', proxied)).toBe('ORIGIN');
+  app.set('trust proxy', 'loopback');
+  expect(await refusal('POST', proxied)).toBeUndefined();
+  expect(await refusal('POST', { ...proxied, Origin: 'http://shop.test:82' })).toBe('ORIGIN');
+  expect(await refusal('GET', { ...named, 'X-Forwarded-Host': 'localhost' })).toBe('HOST');
   await secured.stop();
 });

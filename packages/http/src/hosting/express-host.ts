@@ -4,6 +4,7 @@ import type { ErrorRequestHandler, Express } from 'express';
 import { STATUS_CODES, type IncomingMessage, type ServerResponse } from 'node:http';
 import { routerOf } from './express-layers.js';
 import { HostApp } from './host-app.js';
+import { intercept } from './intercept.js';
 import type { LateLayers } from './late-layers.js';
 import loadExpress from './load-express.cjs';
 import type { MiddlewareWatch } from './middleware-watch.js';
@@ -103,8 +104,8 @@ export class ExpressHost {
     app.use(this.#apiLayer(app));
     const api = router.stack.at(-1);
     const entry = app as Express & { handle: RequestHandler };
-    const handle = this.#entering(entry.handle.bind(app));
-    entry.handle = handle;
+    intercept(entry, 'handle', this.#enter);
+    const { handle } = entry;
     const settings = app.settings as Readonly<Record<string, unknown>>;
     // Programs and monitoring tools can change each of these at any time.
     this.#hasShortcut = () => router.stack[0] === api && entry.handle === handle && !settings['x-powered-by'];
@@ -115,23 +116,24 @@ export class ExpressHost {
   }
 
   /** Every request enters the app through `handle`, also if a program serves or mounts the app itself. */
-  #entering(handle: RequestHandler): RequestHandler {
-    return (request, response, next) => {
-      if (next !== undefined && !this.#hosts.has(response))
-        this.#hosts.set(response, new HostApp(request, response, Reflect.get(request, 'app')));
-      const endTrace = traceRoutes(request);
-      const leave = (error?: unknown): void => {
-        endTrace?.();
-        next?.(error);
-      };
-      handle(request, response, next && leave);
+  readonly #enter = (handle: RequestHandler, ...[request, response, next]: Parameters<RequestHandler>): void => {
+    if (next !== undefined && !this.#hosts.has(response))
+      this.#hosts.set(response, new HostApp(request, response, Reflect.get(request, 'app')));
+    const endTrace = traceRoutes(request);
+    const leave = (error?: unknown): void => {
+      endTrace?.();
+      // A later mount has other parameters.
+      this.#hosts.delete(response);
+      next?.(error);
     };
-  }
+    handle(request, response, next && leave);
+  };
 
   #apiLayer(app: Express): RequestHandler {
     return named((request, response, next) => {
-      this.hostOf(response)?.restoreIfExpress();
+      const leave = this.hostOf(response)?.enterApi();
       this.#deps.routes(request, response, (error) => {
+        leave?.();
         Object.setPrototypeOf(request, app.request);
         Object.setPrototypeOf(response, app.response);
         next?.(error);

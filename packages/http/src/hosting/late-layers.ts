@@ -2,6 +2,7 @@ import type { Logger } from '@steppe/runtime';
 import type { Express } from 'express';
 import type { RouteTable } from '../routing/route-table.js';
 import { layersFor, routerOf, samplePath, type Layer } from './express-layers.js';
+import { intercept } from './intercept.js';
 
 const HINT =
   'to run it before the API, bind an ExpressContribution with an order below 0; if it is only for your own routes, give it their path';
@@ -22,19 +23,21 @@ export class LateLayers {
   /** @param isOwn - tells the agent's own middleware */
   watch(app: Express, isOwn: (middleware: unknown) => boolean): void {
     const router = routerOf(app);
+    let settings = { strict: false, caseSensitive: false };
     for (const method of ['use', 'route'] as const) {
-      const add = router[method].bind(router);
-      router[method] = (...given) => {
+      intercept(router, method, (add, ...given: unknown[]) => {
         // Express reads these when it creates the router, which is before a program gets the app.
-        router.strict = app.enabled('strict routing');
-        router.caseSensitive = app.enabled('case sensitive routing');
+        const before = settings;
+        settings = { strict: app.enabled('strict routing'), caseSensitive: app.enabled('case sensitive routing') };
+        for (const key of ['strict', 'caseSensitive'] as const)
+          if (settings[key] !== before[key]) router[key] = settings[key];
         const start = router.stack.length;
         const result = add(...given);
         if (!given.some(isOwn)) this.#added.push({ layers: router.stack.slice(start), path: given[0] });
         // A router may get its routes after it is mounted.
         if (this.#isStarted) queueMicrotask(() => this.#check());
         return result;
-      };
+      });
     }
   }
 

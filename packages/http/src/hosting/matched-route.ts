@@ -1,6 +1,8 @@
+import { isObject } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { NO_PARAMETERS, type PathEntry, type PathMatch } from '../routing/route-table.js';
-import { traceRoutes } from './traced-routes.js';
+import { HANDLER_NAME, named } from './request-handler.js';
+import { traceRoute } from './traced-routes.js';
 
 /** What Express leaves on a request that has reached a route. */
 interface RoutedRequest extends IncomingMessage {
@@ -11,18 +13,29 @@ interface RoutedRequest extends IncomingMessage {
 
 const ROUTES = new WeakMap<PathEntry, object>();
 
-/** Shows the route of the API to loggers, metrics and tracers, as a router of Express would. */
-export function exposeRoute(request: RoutedRequest, { entry, parameters }: PathMatch): void {
-  traceRoutes(request);
+/**
+ * Shows the route of the API to loggers, metrics and tracers, as a router of Express would, but replaces nothing of the host.
+ * @param ofHost - the host's parameters, if the agent's own router has replaced them
+ */
+export function exposeRoute(request: RoutedRequest, { entry, parameters }: PathMatch, ofHost = request.params): void {
+  traceRoute(request, entry.path);
   request.baseUrl ??= '';
-  request.route = ROUTES.get(entry) ?? createRoute(entry);
-  request.params = parameters === NO_PARAMETERS ? {} : { ...parameters };
+  const isAdded = ofHost === undefined || (parameters !== NO_PARAMETERS && isObject(ofHost));
+  // A subclass of requests may have getters of these names.
+  Reflect.set(request, 'route', request.route ?? ROUTES.get(entry) ?? createRoute(entry));
+  Reflect.set(request, 'params', isAdded ? { ...parameters, ...ofHost } : ofHost);
 }
 
 function createRoute(entry: PathEntry): object {
   const names = entry.any === undefined ? [...entry.byMethod.keys()] : ['_all'];
   const methods = Object.fromEntries(names.map((name) => [name.toLowerCase(), true]));
-  const route = { path: entry.path, methods, stack: [] };
+  const handle = named((_request, _response, next) => next?.());
+  const stack = Object.keys(methods).map((method) => ({
+    name: HANDLER_NAME,
+    handle,
+    method: method === '_all' ? undefined : method,
+  }));
+  const route = { path: entry.path, methods, stack };
   ROUTES.set(entry, route);
   return route;
 }

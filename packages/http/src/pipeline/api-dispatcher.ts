@@ -76,7 +76,7 @@ export class ApiDispatcher {
    * @returns false, without writing anything, if no route matches
    */
   handle(incoming: IncomingMessage, res: ServerResponse, host?: HostApp): boolean {
-    if (this.handleRoute(incoming, res)) return true;
+    if (this.handleRoute(incoming, res, host)) return true;
     const { path, search } = splitUrl(incoming);
     const target = this.#redirectTarget(path, host);
     if (host === undefined || target !== undefined) addToList(res, 'Vary', 'Accept-Encoding');
@@ -95,12 +95,12 @@ export class ApiDispatcher {
   }
 
   /** @returns false, with no side effect, if no route matches the path */
-  handleRoute(incoming: IncomingMessage, res: ServerResponse): boolean {
+  handleRoute(incoming: IncomingMessage, res: ServerResponse, host?: HostApp): boolean {
     const { path, search } = splitUrl(incoming);
     const match = this.#deps.table.match(path);
     // A path that is not normalized is redirected, even if a pattern matches it.
     if (match === undefined || (match.entry.path !== path && !isCanonical(path))) return false;
-    exposeRoute(incoming, match);
+    exposeRoute(incoming, match, host?.params);
     if (incoming.headers.upgrade !== undefined && this.#deps.sockets?.accept(incoming, match) === true) return true;
     const started = this.#deps.clock.monotonic();
     const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
