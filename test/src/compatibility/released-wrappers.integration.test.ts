@@ -27,6 +27,19 @@ async function servicesOf(release?: Release) {
 
 const today = await servicesOf();
 
+test('the agent knows the required members of interfaces as they are declared', async () => {
+  const source = '../../../packages/agent-core/src/di/wiring/service-members.ts';
+  const { requiredMembers } = (await import(source)) as { requiredMembers: (token: Token) => string[] | undefined };
+  const listed = [...today].filter(
+    ([token, { name }]) => typeof token === 'symbol' && !name.startsWith('Default') && requiredMembers(token),
+  );
+  expect(listed.length).toBeGreaterThan(30);
+  for (const [token, { name, members }] of listed) {
+    const declared = members.filter(({ isOptional }) => !isOptional).map((member) => member.name);
+    expect([name, new Set(requiredMembers(token))]).toEqual([name, new Set(declared)]);
+  }
+});
+
 /** Delegates exactly these members, as a wrapper in JavaScript does. */
 function wrap(inner: object, { members }: ReleasedService): object {
   const wrapper = {};

@@ -4,6 +4,7 @@ import { contract, type Tolerate } from '@steppe/values/internal';
 
 const NAME_TAKEN = 'an extension keeps a name that is now built in';
 const NAME_RESERVED = 'an extension has a reserved name';
+const MEMBERS_LACKING = 'a service of an extension lacks members';
 
 type Warning = readonly [message: string, problem: string];
 
@@ -13,7 +14,7 @@ export const START_WARNINGS: WeakMap<object, readonly string[]> = new WeakMap();
 /** Logs what is wrong with added modules, once for each problem. The log has no sinks until the agent is composed. */
 export class ExtensionWarnings {
   readonly #tolerant = new Map<string, Tolerate>();
-  readonly #aboutNames = new Set<string>();
+  readonly #given = new Set<string>();
   readonly #early: Warning[] = [];
   #logger: Logger | undefined;
 
@@ -52,14 +53,19 @@ export class ExtensionWarnings {
     ]);
   }
 
+  /** A warning in either mode, because releases have run with such services. */
+  membersLacking(problem: string): void {
+    this.#warnOnce([MEMBERS_LACKING, problem]);
+  }
+
   connect(logger: Logger): void {
     this.#logger = logger;
     for (const warning of this.#early) this.#warn(warning);
   }
 
   #warnOnce(warning: Warning): void {
-    if (this.#aboutNames.has(warning[1])) return;
-    this.#aboutNames.add(warning[1]);
+    if (this.#given.has(warning[1])) return;
+    this.#given.add(warning[1]);
     this.#warn(warning);
   }
 

@@ -11,9 +11,9 @@ import { contracts } from '../contracts/contracts.js';
 import { AddedBinding, type Callback, type Handler } from './added-binding.js';
 import type { AddedServices } from './added-services.js';
 import { ownCopy, publishedClasses } from './class-copies.js';
-import { completeWrapper } from './old-wrappers.js';
 import { pointName, serviceName } from './service-names.js';
 import { ASYNC_ADVICE, refusePromise, WiringProblem } from './wiring-problem.js';
+import { Wrappers } from './wrappers.js';
 
 /** A call that only has an effect if its service is bound. */
 export interface Override {
@@ -38,6 +38,7 @@ export class ModuleLoader implements Wiring {
   readonly bound = new Set<ServiceIdentifier>();
   readonly builtIn = new Set<ServiceIdentifier>();
   readonly misses: Override[] = [];
+  readonly wrappers: Wrappers;
   bindings: AddedBinding[] = [];
   /** Until the agent is resolved. Later, a service may ask its context for an asynchronous one. */
   isComposing = true;
@@ -50,6 +51,7 @@ export class ModuleLoader implements Wiring {
   constructor(container: Container, services: AddedServices) {
     this.#container = container;
     this.#services = services;
+    this.wrappers = new Wrappers(services.warnings);
   }
 
   loadBuiltIn(module: ContainerModule): void {
@@ -110,6 +112,11 @@ export class ModuleLoader implements Wiring {
     }
   }
 
+  /** Call after the last module, so that no handler of theirs comes after the checks. */
+  watchRebound(): void {
+    this.wrappers.watchRebound(this.#container, this.bindings, (service) => this.#makeObservable(service));
+  }
+
   #observe(options: ContainerModuleLoadOptions, origin: string): ContainerModuleLoadOptions {
     const note = (call: Override['call'], service: ServiceIdentifier): Override => {
       const override = { call, service, origin };
@@ -163,17 +170,18 @@ export class ModuleLoader implements Wiring {
     const what = `onActivation of ${serviceName(service)}`;
     const guarded = this.#guarded(handler, origin, what);
     return (context, instance) => {
-      const result = guarded(context, instance);
+      const run = (): unknown => guarded(context, instance);
+      const own = ownCopy(service, this.builtIn);
+      // A user's own token may have the name of a built-in one. `composeAgent` does not tell them apart.
+      const isBuiltIn = this.builtIn.size === 0 || this.builtIn.has(own);
+      const result = isBuiltIn ? this.wrappers.wrap({ service: own, origin }, instance, run) : run();
       if (result === instance) return result;
       if (result === undefined) {
         this.#mistake(origin, `${what} must return the instance or a replacement`);
         return instance;
       }
-      // A user's own token may have the name of a built-in one. `composeAgent` does not tell them apart.
-      const isBuiltIn = this.builtIn.size === 0 || this.builtIn.has(ownCopy(service, this.builtIn));
-      const completed = isBuiltIn ? completeWrapper(service, result, instance) : result;
-      this.#services.created(origin, completed);
-      return completed;
+      this.#services.created(origin, result);
+      return result;
     };
   }
 

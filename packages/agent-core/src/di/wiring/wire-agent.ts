@@ -11,7 +11,6 @@ import { AddedServices } from './added-services.js';
 import { Diagnosis, type Role } from './diagnosis.js';
 import { START_WARNINGS } from './extension-warnings.js';
 import { ModuleLoader } from './module-loader.js';
-import { completeRebound } from './old-wrappers.js';
 import { WiringProblem } from './wiring-problem.js';
 
 export interface ModuleEntry {
@@ -44,7 +43,7 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     loader.bindClassCopies();
     loader.registerDeactivations();
     diagnosis.checkOverrides();
-    completeRebound(container, loader.bound);
+    loader.watchRebound();
     const agent = container.get(Agent);
     loader.isComposing = false;
     diagnosis.checkUse();
@@ -58,6 +57,8 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     void services.deactivate({ clock: new SystemClock(), logger: silentLogger });
     const cause = error instanceof WiringProblem ? (error.cause ?? error) : error;
     throw new SteppeError({ code: 'AGENT_WIRING_INVALID' }, message, { cause });
+  } finally {
+    loader.wrappers.removeMarks();
   }
 }
 
