@@ -53,7 +53,7 @@ export interface AclRule {
   readonly askedWhereAnswered?: readonly RuleRequirement[];
   /**
    * Describes the checks that the handler runs later, once it knows the object of the request. If `requires` is empty, a
-   * successful reply without such a check becomes the error PERMISSION_UNCHECKED.
+   * successful reply without such a check becomes the error PERMISSION_UNCHECKED, unless it is the empty list of a read.
    */
   readonly later?: string;
   /** Describes the checks that never deny a request, but decide what its reply shows. */

@@ -341,7 +341,9 @@ export class RequestPipeline {
       validateBody(route, named)?.then(() => route.handle(named)) ?? route.handle(named);
     if (acl === undefined) return respond();
     const handle = (): Reply | Promise<Reply> =>
-      whenReady(respond(), (reply) => whileAllowed(assertChecked(reply, route, exchange.access), named, call));
+      whenReady(respond(), (reply) =>
+        whileAllowed(assertChecked(reply, route, exchange.access, call.method), named, call),
+      );
     const requires = acl.askedWhereAnswered;
     return requires === undefined
       ? handle()
