@@ -1,9 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { TokenResolver } from '@steppe/acl/di';
 import { HealthCheck, HttpRouteContribution } from '@steppe/agent/di';
 import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
+import { FreshTokenResolver } from '@steppe/region';
 import { Clock, provide, Random } from '@steppe/runtime/di';
-import { EvalBroker as Broker } from '@steppe/scheduler';
-import { EvalBroker } from '@steppe/scheduler/di';
+import { EvalBroker as Broker, GenericScheduler, SystemScheduler } from '@steppe/scheduler';
+import { BatchScheduler, EvalBroker, SysbatchScheduler } from '@steppe/scheduler/di';
 import { eventually, jobSpec } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { realTasksModule } from '../kit/real-tasks.js';
@@ -64,6 +66,23 @@ test('jobs are placed through a broker of 0.3.0 that the module has created itse
   } finally {
     await agent.stop();
   }
+});
+
+test('built-in services are instances of the classes that the packages export', async () => {
+  let injected: unknown;
+  const module = new ContainerModule(({ bind }) => {
+    const tokens = { batch: BatchScheduler, sysbatch: SysbatchScheduler, resolver: TokenResolver };
+    provide(bind(HttpRouteContribution), tokens, (services) => {
+      injected = services;
+      return { routes: [] };
+    });
+  });
+  await (await startServerAgent({ modules: [module], tokens: {} })).stop();
+  expect(injected).toEqual({
+    batch: expect.any(GenericScheduler),
+    sysbatch: expect.any(SystemScheduler),
+    resolver: expect.any(FreshTokenResolver),
+  });
 });
 
 test("a user's own service with the name of a built-in one is replaced, and not completed", async () => {

@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL, permissionDenied } from '@steppe/acl';
+import type { Leadership, StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { StaleStateGuard } from './stale-state-guard.js';
 
@@ -14,9 +15,9 @@ function serverWith(ageMs: number, code?: string) {
   });
   const guard = new StaleStateGuard({
     resolver: { resolve: () => (isRevoked ? Promise.reject(permissionDenied()) : CALLER) },
-    state: { ageMs, catchUp },
+    state: { ageMs, catchUp } as unknown as StateStore,
     engine: { trouble: code === undefined ? undefined : { code, message: '', isWritable: false } },
-    leadership: { leader: () => undefined, onDidChange: () => () => undefined },
+    leadership: { leader: () => undefined, onDidChange: () => () => undefined } as unknown as Leadership,
   });
   return { resolve: () => guard.resolve(new Secret('x')), catchUp };
 }

@@ -1,12 +1,13 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
+import { FreshTokenResolver } from '@steppe/region';
 import type { Leadership, StateEngine, StateStore } from '@steppe/state';
 import { SteppeError, type Secret } from '@steppe/values';
 
 interface StaleStateGuardDeps {
   readonly resolver: TokenResolver;
-  readonly state: Pick<StateStore, 'ageMs' | 'isLoaded' | 'catchUp'>;
+  readonly state: StateStore;
   readonly engine: Pick<StateEngine, 'trouble'>;
-  readonly leadership: Pick<Leadership, 'leader' | 'onDidChange'>;
+  readonly leadership: Leadership;
 }
 
 /** A follower confirms its state every second. */
@@ -16,13 +17,14 @@ const STALE_MS = 3_000;
  * Makes a server that was paused or cut off catch up before it accepts a token, which may have been revoked meanwhile.
  * Only while no server that it reaches has a quorum does it use its own copy, as stale reads and the recovery require.
  */
-export class StaleStateGuard implements TokenResolver {
+export class StaleStateGuard extends FreshTokenResolver {
   readonly #deps: StaleStateGuardDeps;
   #catchingUp: Promise<boolean> | undefined;
   /** Whether the last attempt has failed, and there has been no leader since. */
   #hasFailed = false;
 
   constructor(deps: StaleStateGuardDeps) {
+    super(deps);
     this.#deps = deps;
     deps.leadership.onDidChange(() => {
       // An early attempt spares the first caller in an outage the wait.
@@ -31,13 +33,13 @@ export class StaleStateGuard implements TokenResolver {
     });
   }
 
-  resolve(secret: Secret | undefined): ResolvedCaller | Promise<ResolvedCaller> {
-    const { resolver, state } = this.#deps;
+  override resolve(secret: Secret | undefined): ResolvedCaller | Promise<ResolvedCaller> {
+    const { state } = this.#deps;
     // Health probes have no token, and must not wait.
     const isStale = secret !== undefined && state.isLoaded !== false && state.ageMs > STALE_MS;
-    if (!isStale || this.#isOutage) return resolver.resolve(secret);
+    if (!isStale || this.#isOutage) return super.resolve(secret);
     return this.#catchUp().then((isCurrent) => {
-      if (isCurrent || this.#isOutage) return resolver.resolve(secret);
+      if (isCurrent || this.#isOutage) return super.resolve(secret);
       throw new SteppeError(
         { code: 'NO_LEADER' },
         'No cluster leader is available here, because this server has fallen behind the others',

@@ -33,8 +33,8 @@ export const authenticationModule = new ContainerModule(({ bind, rebind }) => {
         workloads,
         foreignToken: (secret) => foreign.tokenOf(secret),
       });
-      const fresh = new FreshTokenResolver({ resolver, state, leadership });
-      return options.aclEnabled ? new StaleStateGuard({ resolver: fresh, state, engine, leadership }) : fresh;
+      const deps = { resolver, state, engine, leadership };
+      return options.aclEnabled ? new StaleStateGuard(deps) : new FreshTokenResolver(deps);
     },
   );
   provide(

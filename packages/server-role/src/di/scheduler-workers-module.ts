@@ -6,7 +6,12 @@ import { EvaluationRouter } from '@steppe/region/internal';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { waitForMicrotasks } from '@steppe/runtime/internal';
-import { builtInScheduler, CoreScheduler } from '@steppe/scheduler';
+import {
+  builtInScheduler,
+  CoreScheduler,
+  GenericScheduler,
+  SystemScheduler as PerNodeScheduler,
+} from '@steppe/scheduler';
 import {
   BatchScheduler,
   SchedulerContribution,
@@ -23,10 +28,10 @@ import { replacedSchedulersWarning } from '../scheduling/replaced-schedulers.js'
 import { SchedulerReload, schedulerSettings } from '../scheduling/scheduler-reload.js';
 
 const THREADED = [
-  { token: ServiceScheduler, type: 'service' },
-  { token: BatchScheduler, type: 'batch' },
-  { token: SystemScheduler, type: 'system' },
-  { token: SysbatchScheduler, type: 'sysbatch' },
+  { token: ServiceScheduler, type: 'service', kind: GenericScheduler },
+  { token: BatchScheduler, type: 'batch', kind: GenericScheduler },
+  { token: SystemScheduler, type: 'system', kind: PerNodeScheduler },
+  { token: SysbatchScheduler, type: 'sysbatch', kind: PerNodeScheduler },
 ] as const;
 
 const SCHEDULER_DEPS = {
@@ -92,9 +97,11 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
     (deps) => new EvaluationRouter(deps),
   );
   const builtIn = new Set<SchedulerContribution>();
-  for (const { token, type } of THREADED) {
+  for (const { token, type, kind } of THREADED) {
     provide(rebind(token), { router: EvaluationRouter }, ({ router }) => {
       const scheduler = router.schedulerOf(type);
+      // Modules tell a built-in scheduler from a replacement by its class.
+      Object.setPrototypeOf(scheduler, kind.prototype);
       builtIn.add(scheduler);
       return scheduler;
     });
