@@ -61,3 +61,13 @@ test('warns through the process if there is no log', async () => {
 test('one field does not hide the next', async () => {
   expect(await collectWarnings((tx) => tx.put(NOTES, { value: { at: new Date(0), tags: new Set() } }))).toHaveLength(2);
 });
+
+test('the search for losses changes neither what is stored nor what a program sees', async () => {
+  let reads = 0;
+  const counted = Object.defineProperty({}, 'count', { get: () => (reads += 1), enumerable: true });
+  expect(prepareRow(NOTES, { value: counted }).content).toEqual({ value: { count: 1 } });
+  const lazy = Object.defineProperty({ toJSON: () => 1 }, 'rows', { get: () => JSON.parse(''), enumerable: true });
+  expect(prepareRow(NOTES, { value: lazy }).content).toEqual({ value: 1 });
+  expect(Object.keys(prepareRow(NOTES, { value: new Set() }))).toEqual(['table', 'key', 'value', 'content']);
+  await writeTwice(silentLogger, (tx) => expect(Object.keys(tx)).toEqual(['index']));
+});

@@ -364,7 +364,8 @@ export class EngineStateStore implements StateStore, Startable {
         const value = waiting.work(draft);
         if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
         assertWithin(draft, waiting.canSplit ? limits : (limits.ceiling ?? limits));
-        if (shortage !== undefined) refuseGrowth(draft, group, shortage);
+        // An engine may have had a member of this name before it had a meaning.
+        if (typeof shortage?.message === 'string') refuseGrowth(draft, group, shortage);
         this.#losses.add(draft);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });

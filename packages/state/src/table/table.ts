@@ -148,7 +148,6 @@ export function prepareChange<Row extends RowIndexes>(
 ): PreparedRow<Row> {
   const isJson = isJsonCheck(Reflect.get(table.codec, 'check'));
   if (!isJson) table.codec.check?.(row);
-  const losses = isJson && table.isBuiltIn !== true ? jsonProblems(row) : [];
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);
@@ -157,7 +156,18 @@ export function prepareChange<Row extends RowIndexes>(
   const previous = codec.decodeChanges && storedAt(key);
   const decode = (): Unindexed<Row> => (previous && codec.decodeChanges?.(content, previous)) ?? codec.decode(value);
   const prepared = { table, key, value, content: readContent(table, key, decode) };
-  return losses.length === 0 ? prepared : { ...prepared, losses };
+  const losses = isJson && table.isBuiltIn !== true ? findLosses(row) : [];
+  // Not enumerable, because programs compare prepared rows.
+  return losses.length === 0 ? prepared : Object.defineProperty(prepared, 'losses', { value: losses });
+}
+
+/** The search reads getters that a `toJSON` hides from the encoder, and must not fail a row that can be stored. */
+function findLosses(row: unknown): NonNullable<PreparedRow['losses']> {
+  try {
+    return jsonProblems(row);
+  } catch {
+    return [];
+  }
 }
 
 /** Decodes a stored row and freezes it. @throws STATE_ROW_INVALID */
