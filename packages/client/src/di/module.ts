@@ -86,11 +86,16 @@ export const clientModule = new ContainerModule(({ bind }) => {
   provide(bind(DefaultClientRuntime), { parts: Parts }, ({ parts }) => new ClientRuntimeImpl(parts));
   bind(ClientRuntime).toService(DefaultClientRuntime);
   bind(Startable).toService(DefaultClientRuntime);
-  provide(
-    bind(IsolationProbe),
-    { parts: Parts, cgroups: TaskCgroups, exec: DefaultExecDriver, sandbox: optional(ExecOptions) },
-    (deps) => ({ findGaps: () => findNodeGaps(deps) }),
-  );
+  // Resolves its services only when it is asked, because a program may have removed the built-in driver.
+  bind(IsolationProbe).toDynamicValue((context) => ({
+    findGaps: async () =>
+      findNodeGaps({
+        parts: context.get(Parts),
+        cgroups: context.get(TaskCgroups),
+        exec: context.get(DefaultExecDriver),
+        sandbox: context.get(ExecOptions, { optional: true }),
+      }),
+  }));
   provide(
     bind(UsageSampler),
     { parts: Parts, clock: Clock, logger: namedLogger('client') },

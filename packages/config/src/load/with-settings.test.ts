@@ -97,3 +97,9 @@ test('devAgentConfig lets false and 0 override the settings of development mode'
     advertise: { rpc: '127.0.0.1:4647' },
   });
 });
+
+test('a configuration that was written before the safeguards is valid', () => {
+  const config = defaultAgentConfig();
+  const { safeguards: _added, ...defaultSchedulerConfig } = config.server.defaultSchedulerConfig;
+  expect(() => checkSettings({ ...config, server: { ...config.server, defaultSchedulerConfig } })).not.toThrow();
+});

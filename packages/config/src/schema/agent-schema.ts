@@ -179,7 +179,7 @@ const server = {
           halt_restarts: bool(),
           strict_namespaces: bool(),
         },
-        { wire: false },
+        { wire: false, isOptional: true },
       ),
     },
     { ...OPEN, nullByDefault: true },

@@ -210,7 +210,7 @@ function allocationHook(): Contract {
     name: is.text,
     order: is.optional(is.number),
     onlyDeclaredTokens: is.optional(is.flag),
-    remembersFiles: is.optional(is.flag),
+    remembersFiles: is.newer(is.flag),
     attach: withAllocation(is.optional(attached)),
   });
 }
