@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ContainerModule, JobAdmission, type AdmittedJob } from '@steppe/extension';
 import { startTestAgent, type TestAgent } from '@steppe/server';
 import { eventually, jobSpec } from '@steppe/testing';
+import invoices from './acl-resource.js';
 import cpu from './read-jobs.js';
 import notes from './stored-notes.js';
 import { noteWatcherModule } from './watch-notes.js';
@@ -14,7 +15,11 @@ const recorder = new ContainerModule(({ bind }) => {
 let agent: TestAgent;
 beforeAll(async () => {
   const settings = { client: { enabled: false }, acl: { enabled: true } };
-  agent = await startTestAgent({ extensions: [notes, cpu], modules: [noteWatcherModule, recorder], settings });
+  agent = await startTestAgent({
+    extensions: [notes, cpu, invoices],
+    modules: [noteWatcherModule, recorder],
+    settings,
+  });
 });
 afterAll(() => agent.stop());
 
@@ -35,6 +40,14 @@ test('notes are written, read, watched, and restored from a snapshot', async () 
   expect((await fetch(url, { method: 'PUT', headers, body: snapshot })).status).toBe(200);
   expect((await agent.request('/v1/acme/notes')).body).toEqual(first);
   await eventually(() => expect(lastChange()).toContain('count=1'));
+});
+
+test('invoices are filtered, and may be missing', async () => {
+  const listed = async (query: string, options = {}) =>
+    (await agent.request(`/v1/acme/invoices${query}`, options)).body;
+  expect(await listed('')).toEqual([{ ID: 'acme-1', Paid: false }]);
+  expect([await listed('', { token: '' }), await listed('?paid=true')]).toEqual([[], []]);
+  expect(await agent.request('/v1/acme/invoice/none')).toMatchObject({ status: 404, body: 'invoice not found' });
 });
 
 test('jobs are read with their defaults', async () => {
