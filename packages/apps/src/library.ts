@@ -5,16 +5,18 @@ import { resolve } from 'node:path';
 import { applyAppPlan } from './apply/apply-plan.js';
 import type { Outcome } from './apply/outcome.js';
 import { appError } from './errors.js';
-import type { AppEvent, Session } from './events.js';
+import { messagesTo, type AppEvent, type Session } from './events.js';
 import { planAppChange } from './plan/plan-change.js';
 import type { ChangeOf, FullPlan, Plan } from './plan/plan.js';
 import { buildProject } from './project/build-project.js';
 import { readPackageSettings } from './project/package-settings.js';
 import { readPackage } from './project/packages.js';
 import type { ProjectBuild } from './project/project-build.js';
+import { checkTarget, requireTarget } from './project/target-places.js';
 import type { AppState } from './record/app-state.js';
 import { readAppState } from './record/read-app.js';
-import { requireName } from './record/settings.js';
+import { requireName, requireOneNamespace } from './record/settings.js';
+import { LIBRARY_TERMS } from './terms.js';
 
 /** An app as the region had it at one moment. It may not have been deployed yet. */
 export interface AppSnapshot {
@@ -33,8 +35,10 @@ export type Change = ChangeOf<Build>;
 export interface BuildOptions {
   /** The directory of `package.json`. */
   readonly directory: string;
-  /** One of its `targets`, whose settings apply. */
+  /** One of its `targets`, whose settings apply. The app must not be another deployment of the project. */
   readonly target?: string | undefined;
+  /** Whether to replace a job that is no app, or an app that has not recorded the target. */
+  readonly force?: boolean | undefined;
   /** Replace all values of the app. Default: it keeps them. */
   readonly values?: Readonly<Record<string, string>> | undefined;
   /** Whether the project is built already. */
@@ -56,19 +60,22 @@ export interface ApplyOptions {
 const SESSION_OPTIONS = { onEvent: 'function', signal: 'object' } as const;
 
 /** Reads an app of the client's namespace. */
-export const readApp = async (client: ApiClient, name: string): Promise<AppSnapshot> =>
-  readAppState(client, requireName(name));
+export const readApp = async (client: ApiClient, name: string): Promise<AppSnapshot> => {
+  requireOneNamespace(client.namespace, LIBRARY_TERMS);
+  return readAppState(client, requireName(name, LIBRARY_TERMS));
+};
 
 /** Runs the build scripts of a project, and lists its files. It writes nothing to the region. */
 export async function buildApp(client: ApiClient, app: AppSnapshot, options: BuildOptions): Promise<Build> {
   checkOptions('buildApp', options, {
     directory: 'string',
     target: 'string',
+    force: 'boolean',
     values: 'object',
     skipBuild: 'boolean',
     ...SESSION_OPTIONS,
   });
-  const { directory, target, values, skipBuild = false } = options;
+  const { directory, target, values, force = false, skipBuild = false } = options;
   const state = own<AppState>(app, 'versions', 'readApp');
   const project = readPackage(resolve(directory));
   const settings = readPackageSettings(project, target);
@@ -78,13 +85,21 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
       'APP_SETTING_INVALID',
       `package.json names the namespace "${namespace}", but the client has "${app.namespace}"`,
     );
-  return buildProject(sessionOf(client, app, options), state, project, {
+  const session = sessionOf(client, app, options);
+  const { name } = app;
+  // A client has the default namespace without anybody choosing it.
+  const place = { target, name, namespace: namespace === 'default' ? settings.namespace : namespace };
+  const claimedTarget = checkTarget(project, place, LIBRARY_TERMS, messagesTo(session.report, 'warning'));
+  if (state.spec !== undefined && !force) requireTarget({ name, claimedTarget }, state.spec, LIBRARY_TERMS);
+  return buildProject(session, state, project, {
     settings,
     scope: { namespace },
     values: values && new Map(Object.entries(values)),
-    target: state.spec?.target,
+    target: claimedTarget ?? state.spec?.target,
     environment: process.env,
     skipsBuild: skipBuild,
+    terms: LIBRARY_TERMS,
+    replacesJob: force,
   });
 }
 

@@ -73,6 +73,7 @@ export { readPackage } from '../project/packages.js';
 export type { Package } from '../project/packages.js';
 export type { BuildRequest } from '../project/project-build.js';
 export { PORT_IGNORED } from '../project/release-notices.js';
+export { checkTarget, placeOf, requireTarget } from '../project/target-places.js';
 export { isEmbedded } from '../project/value-warnings.js';
 export type { AppSpec, Strings } from '../record/app-spec.js';
 export { absentApp, noSuchApp, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
@@ -88,7 +89,7 @@ export {
 } from '../record/deployed-job.js';
 export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
 export { readAppState } from '../record/read-app.js';
-export { checkSettings, requireName, serviceName } from '../record/settings.js';
+export { checkSettings, requireName, requireOneNamespace } from '../record/settings.js';
 export { specOfJob } from '../record/spec-of-job.js';
 export { currentKeys, requireValues } from '../record/stored-values.js';
 export type { Values } from '../record/stored-values.js';
@@ -98,6 +99,7 @@ export { listAppAllocations, processOf, watchAppAllocations } from '../status/ap
 export { listApps } from '../status/app-list.js';
 export { readAppStatus } from '../status/app-status.js';
 export type { AppStatus } from '../status/app-status.js';
+export { COMMAND_TERMS } from '../terms.js';
 export { isPrivateName, listTree, refuseOutsideLinks } from '../uploads/file-tree.js';
 export type { FileTree } from '../uploads/file-tree.js';
 export { findCredentials } from '../uploads/find-credentials.js';

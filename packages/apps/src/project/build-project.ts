@@ -38,13 +38,13 @@ export async function buildProject(
   request: BuildRequest,
 ): Promise<ProjectBuild> {
   const { report } = session;
-  const { settings: chosen, values: given, environment, isStaged = false } = request;
+  const { settings: chosen, values: given, environment, terms, isStaged = false } = request;
   const warn = messagesTo(report, 'warning');
   checkSettings(chosen);
   if (app.job !== undefined && app.spec === undefined && request.replacesJob !== true && !isStaged)
     throw appError(
       'APP_REFUSED',
-      `The job "${app.name}" exists, and \`steppe deploy\` did not create it. Choose another -name, or replace it with -force.`,
+      `The job "${app.name}" exists, and \`steppe deploy\` did not create it. Choose ${terms.otherName}, or replace it with ${terms.force}.`,
     );
   const volumes = planVolumes(app, chosen.volumes ?? {}, isStaged);
   const file = Object.keys(volumes.links).find((path) => isFile(join(project.directory, path)));

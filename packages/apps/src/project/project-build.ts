@@ -6,6 +6,7 @@ import type { AppSpec, Artifact, Runtime, Strings } from '../record/app-spec.js'
 import type { AppState } from '../record/app-state.js';
 import type { Settings } from '../record/settings.js';
 import type { Values } from '../record/stored-values.js';
+import type { Terms } from '../terms.js';
 import type { Upload } from '../uploads/upload.js';
 import type { VolumePlan } from '../volumes/app-volumes.js';
 import type { AppCommands } from './app-commands.js';
@@ -28,6 +29,7 @@ export interface BuildRequest {
   /** That of the build scripts. */
   readonly environment: Environment;
   readonly skipsBuild: boolean;
+  readonly terms: Terms;
   /** Whether a job that is no app may be replaced. */
   readonly replacesJob?: boolean;
   /** Whether the files are copied into the project, instead of uploaded. */

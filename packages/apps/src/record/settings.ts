@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { appError } from '../errors.js';
 import type { PackageSettings } from '../project/package-settings.js';
 import type { Package } from '../project/packages.js';
+import type { Terms } from '../terms.js';
 import { processNamed, type AppSpec, type Runtime, type ServiceSettings } from './app-spec.js';
 
 export const MIN_HEALTHY_MS = 5_000;
@@ -79,10 +80,16 @@ export function serviceName({ directory, manifest }: Package, given: string | un
 }
 
 /** @throws APP_SETTING_INVALID */
-export function requireName(name: string): string {
+export function requireName(name: string, terms: Terms): string {
   if (/^[a-z\d][a-z\d-]{0,62}$/i.test(name) && !name.endsWith('-')) return name;
   throw appError(
     'APP_SETTING_INVALID',
-    `${goQuote(name)} cannot name a service: give -name up to 63 letters, digits and inner hyphens`,
+    `${goQuote(name)} cannot name a service: give ${terms.name} up to 63 letters, digits and inner hyphens`,
   );
+}
+
+/** @throws APP_SETTING_INVALID */
+export function requireOneNamespace(namespace: string, terms: Terms): void {
+  if (namespace === '*')
+    throw appError('APP_SETTING_INVALID', `A service runs in one namespace: name it with ${terms.namespace}`);
 }

@@ -1,7 +1,13 @@
 import type { ApiClient } from '@steppe/api';
-import { deleteAppVolume, destroyApp, findRemains, noSuchApp } from '@steppe/apps/internal';
+import {
+  COMMAND_TERMS,
+  deleteAppVolume,
+  destroyApp,
+  findRemains,
+  noSuchApp,
+  requireTarget,
+} from '@steppe/apps/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
-import { requireTarget } from '../deploy/app-identity.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { confirm } from '../shared/confirm.js';
 import { eventPrinter } from './event-printer.js';
@@ -27,7 +33,7 @@ export const appDestroy = defineCommand({
     const remains = await findRemains(client, state);
     const doomed = flags.volumes === true ? volumes : [];
     if (!remains.exists && doomed.length === 0) throw noSuchApp(state);
-    requireTarget(app, state.spec);
+    requireTarget(app, state.spec, COMMAND_TERMS);
     if (doomed.length > 0 && !(await mayDeleteVolumes(client, state.namespace)))
       throw new Error(
         'Deleting volumes needs the capability "host-volume-delete". Nothing was destroyed; leave out -volumes, or use another token.',

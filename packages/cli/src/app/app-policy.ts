@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { attributes, block, named, partId, requireName, volumePrefix } from '@steppe/apps/internal';
+import { attributes, block, COMMAND_TERMS, named, partId, requireName, volumePrefix } from '@steppe/apps/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
@@ -35,7 +35,7 @@ export async function applyAppPolicy(
 ): Promise<string> {
   if (namespace === '*') throw new UsageError('An app runs in one namespace: name it with -namespace');
 
-  const name = policyName({ app: requireName(app), namespace });
+  const name = policyName({ app: requireName(app, COMMAND_TERMS), namespace });
   if (!mayShare) await requireOwnNamespace(client, { app, namespace }, io);
   const variables = block(
     'variables',

@@ -1,8 +1,10 @@
 import {
+  COMMAND_TERMS,
   readAppState,
   readPackage,
   requireDeployed,
   requireNoOtherJob,
+  requireTarget,
   readPackageSettings,
   targetsOf,
   withoutOwnData,
@@ -11,7 +13,7 @@ import {
 } from '@steppe/apps/internal';
 import type { FlagValues } from '@steppe/values';
 import { existsSync } from 'node:fs';
-import { APP_FLAGS, checkOwnData, identifyApp, requireTarget, type AppIdentity } from '../deploy/app-identity.js';
+import { APP_FLAGS, checkOwnData, identifyApp, type AppIdentity } from '../deploy/app-identity.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
 
@@ -38,7 +40,7 @@ export async function readChosenApp(identity: AppIdentity, io: CliIo): Promise<A
   const app = await readAppState(identity.client, identity.name);
   requireNoOtherJob(app);
   checkOwnData(identity, app.spec?.isLegacy === true, io);
-  if (app.spec !== undefined) requireTarget(identity, app.spec);
+  if (app.spec !== undefined) requireTarget(identity, app.spec, COMMAND_TERMS);
   return app;
 }
 

@@ -4,6 +4,7 @@ import {
   absentApp,
   buildProject,
   checkSettings,
+  COMMAND_TERMS,
   currentKeys,
   exportRelease,
   findRules,
@@ -12,6 +13,7 @@ import {
   PORT_IGNORED,
   readAppState,
   readPackage,
+  requireTarget,
   variablePath,
   type BuildRequest,
   type Values,
@@ -25,7 +27,7 @@ import { CHANGE_FLAGS, runPlan } from '../app/run-plan.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
-import { checkOwnData, identifyApp, requireTarget } from './app-identity.js';
+import { checkOwnData, identifyApp } from './app-identity.js';
 import { printBuild } from './print-build.js';
 import { SETTING_FLAGS, withFlags } from './setting-flags.js';
 
@@ -61,7 +63,7 @@ export const deploy = defineCommand({
       return undefined;
     });
     const app = known ?? absentApp(client.namespace, name);
-    if (app.spec !== undefined && !force) requireTarget(identity, app.spec);
+    if (app.spec !== undefined && !force) requireTarget(identity, app.spec, COMMAND_TERMS);
     if (app.job === undefined && !output)
       await warnAboutOtherPolicies(client, { app: name, namespace: app.namespace }, io);
     const request: BuildRequest = {
@@ -72,6 +74,7 @@ export const deploy = defineCommand({
       target: identity.claimedTarget,
       environment: io.environment,
       skipsBuild: flags['skip-build'] === true,
+      terms: COMMAND_TERMS,
       replacesJob: force,
       isStaged: output,
       isOffline: known === undefined,

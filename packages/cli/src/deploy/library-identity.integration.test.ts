@@ -1,0 +1,68 @@
+// `@steppe/apps` has no region for its tests, and these compare it with the command.
+import { expect, test } from '@jest/globals';
+import { ApiClient } from '@steppe/api';
+import { applyPlan, buildApp, planChange, readApp, type BuildOptions } from '@steppe/apps';
+import { Shop } from '../testing/shop.js';
+
+const TARGETS = {
+  targets: { staging: { count: 2 }, demo: { name: 'show' }, twin: { name: 'show', namespace: 'test' } },
+};
+
+async function deploy(shop: Shop, name: string, options: Partial<BuildOptions>, namespace?: string): Promise<void> {
+  const client = new ApiClient({ address: shop.agent.address, namespace });
+  const app = await readApp(client, name);
+  const build = await buildApp(client, app, { directory: shop.directory, ...options });
+  await applyPlan(client, planChange(app, { kind: 'code', build }), { detach: true });
+}
+
+const refused = (code: string, text: string): Record<string, unknown> => ({
+  code,
+  message: expect.stringContaining(text),
+});
+
+test.each([
+  ['shop', 'staging', 'default', 'pass "shop-staging" to readApp'],
+  ['show', 'staging', 'default', 'is the app of the target "demo"'],
+  ['show', 'demo', 'test', 'give the client another namespace'],
+  ['show', 'twin', 'default', 'but the client has "default"'],
+  ['shop-staging', 'staging', '*', 'the option "namespace" of the client'],
+  ['shop-', 'staging', 'default', 'give readApp up to 63'],
+])('like the command, the library refuses %s as %s in %s, even by force', async (name, target, namespace, text) => {
+  const shop = await Shop.create(TARGETS);
+  await expect(deploy(shop, name, { target, force: true }, namespace)).rejects.toMatchObject(
+    refused('APP_SETTING_INVALID', text),
+  );
+  expect(shop.region.changes).toEqual([]);
+});
+
+test('an app with another name belongs to the target that either of them has recorded', async () => {
+  const shop = await Shop.create(TARGETS);
+  await deploy(shop, 'pr-7', { target: 'staging' });
+  await shop.succeed('deploy -name=pr-7 -target=staging');
+  await deploy(shop, 'pr-7', {});
+  await deploy(shop, 'pr-7', { target: 'staging' });
+
+  await shop.succeed('deploy -name=store');
+  await expect(deploy(shop, 'store', { target: 'staging' })).rejects.toMatchObject(
+    refused('APP_REFUSED', 'once with the option "force"'),
+  );
+  expect(shop.group('store').Count).toBe(1);
+  await deploy(shop, 'store', { target: 'staging', force: true });
+  await shop.succeed('app status -name=store -target=staging');
+});
+
+test('only force replaces a job that is no app', async () => {
+  const shop = await Shop.deployed();
+  shop.region.job().Meta = {};
+  await expect(deploy(shop, 'shop', {})).rejects.toMatchObject(refused('APP_REFUSED', 'with the option "force"'));
+  await deploy(shop, 'shop', { force: true });
+  await shop.succeed('app status');
+});
+
+test('a target may name the app of the project, with a warning', async () => {
+  const shop = await Shop.deployed({ targets: { live: { name: 'shop', count: 3 } } });
+  const events: unknown[] = [];
+  await deploy(shop, 'shop', { target: 'live', onEvent: (event) => events.push(event) });
+  expect(events).toContainEqual({ type: 'warning', message: expect.stringContaining('names the same app') });
+  expect(shop.group().Count).toBe(3);
+});
