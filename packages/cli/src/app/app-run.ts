@@ -15,12 +15,13 @@ export const appRun = defineCommand({
   takes: '[--] <command> [<arguments>...]',
   help: 'Runs a command with the code, values and volumes of an app, in an allocation of its own, and exits with its exit code. A single argument is a line for the shell. The command ends when its connection does.',
   hasTrailingCommand: true,
-  run: async ({ flags, args, io }) => {
+  run: async ({ flags, args, isAfterDashes = false, io }) => {
     const words = args[0] === '--' ? args.slice(1) : args;
     if (words.length === 0) throw new UsageError('This command takes at least one argument: <command>');
     if ((flags.memory ?? 64) < 64) throw new UsageError(`-memory must be at least 64, got ${flags.memory}`);
     // The command would run in production.
-    const late = (flags.target ?? flags.name) === undefined ? findAppFlag(words) : undefined;
+    const late =
+      (flags.target ?? flags.name) === undefined ? findAppFlag(isAfterDashes ? ['--', ...args] : args) : undefined;
     if (late !== undefined)
       throw new UsageError(`Put ${late} before the command. If it is a flag of the command, quote the whole command`);
     const { client, app } = await findApp(flags, io);

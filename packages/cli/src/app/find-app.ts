@@ -1,5 +1,6 @@
 import {
   COMMAND_TERMS,
+  placeOf,
   readAppState,
   readPackage,
   requireDeployed,
@@ -10,6 +11,7 @@ import {
   withoutOwnData,
   type AppState,
   type DeployedApp,
+  type Package,
 } from '@steppe/apps/internal';
 import type { FlagValues } from '@steppe/values';
 import { existsSync } from 'node:fs';
@@ -51,11 +53,30 @@ export async function findApp(flags: Flags, io: CliIo): Promise<AppIdentity & { 
 
 /** A flag among the words of a command that was meant to choose the app. Many programs have a `--target` or `--name` of their own. */
 export function findAppFlag(words: readonly string[]): string | undefined {
-  const targets = existsSync('package.json') ? targetsOf(readPackage(process.cwd())) : [];
+  const project = existsSync('package.json') ? readPackage(process.cwd()) : undefined;
+  const targets = project === undefined ? [] : targetsOf(project);
+  const dashes = words.indexOf('--');
   const found = words.find((word, at) => {
     const [flag = '', value = words[at + 1] ?? ''] = word.split('=');
-    if (flag === '-target' || /^-name(?:space)?=/.test(word)) return true;
-    return /^--?(?:target|name|namespace)$/.test(flag) && targets.some((target) => `-${value}`.endsWith(`-${target}`));
+    const isSuspect =
+      flag === '-target' ||
+      /^-name(?:space)?=/.test(word) ||
+      (/^--?(?:target|name|namespace)$/.test(flag) && targets.some((target) => `-${value}`.endsWith(`-${target}`)));
+    if (!isSuspect || dashes === -1 || at < dashes) return isSuspect;
+    return project !== undefined && namesTarget(withoutOwnData(project), value);
   });
   return found?.split('=')[0];
+}
+
+/** Whether this is the name of a target, or the app or namespace that sets one apart from the project. */
+function namesTarget(project: Package, value: string): boolean {
+  const { name, namespace } = placeOf(project, undefined);
+  return targetsOf(project)
+    .map((target) => placeOf(project, target))
+    .some(
+      (each) =>
+        value === each.target ||
+        (value === each.name && value !== name) ||
+        (value === each.namespace && value !== namespace),
+    );
 }

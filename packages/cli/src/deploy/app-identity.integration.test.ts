@@ -97,12 +97,24 @@ test.each([
   'app run reset -name=shop-staging',
   'app run reset --name=shop-staging',
   'app run reset --namespace staging',
+  'app run reset -target=stagin -- a',
+  'app run -- reset -target staging',
+  'app run -- reset --name=shop-staging',
+  'app run -- reset -name=show',
+  'app run -- reset -namespace=test',
 ])('%s leaves production alone', async (line) => {
   const { requests } = await (await Shop.create(TARGETS)).run(line);
   expect(requests.map(({ path }) => path)).not.toContain('/v1/job/shop');
 });
 
-test.each(['tsc --target es2020', 'find . -name a', 'migrate --name=a'])('%s keeps its own flag', async (command) => {
+test.each([
+  'tsc --target es2020',
+  'find . -name a',
+  'migrate --name=a',
+  '-- greet -name=Ada -namespace=a -target es2020',
+  '-- migrate --name=db-staging -name=shop',
+  'npm run greet -- -name=Ada',
+])('%s keeps its own flag', async (command) => {
   const { requests } = await (await Shop.create(TARGETS)).run(`app run ${command}`);
   expect(requests.map(({ path }) => path)).toContain('/v1/job/shop');
 });

@@ -32,10 +32,11 @@ async function run(
   try {
     const { values, args } = parseGoFlags(words, command.flags);
     // Nothing after `--` is a flag.
-    if (command.hasTrailingCommand !== true && words.at(-args.length - 1) !== '--') rejectLateFlag(args, command);
+    const isAfterDashes = words.at(-args.length - 1) === '--';
+    if (command.hasTrailingCommand !== true && !isAfterDashes) rejectLateFlag(args, command);
     rejectExtraArguments(args, command);
     const isTemplate = command.flags['t']?.kind === 'string' && values['t'] !== undefined;
-    return await command.run({ flags: values, args, io: isTemplate ? withExactValues(io) : io });
+    return await command.run({ flags: values, args, isAfterDashes, io: isTemplate ? withExactValues(io) : io });
   } catch (error) {
     io.writeError(`${errorMessage(error)}\n`);
     if (

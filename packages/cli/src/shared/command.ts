@@ -27,6 +27,8 @@ export interface Command<Flags extends FlagTable = FlagTable> {
 interface Invocation<Flags extends FlagTable = FlagTable> {
   readonly flags: FlagValues<Flags>;
   readonly args: readonly string[];
+  /** Whether `--` came before the arguments. */
+  readonly isAfterDashes?: boolean;
   readonly io: CliIo;
 }
 
