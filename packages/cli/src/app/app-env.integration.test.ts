@@ -64,6 +64,24 @@ test.each([
   expect(result.error).not.toContain('sesame');
 });
 
+test('values for an app that does not exist are stored, with a warning that names similar apps', async () => {
+  const shop = await Shop.create();
+  shop.script['GET /v1/steppe/app/shpo'] = () => ({
+    status: 404,
+    headers: { 'X-Steppe-Error': 'APP_NOT_FOUND' },
+    body: 'app not found',
+  });
+  shop.script['PUT /v1/steppe/app/shpo'] = {};
+  shop.script['GET /v1/steppe/apps'] = ['blog', 'shop', 'shpo', 'shpo2'].map((Name) => ({ Name }));
+  const warning = 'Warning: no app "shpo" exists in the namespace "default", so nothing gets the values now';
+  expect(await shop.succeed('app env set -name=shpo A=1')).toMatchObject({
+    changes: ['write nomad/jobs/shpo/web/app'],
+    error: `${warning}; did you mean "shop" or "shpo2"?\n`,
+  });
+  shop.script['GET /v1/steppe/apps'] = denied;
+  expect((await shop.succeed('app env set -name=shpo A=2')).error).toBe(`${warning}\n`);
+});
+
 test('unset removes only the named values, restores defaults, and leaves the items to earlier versions', async () => {
   const shop = await Shop.deployed();
   const { Env } = shop.task();

@@ -1,11 +1,24 @@
-import { currentKeys, frameworkNamed, isEmbedded, noSuchApp, parseDotenv, requireValues } from '@steppe/apps/internal';
+import type { ApiClient } from '@steppe/api';
+import {
+  currentKeys,
+  frameworkNamed,
+  isEmbedded,
+  noSuchApp,
+  parseDotenv,
+  planAppChange,
+  requireValues,
+  type AppState,
+} from '@steppe/apps/internal';
+import { goQuote, similarWord } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { formatKeyValues } from '../format/columns.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
+import { tryQuery } from '../shared/try-query.js';
+import { warnTo } from './event-printer.js';
 import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
-import { CHANGE_FLAGS, changeApp } from './run-plan.js';
+import { CHANGE_FLAGS, changeApp, runPlan } from './run-plan.js';
 
 export const appEnvList = defineCommand({
   flags: { ...COMMON_FLAGS, reveal: { kind: 'bool', usage: 'show the values' } },
@@ -43,7 +56,11 @@ export const appEnvSet = defineCommand({
         );
       else values.set(name, arg.slice(start.length));
     }
-    return changeApp({ kind: 'values', set: Object.fromEntries(values) }, { flags, io });
+    const identity = chooseApp(flags, io);
+    const app = await readChosenApp(identity, io);
+    const plan = planAppChange(app, { kind: 'values', set: Object.fromEntries(values) });
+    if (app.job === undefined) warnTo(io)(await describeAbsence(identity.client, app));
+    return runPlan(identity.client, plan, { flags, io });
   },
 });
 
@@ -56,6 +73,14 @@ export const appEnvUnset = defineCommand({
     return changeApp({ kind: 'values', unset: args }, { flags, io });
   },
 });
+
+/** Values can be set before the first deployment, so a mistyped name is no error. */
+async function describeAbsence(client: ApiClient, { name, namespace }: AppState): Promise<string> {
+  const apps = (await tryQuery((signal) => client.get('/v1/steppe/apps', {}, { signal }))) ?? [];
+  const similar = apps.filter(({ Name }) => Name !== name && similarWord(name, [Name]) !== undefined);
+  const names = similar.map(({ Name }) => goQuote(Name)).join(' or ');
+  return `no app "${name}" exists in the namespace "${namespace}", so nothing gets the values now${names === '' ? '' : `; did you mean ${names}?`}`;
+}
 
 async function readLines(io: CliIo): Promise<ReadonlyMap<string, string>> {
   const text = await readText('-', io);
