@@ -18,8 +18,10 @@ export async function readAppState(client: ApiClient, name: string): Promise<App
   const job = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
   const [stored, history, variable, volumes] = await Promise.all([
     client.get('/v1/steppe/app/{name}', { name }).catch((error: unknown) => {
-      if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
-      return error.code === 'APP_NOT_FOUND' ? absent.record : undefined;
+      // An extension that had this code first decides its status.
+      if (error instanceof UnexpectedResponse && error.code === 'APP_NOT_FOUND') return absent.record;
+      if (statusOf(error) !== 404) throw error;
+      return undefined;
     }),
     job && unlessMissing(client.get('/v1/job/{id}/versions', { id: name })),
     client.get('/v1/var/{path}', { path: variablePath(name) }).catch((error: unknown) => {

@@ -82,6 +82,12 @@ test('values for an app that does not exist are stored, with a warning that name
   expect((await shop.succeed('app env set -name=shpo A=2')).error).toBe(`${warning}\n`);
 });
 
+test('an app is absent whatever status an extension has given the code for that', async () => {
+  const shop = await Shop.create();
+  shop.script['GET /v1/steppe/app/shop'] = () => ({ status: 410, headers: { 'X-Steppe-Error': 'APP_NOT_FOUND' } });
+  expect(await shop.run('app env list')).toMatchObject(refusal('has no app "shop"'));
+});
+
 test('unset removes only the named values, restores defaults, and leaves the items to earlier versions', async () => {
   const shop = await Shop.deployed();
   const { Env } = shop.task();
