@@ -16,7 +16,10 @@ const PARTS = {
     random: /^random/,
     system: /./,
   },
-  values: { core: /^(errors|json|options|secret|text|time|types|addresses\/host-port)/, patterns: /^(cache|pattern)/ },
+  values: {
+    core: /^(errors|json|loading|options|secret|text|time|types|addresses\/host-port)/,
+    patterns: /^(cache|pattern)/,
+  },
 };
 
 /**

@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { allowedCapabilities } from '../decision/allowed-capabilities.js';
 import { createAcl } from './create-acl.js';
 
@@ -166,7 +166,13 @@ test('the allowed capabilities have the type of their resource, and follow a wra
   const permissions = of('invoice "*" { policy = "write" }');
   const listed: ('view' | 'approve' | 'pay')[] = allowedCapabilities(permissions, 'invoice', 'a');
   expect(listed).toEqual(['view', 'approve']);
-  expect(allowedCapabilities({ ...permissions, allows: () => true }, 'node', 'a')).toEqual(['reboot']);
+  expect(
+    allowedCapabilities(
+      Object.assign(Object.create(permissions) as typeof permissions, { allows: () => true }),
+      'node',
+      'a',
+    ),
+  ).toEqual(['reboot']);
   // @ts-expect-error -- no such resource
   expect(() => allowedCapabilities(permissions, 'invoce', 'a')).toThrow('did you mean "invoice"?');
   expect(() => allowedCapabilities(permissions, 'invoice', '')).toThrow('must be a non-empty string');
@@ -177,4 +183,16 @@ test('methods work without their objects, and definitions may be proxies', () =>
   // oxlint-disable-next-line typescript/unbound-method -- the subject of this test
   const { allows, explain } = proxied.compile([{ name: 'p', rules: { node: { a: { capabilities: ['reboot'] } } } }]);
   expect([allows('node', 'a', 'reboot'), explain('node', 'b', 'reboot').allowed]).toEqual([true, false]);
+});
+
+test('permissions can be cloned and compared, and a spy on their prototype sees destructured calls', () => {
+  const permissions = of('invoice "*" { policy = "write" }');
+  expect(Object.keys(structuredClone({ permissions }).permissions)).toEqual([]);
+  expect(permissions).toEqual(of('invoice "*" {  policy = "write" }'));
+  // oxlint-disable-next-line typescript/unbound-method -- the subject of this test
+  const { allows } = permissions;
+  const spy = jest.spyOn(Object.getPrototypeOf(permissions) as typeof permissions, 'allows').mockReturnValue(false);
+  expect([allows('invoice', 'a', 'view'), permissions.explain('invoice', 'a', 'view')]).toMatchObject([false, {}]);
+  expect(spy).toHaveBeenCalledTimes(2);
+  spy.mockRestore();
 });

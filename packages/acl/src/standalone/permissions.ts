@@ -1,3 +1,4 @@
+import { bindMethods } from '@steppe/values/browser/internal';
 import { AdditiveTable } from '../decision/additive-table.js';
 import { tableOf, type RuleTable } from '../decision/rule-table.js';
 import { checkInvalid } from '../errors.js';
@@ -38,7 +39,8 @@ export function ofResource<T>(byName: ReadonlyMap<string, T>, resource: string):
   return found;
 }
 
-/** Its methods are bound, so that callers can destructure them. */
+const METHODS = ['allows', 'explain', 'declaredCapabilities'] as const;
+
 export class CompiledPermissions implements Permissions {
   readonly #resources: ReadonlyMap<string, AclResource>;
   readonly #policies: readonly PolicyText[];
@@ -59,24 +61,27 @@ export class CompiledPermissions implements Permissions {
     this.#isAdditive = isAdditive;
     for (const [kind, rules] of this.#read(isStrict, (rule) => rule))
       this.#tables.set(kind, isAdditive ? new AdditiveTable(rules) : tableOf(rules));
+    bindMethods(this, METHODS);
   }
 
-  readonly allows = (kind: string, name: string, capability: string): boolean => {
+  allows(kind: string, name: string, capability: string): boolean {
     const resource = ofResource(this.#resources, kind);
     checkCapability(resource, capability);
     checkName(resource, name);
     return this.#tables.get(kind)?.allows(name, capability) === true;
-  };
+  }
 
-  readonly explain = (kind: string, name: string, capability: string): Explanation => {
+  explain(kind: string, name: string, capability: string): Explanation {
     const isAllowed = this.allows(kind, name, capability);
     this.#sourced ??= this.#read(false, (rule, source) => ({ source, rule }));
     const rules = this.#sourced.get(kind) ?? [];
     const ask = { resource: ofResource(this.#resources, kind), name, capability };
     return this.#isAdditive ? explainAdditive(rules, ask, isAllowed) : explainResource(rules, ask);
-  };
+  }
 
-  readonly declaredCapabilities = (kind: string): readonly string[] => ofResource(this.#resources, kind).capabilities;
+  declaredCapabilities(kind: string): readonly string[] {
+    return ofResource(this.#resources, kind).capabilities;
+  }
 
   #read<T>(isStrict: boolean, convert: (rule: ResourceRule, source: string) => T): Map<string, readonly T[]> {
     const byKind = new Map<string, T[]>();
@@ -100,7 +105,7 @@ export function permittedCapabilities<Resources extends ResourceDefinitions, Kin
   resource: Kind,
   name: string,
 ): CapabilityOf<Resources[Kind]>[] {
-  const { declaredCapabilities } = Object(permissions) as Partial<CompiledPermissions>;
-  if (declaredCapabilities === undefined) throw checkInvalid('allowedCapabilities needs the result of compile');
-  return [...new Set(declaredCapabilities(resource))].filter((each) => permissions.allows(resource, name, each));
+  const declared = (Object(permissions) as Partial<CompiledPermissions>).declaredCapabilities?.(resource);
+  if (declared === undefined) throw checkInvalid('allowedCapabilities needs the result of compile');
+  return [...new Set(declared)].filter((each) => permissions.allows(resource, name, each));
 }

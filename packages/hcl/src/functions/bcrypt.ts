@@ -1,10 +1,13 @@
+import { lazyLibrary } from '@steppe/values/internal';
 import { randomBytes } from 'node:crypto';
 import { BudgetError } from '../evaluation/budget.js';
 import { NUMBER, TEXT } from '../values/type.js';
 import { text } from '../values/value.js';
 import { countAt, stringArgument } from './arguments.js';
 import { FunctionError, type HclFunction } from './hcl-function.js';
-import { loadBcrypt } from './libraries.cjs';
+import { requireBcrypt } from './libraries.cjs';
+
+const loadBcrypt = lazyLibrary(requireBcrypt);
 
 export interface BcryptOptions {
   /** Each step doubles the time; 14 takes seconds. Default 31, the maximum. */

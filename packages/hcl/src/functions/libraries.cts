@@ -4,10 +4,10 @@ import type picomatch = require('picomatch');
 import type yaml = require('yaml');
 
 // These libraries are loaded on first use, because loading them takes longer than most commands. Only CommonJS can load
-// synchronously.
-const loadBcrypt = (): typeof bcrypt => require('bcryptjs');
+// synchronously. `bcryptjs` and `yaml` require modules of Node.js, so their callers use `lazyLibrary`.
+const requireBcrypt = (): typeof bcrypt => require('bcryptjs');
 const loadIpaddr = (): typeof ipaddr => require('ipaddr.js');
 const loadPicomatch = (): typeof picomatch => require('picomatch');
-const loadYaml = (): typeof yaml => require('yaml');
+const requireYaml = (): typeof yaml => require('yaml');
 
-export = { loadBcrypt, loadIpaddr, loadPicomatch, loadYaml };
+export = { requireBcrypt, loadIpaddr, loadPicomatch, requireYaml };

@@ -1,3 +1,4 @@
+import { lazyLibrary } from '@steppe/values/internal';
 import type { Scalar, YAMLMap, YAMLSeq } from 'yaml' with { 'resolution-mode': 'require' };
 import { BudgetError, type Budget } from '../evaluation/budget.js';
 import { fromInteger, parseNumber } from '../values/big-float.js';
@@ -5,7 +6,9 @@ import { BOOL, NUMBER, TEXT } from '../values/type.js';
 import { FALSE, NULL, number, object, text, TRUE, tuple, weightOf, type Value } from '../values/value.js';
 import { convertedAt, entriesOf, itemsOf, stringArgument } from './arguments.js';
 import { FunctionError } from './hcl-function.js';
-import { loadYaml } from './libraries.cjs';
+import { requireYaml } from './libraries.cjs';
+
+const loadYaml = lazyLibrary(requireYaml);
 
 const MAX_DEPTH = 100;
 const MAX_ALIASES = 1000;

@@ -54,6 +54,6 @@ test('close refuses those that wait, and finishes the others', async () => {
 test('an item that has waited runs in the context of its producer, and fails through its result', async () => {
   const storage = new AsyncLocalStorage<string>();
   const pool = createWorkPool({ maxPending: 1, handle: () => Promise.reject(new Error(storage.getStore())) });
-  const produce = async (): Promise<string> => (await submitWork({ ...pool }, 0)).result.catch(String);
+  const produce = async (): Promise<string> => (await submitWork(new Proxy(pool, {}), 0)).result.catch(String);
   expect(await Promise.all(['a', 'b'].map((name) => storage.run(name, produce)))).toEqual(['Error: a', 'Error: b']);
 });

@@ -285,3 +285,13 @@ test('survives a logger and metrics that throw, and warns once', async () => {
   expect([await result, warn.mock.calls.length]).toEqual(['a', 1]);
   warn.mockRestore();
 });
+
+test('can be cloned and destructured, and a spy on its prototype sees the calls', async () => {
+  const pool = createPool({ handle: (name) => name });
+  expect(Object.keys(structuredClone({ pool }).pool)).toEqual([]);
+  // oxlint-disable-next-line typescript/unbound-method -- the subject of this test
+  const { run } = pool;
+  const spy = jest.spyOn(Object.getPrototypeOf(pool) as typeof pool, 'run');
+  expect([await run('a'), spy.mock.calls]).toEqual(['a', [['a']]]);
+  spy.mockRestore();
+});

@@ -1,4 +1,5 @@
 import { onAbort } from '@steppe/runtime/internal';
+import { bindMethods } from '@steppe/values/internal';
 import { poolClosed } from './errors.js';
 import {
   checkCloseOptions,
@@ -46,10 +47,7 @@ const METHODS = ['run', 'resize', 'pause', 'resume', 'status', 'idle', 'close'] 
 export function createWorkPool<Payload, Result>(options: WorkPoolOptions<Payload, Result>): WorkPool<Payload, Result> {
   const own = { ...options };
   checkPoolOptions(own);
-  const pool = new WorkPoolImpl(own);
-  // Callers destructure a pool, and pass its methods as callbacks.
-  for (const name of METHODS) Object.assign(pool, { [name]: pool[name].bind(pool) });
-  return pool;
+  return new WorkPoolImpl(own);
 }
 
 interface Worker extends GroupWorker {
@@ -67,6 +65,7 @@ class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
   #lastId = 0;
 
   constructor(options: WorkPoolOptions<Payload, Result>) {
+    bindMethods(this, METHODS);
     this.#items = new WorkItems(options, () => this.#wakeOne());
     this.#group.resize(options.size ?? 1);
   }

@@ -1,10 +1,13 @@
 import { decodeBase64 } from '@steppe/values';
+import { lazyLibrary } from '@steppe/values/internal';
 import type { ScalarTag } from 'yaml' with { 'resolution-mode': 'require' };
 import { isInt64 } from '../values/based-integer.js';
 import { textFromBytes } from '../values/bytes.js';
 import { anyList, GoInteger, GoMap, type GoKey, type GoValue } from '../values/go-value.js';
-import loadYaml from './load-yaml.cjs';
+import requireYaml from './load-yaml.cjs';
 import { yamlScalar, type YamlScalar } from './yaml-scalar.js';
+
+const loadYaml = lazyLibrary(requireYaml);
 
 /** Maximum number of alias expansions. */
 const MAX_ALIASES = 10_000;

@@ -10,3 +10,4 @@ export { compareBytes } from '../text/byte-order.js';
 export { similarWord } from '../text/similar-word.js';
 export { cleanText } from '../text/decode-text.js';
 export { shorten, shortenQuoted } from '../text/shorten.js';
+export { bindMethods } from '../types/bind-methods.js';

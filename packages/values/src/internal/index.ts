@@ -33,3 +33,5 @@ export { withErrorPrefix } from '../errors/error-prefix.js';
 export { fileProblem } from '../errors/file-problem.js';
 export { formatBytes, MIB } from '../text/format-bytes.js';
 export { oneLine, printable } from '../text/printable.js';
+export { bindMethods } from '../types/bind-methods.js';
+export { lazyLibrary } from '../loading/lazy-library.js';
