@@ -1,9 +1,9 @@
 import { createMember } from '@steppe/gossip';
 import { randomBytes } from 'node:crypto';
 
-const encryptKey = randomBytes(32).toString('base64');
-const alder = await createMember({ name: 'alder', encryptKey, tags: { role: 'cache' } });
-const birch = await createMember({ name: 'birch', encryptKey, join: [alder.address] });
+const options = { encryptKey: randomBytes(32).toString('base64'), ignoreOldEvents: true };
+const alder = await createMember({ ...options, name: 'alder', tags: { role: 'cache' } });
+const birch = await createMember({ ...options, name: 'birch', join: [alder.address] });
 
 const cache = new Set(['user:7', 'user:8']);
 alder.on('invalidate', (key) => cache.delete(key.toString()));

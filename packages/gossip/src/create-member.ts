@@ -13,13 +13,16 @@ import { checkOptions } from '@steppe/values/internal';
 import { hostname } from 'node:os';
 import { gossipError } from './errors.js';
 import { LocalKeyring } from './keyring/local-keyring.js';
-import { LAN_TIMING, type MemberlistTiming } from './memberlist/options.js';
+import { createNodeLister } from './memberlist/node-lister.js';
+import { LAN_TIMING, wireOptions, type MemberlistTiming } from './memberlist/options.js';
+import { StreamPort } from './memberlist/stream-port.js';
 import { MemberErrors } from './membership/member-errors.js';
 import { PoolMemberImpl, type PoolMember } from './membership/pool-member.js';
 import { SeedKeeper } from './membership/seed-keeper.js';
 import { waitForSeed } from './membership/wait-for-seed.js';
 import { Serf } from './serf/serf.js';
 import { NetTransport } from './transport/net-transport.js';
+import { StreamCodec } from './wire/stream-codec.js';
 
 export interface CreateMemberOptions {
   /** Unique in the pool. Default: the host name with a random suffix. */
@@ -34,8 +37,13 @@ export interface CreateMemberOptions {
   readonly join?: readonly string[];
   /** How long to retry while no member of `join` answers; may be `Infinity`. Default: 0, a single attempt. */
   readonly waitForSeedMs?: number;
-  /** Whether to keep joining seeds that are not members, which heals the pool after their restart. Default: true. */
+  /**
+   * Whether to keep joining seeds that are not members, which heals the pool after their restart. `true` joins whoever
+   * answers at their addresses, even another pool. Default: only a seed that returns under its name.
+   */
   readonly rejoinSeeds?: boolean;
+  /** Whether to skip the events from before this member started or first joined. Default: false, up to 512 are replayed. */
+  readonly ignoreOldEvents?: boolean;
   /** Cancels the start, which rejects with the signal's reason. Has no effect afterwards. */
   readonly signal?: AbortSignal;
   /** Gets the exceptions of listeners, and GOSSIP_NAME_TAKEN outside of a join. Default: a process warning. */
@@ -65,6 +73,7 @@ const OPTION_KINDS = {
   join: 'array',
   waitForSeedMs: 'number',
   rejoinSeeds: 'boolean',
+  ignoreOldEvents: 'boolean',
   signal: 'object',
   onError: 'function',
   encryptKey: ['string', 'object'],
@@ -90,7 +99,7 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     metrics = noMetrics,
   } = options;
   const { name = randomName(random), host = '127.0.0.1', port = 0, advertiseHost, tags = {}, join = [] } = options;
-  const { waitForSeedMs = 0, signal } = options;
+  const { waitForSeedMs = 0, rejoinSeeds, ignoreOldEvents = false, signal } = options;
   checkValues(name, tags);
   if (!(waitForSeedMs >= 0)) throw new RangeError(`waitForSeedMs must be at least 0, got ${waitForSeedMs}`);
   signal?.throwIfAborted();
@@ -99,20 +108,26 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
   const deps = { clock, random, logger, metrics };
   const timing = { ...LAN_TIMING, ...options.timing };
   const errors = new MemberErrors(options.onError);
+  const memberlist = {
+    ...timing,
+    name,
+    ...(advertiseHost === undefined ? {} : { advertise: { host: advertiseHost } }),
+  };
+  const transport = new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, deps);
+  const keyring = options.encryptKey === undefined ? undefined : createKeyring(options.encryptKey);
   const serf = new Serf(
-    {
-      memberlist: { ...timing, name, ...(advertiseHost === undefined ? {} : { advertise: { host: advertiseHost } }) },
-      tags,
-    },
-    {
-      ...deps,
-      onError: (error) => errors.report(error),
-      transport: new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, deps),
-      ...(options.encryptKey === undefined ? {} : { keyring: createKeyring(options.encryptKey) }),
-    },
+    { memberlist, tags, ignoreOldEvents },
+    { ...deps, onError: (error) => errors.report(error), transport, ...(keyring && { keyring }) },
   );
   await serf.start();
-  const seeds = options.rejoinSeeds === false ? undefined : new SeedKeeper(serf, timing, deps);
+  const streams = new StreamPort(timing, {
+    ...deps,
+    transport,
+    codec: new StreamCodec(wireOptions({}, keyring)),
+  });
+  void serf.stopped.then(() => streams.stop());
+  const listNodes = rejoinSeeds === true ? undefined : createNodeLister(streams);
+  const seeds = rejoinSeeds === false ? undefined : new SeedKeeper(serf, timing, { ...deps, listNodes });
   const member = new PoolMemberImpl(serf, { clock, errors, seeds });
   try {
     if (join.length > 0) await waitForSeed(member, join, { ...deps, waitMs: waitForSeedMs, signal });

@@ -52,6 +52,8 @@ export interface SerfOptions extends Partial<SerfTiming> {
   readonly resolveNameConflicts?: boolean;
   /** Rejoins the pool of the snapshot even after a deliberate departure. Default: no. */
   readonly rejoinAfterLeave?: boolean;
+  /** Skips the events from before this member was created, and from before a join that it makes alone. Default: no. */
+  readonly ignoreOldEvents?: boolean;
 }
 
 const HOUR_MS = 3_600_000;

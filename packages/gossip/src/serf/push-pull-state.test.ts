@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { decodeSerfMessage, encodeSerfMessage } from '../wire/serf-codec.js';
@@ -78,7 +78,7 @@ describe('PushPullState', () => {
         ['b', 4],
       ]),
       leftMembers: ['b'],
-      events: [{ lTime: 1, events: [{ name: 'deploy', payload: expect.anything() }] }],
+      events: [{ lTime: 1, ageMs: 0, events: [{ name: 'deploy', payload: expect.anything() }] }],
     });
   });
 
@@ -137,4 +137,17 @@ describe('PushPullState', () => {
     expect(ours.table.get('a')?.statusTime).toBe(0);
     expect(ours.heard).toEqual([]);
   });
+});
+
+test('a newcomer that ignores old events waits for the first state, or for the end of its join', async () => {
+  const { state, table } = newState();
+  jest.spyOn(table, 'size', 'get').mockReturnValue(1);
+  const waits: boolean[] = [];
+  await state.runIgnoringOldEvents(async () => void waits.push(state.awaitsFirstState));
+  waits.push(state.awaitsFirstState);
+  await state.runIgnoringOldEvents(async () => {
+    state.merge(peerState(), { join: true });
+    waits.push(state.awaitsFirstState);
+  });
+  expect(waits).toEqual([true, false, false]);
 });

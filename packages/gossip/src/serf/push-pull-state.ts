@@ -28,18 +28,26 @@ export class PushPullState {
   readonly #deps: PushPullStateDeps;
   /** Number of running joins that ignore old events. */
   #ignoringOld = 0;
+  #awaitsFirstState = false;
 
   constructor(deps: PushPullStateDeps) {
     this.#deps = deps;
   }
 
+  /** Whether a newcomer cannot yet tell old events from new ones. The gossip of its seed can overtake the reply to its join. */
+  get awaitsFirstState(): boolean {
+    return this.#awaitsFirstState;
+  }
+
   /** Runs a join during which events that the pool had before are ignored. */
   async runIgnoringOldEvents<T>(join: () => Promise<T>): Promise<T> {
     this.#ignoringOld += 1;
+    this.#awaitsFirstState ||= this.#deps.table.size === 1;
     try {
       return await join();
     } finally {
       this.#ignoringOld -= 1;
+      this.#awaitsFirstState &&= this.#ignoringOld > 0;
     }
   }
 
@@ -87,6 +95,7 @@ export class PushPullState {
       else intents.mergeMember(name, lTime);
     }
     if (join && this.#ignoringOld > 0) userEvents.ignoreBefore(state.eventLTime);
+    this.#awaitsFirstState = false;
     userEvents.replay(state.events, state.expiredEvents);
   }
 

@@ -54,7 +54,7 @@ export class SerfDelegate implements MemberlistDelegate {
   }
 
   onMessage(payload: Uint8Array): void {
-    const { intents, userEvents, queries, queryHandler, replies } = this.#deps;
+    const { intents, userEvents, queries, queryHandler, replies, pushPull } = this.#deps;
     const message = decodeSerfMessage(payload);
     switch (message.type) {
       case 'leave':
@@ -62,7 +62,7 @@ export class SerfDelegate implements MemberlistDelegate {
         intents.receive(message, payload);
         break;
       case 'user-event':
-        userEvents.receive(message, payload);
+        if (!pushPull.awaitsFirstState) userEvents.receive(message, payload);
         break;
       case 'query':
         queryHandler.receive(message, payload);

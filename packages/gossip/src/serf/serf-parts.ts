@@ -141,7 +141,7 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
     { ...shared, lamport: memberClock, table, emit, broadcast: (bytes) => broadcasts.enqueue('intent', bytes) },
   );
   const userEvents = new UserEvents(
-    { maxBytes: timing.userEventMaxBytes },
+    { maxBytes: timing.userEventMaxBytes, ignoresOld: options.ignoreOldEvents === true },
     {
       ...shared,
       lamport: eventClock,

@@ -18,7 +18,7 @@ import type { EventLoss, SerfEvent } from './serf-event.js';
 import { assembleSerf, type SerfDeps, type SerfParts } from './serf-parts.js';
 
 export interface SerfJoinOptions {
-  /** Whether to ignore events that the pool had before the join. Default: no. */
+  /** Whether to ignore events that the pool had before the join. Default: the member's option, while it is alone. */
   readonly ignoreOldEvents?: boolean;
   /** Aborts the remaining attempts. */
   readonly signal?: AbortSignal;
@@ -121,12 +121,14 @@ export class Serf {
    */
   async join(
     addresses: readonly GossipAddress[],
-    { ignoreOldEvents = false, signal }: SerfJoinOptions = {},
+    { ignoreOldEvents, signal }: SerfJoinOptions = {},
   ): Promise<SerfJoinResult> {
     this.#mustRun();
-    const { memberlist, pushPull, intents } = this.#parts;
+    const { memberlist, pushPull, intents, table } = this.#parts;
+    // A member of the pool needs the replay, which has the events that it has missed.
+    const ignores = ignoreOldEvents ?? (this.#options.ignoreOldEvents === true && table.size === 1);
     const join = () => memberlist.join(addresses, signal === undefined ? {} : { signal });
-    const outcomes = await (ignoreOldEvents ? pushPull.runIgnoringOldEvents(join) : join());
+    const outcomes = await (ignores ? pushPull.runIgnoringOldEvents(join) : join());
     const failures = outcomes.flatMap(({ address, error }) => (error === undefined ? [] : [{ address, error }]));
     const joined = outcomes.length - failures.length;
     if (joined > 0 && this.#state === 'running') intents.announceJoin();

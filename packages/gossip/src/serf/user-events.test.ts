@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
-import { RecordingLogger } from '@steppe/testing';
+import { RecordingLogger, SimClock } from '@steppe/testing';
 import { decodeSerfMessage } from '../wire/serf-codec.js';
 import type { UserEventMessage } from '../wire/serf-message.js';
 import { LamportClock } from './lamport-clock.js';
@@ -15,6 +15,7 @@ function newUserEvents(maxBytes = 512) {
     { maxBytes },
     {
       lamport,
+      clock: new SimClock(),
       broadcast: (bytes) => void sent.push(bytes),
       onMissed: () => undefined,
       emit: (event) => void heard.push(event),

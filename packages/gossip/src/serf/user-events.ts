@@ -1,4 +1,4 @@
-import type { Logger, Metrics } from '@steppe/runtime';
+import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import { encodeSerfMessage } from '../wire/serf-codec.js';
@@ -12,12 +12,19 @@ const SLOTS = 512;
 const MAX_PER_TIME = 128;
 /** serf agents refuse to start with a higher limit. */
 const LARGEST_LIMIT_BYTES = 9216;
+/** The largest that the wire format has, however old a peer says that an event is. */
+const MAX_AGE_MS = Number.MAX_SAFE_INTEGER;
 
-type EventItem = EventSlot['events'][number];
+type EventItem = EventSlot['events'][number] & {
+  /** When it was sent, as far as this member knows; monotonic milliseconds. */
+  readonly sentMs: number;
+};
 
 export interface UserEventsOptions {
   /** Maximum size of name and payload together, and of the encoded message. */
   readonly maxBytes: number;
+  /** Whether to ignore replayed events that are older than this member. Default: no. */
+  readonly ignoresOld?: boolean;
 }
 
 export interface UserEventsDeps {
@@ -27,6 +34,7 @@ export interface UserEventsDeps {
   /** Called with the number of events that will never be delivered, or 0 if there may be some. */
   readonly onMissed: (count: number) => void;
   readonly emit: (event: UserEvent) => void;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
@@ -37,6 +45,7 @@ export class UserEvents {
   readonly #deps: UserEventsDeps;
   readonly #seen = new LamportWindow<EventItem>({ size: SLOTS, maxPerTime: MAX_PER_TIME, same: sameEvent });
   readonly #ledger: EventLedger;
+  readonly #createdMs: number;
 
   /** @throws RangeError for a limit beyond 9216 bytes */
   constructor(options: UserEventsOptions, deps: UserEventsDeps) {
@@ -48,6 +57,7 @@ export class UserEvents {
     this.#options = options;
     this.#deps = deps;
     this.#ledger = new EventLedger(deps);
+    this.#createdMs = deps.clock.monotonic();
   }
 
   /**
@@ -73,8 +83,15 @@ export class UserEvents {
 
   /** Handles the events in a peer's push/pull. Every member receives them that way, so they are not forwarded. */
   replay(slots: readonly EventSlot[], expired: readonly EventFingerprint[] = []): void {
-    for (const { lTime, events } of slots) {
-      for (const event of events) this.#accept({ type: 'user-event', lTime, ...event, coalesce: false });
+    const { clock, lamport } = this.#deps;
+    const nowMs = clock.monotonic();
+    if (this.#options.ignoresOld === true) {
+      // A time that the clock has not reached is forged, and would silence this member.
+      for (const { lTime, ageMs = 0 } of slots)
+        if (nowMs - ageMs < this.#createdMs && lTime < lamport.time) this.ignoreBefore(lTime + 1);
+    }
+    for (const { lTime, events, ageMs = 0 } of slots) {
+      for (const event of events) this.#accept({ type: 'user-event', lTime, ...event, coalesce: false }, nowMs - ageMs);
     }
     this.#expire();
     this.#ledger.compare(expired);
@@ -88,7 +105,12 @@ export class UserEvents {
 
   /** The remembered events, for a push/pull. */
   recent(): readonly EventSlot[] {
-    return this.#seen.slots().map(({ lTime, items }) => ({ lTime, events: items }));
+    const nowMs = this.#deps.clock.monotonic();
+    return this.#seen.slots().map(({ lTime, items }) => ({
+      lTime,
+      events: items.map(({ name, payload }) => ({ name, payload })),
+      ageMs: Math.min(Math.floor(nowMs - Math.min(...items.map(({ sentMs }) => sentMs))), MAX_AGE_MS),
+    }));
   }
 
   /** The events before the {@link recent} ones, for a push/pull. */
@@ -100,7 +122,7 @@ export class UserEvents {
     this.#ledger.expireBefore(this.#deps.lamport.time - SLOTS);
   }
 
-  #accept({ lTime, name, payload, coalesce }: UserEventMessage): boolean {
+  #accept({ lTime, name, payload, coalesce }: UserEventMessage, sentMs = this.#deps.clock.monotonic()): boolean {
     const { lamport, emit, logger, metrics } = this.#deps;
     if (name.length + payload.length > LARGEST_LIMIT_BYTES) {
       metrics.incrCounter(GOSSIP_METRICS.messagesRefused, 1, { reason: 'too-large' });
@@ -113,7 +135,7 @@ export class UserEvents {
     }
     this.#expire();
     const fingerprint = fingerprintOf(lTime, name, payload);
-    if (!this.#seen.admit(lTime, { name, payload }, lamport.time)) {
+    if (!this.#seen.admit(lTime, { name, payload, sentMs }, lamport.time)) {
       this.#ledger.markUndeliverable(fingerprint);
       return false;
     }

@@ -78,6 +78,7 @@ const QUERY_L_TIME = fieldName('QueryLTime');
 const RESULT = fieldName('Result');
 const STATUS = fieldName('Status');
 const STATUS_L_TIMES = fieldName('StatusLTimes');
+const STEPPE_AGE = fieldName('SteppeAge');
 const STEPPE_EXPIRED_EVENTS = fieldName('SteppeExpiredEvents');
 const TAGS = fieldName('Tags');
 const VEC = fieldName('Vec');
@@ -156,11 +157,15 @@ function readFingerprints(reader: MsgpackReader): readonly EventFingerprint[] {
 }
 
 function writeEventSlot(slot: EventSlot): void {
-  writer.map(2).raw(EVENTS).array(slot.events.length);
+  writer
+    .map(slot.ageMs === undefined ? 2 : 3)
+    .raw(EVENTS)
+    .array(slot.events.length);
   for (const { name, payload } of slot.events) {
     writer.map(2).raw(NAME).text(name).raw(PAYLOAD).bytesOrNil(payload);
   }
   writer.raw(L_TIME).uint(slot.lTime);
+  if (slot.ageMs !== undefined) writer.raw(STEPPE_AGE).uint(slot.ageMs);
 }
 
 const leaveReader = new StructReader<Draft<LeaveIntent>>(() => ({ type: 'leave', lTime: 0, node: '', prune: false }), {
@@ -182,6 +187,7 @@ const eventReader = new StructReader<Draft<EventSlot['events'][number]>>(() => (
 const eventSlotReader = new StructReader<Draft<EventSlot>>(() => ({ lTime: 0, events: [] }), {
   LTime: (draft, reader) => (draft.lTime = reader.uint53()),
   Events: (draft, reader) => (draft.events = readList(reader, () => eventReader.read(reader))),
+  SteppeAge: (draft, reader) => (draft.ageMs = reader.uint53()),
 });
 
 const pushPullReader = new StructReader<Draft<SerfPushPull>>(

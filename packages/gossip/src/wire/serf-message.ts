@@ -18,6 +18,8 @@ export interface JoinIntent {
 export interface EventSlot {
   readonly lTime: LamportTime;
   readonly events: readonly { readonly name: string; readonly payload: Uint8Array }[];
+  /** Time since the first of them was sent. Only Steppe sends this field; others skip it. */
+  readonly ageMs?: number;
 }
 
 /** The serf part of a push/pull. */
