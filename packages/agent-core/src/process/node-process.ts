@@ -31,6 +31,7 @@ export function nodeHost(process: NodeJS.Process, readConfig: () => Promise<Agen
 export function nodeProcess(process: NodeJS.Process): AgentProcess {
   // The process continues if the reader of its output disconnects.
   process.on('SIGPIPE', () => undefined);
+  for (const output of [process.stdout, process.stderr]) output.on('error', () => undefined);
   const serviceManager = process.env['NOTIFY_SOCKET'] === undefined ? undefined : new ServiceManager();
   // systemd sets this for every unit, whatever its type.
   const isUnit = serviceManager !== undefined || process.env['INVOCATION_ID'] !== undefined;

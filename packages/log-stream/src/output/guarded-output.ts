@@ -1,3 +1,4 @@
+import { errorMonitor, EventEmitter } from 'node:events';
 import { WriteStream } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { isMainThread } from 'node:worker_threads';
@@ -5,6 +6,7 @@ import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
 import { BlockingWriter, flushAtExit, isExiting } from './exit-flush.js';
+import { SharedStream } from './shared-stream.js';
 import { sendWorkerBacklog, watchFileBacklog, watchStdioBacklog } from './stream-backlog.js';
 
 interface Output {
@@ -22,7 +24,7 @@ const MAX_HELD = 1_000;
 const GUARD = Symbol.for('@steppe/log-stream/OutputGuard');
 
 /**
- * Makes a stream safe to log to: its errors do not end the program, its backlog is bounded, and the backlog is written at
+ * Makes a stream safe to log to: a lost line does not end the program, its backlog is bounded, and the backlog is written at
  * the exit. Other outputs are returned as they are. `write` throws for a line that is known to be lost.
  */
 export function guardOutput(output: Output): Output {
@@ -43,28 +45,35 @@ export function directOutput(output: Output): Output | undefined {
 
 const isStream = (output: Output): output is Stream => 'on' in output && typeof output.on === 'function';
 
+const isWritable = (stream: Stream): boolean =>
+  stream instanceof EventEmitter &&
+  typeof stream._write === 'function' &&
+  typeof stream._destroy === 'function' &&
+  typeof stream.writableLength === 'number';
+
 class StreamGuard implements Output {
   readonly #stream: Stream;
+  /** `undefined` for an imitation of a stream, whose errors all count as the log's. */
+  readonly #shared: SharedStream | undefined;
   readonly #flush: (() => void) | undefined;
   #grace: NodeJS.Timeout | undefined;
   #held: string[] | undefined;
   #dropped = 0;
   #failure: Error | undefined;
+  #isReported: boolean;
 
   constructor(stream: Stream) {
     this.#stream = stream;
     const fd = standardDescriptorOf(stream);
-    let isReported = fd !== undefined;
-    stream.on('error', (error) => {
-      this.#failure = error;
-      if (!isReported && stream.listenerCount('error') === 1)
-        process.emitWarning(`the output of a log failed: ${String(error)}`, 'LogStreamWarning');
-      isReported = true;
-    });
+    const shared = (this.#shared = isWritable(stream) ? new SharedStream(stream) : undefined);
+    this.#isReported = fd !== undefined;
+    // Not a listener for `error`, which would hide the program's own failures, also from `pipe` and `console`.
+    if (shared !== undefined) stream.on(errorMonitor, (error: Error) => this.#monitor(error, shared));
+    else stream.on('error', (error) => this.#fail(error, stream.listenerCount('error') > 1));
     stream.on('drain', () => this.#release());
-    if (fd === undefined)
+    if (fd === undefined || shared === undefined)
       this.#flush = stream instanceof WriteStream ? watchFileBacklog(stream) : stream.flushSync?.bind(stream);
-    else if (isMainThread) this.#flush = watchStdioBacklog(stream, fd);
+    else if (isMainThread) this.#flush = watchStdioBacklog(stream, fd, shared);
     else this.#flush = () => sendWorkerBacklog(stream);
     if (this.#flush === undefined) return;
     const cancel = flushAtExit(() => {
@@ -78,13 +87,34 @@ class StreamGuard implements Output {
   write(line: string): unknown {
     const stream = this.#stream;
     if (this.#held !== undefined) return this.#hold(this.#held, line);
-    const result = stream.write(line);
+    const result = this.#send(line);
     if (isExiting()) this.#flush?.();
     if (stream.writableLength > MAX_BACKLOG) this.#grace ??= setTimeout(() => this.#endGrace(), GRACE_MS).unref();
     const failure = this.#failure;
     if (failure === undefined) return result;
     if (!stream.destroyed) this.#failure = undefined;
     throw failure;
+  }
+
+  #send(line: string): unknown {
+    return this.#shared === undefined ? this.#stream.write(line) : this.#shared.writeLine(line);
+  }
+
+  /** Runs just before the listeners for `error`. Without any, the error ends the program. */
+  #monitor(error: Error, shared: SharedStream): void {
+    const stream = this.#stream;
+    const isLeftToProgram = shared.takeLoss() || stream.listenerCount('error') > 0;
+    this.#fail(error, isLeftToProgram);
+    if (isLeftToProgram) return;
+    stream.once('error', () => undefined);
+    if (stream.destroyed) shared.failNextWrite(error);
+  }
+
+  #fail(error: Error, isLeftToProgram: boolean): void {
+    this.#failure = error;
+    if (!this.#isReported && !isLeftToProgram)
+      process.emitWarning(`the output of a log failed: ${String(error)}`, 'LogStreamWarning');
+    this.#isReported = true;
   }
 
   #endGrace(): void {
@@ -103,8 +133,8 @@ class StreamGuard implements Output {
     clearTimeout(this.#grace);
     [this.#grace, this.#held, this.#dropped] = [undefined, undefined, 0];
     try {
-      if (dropped > 0) this.#stream.write(lossReport(dropped, held[0]?.startsWith('{') === true));
-      for (const line of held) this.#stream.write(line);
+      if (dropped > 0) this.#send(lossReport(dropped, held[0]?.startsWith('{') === true));
+      for (const line of held) this.#send(line);
     } catch (error) {
       this.#failure = error as Error;
     }

@@ -1,11 +1,7 @@
 import { openSync, type WriteStream } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { BlockingWriter, pauseThread } from './exit-flush.js';
-
-interface Chunk {
-  readonly chunk: string | Uint8Array;
-  readonly encoding: BufferEncoding;
-}
+import type { Chunk, SharedStream } from './shared-stream.js';
 
 /** Node.js has no documented way to get at what a stream has not written. Without these members, nothing is flushed. */
 interface Internals {
@@ -21,31 +17,18 @@ interface Internals {
 const SETTLE_MS = 100;
 
 /**
- * Follows the writes of standard output or error.
- * @returns a function for the exit, which writes what the reader has not taken. It can be called again after more writes.
+ * @returns a function for the exit, which writes what the reader of standard output or error has not taken.
+ * It can be called again after more writes.
  */
-export function watchStdioBacklog(stream: Writable & Internals, fd: number): () => void {
-  // The stream forgets the chunks that it has passed to libuv, which only tells how many of their bytes are left.
-  let passed: readonly Chunk[] = [];
-  const write = stream._write.bind(stream);
-  const writev = stream._writev?.bind(stream);
-  if (writev !== undefined) {
-    stream._write = (chunk: Chunk['chunk'], encoding, done) => {
-      passed = [{ chunk, encoding }];
-      write(chunk, encoding, done);
-    };
-    stream._writev = (chunks, done) => {
-      passed = [...chunks];
-      writev(chunks, done);
-    };
-  }
+export function watchStdioBacklog(stream: Writable & Internals, fd: number, shared: SharedStream): () => void {
   const writer = new BlockingWriter(fd);
   const takeWaiting = createTaker(stream);
   return () => {
     if (stream.writableLength === 0) return;
+    // libuv only tells how many bytes of the passed chunks are left.
     const left = stream._handle?.writeQueueSize ?? 0;
-    const rest = joined(left > 0 ? passed : []).subarray(-left);
-    passed = [];
+    const rest = joined(left > 0 ? (shared.passed ?? []) : []).subarray(-left);
+    shared.passed = [];
     writer.write(Buffer.concat([rest, takeWaiting()]));
     // Node.js prints an uncaught exception after this, and would lose it to the pipe that is now full.
     if (fd === 2) stream._handle?.setBlocking?.(true);

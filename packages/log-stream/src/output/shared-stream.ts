@@ -1,0 +1,108 @@
+import type { Writable } from 'node:stream';
+
+export interface Chunk {
+  readonly chunk: string | Uint8Array;
+  readonly encoding: BufferEncoding;
+}
+
+type Done = (error?: Error | null) => void;
+
+/**
+ * Follows the writes of a stream that a log shares with its program, to tell whose data a failure has cost. It observes the
+ * methods that implement the stream, because programs and test runners inspect `write` and its arguments.
+ */
+export class SharedStream {
+  /** The chunks of the write that is under way, which the stream itself forgets. */
+  passed: readonly Chunk[] | undefined;
+  readonly #stream: Writable;
+  /** Positions in all that was written: the end of what has finished, and the last run of lines. */
+  #finished = 0;
+  #linesStart = 0;
+  #linesEnd = 0;
+  #hasLostData = false;
+
+  constructor(stream: Writable) {
+    this.#stream = stream;
+    const [write, writev, destroy] = [
+      stream._write.bind(stream),
+      stream._writev?.bind(stream),
+      stream._destroy.bind(stream),
+    ];
+    override(stream, '_write', (chunk: Chunk['chunk'], encoding: BufferEncoding, done: Done) =>
+      write(chunk, encoding, this.#follow([{ chunk, encoding }], done)),
+    );
+    if (writev !== undefined)
+      override(stream, '_writev', (chunks: Chunk[], done: Done) => writev(chunks, this.#follow([...chunks], done)));
+    override(stream, '_destroy', (error: Error | null, done: Done) => {
+      if (error !== null) this.#noteLoss();
+      // The standard streams go on, without what has waited.
+      this.#finished = Math.max(this.#finished, this.#linesEnd);
+      return destroy(error, done);
+    });
+  }
+
+  writeLine(line: string): unknown {
+    if (this.#end > this.#linesEnd) this.#linesStart = this.#end;
+    this.#linesEnd = Infinity;
+    try {
+      return this.#stream.write(line);
+    } finally {
+      this.#linesEnd = this.#end;
+    }
+  }
+
+  /** Whether the stream has lost data of the program since the last call. */
+  takeLoss(): boolean {
+    const hasLostData = this.#hasLostData;
+    this.#hasLostData = false;
+    return hasLostData;
+  }
+
+  /** A destroyed stream drops writes in silence, so the next one of the program gets the error that it has missed. */
+  failNextWrite(error: Error): void {
+    const stream = this.#stream;
+    let isDue = true;
+    for (const name of ['write', 'end'] as const) {
+      const method = stream[name].bind(stream) as (...args: readonly unknown[]) => unknown;
+      override(stream, name, (...args: readonly unknown[]) => {
+        const hasData = args[0] !== undefined && args[0] !== null && typeof args[0] !== 'function';
+        if (isDue && hasData && stream.destroyed && this.#linesEnd !== Infinity) {
+          isDue = false;
+          this.#hasLostData = true;
+          process.nextTick(() => stream.emit('error', error));
+        }
+        return method(...args);
+      });
+    }
+  }
+
+  get #end(): number {
+    return this.#finished + this.#stream.writableLength;
+  }
+
+  #follow(chunks: readonly Chunk[], done: Done): Done {
+    // The default `_write` calls `_writev`.
+    if (this.passed !== undefined) return done;
+    this.passed = chunks;
+    return (error) => {
+      if (error) {
+        this.#noteLoss();
+        // After a synchronous failure, the stream takes more data until the next tick.
+        process.nextTick(() => this.#noteLoss());
+      }
+      this.passed = undefined;
+      for (const { chunk } of chunks) this.#finished += this.#stream.writableObjectMode ? 1 : chunk.length;
+      done(error);
+    };
+  }
+
+  #noteLoss(): void {
+    if (this.#finished < this.#linesStart || this.#end > Math.max(this.#linesEnd, this.#finished))
+      this.#hasLostData = true;
+  }
+}
+
+function override(stream: Writable, name: string, value: unknown): void {
+  const enumerable = Object.getOwnPropertyDescriptor(stream, name)?.enumerable ?? false;
+  Reflect.defineProperty(stream, name, { value, enumerable, configurable: true, writable: true });
+}
