@@ -35,6 +35,8 @@ export interface LogStreamOptions {
   readonly json?: boolean;
   /** Whether errors are logged with their stacks and causes, or only as their messages. Default: true. */
   readonly errorStacks?: boolean;
+  /** Further keys or paths whose values are redacted at any depth, such as `pin` and `cards[*].number`. Default: none. */
+  readonly redact?: readonly string[];
   /** Size of the history in memory. Default: 4 MiB. */
   readonly historyBytes?: number;
   /** Records from this level are kept in the history even while nobody reads them. Default: `level`. */
@@ -70,15 +72,16 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
     sync: 'boolean',
     json: 'boolean',
     errorStacks: 'boolean',
+    redact: 'array',
     historyBytes: 'number',
     historyLevel: 'string',
     clock: 'object',
     metrics: 'object',
   });
   checkValues(options);
-  const { name = '', level = 'info', output = process.stderr, json = false, errorStacks = true } = options;
+  const { name = '', level = 'info', output = process.stderr, json = false, errorStacks = true, redact = [] } = options;
   const { historyBytes = HISTORY_BYTES, historyLevel, clock = new SystemClock(), metrics = noMetrics } = options;
-  const hub = new LogHubImpl({ level, json, errorStacks }, { clock, metrics });
+  const hub = new LogHubImpl({ level, json, errorStacks, redact }, { clock, metrics });
   const history = new MemoryRing(
     { maxBytes: historyBytes, maxAgeMs: 0, ...(historyLevel === undefined ? {} : { level: historyLevel }) },
     { clock },

@@ -5,6 +5,7 @@ import { devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/co
 import type { Extension, LoadedExtension } from '@steppe/extension';
 import { declaredStrictness } from '@steppe/extension/internal';
 import type { LogFields, Logger } from '@steppe/runtime';
+import { redactForInspection } from '@steppe/values/log-values/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { ContainerModule } from 'inversify';
@@ -160,7 +161,9 @@ function lineLogger(name: string, write: (line: string) => void, bound: LogField
   const at =
     (level: string) =>
     (message: string, fields?: LogFields): void => {
-      const pairs = Object.entries({ ...bound, ...fields }).map(([key, value]) => ` ${key}=${inspect(value)}`);
+      const pairs = Object.entries(redactForInspection({ ...bound, ...fields })).map(
+        ([key, value]) => ` ${key}=${inspect(value)}`,
+      );
       write(`[${level}] ${name}: ${message}${pairs.join('')}\n`);
     };
   return {

@@ -4,8 +4,10 @@ import { AgentConfig } from '@steppe/config/di';
 import { redactArguments } from '@steppe/config/internal';
 import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
 import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
+import { anySourceMap } from '@steppe/profiling/internal';
 import { parseLogLevel } from '@steppe/runtime';
 import { LiveHeap } from '@steppe/runtime/internal';
+import { AGENT_SECRET_KEYS } from '@steppe/values/log-values/internal';
 import { faultsCheck } from '../health/faults-check.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { NodeProgramWatch } from '../health/node-program-watch.js';
@@ -24,6 +26,9 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
     level: parseLogLevel(config.logLevel) ?? 'info',
     json: config.logJson,
     includeLocation: config.logIncludeLocation,
+    redact: AGENT_SECRET_KEYS,
+    // The programs are bundles, which run without `--enable-source-maps`.
+    findSourceMap: anySourceMap(),
   }));
   provide(
     bind(LogSourceOptions),

@@ -1,4 +1,5 @@
 import { SystemClock, type Clock, type Logger } from '@steppe/runtime';
+import { redactForInspection } from '@steppe/values/log-values/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
@@ -25,7 +26,9 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 const STDERR: LogTarget = {
   isEnabled: (level) => level === 'warn' || level === 'error',
   write: (names, level, message, fields) => {
-    const pairs = Object.entries(fields).map(([key, value]) => ` ${key}=${inspect(value, { breakLength: Infinity })}`);
+    const pairs = Object.entries(redactForInspection(fields)).map(
+      ([key, value]) => ` ${key}=${inspect(value, { breakLength: Infinity })}`,
+    );
     process.stderr.write(`[${level.toUpperCase()}] ${names.join('.')}: ${message}${pairs.join('')}\n`);
   },
 };

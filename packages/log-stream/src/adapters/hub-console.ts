@@ -1,6 +1,8 @@
 import type { Logger, RecordLevel } from '@steppe/runtime';
+import type { Redactor } from '@steppe/values/log-values/internal';
 import { formatWithOptions } from 'node:util';
 import { textValue } from '../format/text-value.js';
+import { HubLogger } from '../hub/hub-logger.js';
 
 /** The default depth of 2 would cut off nested fields and chains of causes. */
 const INSPECT_OPTIONS = { colors: false, depth: 8 } as const;
@@ -15,11 +17,12 @@ export type HubConsole = Readonly<
  * with the text a console would print, without colors. Unlike the original, `trace` prints no stack.
  */
 export function hubConsole(logger: Logger): HubConsole {
+  const redactor = HubLogger.redactorOf(logger);
   const at =
     (level: RecordLevel) =>
     (...values: readonly unknown[]): void => {
       // Formatting is the expensive part.
-      if (logger.isEnabled(level)) logger[level](consoleText(values), {});
+      if (logger.isEnabled(level)) logger[level](consoleText(values, redactor), {});
     };
   return {
     trace: at('trace'),
@@ -31,11 +34,14 @@ export function hubConsole(logger: Logger): HubConsole {
   };
 }
 
-/** What a console would print. Never throws, although a value's own inspection or conversion may. */
-export function consoleText(values: readonly unknown[]): string {
+/** What a console would print, without credentials. Never throws, although a value's own inspection or conversion may. */
+export function consoleText(values: readonly unknown[], redactor: Redactor): string {
+  const inspecting = redactor.forInspection();
+  // The hub redacts the whole text, and a format such as `://%s:%s@` must keep its places.
+  const shown = values.map((value) => (typeof value === 'string' ? value : inspecting.value(value)));
   try {
-    return formatWithOptions(INSPECT_OPTIONS, ...values);
+    return formatWithOptions(INSPECT_OPTIONS, ...shown);
   } catch {
-    return values.map((value) => textValue(value)).join(' ');
+    return shown.map((value) => textValue(value)).join(' ');
   }
 }

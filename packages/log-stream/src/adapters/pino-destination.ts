@@ -1,7 +1,8 @@
 import type { Logger, RecordLevel } from '@steppe/runtime';
+import type { Redactor } from '@steppe/values/log-values/internal';
 import { isObject } from '@steppe/values/internal';
 import { textValue } from '../format/text-value.js';
-import type { HubLogger } from '../hub/hub-logger.js';
+import { HubLogger } from '../hub/hub-logger.js';
 import { fullStack } from '../record/error-details.js';
 import type { LogField } from '../record/log-record.js';
 import { levelNamed } from './level-names.js';
@@ -31,6 +32,7 @@ const LEVELS: readonly (readonly [from: number, level: RecordLevel])[] = [
  * A line that is not a JSON object becomes an info record. Pino drops records below its own `level` first.
  */
 export function pinoDestination(logger: Logger): PinoDestination {
+  const redactor = HubLogger.redactorOf(logger);
   return {
     write: (line) => {
       const record = parsed(line);
@@ -44,11 +46,11 @@ export function pinoDestination(logger: Logger): PinoDestination {
       const own = FIRST_LEVEL.exec(line)?.[1] ?? record['level'];
       const level = levelOf(own) ?? levelNamed(record['severity']);
       const { [messageKey]: msg = '', ...others } = record;
-      const fields = extraFields(others);
+      const fields = extraFields(others, redactor);
       if ('level' in record && (level === undefined || textValue(own) !== textValue(record['level'])))
         fields['level'] = record['level'];
       const named = typeof name === 'string' && name !== '' ? logger.named(name) : logger;
-      const message = textValue(msg);
+      const message = textValue(redactor.value(msg));
       const time = timeOf(record['time']);
       if (time !== undefined && takesTime(named)) named.logAt(time, level ?? 'info', message, fields);
       else named[level ?? 'info'](message, fields);
@@ -75,22 +77,24 @@ function levelOf(level: unknown): RecordLevel | undefined {
 
 const hasStack = (value: unknown): boolean => isObject(value) && typeof value['stack'] === 'string';
 
-const extraFields = (record: Readonly<Record<string, unknown>>): Record<string, unknown> =>
+const extraFields = (record: Readonly<Record<string, unknown>>, redactor: Redactor): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(record)
       .filter(([key]) => !OWN_KEYS.has(key))
       .flatMap(([key, value]) =>
-        key === 'err' || hasStack(value) ? errorFields(key === 'err' ? 'error' : key, value) : [[key, value]],
+        key === 'err' || hasStack(value) ? errorFields(key === 'err' ? 'error' : key, value, redactor) : [[key, value]],
       ),
   );
 
 /** Pino serializes errors as objects. */
-function errorFields(name: string, error: unknown): readonly LogField[] {
+function errorFields(name: string, error: unknown, redactor: Redactor): readonly LogField[] {
   if (!isObject(error) || !('message' in error)) return [[name, error]];
   const { message, type: _type, stack: _stack, cause: _cause, ...properties } = error;
-  const stack = fullStack(error);
-  const details = { ...properties, ...(stack === message ? {} : { stack }) };
-  return [[name, message], ...Object.entries(details).map(([key, value]): LogField => [`${name}.${key}`, value])];
+  const stack = fullStack(error, redactor);
+  const details = Object.entries(properties).map(
+    ([key, value]): LogField => [`${name}.${key}`, redactor.detail(`${name}.${key}`, value)],
+  );
+  return [[name, message], ...details, ...(stack === message ? [] : [[`${name}.stack`, stack] as const])];
 }
 
 /** Pino writes Unix milliseconds, Unix seconds or ISO 8601. */

@@ -1,9 +1,9 @@
 import type { Logger } from '@steppe/runtime';
+import { isError, readMember, type Redactor } from '@steppe/values/log-values/internal';
 import { Writable } from 'node:stream';
-import { isError } from '../format/json-value.js';
 import { textValue } from '../format/text-value.js';
+import { HubLogger } from '../hub/hub-logger.js';
 import { fullStack, withErrorDetails } from '../record/error-details.js';
-import { readMember } from '../record/read-fields.js';
 import { consoleText } from './hub-console.js';
 import { levelNamed } from './level-names.js';
 
@@ -21,10 +21,12 @@ const SPLAT = Symbol.for('splat');
  */
 export class WinstonTransport extends Writable {
   readonly #logger: Logger;
+  readonly #redactor: Redactor;
 
   constructor(logger: Logger) {
     super({ objectMode: true });
     this.#logger = logger;
+    this.#redactor = HubLogger.redactorOf(logger);
     // Each winston logger that shares this transport adds listeners.
     this.setMaxListeners(0);
   }
@@ -56,10 +58,11 @@ export class WinstonTransport extends Writable {
     if (error !== undefined) {
       delete fields['stack'];
       if (fields['cause'] === (error as Error).cause) delete fields['cause'];
-      fields['error.stack'] = fullStack(error);
+      fields['error.stack'] = fullStack(error, this.#redactor);
     }
-    const text = typeof message === 'string' || isError(message) ? textValue(message) : consoleText([message]);
-    logger[level ?? 'info'](text, withErrorDetails(fields));
+    const text =
+      typeof message === 'string' || isError(message) ? textValue(message) : consoleText([message], this.#redactor);
+    logger[level ?? 'info'](text, withErrorDetails(fields, this.#redactor));
   }
 }
 

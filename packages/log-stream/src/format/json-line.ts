@@ -1,5 +1,5 @@
+import { readMember } from '@steppe/values/log-values/internal';
 import type { LineFormat, LogRecord } from '../record/log-record.js';
-import { readMember } from '../record/read-fields.js';
 import { quoteJson } from './json-string.js';
 import { encodeJsonValue } from './json-value.js';
 import { KeyLayouts } from './key-layouts.js';
@@ -39,10 +39,15 @@ export function jsonFormat(time: LocalTime): LineFormat {
   };
 }
 
-/** Prints the record's own keys. A busy logger has many records in each millisecond, which share the last two. */
+/** Prints the record's own keys. The records of a busy logger share their millisecond, and often their message. */
 function createHead(time: LocalTime): (record: LogRecord) => string {
   let [lastName, lastTime, tail] = ['', Number.NaN, ''];
+  let [lastMessage, quoted] = ['', '""'];
   return (record) => {
+    if (record.message !== lastMessage) {
+      lastMessage = record.message;
+      quoted = quoteJson(lastMessage);
+    }
     if (record.time !== lastTime || record.name !== lastName) {
       lastName = record.name;
       lastTime = record.time;
@@ -54,7 +59,7 @@ function createHead(time: LocalTime): (record: LogRecord) => string {
         '"',
       ].join('');
     }
-    return OPENINGS[record.level] + quoteJson(record.message) + tail;
+    return OPENINGS[record.level] + quoted + tail;
   };
 }
 

@@ -1,11 +1,10 @@
+import { isError, readMember, TOO_LARGE, UNREADABLE, ValueWalk } from '@steppe/values/log-values/internal';
 import { errorMessage } from '@steppe/values';
 import { types } from 'node:util';
 import { isLogDuration } from '../record/log-duration.js';
-import { readMember, UNREADABLE } from '../record/read-fields.js';
 import { quoteJson } from './json-string.js';
 import { KeyLayouts } from './key-layouts.js';
 import { RenderedValue } from './rendered-value.js';
-import { TOO_LARGE, ValueWalk } from './value-walk.js';
 
 let layouts: KeyLayouts | undefined;
 let isSharing = false;
@@ -46,17 +45,6 @@ export function encodeJsonValue(value: unknown, walk?: ValueWalk): string {
 export function nonFiniteText(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   return value > 0 ? '+Inf' : '-Inf';
-}
-
-/** Whether a value is printed as its message; includes errors from other realms. */
-export function isError(value: unknown): boolean {
-  try {
-    // The native check is slow, and only needed for other realms.
-    return value instanceof Error || (!(value instanceof Object) && types.isNativeError(value));
-  } catch {
-    // A proxy may refuse to name its prototype.
-    return false;
-  }
 }
 
 /** The result of `toJSON` if the value has one, otherwise the value itself. */

@@ -1,9 +1,8 @@
+import { isError, readMember, TOO_LARGE, UNREADABLE, ValueWalk } from '@steppe/values/log-values/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { isLogDuration } from '../record/log-duration.js';
-import { readMember, UNREADABLE } from '../record/read-fields.js';
 import { RenderedValue } from './rendered-value.js';
-import { encodeJsonValue, isError, isPlain, nonFiniteText, representative } from './json-value.js';
-import { TOO_LARGE, ValueWalk } from './value-walk.js';
+import { encodeJsonValue, isPlain, nonFiniteText, representative } from './json-value.js';
 
 /** Deeper lists are printed as JSON, because each level of quotes doubles the backslashes. */
 const MAX_LIST_DEPTH = 6;
@@ -108,6 +107,7 @@ function textArray(items: ArrayLike<unknown>, walk: ValueWalk): string {
 
 /** Uses the fewest digits, with an exponent for fractions below 1e-4 or from 1e6. Whole numbers are printed as integers. */
 function textNumber(value: number): string {
+  if (Number.isSafeInteger(value)) return `${value}`;
   if (Number.isInteger(value)) return `${BigInt(value)}`;
   if (!Number.isFinite(value)) return nonFiniteText(value);
   const size = Math.abs(value);
@@ -134,7 +134,7 @@ function escapeText(text: string): string {
 
 /** Escapes the characters that a terminal would interpret, except for line endings and tabs. */
 export const escapeControls = (text: string): string =>
-  text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char));
+  PLAIN.test(text) ? text : text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char));
 
 function escapeChar(char: string): string {
   const point = char.codePointAt(0) ?? 0;

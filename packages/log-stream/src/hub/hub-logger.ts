@@ -1,8 +1,8 @@
 import type { Faults, LogFields, Logger, RecordLevel } from '@steppe/runtime';
+import { Redactor } from '@steppe/values/log-values/internal';
 import { withErrorDetails } from '../record/error-details.js';
 import { rankOf } from '../record/log-level.js';
 import type { LogField } from '../record/log-record.js';
-import { readFields } from '../record/read-fields.js';
 import { sortBytewise } from '../format/json-string.js';
 import { textValue } from '../format/text-value.js';
 
@@ -36,11 +36,18 @@ export class HubLogger implements Logger, RecordSource {
   readonly name: string;
   readonly implied: readonly LogField[];
   readonly #hub: RecordIntake;
+  readonly #redactor: Redactor;
 
-  constructor(hub: RecordIntake, name: string, implied: readonly LogField[] = []) {
+  constructor(hub: RecordIntake, redactor: Redactor, name: string, implied: readonly LogField[] = []) {
     this.#hub = hub;
+    this.#redactor = redactor;
     this.name = name;
     this.implied = implied;
+  }
+
+  /** For adapters, which turn values into text before the hub sees them. Any other logger has no keys of its own. */
+  static redactorOf(logger: Logger): Redactor {
+    return #redactor in logger ? logger.#redactor : new Redactor();
   }
 
   get faults(): Faults | undefined {
@@ -82,6 +89,7 @@ export class HubLogger implements Logger, RecordSource {
   named(name: string): Logger {
     return new HubLogger(
       this.#hub,
+      this.#redactor,
       this.name === '' ? textValue(name) : `${this.name}.${textValue(name)}`,
       this.implied,
     );
@@ -89,10 +97,10 @@ export class HubLogger implements Logger, RecordSource {
 
   with(fields: LogFields): Logger {
     const merged = new Map(this.implied);
-    const given = readFields(fields);
-    const added = this.#hub.errorStacks === true ? withErrorDetails(given) : given;
+    const given = this.#redactor.fields(fields);
+    const added = this.#hub.errorStacks === true ? withErrorDetails(given, this.#redactor) : given;
     for (const key in added) merged.set(key, added[key]);
     const implied = sortBytewise([...merged.keys()]).map((key): LogField => [key, merged.get(key)]);
-    return new HubLogger(this.#hub, this.name, implied);
+    return new HubLogger(this.#hub, this.#redactor, this.name, implied);
   }
 }

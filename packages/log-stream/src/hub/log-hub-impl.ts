@@ -10,16 +10,16 @@ import {
   type RecordLevel,
 } from '@steppe/runtime';
 import { FaultsImpl } from '@steppe/runtime/internal';
+import { Redactor } from '@steppe/values/log-values/internal';
 import { jsonFormat } from '../format/json-line.js';
-import { isError, shareEncodings } from '../format/json-value.js';
+import { shareEncodings } from '../format/json-value.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
 import { LoggerLevels, type LoggerLevel } from '../level/logger-levels.js';
 import { LOG_METRICS } from '../metrics.js';
-import { CallSite } from '../record/call-site.js';
-import { isSearched, withErrorDetails } from '../record/error-details.js';
+import { CallSite, type FindSourceMap } from '../record/call-site.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
-import { readFields } from '../record/read-fields.js';
+import { RecordContent } from '../record/record-content.js';
 import { BufferedSubscription } from './buffered-subscription.js';
 import { FormattedRecord, type LineFormats } from './formatted-record.js';
 import type { LineStyle } from './published-record.js';
@@ -53,6 +53,9 @@ export class LogHubImpl implements LogHub, RecordIntake {
   readonly #clock: Clock;
   readonly #metrics: Metrics;
   readonly formats: LineFormats;
+  readonly #redactor: Redactor;
+  readonly #content: RecordContent;
+  readonly #findSourceMap: FindSourceMap | undefined;
   readonly #sinkStyle: LineStyle;
   readonly #sinks = new Set<LogSink>();
   readonly #recordSinks = new Set<RecordSink>();
@@ -77,6 +80,9 @@ export class LogHubImpl implements LogHub, RecordIntake {
     this.#sinkStyle = { json: options.json ?? false, location: options.includeLocation ?? false };
     this.#level = options.level;
     this.errorStacks = options.errorStacks ?? false;
+    this.#redactor = new Redactor(options.redact);
+    this.#content = new RecordContent(this.#redactor);
+    this.#findSourceMap = options.findSourceMap;
   }
 
   get level(): LogLevel {
@@ -113,7 +119,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 
   logger(name: string): Logger {
-    return new HubLogger(this, textValue(name));
+    return new HubLogger(this, this.#redactor, textValue(name));
   }
 
   addSink(sink: LogSink): () => void {
@@ -185,26 +191,24 @@ export class LogHubImpl implements LogHub, RecordIntake {
     this.#publishing = true;
     try {
       shareEncodings(true);
-      const given = typeof fields === 'string' ? { message: fields } : fields;
       const record = new FormattedRecord(
         this.#nextSequence,
         {
           level,
           time: time ?? this.#clock.now(),
           name: source.name,
-          // Callers in JavaScript may pass an error, or put the fields first as with pino.
-          message: typeof message === 'string' ? message : textValue(message),
-          implied: source.implied,
-          fields: this.errorStacks ? detailedFields(message, given) : namedFields(given),
-          callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH) : undefined,
+          message: this.#content.message(message),
+          implied: this.#content.implied(source.implied),
+          fields: this.errorStacks ? this.#content.detailedFields(message, fields) : this.#content.fields(fields),
+          callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH, this.#findSourceMap) : undefined,
         },
         this.formats,
       );
       this.#nextSequence += 1;
       if (rank >= sinkRank) this.#writeToSinks(rank, record);
-      for (const sink of this.#recordSinks) this.#writeGuarded(() => sink.write(record));
+      for (const sink of this.#recordSinks) this.#writeGuarded(writeRecord, sink, record);
       for (const subscriber of this.#subscribers)
-        if (rank >= subscriber.rank) this.#writeGuarded(() => subscriber.push(record));
+        if (rank >= subscriber.rank) this.#writeGuarded(pushRecord, subscriber, record);
     } finally {
       this.#publishing = false;
       shareEncodings(false);
@@ -214,13 +218,17 @@ export class LogHubImpl implements LogHub, RecordIntake {
   #writeToSinks(rank: number, record: FormattedRecord): void {
     for (const sink of this.#sinks) {
       if (sink.level !== undefined && rank < rankOf(sink.level)) continue;
-      this.#writeGuarded(() => sink.write(record.line(this.#sinkStyle), record.record.level));
+      this.#writeGuarded(this.#writeLine, sink, record);
     }
   }
 
-  #writeGuarded(write: () => unknown): void {
+  readonly #writeLine = (sink: LogSink, record: FormattedRecord): unknown =>
+    sink.write(record.line(this.#sinkStyle), record.record.level);
+
+  /** Takes the arguments of `write`, which spares a closure for each record and output. */
+  #writeGuarded<To>(write: (to: To, record: FormattedRecord) => unknown, to: To, record: FormattedRecord): void {
     try {
-      pendingOf(write())?.catch(() => this.#countFailure());
+      pendingOf(write(to, record))?.catch(() => this.#countFailure());
     } catch {
       this.#countFailure();
     }
@@ -265,13 +273,5 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 }
 
-/** Also finds the errors that callers in JavaScript pass as the message, in it, or in place of the fields. */
-function detailedFields(message: unknown, fields: LogFields): LogFields {
-  const named = namedFields(fields);
-  if (typeof message !== 'object' || message === null) return withErrorDetails(named);
-  const first = isError(message) ? { error: message } : isSearched(message) ? readFields(message as LogFields) : {};
-  const detailed = withErrorDetails(first);
-  return withErrorDetails(detailed === first ? named : { ...detailed, ...named });
-}
-
-const namedFields = (fields: LogFields): LogFields => (isError(fields) ? { error: fields } : readFields(fields));
+const writeRecord = (sink: RecordSink, record: FormattedRecord): unknown => sink.write(record);
+const pushRecord = (subscriber: Subscriber, record: FormattedRecord): void => subscriber.push(record);

@@ -18,6 +18,13 @@ export interface LogHubOptions {
   readonly includeLocation?: boolean;
   /** Adds `<key>.stack` and simple properties such as `<key>.code` for each error in a record; default false, as in hclog. */
   readonly errorStacks?: boolean;
+  /**
+   * Further keys whose values are replaced with `<redacted>`, at any depth and in any letter case. An entry can be a path, as in
+   * pino: `user.pin`, `cards[*].number`.
+   */
+  readonly redact?: readonly string[];
+  /** Finds the source map of a script, for the caller's position; default those that `--enable-source-maps` has loaded. */
+  readonly findSourceMap?: (url: string) => { findEntry(line: number, column: number): object } | undefined;
   /** Returns the minutes east of UTC at a given time (Unix milliseconds); default the time zone of the process. */
   readonly zoneOffsetMinutes?: (unixMs: number) => number;
 }

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Logger } from '@steppe/runtime';
 import { createLogStream, type LogStreamOptions } from '../create-log-stream.js';
+import { Redactor } from '@steppe/values/log-values/internal';
 import { fullStack, withErrorDetails } from './error-details.js';
 
 function lineOf(log: (logger: Logger) => void, options: LogStreamOptions = {}): string {
@@ -15,7 +16,7 @@ const failure = (): Error =>
     request: { token: 'hidden' },
   });
 const headings = (error: unknown): string[] =>
-  fullStack(error)
+  fullStack(error, new Redactor())
     .split('\n')
     .filter((line) => !/^ +at /.test(line));
 
@@ -64,5 +65,5 @@ test('fields without a visible error are not copied', () => {
   circular['self'] = circular;
   const failing = Object.defineProperty({}, 'value', { enumerable: true, get: () => JSON.parse('') });
   const fields = { circular, hidden: { error: failure(), toJSON: () => 'redacted' }, failing };
-  expect(withErrorDetails(fields)).toBe(fields);
+  expect(withErrorDetails(fields, new Redactor())).toBe(fields);
 });

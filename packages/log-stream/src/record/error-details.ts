@@ -1,8 +1,7 @@
 import type { LogFields } from '@steppe/runtime';
+import { isError, readMember, type Redactor } from '@steppe/values/log-values/internal';
 import { isObject } from '@steppe/values/internal';
-import { isError } from '../format/json-value.js';
 import { textValue } from '../format/text-value.js';
-import { readMember } from './read-fields.js';
 
 /** Limits the causes and aggregated errors of one stack. */
 const MAX_ERRORS = 32;
@@ -15,11 +14,11 @@ const IN_STACK = new Set(['name', 'message', 'stack', 'cause']);
  * properties. Objects are left out, because HTTP clients attach whole requests with their credentials. Never throws.
  * @returns the same object if it has no error
  */
-export function withErrorDetails(fields: LogFields): LogFields {
+export function withErrorDetails(fields: LogFields, redactor: Redactor): LogFields {
   try {
     for (const key in fields) {
       if (typeof fields[key] !== 'object') continue;
-      const details = findDetails(fields);
+      const details = findDetails(fields, redactor);
       // The caller's own fields win, and come first.
       return details === undefined ? fields : { ...fields, ...details, ...fields };
     }
@@ -33,12 +32,13 @@ export function withErrorDetails(fields: LogFields): LogFields {
  * The stack of an error, followed by those of the errors that it aggregates and of its causes, in the form of pino's default
  * serializer. Also takes errors that were serialized as objects. Never throws.
  */
-export function fullStack(error: unknown): string {
+export function fullStack(error: unknown, redactor: Redactor): string {
   const seen = new Set<unknown>();
   const lines: string[] = [];
   const add = (value: unknown, label: string, indent: string): void => {
     if (lines.length > MAX_ERRORS) return;
-    const text = lines.length === MAX_ERRORS ? '[more errors]' : seen.has(value) ? '[circular]' : ownStack(value);
+    const text =
+      lines.length === MAX_ERRORS ? '[more errors]' : seen.has(value) ? '[circular]' : ownStack(value, redactor);
     lines.push(`${indent}${label}${text.replaceAll('\n', `\n${indent}`)}`);
     if (!isObject(value) || seen.has(value)) return;
     seen.add(value);
@@ -54,18 +54,21 @@ export function fullStack(error: unknown): string {
   return lines.join('\n');
 }
 
-const ownStack = (error: unknown): string =>
-  textValue(isObject(error) ? error['stack'] || error['message'] || error : error);
+/** A cause can be any value, such as the response of an HTTP client. */
+function ownStack(error: unknown, redactor: Redactor): string {
+  const own = isObject(error) ? error['stack'] || error['message'] || error : error;
+  return textValue(typeof own === 'string' ? redactor.text(own) : redactor.detail('cause', own));
+}
 
 /** Searches breadth first, so that the limit spares the errors near the top. */
-function findDetails(fields: LogFields): Record<string, unknown> | undefined {
+function findDetails(fields: LogFields, redactor: Redactor): Record<string, unknown> | undefined {
   let details: Record<string, unknown> | undefined;
   const pending: (readonly [prefix: string, parent: LogFields])[] = [['', fields]];
   for (const [prefix, parent] of pending) {
     for (const key of keysOf(parent)) {
       const value = readMember(parent, key);
       if (typeof value !== 'object' || value === null) continue;
-      if (isError(value)) addDetails((details ??= {}), prefix + key, value);
+      if (isError(value)) addDetails((details ??= {}), prefix + key, value, redactor);
       else if (pending.length < MAX_SEARCHED && isSearched(value) && !pending.some(([, known]) => known === value))
         pending.push([`${prefix}${key}.`, value as LogFields]);
     }
@@ -91,11 +94,11 @@ function keysOf(value: object): readonly string[] {
   }
 }
 
-function addDetails(details: Record<string, unknown>, key: string, error: object): void {
+function addDetails(details: Record<string, unknown>, key: string, error: object, redactor: Redactor): void {
   for (const name of keysOf(error)) {
     const value = readMember(error, name);
     if (!IN_STACK.has(name) && ['string', 'number', 'boolean', 'bigint'].includes(typeof value))
-      details[`${key}.${name}`] = value;
+      details[`${key}.${name}`] = redactor.detail(`${key}.${name}`, value);
   }
-  details[`${key}.stack`] = fullStack(error);
+  details[`${key}.stack`] = redactor.field(`${key}.stack`, fullStack(error, redactor));
 }

@@ -8,4 +8,5 @@ export { describeFormat } from '../format/profile-format.js';
 export { heapSamples } from '../heap/heap-samples.js';
 export type { SampledHeapNode } from '../heap/heap-samples.js';
 export { SourceMap } from '../stack/source-map.js';
+export { anySourceMap } from '../stack/source-positions.js';
 export { StackTotals } from '../stack/stack-totals.js';

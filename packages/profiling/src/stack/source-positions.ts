@@ -84,7 +84,8 @@ export class SourcePositions {
   }
 }
 
-function anySourceMap(): (url: string) => SourceMapLookup | undefined {
+/** Finds the maps that Node.js has loaded, and reads the others from their files. */
+export function anySourceMap(): (url: string) => SourceMapLookup | undefined {
   const files = new SourceMapFiles();
   return (url) => findSourceMap(url) ?? files.find(url);
 }

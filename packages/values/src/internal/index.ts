@@ -4,6 +4,7 @@
  */
 export type { Member, MemberStatus, ProtocolRange } from '../member/member.js';
 export { REDACTED } from '../secret/secret.js';
+export { isSecretName } from '../secret/secret-name.js';
 export { wildcardMatcher } from '../text/wildcard.js';
 export { escapeHtml } from '../text/escape-html.js';
 export { patternSize } from '../pattern/pattern-size.js';

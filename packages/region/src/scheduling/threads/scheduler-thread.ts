@@ -1,6 +1,7 @@
 import { inspect, types } from 'node:util';
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, LogFields, Logger, Random, RecordLevel } from '@steppe/runtime';
+import { redactForInspection } from '@steppe/values/log-values/internal';
 import {
   BUILT_IN_SCHEDULERS,
   builtInScheduler,
@@ -185,7 +186,9 @@ function threadLogger(send: (record: ThreadRecord) => void, name = '', shared: L
   const at =
     (level: RecordLevel) =>
     (message: string, fields?: LogFields): void => {
-      const entries = Object.entries({ ...shared, ...fields }).map(([key, value]) => [key, cloneable(value)] as const);
+      const entries = Object.entries(redactForInspection({ ...shared, ...fields })).map(
+        ([key, value]) => [key, cloneable(value)] as const,
+      );
       send({ level, name, message, fields: Object.fromEntries(entries) });
     };
   return {

@@ -1,4 +1,6 @@
-import type { LogFields } from '@steppe/runtime';
+import { types } from 'node:util';
+
+export type Fields = Readonly<Record<string, unknown>>;
 
 /** Stands for a value whose getter, proxy or `toJSON` throws. */
 export const UNREADABLE = '[unreadable]';
@@ -6,16 +8,16 @@ export const UNREADABLE = '[unreadable]';
 /** Reads a property of a caller's object. Never throws. */
 export function readMember(parent: object, key: string | number): unknown {
   try {
-    return (parent as LogFields)[key];
+    return (parent as Fields)[key];
   } catch {
     return UNREADABLE;
   }
 }
 
 /** Copies the fields of a caller, so that each getter runs once and no output meets one. Never throws. */
-export function readFields(fields: LogFields): LogFields {
+export function readFields(fields: Fields, isLiteral: boolean): Record<string, unknown> {
   try {
-    if (Object.getPrototypeOf(fields) === Object.prototype) return { ...fields };
+    if (isLiteral) return { ...fields };
   } catch {
     // Reading them one by one finds the culprit.
   }
@@ -26,4 +28,15 @@ export function readFields(fields: LogFields): LogFields {
     entries.push(['fields', UNREADABLE]);
   }
   return Object.fromEntries(entries);
+}
+
+/** Whether a value is printed as its message; includes errors from other realms. */
+export function isError(value: unknown): boolean {
+  try {
+    // The native check is slow, and only needed for other realms.
+    return value instanceof Error || (!(value instanceof Object) && types.isNativeError(value));
+  } catch {
+    // A proxy may refuse to name its prototype.
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 /** Stands for a value that would take seconds to print, or exhaust the memory. */
 export const TOO_LARGE = '[too large]';
+export const TOO_DEEP = '[too deep]';
 
 /** Parsers such as that of jq refuse a whole line beyond 128 levels of objects. */
 const MAX_DEPTH = 100;
@@ -31,7 +32,7 @@ export class ValueWalk {
   /** @returns what to print in place of the object; otherwise the caller must {@link leave} it */
   enter(value: object): string | undefined {
     if (this.isTooLarge) return TOO_LARGE;
-    if (this.#path.length >= MAX_DEPTH) return '[too deep]';
+    if (this.#path.length >= MAX_DEPTH) return TOO_DEEP;
     if (this.#path.includes(value) || this.#cyclic?.has(value) === true) {
       for (const each of this.#path) (this.#cyclic ??= new Set()).add(each);
       return '[circular]';

@@ -1,0 +1,28 @@
+import type { Fields } from './read-fields.js';
+import { Redactor } from './redactor.js';
+
+/** The keys under which the API, its clients and the environment of a task have secrets as plain strings. */
+export const AGENT_SECRET_KEYS: readonly string[] = [
+  'SecretID',
+  'OneTimeSecretID',
+  'AuthToken',
+  'BootstrapSecret',
+  'LoginToken',
+  'IntroductionToken',
+  'SignedIdentities',
+  'OIDCClientSecret',
+  'PemKey',
+  'ConsulToken',
+  'VaultToken',
+  'NOMAD_TOKEN',
+  'STEPPE_CONNECTION',
+  'CONSUL_HTTP_TOKEN',
+  'CONSUL_TOKEN',
+  'VAULT_TOKEN',
+];
+
+let redactor: Redactor | undefined;
+
+/** For the loggers of an agent that print with `util.inspect`, because they have no hub. */
+export const redactForInspection = (fields: Fields): Fields =>
+  (redactor ??= new Redactor(AGENT_SECRET_KEYS)).forInspection().fields(fields);

@@ -1,0 +1,194 @@
+import { errorMessage } from '../errors/steppe-error.js';
+import { REDACTED } from '../secret/secret.js';
+import { types } from 'node:util';
+import type { KeyRules } from './key-rules.js';
+import { isError, readMember, UNREADABLE } from './read-fields.js';
+import { isCredentialHeader, PLACE, type Place } from './secret-keys.js';
+import { redactText } from './secret-text.js';
+import { isSummarized, summarize } from './summary.js';
+import { TOO_DEEP, TOO_LARGE, ValueWalk } from './value-walk.js';
+
+type Key = string | number;
+
+/** Only `util.inspect` shows the entries of these classes. */
+const LISTS_OF_PAIRS = new Set(['[object Headers]', '[object URLSearchParams]', '[object FormData]']);
+
+/** One pass over the value of one field. It copies only the objects that lead to something hidden. */
+export class FieldRedaction {
+  /** Whether the value has a function, a cycle, or something to summarize. */
+  isLive = false;
+  hasError = false;
+  readonly #rules: KeyRules;
+  readonly #isInspected: boolean;
+  readonly #walk = new ValueWalk();
+  readonly #path: Key[] = [];
+  #hasHidden = false;
+
+  constructor(rules: KeyRules, isInspected: boolean) {
+    this.#rules = rules;
+    this.#isInspected = isInspected;
+  }
+
+  /** @returns the value itself if nothing in it is hidden */
+  run(key: string | undefined, value: unknown, place: Place): unknown {
+    const shown = key === undefined ? this.#value(value, place) : this.#member(key, value, place);
+    if (typeof value === 'object' && this.#walk.isTooLarge) return TOO_LARGE;
+    return this.#hasHidden ? shown : value;
+  }
+
+  #member(key: string, value: unknown, outer: Place): unknown {
+    const rule = this.#rules.of(key);
+    if (rule.mayEndPath && value !== undefined && this.#rules.paths.matches(this.#path, key))
+      return this.#hide(REDACTED);
+    let place = rule.holdsHeaders && outer === PLACE.plain ? PLACE.instance : outer;
+    // An object in plain data is not a header, whatever its key.
+    if (rule.secretFrom <= outer && (outer > PLACE.plain || typeof value === 'string' || isList(value))) {
+      if (typeof value === 'number' && /pass(?:word)?$/i.test(key)) return this.#hide(REDACTED);
+      place = PLACE.secret;
+    }
+    return this.#below(key, value, place);
+  }
+
+  #below(key: Key, value: unknown, place: Place): unknown {
+    if (typeof value !== 'object') return this.#value(value, place);
+    this.#path.push(key);
+    const shown = this.#value(value, place);
+    this.#path.pop();
+    return shown;
+  }
+
+  #value(value: unknown, place: Place): unknown {
+    if (typeof value === 'string') {
+      if (this.#walk.depth > 0 && !this.#walk.count(0, value.length)) return TOO_LARGE;
+      const shown = redactText(value, place);
+      return shown === value ? value : this.#hide(shown);
+    }
+    if (typeof value === 'function' || typeof value === 'symbol') this.isLive = true;
+    if (typeof value !== 'object' || value === null) return value;
+    const refusal = this.#walk.enter(value);
+    if (refusal !== undefined) {
+      this.isLive = true;
+      // A copy must not lead back to the original, and nobody has looked at what lies too deep.
+      return refusal === TOO_DEEP ? this.#hide(refusal) : refusal;
+    }
+    try {
+      return this.#object(value, place);
+    } catch {
+      this.isLive = true;
+      return UNREADABLE;
+    } finally {
+      this.#walk.leave();
+    }
+  }
+
+  #object(value: object, outer: Place): unknown {
+    const isLiteral = isObjectLiteral(value);
+    if (isLiteral && !('toJSON' in value)) return this.#members(value, outer);
+    if (isError(value)) return this.#error(value as Error, outer);
+    if (ArrayBuffer.isView(value)) return outer === PLACE.secret ? this.#hide(REDACTED) : value;
+    if (types.isDate(value)) return value;
+    const isCollection = Array.isArray(value) || types.isMap(value) || types.isSet(value);
+    if (!isLiteral && !isCollection && isSummarized(value)) return this.#summary(value);
+    const place = isLiteral || isCollection || outer > PLACE.plain ? outer : PLACE.instance;
+    if ('toJSON' in value && typeof value.toJSON === 'function') {
+      const json: unknown = value.toJSON();
+      const shown = json === value ? json : this.#value(json, place);
+      if (shown !== json) return shown;
+      if (json !== value && !this.#isInspected && !Array.isArray(value)) return value;
+    }
+    if (Array.isArray(value)) return this.#items(value, place);
+    if (types.isSet(value)) return this.#converted(value, [...value], place, (items) => new Set(items));
+    if (types.isMap(value) || (this.#isInspected && LISTS_OF_PAIRS.has(Object.prototype.toString.call(value)))) {
+      const pairs = Array.from(value as Map<unknown, unknown>, ([key, member]) => [String(key), member] as const);
+      return this.#converted(value, Object.fromEntries(pairs), place, (members) => new Map(Object.entries(members)));
+    }
+    return this.#members(value, place);
+  }
+
+  #converted<Form extends object>(value: object, form: Form, place: Place, restore: (form: Form) => object): object {
+    const shown = Array.isArray(form) ? this.#items(form, place) : this.#members(form, place);
+    return shown === form ? value : restore(shown as Form);
+  }
+
+  #members(value: object, place: Place): object {
+    const keys = Object.keys(value);
+    if (!this.#walk.count(keys.length)) return value;
+    let copy: Record<string, unknown> | undefined;
+    for (const key of keys) {
+      const member = readMember(value, key);
+      if (member === UNREADABLE) this.isLive = true;
+      const rule = this.#rules.of(key);
+      if (rule.isSummarized?.(value) === true) return this.#summary(value);
+      const isHeader = key === 'value' && namesCredential(readMember(value, 'name') ?? readMember(value, 'key'));
+      const shown =
+        rule.isOrdinary && place === PLACE.plain
+          ? this.#below(key, member, place)
+          : this.#member(key, member, isHeader ? PLACE.secret : place);
+      if (Object.is(shown, member)) continue;
+      copy ??= Object.fromEntries(keys.map((each) => [each, readMember(value, each)]));
+      copy[key] = shown;
+    }
+    return copy ?? value;
+  }
+
+  #items(items: readonly unknown[], place: Place): readonly unknown[] {
+    const { length } = items;
+    if (!this.#walk.count(length)) return items;
+    const { paths } = this.#rules;
+    let copy: unknown[] | undefined;
+    for (let n = 0; n < length; n += 1) {
+      const item = readMember(items, n);
+      const isHidden =
+        (n % 2 === 1 && typeof item === 'string' && isHeaderValue(readMember(items, n - 1), item, place)) ||
+        (paths.hasOpenEnd && paths.matches(this.#path, n));
+      const shown = isHidden ? this.#hide(REDACTED) : this.#below(n, item, place);
+      if (!Object.is(shown, item)) (copy ??= Array.from({ length }, (_, at) => readMember(items, at)))[n] = shown;
+    }
+    return copy ?? items;
+  }
+
+  /** Lines show only the message of an error. */
+  #error(error: Error, outer: Place): unknown {
+    this.hasError = true;
+    const text = errorMessage(error);
+    const message = this.#value(text, PLACE.plain) as string;
+    const isSame = message === text;
+    if (isSame && !this.#isInspected) return error;
+    const names = [...Object.keys(error), ...['cause', 'errors'].filter((name) => Object.hasOwn(error, name))];
+    const members = Object.fromEntries(names.map((name) => [name, readMember(error, name)]));
+    const shown = this.#members(members, outer === PLACE.plain ? PLACE.instance : outer);
+    if (isSame && shown === members) return error;
+    return Object.assign(new Error(message), shown, { stack: this.#value(error.stack, PLACE.plain) });
+  }
+
+  #summary(value: object): object {
+    this.isLive = true;
+    return this.#hide(this.#members(summarize(value), PLACE.live));
+  }
+
+  #hide<Shown>(shown: Shown): Shown {
+    this.#hasHidden = true;
+    return shown;
+  }
+}
+
+/** Includes objects without a prototype, and those of other realms. `process.env` has a prototype of its own. */
+export function isObjectLiteral(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+function isList(value: unknown): boolean {
+  try {
+    return Array.isArray(value);
+  } catch {
+    // A revoked proxy refuses to say what it is.
+    return false;
+  }
+}
+
+const namesCredential = (name: unknown): boolean => typeof name === 'string' && isCredentialHeader(name);
+
+/** Lists of headers alternate between names and values. Plain data also has lists of words, such as the allowed headers. */
+const isHeaderValue = (name: unknown, item: string, place: Place): boolean =>
+  namesCredential(name) && (place > PLACE.plain || !/^[a-z-]*$/i.test(item));

@@ -1,0 +1,8 @@
+/**
+ * Reads the values that programs log, which may be anything, and takes their credentials out. Not a public API.
+ * @packageDocumentation
+ */
+export { AGENT_SECRET_KEYS, redactForInspection } from './agent-secrets.js';
+export { isError, readMember, UNREADABLE } from './read-fields.js';
+export { Redactor } from './redactor.js';
+export { TOO_LARGE, ValueWalk } from './value-walk.js';

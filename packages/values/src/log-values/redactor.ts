@@ -1,0 +1,138 @@
+import { FieldRedaction, isObjectLiteral } from './field-redaction.js';
+import { KeyRules } from './key-rules.js';
+import { readFields, type Fields } from './read-fields.js';
+import { isCredentialHeader, PLACE, type Place } from './secret-keys.js';
+import { redactText } from './secret-text.js';
+import { isSummarized, summarize } from './summary.js';
+
+/** The budget of the quick check: 1,000 members, or fewer levels than a log prints. */
+const MAX_ORDINARY = 1_000;
+const NESTING_COST = 12;
+
+/**
+ * Takes the credentials out of what is logged, before any output sees it. It changes no object, and returns a value without
+ * credentials as it is. Never throws.
+ */
+export class Redactor {
+  #rules: KeyRules;
+  #isInspected = false;
+  #errors = 0;
+  #liveValues = 0;
+
+  /** @param paths - further keys to hide. @throws a `TypeError` unless it is a list of keys and paths */
+  constructor(paths: readonly string[] = []) {
+    this.#rules = new KeyRules(paths);
+  }
+
+  /** Grows with each value that has an error in it, so that no other needs to be searched for errors. */
+  get errors(): number {
+    return this.#errors;
+  }
+
+  /** A redactor for `util.inspect`, which also shows the members of errors and of objects with `toJSON`. */
+  forInspection(): Redactor {
+    const redactor = new Redactor();
+    redactor.#rules = this.#rules;
+    redactor.#isInspected = true;
+    return redactor;
+  }
+
+  /** @returns a copy of the fields, for which each getter has run once */
+  fields(given: Fields): Fields {
+    const kind = kindOf(given);
+    if (kind === 'summarized') return this.#each(summarize(given), PLACE.live);
+    const fields = readFields(given, kind === 'literal');
+    if (kind === 'literal' && this.#isOrdinary(fields)) return fields;
+    const keys = Object.keys(fields);
+    if (keys.some((key) => this.#rules.of(key).isSummarized?.(fields)))
+      return this.#each(summarize(fields), PLACE.live);
+    if (keys.some((key) => typeof fields[key] === 'function')) return this.#each(fields, PLACE.live);
+    return this.#each(fields, kind === 'instance' ? PLACE.instance : PLACE.plain);
+  }
+
+  field(key: string, value: unknown): unknown {
+    return this.#run(key, value, PLACE.plain);
+  }
+
+  /** For what a log finds in an error by itself, which its caller has not chosen. */
+  detail(key: string, value: unknown): unknown {
+    return this.#run(key, value, PLACE.instance);
+  }
+
+  /** For a value without a key. */
+  value(value: unknown): unknown {
+    return this.#run(undefined, value, PLACE.plain);
+  }
+
+  text(text: string): string {
+    return redactText(text, PLACE.plain);
+  }
+
+  #isOrdinary(fields: Fields): boolean {
+    try {
+      return skipOrdinary(fields, this.#rules, MAX_ORDINARY) >= 0;
+    } catch {
+      return false;
+    }
+  }
+
+  #each(copy: Record<string, unknown>, place: Place): Fields {
+    const liveValues = this.#liveValues;
+    for (const key in copy) copy[key] = this.#run(key, copy[key], place);
+    if (this.#liveValues === liveValues) return copy;
+    // The fields may be the options of a client, with a callback further down.
+    for (const key in copy) if (typeof copy[key] === 'string') copy[key] = this.detail(key, copy[key]);
+    return copy;
+  }
+
+  #run(key: string | undefined, value: unknown, place: Place): unknown {
+    const redaction = new FieldRedaction(this.#rules, this.#isInspected);
+    const shown = redaction.run(key, value, place);
+    if (redaction.hasError) this.#errors += 1;
+    if (!redaction.isLive || place >= PLACE.live) return shown;
+    this.#liveValues += 1;
+    // A function may come after the password beside it.
+    return this.#run(key, value, PLACE.live);
+  }
+}
+
+/**
+ * Recognizes small plain data with nothing to hide, which is nearly all that is logged, without allocating.
+ * @returns what is left of the budget, which also ends cycles; a negative number for any other data
+ */
+function skipOrdinary(value: object, rules: KeyRules, budget: number): number {
+  let left = budget - NESTING_COST;
+  if (Array.isArray(value)) {
+    if (rules.paths.hasOpenEnd) return -1;
+    for (let n = 0; n < value.length && left >= 0; n += 1) {
+      const item: unknown = value[n];
+      left = typeof item === 'string' && n % 2 === 0 && isCredentialHeader(item) ? -1 : skipMember(item, rules, left);
+    }
+  } else {
+    for (const key in value) {
+      if (left < 0 || !rules.of(key).isOrdinary) return -1;
+      left = skipMember((value as Fields)[key], rules, left);
+    }
+  }
+  return left;
+}
+
+function skipMember(value: unknown, rules: KeyRules, budget: number): number {
+  if (typeof value === 'string') return value.includes('://') ? -1 : budget - 1;
+  if (typeof value === 'function' || typeof value === 'symbol') return -1;
+  if (typeof value !== 'object' || value === null) return budget - 1;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  const isPlain = prototype === Object.prototype || prototype === Array.prototype;
+  return isPlain && !('toJSON' in value) ? skipOrdinary(value, rules, budget) : -1;
+}
+
+/** Callers in JavaScript may pass anything in place of the fields, such as a request. */
+function kindOf(fields: unknown): 'literal' | 'foreign' | 'instance' | 'summarized' {
+  try {
+    if (Object.getPrototypeOf(fields) === Object.prototype) return 'literal';
+    if (typeof fields !== 'object' || isObjectLiteral(fields as object)) return 'foreign';
+    return isSummarized(fields as object) ? 'summarized' : 'instance';
+  } catch {
+    return 'foreign';
+  }
+}

@@ -1,0 +1,72 @@
+import { readMember, type Fields } from './read-fields.js';
+
+/**
+ * The keys that give away the messages of Node.js, the responses and settings of axios, and the responses of undici, each with a
+ * test that confirms it. Keys also identify plain objects, such as a spread copy and what pino has serialized.
+ */
+export const TELLING_KEYS: ReadonlyMap<string, (value: object) => boolean> = new Map([
+  ['rawHeaders', (value: object) => memberOf(value, 'socket') !== undefined],
+  ['_header', (value: object) => memberOf(value, 'outputData') !== undefined],
+  ['config', (value: object) => memberOf(value, 'statusText') !== undefined && isSettings(partOf(value, 'config'))],
+  ['transformRequest', (value: object) => memberOf(value, 'headers') !== undefined],
+  ['trailers', (value: object) => isStream(partOf(value, 'body'))],
+]);
+
+/** Where the wrappers of Fastify, hapi, Koa and HTTP clients keep a message. */
+const PARTS = ['raw', 'config', 'req', 'request', 'options'];
+
+/** Whether a class instance is a request, a response, a socket or another stream, whose members hold what it carries. */
+export function isSummarized(value: object): boolean {
+  if (isMessage(value) || isStream(value) || isSocket(value)) return true;
+  const raw = partOf(value, 'raw');
+  return [raw, partOf(raw, 'req')].some(isMessage) || ['req', 'res'].every((key) => isMessage(partOf(value, key)));
+}
+
+/** Says what such an object is, without its headers, query and body. */
+export function summarize(value: object): Fields {
+  const parts = [value, ...PARTS.map((key) => partOf(value, key))];
+  const find = (type: string, ...keys: readonly string[]): unknown =>
+    parts.flatMap((part) => keys.map((key) => memberOf(part, key))).find((each) => typeof each === type && each !== '');
+  const method = find('string', 'method') as string | undefined;
+  const url = find('string', 'originalUrl', 'url') ?? (method === undefined ? undefined : find('string', 'path'));
+  const isPeer = isSocket(value);
+  const summary = {
+    type: method === undefined && url === undefined ? classOf(value) : undefined,
+    method: method?.toUpperCase(),
+    url: (url as string | undefined)?.split(/[?#]/, 1)[0],
+    status: find('number', 'status', 'statusCode'),
+    remoteAddress: memberOf(isPeer ? value : partOf(value, 'socket'), 'remoteAddress'),
+    remotePort: isPeer ? memberOf(value, 'remotePort') : undefined,
+  };
+  return Object.fromEntries(Object.entries(summary).filter(([, member]) => member !== undefined));
+}
+
+/** Not `instanceof`, which would load `node:http` and undici, and miss their imitations. */
+const isMessage = (value: object | undefined): boolean =>
+  Array.isArray(memberOf(value, 'rawHeaders')) ||
+  (has(value, 'setHeader') && has(value, 'end')) ||
+  (has(value, 'arrayBuffer') && typeof memberOf(value, 'bodyUsed') === 'boolean');
+
+const isStream = (value: object | undefined): boolean => has(value, 'pipe') && has(value, 'on');
+
+const isSettings = (value: object | undefined): boolean =>
+  ['transformRequest', 'validateStatus'].some((key) => memberOf(value, key) !== undefined);
+
+/** Includes WebSockets. */
+const isSocket = (value: object): boolean =>
+  has(value, 'setNoDelay') || (has(value, 'send') && typeof memberOf(value, 'bufferedAmount') === 'number');
+
+const memberOf = (value: object | undefined, key: string): unknown =>
+  value === undefined ? undefined : readMember(value, key);
+
+const has = (value: object | undefined, method: string): boolean => typeof memberOf(value, method) === 'function';
+
+function partOf(value: object | undefined, key: string): object | undefined {
+  const part = memberOf(value, key);
+  return typeof part === 'object' && part !== null ? part : undefined;
+}
+
+function classOf(value: object): unknown {
+  const name = memberOf(readMember(value, 'constructor') ?? undefined, 'name');
+  return name === 'Object' ? undefined : name;
+}
