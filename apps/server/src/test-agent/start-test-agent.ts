@@ -5,7 +5,7 @@ import { devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/co
 import type { Extension, LoadedExtension } from '@steppe/extension';
 import { declaredStrictness } from '@steppe/extension/internal';
 import type { LogFields, Logger } from '@steppe/runtime';
-import { redactForInspection } from '@steppe/values/log-values/internal';
+import { mergeFields, redactForInspection } from '@steppe/values/log-values/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { ContainerModule } from 'inversify';
@@ -161,7 +161,7 @@ function lineLogger(name: string, write: (line: string) => void, bound: LogField
   const at =
     (level: string) =>
     (message: string, fields?: LogFields): void => {
-      const pairs = Object.entries(redactForInspection({ ...bound, ...fields })).map(
+      const pairs = Object.entries(redactForInspection(mergeFields(bound, fields))).map(
         ([key, value]) => ` ${key}=${inspect(value)}`,
       );
       write(`[${level}] ${name}: ${message}${pairs.join('')}\n`);
@@ -175,6 +175,6 @@ function lineLogger(name: string, write: (line: string) => void, bound: LogField
     error: at('ERROR'),
     isEnabled: () => true,
     named: (child) => lineLogger(`${name}.${child}`, write, bound),
-    with: (fields) => lineLogger(name, write, { ...bound, ...fields }),
+    with: (fields) => lineLogger(name, write, mergeFields(bound, fields)),
   };
 }

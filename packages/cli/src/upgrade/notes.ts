@@ -1,13 +1,16 @@
 import type { Job, Task, TaskGroup } from '@steppe/api';
 import { hasFaultyHelper } from '@steppe/apps/internal';
 import type { AgentConfig } from '@steppe/config';
+import { join } from 'node:path';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
 interface Note<Subject> {
   /** The version that has brought the change. */
-  readonly version: '0.3.0' | '0.4.0' | '0.5.0';
+  readonly version: '0.3.0' | '0.4.0' | '0.5.0' | '0.6.0';
   readonly applies: (subject: Subject) => boolean;
   readonly text: string;
+  /** A further sentence about the subject. */
+  readonly detail?: (subject: Subject) => string;
   /** Whether it concerns nearly everybody, and so is shown only if the earlier version is known to run. */
   readonly isGeneral?: boolean;
   /** Whether each job that it concerns needs work, whatever version runs. All of them are then named. */
@@ -122,8 +125,25 @@ const hasVariable =
   ({ environment }: Machine): boolean =>
     Object.keys(environment).some((name) => pattern.test(name));
 
+function describeStoredLogs({ config: { logRing, dataDir, logFile, enableSyslog, otlp } }: Machine): string {
+  const places = [
+    logRing.enabled && `the log ring in ${logRing.path || join(dataDir, 'logs')}, which steppe monitor shows`,
+    logFile !== '' && `${logFile} and its rotated files`,
+    enableSyslog && 'the system log',
+    Boolean(otlp?.endpoint) && 'the OTLP receiver',
+    "the journal or file that keeps the agent's output",
+  ];
+  return `They may be in: ${places.filter(Boolean).join('; ')}.`;
+}
+
 /** The most harmful are first. */
 export const MACHINE_NOTES: readonly Note<Machine>[] = [
+  {
+    version: '0.6.0',
+    applies: ({ config }) => (config.extension ?? []).length > 0,
+    text: 'If an extension has logged a request, a response or the options of a client under 0.5.0, stored logs hold their secrets, such as ACL tokens. Replace those secrets.',
+    detail: describeStoredLogs,
+  },
   {
     version: '0.4.0',
     applies: ({ config }) => (config.extension ?? []).some(({ strict }) => strict === undefined),

@@ -6,17 +6,16 @@ import type { AgentCheck } from './check-machine.js';
 import { JOB_NOTES, MACHINE_NOTES } from './notes.js';
 
 const MAX_NAMES = 10;
-/** Its notes stay true after the upgrade, so they are always shown. */
-const NEWEST_NOTES = [...JOB_NOTES, ...MACHINE_NOTES]
-  .map(({ version }) => version)
+/** The notes of the last release and of this version stay true after the upgrade, so they are always shown. */
+const RECENT_VERSIONS = [...new Set([...JOB_NOTES, ...MACHINE_NOTES].map(({ version }) => version))]
   .toSorted(compareVersionTexts)
-  .at(-1);
+  .slice(-2);
 
 type Versioned = Pick<(typeof MACHINE_NOTES)[number], 'version' | 'isGeneral'>;
 
 /** @param from - `undefined` if the earlier version is not known */
 const isDue = ({ version, isGeneral = false }: Versioned, from: string | undefined): boolean =>
-  version === NEWEST_NOTES || (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
+  RECENT_VERSIONS.includes(version) || (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
 
 export const oldestOf = (versions: readonly (string | undefined)[]): string | undefined =>
   versions.filter((version) => version !== undefined).toSorted(compareVersionTexts)[0];
@@ -34,9 +33,12 @@ export const machineItems = (
 ): readonly string[] =>
   agents.flatMap(({ subject, config, runningVersion, warnings }) => [
     ...warnings.map((warning) => item(subject, warning)),
-    ...MACHINE_NOTES.filter(
-      (note) => config !== undefined && isDue(note, from ?? runningVersion) && note.applies({ config, environment }),
-    ).map(({ version, text }) => item(`${subject} (since ${version})`, text)),
+    ...MACHINE_NOTES.flatMap((note) => {
+      if (config === undefined || !isDue(note, from ?? runningVersion) || !note.applies({ config, environment }))
+        return [];
+      const detail = note.detail?.({ config, environment }) ?? [];
+      return item(`${subject} (since ${note.version})`, [note.text, detail].flat().join(' '));
+    }),
   ]);
 
 export const jobItems = ({ concerned }: JobsCheck, from: string | undefined): readonly string[] =>

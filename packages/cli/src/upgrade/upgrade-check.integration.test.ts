@@ -91,6 +91,16 @@ test.each<[string, Given, Given]>([
   expect((await check(['-from=0.2.0'], no)).out).not.toContain(text);
 });
 
+test('an agent with an extension is told which of its stored logs may hold secrets', async () => {
+  const logs = `${CLIENT}log_file = "/logs/agent.log"\notlp { endpoint = "http://127.0.0.1:1" }\n`;
+  const { out } = await check(['-from=0.5.0'], { config: `${logs}extension "acme" { module = "acme.mjs" }` });
+  expect(out).toMatch(
+    /hold their secrets.* the log ring in \/\S+\/logs,.* \/logs\/agent\.log .*OTLP receiver; the journal/,
+  );
+  expect(out).not.toContain('the system log');
+  expect((await check(['-from=0.5.0'], { config: logs })).out).not.toContain('secrets');
+});
+
 test('without a known version, only the notes for nearly everybody are left out', async () => {
   const { out } = await check([], { config: denying('node') });
   expect(out).toMatch(/an unknown version[^]*needs the node driver/);

@@ -1,4 +1,5 @@
 import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
+import { mergeFields } from '@steppe/values/log-values/internal';
 
 /** Where the records of a logger and of those derived from it go. */
 export interface LogTarget {
@@ -37,12 +38,12 @@ export class ForwardingLogger implements Logger {
   }
 
   with(fields: LogFields): Logger {
-    return new ForwardingLogger(this.#target, this.#names, { ...this.#fields, ...fields });
+    return new ForwardingLogger(this.#target, this.#names, mergeFields(this.#fields, fields));
   }
 
   #writer(level: RecordLevel): (message: string, fields?: LogFields) => void {
     return (message, fields) => {
-      if (this.isEnabled(level)) this.#target.write(this.#names, level, message, { ...this.#fields, ...fields });
+      if (this.isEnabled(level)) this.#target.write(this.#names, level, message, mergeFields(this.#fields, fields));
     };
   }
 }

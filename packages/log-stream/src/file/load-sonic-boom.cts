@@ -1,6 +1,6 @@
 import type sonic = require('sonic-boom');
 
-/** Loads the library on first use, because it fails in a bundle of ES modules that has no `require`. */
-const loadSonicBoom = (): typeof sonic => require('sonic-boom');
+/** For `lazyLibrary`, because an import of it fails in a bundle of ES modules that has no `require`. */
+const requireSonicBoom = (): typeof sonic => require('sonic-boom');
 
-export = loadSonicBoom;
+export = requireSonicBoom;

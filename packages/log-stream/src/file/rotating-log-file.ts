@@ -1,5 +1,6 @@
 import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
 import { errorMessage, msToNanoseconds } from '@steppe/values';
+import { lazyLibrary } from '@steppe/values/internal';
 import { noMetrics, type Clock, type Metrics } from '@steppe/runtime';
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, renameSync, unlinkSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
@@ -8,7 +9,9 @@ import { logStreamError } from '../errors.js';
 import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';
 import { flushAtExit, isExiting, pauseThread } from '../output/exit-flush.js';
-import loadSonicBoom from './load-sonic-boom.cjs';
+import requireSonicBoom from './load-sonic-boom.cjs';
+
+const loadSonicBoom = lazyLibrary(requireSonicBoom);
 
 const FLUSH_WAIT_MS = 1_000;
 /** How often lines that could not be written are tried again, if no further line comes. */

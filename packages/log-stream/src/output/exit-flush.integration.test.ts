@@ -14,9 +14,8 @@ let bundle: string;
 
 beforeAll(() => {
   bundle = join(createTempDirectory(), 'program.mjs');
-  const banner = "--banner:js=const require = (await import('node:module')).createRequire(import.meta.url);";
   const options = ['--bundle', '--format=esm', '--platform=node', '--conditions=@steppe/source', '--log-level=error'];
-  execFileSync(ESBUILD, [PROGRAM, ...options, banner, `--outfile=${bundle}`]);
+  execFileSync(ESBUILD, [PROGRAM, ...options, `--outfile=${bundle}`]);
 });
 
 const start = (...args: string[]) =>

@@ -1,7 +1,7 @@
 import { inspect, types } from 'node:util';
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, LogFields, Logger, Random, RecordLevel } from '@steppe/runtime';
-import { redactForInspection } from '@steppe/values/log-values/internal';
+import { mergeFields, redactForInspection } from '@steppe/values/log-values/internal';
 import {
   BUILT_IN_SCHEDULERS,
   builtInScheduler,
@@ -186,7 +186,7 @@ function threadLogger(send: (record: ThreadRecord) => void, name = '', shared: L
   const at =
     (level: RecordLevel) =>
     (message: string, fields?: LogFields): void => {
-      const entries = Object.entries(redactForInspection({ ...shared, ...fields })).map(
+      const entries = Object.entries(redactForInspection(mergeFields(shared, fields))).map(
         ([key, value]) => [key, cloneable(value)] as const,
       );
       send({ level, name, message, fields: Object.fromEntries(entries) });
@@ -200,7 +200,7 @@ function threadLogger(send: (record: ThreadRecord) => void, name = '', shared: L
     error: at('error'),
     isEnabled: () => true,
     named: (child) => threadLogger(send, name === '' ? child : `${name}.${child}`, shared),
-    with: (fields) => threadLogger(send, name, { ...shared, ...fields }),
+    with: (fields) => threadLogger(send, name, mergeFields(shared, fields)),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isObjectLiteral } from './field-redaction.js';
 import type { Fields } from './read-fields.js';
 import { Redactor } from './redactor.js';
 
@@ -26,3 +27,9 @@ let redactor: Redactor | undefined;
 /** For the loggers of an agent that print with `util.inspect`, because they have no hub. */
 export const redactForInspection = (fields: Fields): Fields =>
   (redactor ??= new Redactor(AGENT_SECRET_KEYS)).forInspection().fields(fields);
+
+/** Adds the fields of a call to those of its logger. A spread alone would make a request or another instance look like plain data. */
+export function mergeFields(bound: Fields, fields: Fields | undefined): Fields {
+  const isInstance = typeof fields === 'object' && fields !== null && !isObjectLiteral(fields);
+  return { ...bound, ...(isInstance ? redactForInspection(fields) : fields) };
+}
