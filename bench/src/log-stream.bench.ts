@@ -1,19 +1,22 @@
-// Measures the cost of a log line without open streams, compared with pino writing the same fields to a file, and the throughput of
+// Measures the cost of a log line without open streams, compared with pino and the last release writing the same fields to a file, and the throughput of
 // ten HTTP readers in another process, one of which is stalled.
-import { LogHubImpl, MonitorStream, RotatingLogFile } from '@steppe/log-stream';
+import * as current from '@steppe/log-stream';
+import { LogHubImpl, MonitorStream } from '@steppe/log-stream';
 import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, MockServer, removeDirectory } from '@steppe/testing';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { destination, pino } from 'pino';
+import { prepareBaseline } from './baseline-build.js';
 import { median, table } from './statistics.js';
 
 const ROUNDS = 7;
 const LINES = 100_000;
 const BATCH = 100;
 const READERS = 10;
-/** Longest time compared with pino. */
 const clock = new SystemClock();
 
 type Log = (i: number) => void;
@@ -30,39 +33,48 @@ async function costNs(log: Log): Promise<number> {
 
 const logFields = (i: number) => ({ i, peer: '10.0.0.7:4647', elapsed_ms: 1.5 });
 
-async function unfollowed(directory: string): Promise<readonly (readonly string[])[]> {
-  const open = (json: boolean) => {
-    const hub = new LogHubImpl({ level: 'info', json }, { clock });
-    const file = new RotatingLogFile({ path: join(directory, `hub-${json}.log`) }, { clock });
-    hub.addSink(file);
-    return { log: hub.logger('bench'), file };
-  };
-  const text = open(false);
-  const json = open(true);
-  const out = destination({ dest: join(directory, 'pino.log'), sync: false });
-  const theirs = pino({ level: 'info', name: 'bench' }, out);
-  const kinds: Readonly<Record<string, readonly [Log, Log]>> = {
-    'line written as text, ns': [(i) => text.log.info('line', logFields(i)), (i) => theirs.info(logFields(i), 'line')],
-    'line written as JSON, ns': [(i) => json.log.info('line', logFields(i)), (i) => theirs.info(logFields(i), 'line')],
-    'line below the log level, ns': [
-      (i) => text.log.debug('line', logFields(i)),
-      (i) => theirs.debug(logFields(i), 'line'),
-    ],
-  };
+const ITEMS = [
+  { sku: 'tea', count: 2 },
+  { sku: 'cup', count: 1 },
+];
+const orderFields = (items: number) => {
+  const order = { id: 'o-17', user: { name: 'ada' }, items: Array.from({ length: items }, (_, n) => ITEMS[n % 2]) };
+  return (i: number) => ({ i, order });
+};
+
+const KINDS = [
+  { what: 'line written as text, ns', json: false, level: 'info', fields: logFields },
+  { what: 'line written as JSON, ns', json: true, level: 'info', fields: logFields },
+  { what: 'JSON line with an order of 2 items, ns', json: true, level: 'info', fields: orderFields(2) },
+  { what: 'JSON line with an order of 20 items, ns', json: true, level: 'info', fields: orderFields(20) },
+  { what: 'line below the log level, ns', json: false, level: 'debug', fields: logFields },
+] as const;
+
+async function unfollowed(directory: string, baseline: typeof current): Promise<readonly (readonly string[])[]> {
   const rows: string[][] = [];
-  for (const [what, [hubLog, pinoLog]] of Object.entries(kinds)) {
-    const samples: { readonly hub: number; readonly pino: number }[] = [];
-    for (let round = 0; round < ROUNDS; round += 1)
-      samples.push({ hub: await costNs(hubLog), pino: await costNs(pinoLog) });
-    const ratio = median(samples.map((sample) => sample.hub / sample.pino));
-    const ns = (pick: 'hub' | 'pino'): string => median(samples.map((sample) => sample[pick])).toFixed(0);
-    rows.push([what, ns('hub'), ns('pino'), ratio.toFixed(2)]);
-  }
-  await Promise.all([text.file.close(), json.file.close()]);
-  await new Promise<void>((resolve) => {
-    out.once('close', resolve);
+  for (const { what, json, level, fields } of KINDS) {
+    const hubs = [current, baseline].map((library, n) => {
+      const hub = new library.LogHubImpl({ level: 'info', json }, { clock });
+      const file = new library.RotatingLogFile({ path: join(directory, `hub-${n}.log`) }, { clock });
+      hub.addSink(file);
+      const logger = hub.logger('bench');
+      return { file, log: (i: number) => logger[level]('line', fields(i)) };
+    });
+    const out = destination({ dest: join(directory, 'pino.log'), sync: false });
+    const theirs = pino({ level: 'info', name: 'bench' }, out);
+    const logs: readonly Log[] = [...hubs.map(({ log }) => log), (i) => theirs[level](fields(i), 'line')];
+    const rounds: number[][] = [];
+    for (let round = 0; round < ROUNDS; round += 1) {
+      const costs: number[] = [];
+      for (const log of logs) costs.push(await costNs(log));
+      rounds.push(costs);
+    }
+    const ns = (n: number): string => median(rounds.map((costs) => costs[n] ?? 0)).toFixed(0);
+    const ratio = (n: number): string => median(rounds.map((costs) => (costs[0] ?? 0) / (costs[n] ?? 1))).toFixed(2);
+    rows.push([what, ns(0), ns(2), ratio(2), ns(1), ratio(1)]);
     out.end();
-  });
+    await Promise.all([once(out, 'close'), ...hubs.map(({ file }) => file.close())]);
+  }
   return rows;
 }
 
@@ -130,13 +142,19 @@ async function followed(): Promise<readonly string[]> {
     delivered.toFixed(0),
     `${lost} readers lost lines; memory ${grownMb < 0 ? '' : '+'}${grownMb.toFixed(0)} MB`,
     '',
+    '',
+    '',
   ];
 }
 
 export async function run(): Promise<string> {
+  const { commit, checkout } = prepareBaseline();
+  const entry = pathToFileURL(join(checkout, 'packages/log-stream/dist/index.js'));
+  const baseline = (await import(entry.href)) as typeof current;
   const directory = createTempDirectory();
   try {
-    return table(['operation', 'log hub', 'pino', 'ratio'], [...(await unfollowed(directory)), await followed()]);
+    const head = ['operation', 'log hub', 'pino', 'ratio', `log hub of ${commit}`, 'ratio'];
+    return table(head, [...(await unfollowed(directory, baseline)), await followed()]);
   } finally {
     removeDirectory(directory);
   }

@@ -1,4 +1,4 @@
-import type { Logger } from '@steppe/runtime';
+import type { LogFields, Logger } from '@steppe/runtime';
 import { isError, readMember, type Redactor } from '@steppe/values/log-values/internal';
 import { Writable } from 'node:stream';
 import { textValue } from '../format/text-value.js';
@@ -53,6 +53,7 @@ export class WinstonTransport extends Writable {
         .filter((key) => !OWN_KEYS.has(key))
         .map((key) => [key, readMember(record, key)]),
     );
+    redactCopy(fields, [record[SPLAT]].flat()[0], this.#redactor);
     if (level === undefined && name !== undefined) fields['level'] = name;
     const error = findError(record);
     if (error !== undefined) {
@@ -64,6 +65,19 @@ export class WinstonTransport extends Writable {
       typeof message === 'string' || isError(message) ? textValue(message) : consoleText([message], this.#redactor);
     logger[level ?? 'info'](text, withErrorDetails(fields, this.#redactor));
   }
+}
+
+/** Winston copies the members of an argument into the record, where those of a request would pass for plain data. */
+function redactCopy(fields: Record<string, unknown>, argument: unknown, redactor: Redactor): void {
+  if (typeof argument !== 'object' || argument === null || isError(argument)) return;
+  const shown = redactor.fields(argument as LogFields);
+  const copied = Object.keys(fields).filter((key) => fields[key] === readMember(argument, key));
+  const isSummary = copied.some((key) => !(key in shown));
+  for (const key of copied) {
+    if (isSummary) delete fields[key];
+    else fields[key] = shown[key];
+  }
+  if (isSummary) Object.assign(fields, shown);
 }
 
 /** Winston passes an error as the record, as its message or as an argument; `format.errors` copies it into the record. */

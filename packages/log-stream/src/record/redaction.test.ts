@@ -66,6 +66,8 @@ const VALUES: Record<string, () => object> = {
   'a cause': () => new Error('failed', { cause: axiosResponse() }),
   'a property of an error': () => Object.assign(new Error('failed'), { token: SECRET, input: url }),
   'the message of an error': () => new AggregateError([new Error(`no ${url}`)], `no ${url}`),
+  'a query in an error': () => new Error(`401: GET https://h/?page=2&access_token=${SECRET}`),
+  'options of a request': () => ({ options: { method: 'GET', headers: { 'x-own-login': SECRET }, callback } }),
   'options with a callback': () => ({ password: SECRET, key: SECRET, auth: { word: SECRET }, callback }),
   'a body beside a callback': () => ({ json: `{"password":"${SECRET}"}`, form: `a=1&token=${SECRET}`, callback }),
   'a cycle': cyclic,
@@ -95,7 +97,10 @@ describe.each([true, false])('with errorStacks: %s', (errorStacks) => {
     untyped(create());
     hubConsole(logger).info('m', create());
     new WinstonTransport(logger).log({ level: 'info', message: create(), value: create() }, callback);
-    expect(shown).toHaveLength(7);
+    const meta = create();
+    const copy = meta instanceof Error ? {} : meta;
+    new WinstonTransport(logger).log({ ...copy, level: 'info', message: 'm', [Symbol.for('splat')]: [meta] }, callback);
+    expect(shown).toHaveLength(8);
     expect(everything()).not.toContain(SECRET);
   });
 });

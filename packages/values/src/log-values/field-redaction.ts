@@ -5,7 +5,7 @@ import type { KeyRules } from './key-rules.js';
 import { isError, readMember, UNREADABLE } from './read-fields.js';
 import { isCredentialHeader, PLACE, type Place } from './secret-keys.js';
 import { redactText } from './secret-text.js';
-import { isSummarized, summarize } from './summary.js';
+import { isRequestOptions, isSummarized, summarize } from './summary.js';
 import { TOO_DEEP, TOO_LARGE, ValueWalk } from './value-walk.js';
 
 type Key = string | number;
@@ -111,6 +111,7 @@ export class FieldRedaction {
   }
 
   #members(value: object, place: Place): object {
+    if (place === PLACE.live && isRequestOptions(value)) return this.#summary(value);
     const keys = Object.keys(value);
     if (!this.#walk.count(keys.length)) return value;
     let copy: Record<string, unknown> | undefined;

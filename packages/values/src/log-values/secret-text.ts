@@ -5,7 +5,9 @@ import { isCredentialHeader, PLACE, secretFrom, type Place } from './secret-keys
 const USER_INFO = /:\/\/([^\s/?#"]+)@(?!sha\d+:)/g;
 /** A password with an unescaped `/`, `?` or `#` makes its URL invalid, and an error then quotes it. It cannot be a port. */
 const INVALID_PASSWORD = /(:\/\/[\w.%-]{1,64}:)(?!\d{0,5}[/?#])[^\s"@]{1,128}@(?!sha\d+:)/g;
-const PASSWORD_PARAMETER = /([?&;](?:password|passwd|pwd)=)[^\s&;#"]+/gi;
+/** The errors of HTTP clients quote their URLs. */
+const PASSWORD_PARAMETER =
+  /([?&;](?:password|passwd|pwd|api[-_]?key|(?:client_)?secret|(?:(?:access|refresh|id|auth|private)_|x-nomad-|x-amz-security-)?token)=)[^\s&;#"]+/gi;
 /** What separates a name from its value in a query, a form, JSON or a header. */
 const SEPARATOR = /(?<=([\w-]{1,64}))(?:=|": ?|: )/g;
 /** A longer user name without a password is a token, as in the URLs of Git and Sentry. */

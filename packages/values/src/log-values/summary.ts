@@ -9,6 +9,7 @@ export const TELLING_KEYS: ReadonlyMap<string, (value: object) => boolean> = new
   ['_header', (value: object) => memberOf(value, 'outputData') !== undefined],
   ['config', (value: object) => memberOf(value, 'statusText') !== undefined && isSettings(partOf(value, 'config'))],
   ['transformRequest', (value: object) => memberOf(value, 'headers') !== undefined],
+  ['validateStatus', (value: object) => memberOf(value, 'headers') !== undefined],
   ['trailers', (value: object) => isStream(partOf(value, 'body'))],
 ]);
 
@@ -21,6 +22,10 @@ export function isSummarized(value: object): boolean {
   const raw = partOf(value, 'raw');
   return [raw, partOf(raw, 'req')].some(isMessage) || ['req', 'res'].every((key) => isMessage(partOf(value, key)));
 }
+
+/** Any header or body can be a credential, whatever its name. */
+export const isRequestOptions = (value: object): boolean =>
+  typeof memberOf(value, 'method') === 'string' && partOf(value, 'headers') !== undefined;
 
 /** Says what such an object is, without its headers, query and body. */
 export function summarize(value: object): Fields {
