@@ -21,7 +21,7 @@ let exported = '';
 const receiver = await MockServer.start((request, response) => {
   void buffer(request).then((body) => {
     exported += (request.headers['content-encoding'] === 'gzip' ? gunzipSync(body) : body).toString();
-    response.end();
+    return response.end();
   });
 });
 const cluster = new Cluster();

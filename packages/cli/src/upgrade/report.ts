@@ -7,15 +7,15 @@ import { JOB_NOTES, MACHINE_NOTES } from './notes.js';
 
 const MAX_NAMES = 10;
 /** The notes of the last release and of this version stay true after the upgrade, so they are always shown. */
-const RECENT_VERSIONS = [...new Set([...JOB_NOTES, ...MACHINE_NOTES].map(({ version }) => version))]
-  .toSorted(compareVersionTexts)
-  .slice(-2);
+const RECENT_VERSIONS = new Set(
+  [...new Set([...JOB_NOTES, ...MACHINE_NOTES].map(({ version }) => version))].toSorted(compareVersionTexts).slice(-2),
+);
 
 type Versioned = Pick<(typeof MACHINE_NOTES)[number], 'version' | 'isGeneral'>;
 
 /** @param from - `undefined` if the earlier version is not known */
 const isDue = ({ version, isGeneral = false }: Versioned, from: string | undefined): boolean =>
-  RECENT_VERSIONS.includes(version) || (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
+  RECENT_VERSIONS.has(version) || (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
 
 export const oldestOf = (versions: readonly (string | undefined)[]): string | undefined =>
   versions.filter((version) => version !== undefined).toSorted(compareVersionTexts)[0];

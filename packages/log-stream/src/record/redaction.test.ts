@@ -55,8 +55,8 @@ function cyclic() {
 const VALUES: Record<string, () => object> = {
   request,
   response,
-  'a spread request': () => ({ ...request() }),
-  'a spread response': () => ({ ...response() }),
+  'a spread request': () => ({ ...(request() as object) }),
+  'a spread response': () => ({ ...(response() as object) }),
   'a request of Fastify': () => Object.assign(new Pool({ word: SECRET }), { raw: request() }),
   'a request of fetch': () => new Request(`http://h/?code=${SECRET}`, { headers: { 'x-own-login': SECRET } }),
   'headers of fetch': () => new Headers({ cookie: SECRET }),

@@ -46,7 +46,7 @@ export class Wrappers {
       const { service, target } = binding;
       if (typeof service !== 'symbol' || target !== undefined) continue;
       const name = pointName(service).replace('MetricsRegistry', 'Metrics');
-      const builtIn = Symbol.for(serviceName(service).replace(/\w+$/, `Default${name}`));
+      const builtIn = Symbol.for(serviceName(service).replace(/(?<!\w)\w+$/, `Default${name}`));
       const inherits = hasGrown(service) && container.isBound(builtIn);
       if (!inherits && requiredMembers(service) === undefined) continue;
       makeObservable(builtIn);
