@@ -257,6 +257,7 @@ describe('upgrades', () => {
     ['no listener', () => undefined],
     ["the agent's handler", () => plain.agent.requestHandlerAt('/cluster')],
     ['an app with a login for requests', () => express4().use(says('log in'), mounted().router)],
+    ['such an app that mounts agent.app', () => express5().use(says('log in')).use('/cluster', plain.agent.app)],
     ['an app with other routes', () => express4().get('/own', says('own'))],
     ['a function', () => (request, response) => void mounted()(request, response)],
   ])('can have an app or router that only guards, on a server with %s', async (_, listener) => {

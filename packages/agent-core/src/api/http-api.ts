@@ -169,8 +169,7 @@ export class HttpApi implements Startable, Reloadable {
     const handler = yielded.redirecting(this.#host.handler);
     this.mounted = guarded(handler);
     deps.mounted.handler = this.mounted.handler;
-    const isOwnApp = (app: unknown): boolean => this.#host.isOwnApp(app);
-    this.upgrades = new HostedUpgrades({ sockets, api: this.mounted, isOwnApp, logger });
+    this.upgrades = new HostedUpgrades({ sockets, api: this.mounted, host: this.#host, logger });
     if (!listens) return;
     const parseErrors = new ParseErrors({ responseHeaders }, { rejectMethod: (path) => dispatcher.rejectMethod(path) });
     this.#listener = new HttpListener(

@@ -8,7 +8,7 @@ import { intercept } from './intercept.js';
 import type { LateLayers } from './late-layers.js';
 import loadExpress from './load-express.cjs';
 import type { MiddlewareWatch } from './middleware-watch.js';
-import { named, type RequestHandler } from './request-handler.js';
+import { named, withoutTrailingSlashes, type RequestHandler } from './request-handler.js';
 import { traceRoutes } from './traced-routes.js';
 
 /**
@@ -66,6 +66,12 @@ export class ExpressHost {
 
   isOwnApp(app: unknown): boolean {
     return app === this.#app;
+  }
+
+  /** Whether an app has mounted this one above a path. Its layer does not say which app it leads to. */
+  isMountedIn(host: unknown, path: string): boolean {
+    const { parent, mountpath } = (this.#app ?? {}) as { readonly parent?: unknown; readonly mountpath?: unknown };
+    return parent === host && typeof mountpath === 'string' && path.startsWith(`${withoutTrailingSlashes(mountpath)}/`);
   }
 
   hostOf(response: ServerResponse): HostApp | undefined {

@@ -1,12 +1,13 @@
 import type { Logger } from '@steppe/runtime';
 import type { Express, RequestHandler as Middleware } from 'express';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createExpressApp, sendError } from './express-host.js';
+import { createExpressApp, sendError, type ExpressHost } from './express-host.js';
 import { isExpressApp, layersFor, routerOf, type Layer } from './express-layers.js';
 import { HANDLER_NAME, type RequestHandler } from './request-handler.js';
 
 export interface HandshakePathDeps {
   readonly api: RequestHandler;
+  readonly host: Pick<ExpressHost, 'isMountedIn'>;
   /** Whether a listener for requests is the agent itself. */
   readonly isAgent: (listener: { readonly name: string }) => boolean;
   /** Called when a handshake has got a 404 that the program may not have meant. */
@@ -23,7 +24,7 @@ const BUILT_IN_LAYERS = new Set(['query', 'expressInit']);
  */
 export function pathThrough(
   first: Middleware,
-  { api, isAgent, onNotFound, logger }: HandshakePathDeps,
+  { api, host, isAgent, onNotFound, logger }: HandshakePathDeps,
 ): RequestHandler {
   if (typeof first !== 'function')
     throw new TypeError('the second argument of upgradeHandlerAt must be an Express app or a middleware function');
@@ -38,7 +39,10 @@ export function pathThrough(
     const isOnlyGuard = isServed
       ? hasOnlyOtherRoutes(first, url)
       : layers === undefined ||
-        listeners.every((each) => isAgent(each) || showsAgent(each, url) || hasOnlyOtherRoutes(each, url));
+        listeners.every(
+          (each) =>
+            isAgent(each) || showsAgent(each, url) || host.isMountedIn(each, url) || hasOnlyOtherRoutes(each, url),
+        );
     if (isOnlyGuard && !isMounted) return api(request, response);
     if (!isMounted) response.once('finish', () => response.statusCode === 404 && onNotFound());
     request.url = url;

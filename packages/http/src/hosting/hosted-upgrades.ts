@@ -7,6 +7,7 @@ import { declineUpgrade } from '../socket/decline-upgrade.js';
 import type { UpgradeHandler } from '../socket/upgrade-handler.js';
 import { currentResponse, ignoreErrors } from '../socket/upgrade-response.js';
 import type { WebSocketCalls } from '../socket/web-socket-calls.js';
+import type { ExpressHost } from './express-host.js';
 import { pathThrough } from './handshake-path.js';
 import type { MountedApi } from './mounted-api.js';
 import { HANDLER_NAME, withoutTrailingSlashes } from './request-handler.js';
@@ -14,7 +15,7 @@ import { HANDLER_NAME, withoutTrailingSlashes } from './request-handler.js';
 export interface HostedUpgradesDeps {
   readonly sockets: WebSocketCalls;
   readonly api: MountedApi;
-  readonly isOwnApp: (app: unknown) => boolean;
+  readonly host: Pick<ExpressHost, 'isOwnApp' | 'isMountedIn'>;
   readonly logger: Logger;
 }
 
@@ -45,16 +46,16 @@ export class HostedUpgrades {
 
   /** @param first - gets each handshake before the API does */
   handlerAt(path: string, first?: Middleware): UpgradeHandler {
-    const { sockets, api, isOwnApp, logger } = this.#deps;
+    const { sockets, api, host, logger } = this.#deps;
     const prefix = withoutTrailingSlashes(path);
     const atPath = api.handlerAt(prefix);
     const isAgent = (listener: { readonly name: string }): boolean =>
-      listener.name === HANDLER_NAME || isOwnApp(listener);
+      listener.name === HANDLER_NAME || host.isOwnApp(listener);
     const onNotFound = (): void => this.#warnOnce(NOT_MOUNTED);
     const serve =
-      first === undefined || isOwnApp(first)
+      first === undefined || host.isOwnApp(first)
         ? atPath
-        : pathThrough(first, { api: atPath, isAgent, onNotFound, logger });
+        : pathThrough(first, { api: atPath, host, isAgent, onNotFound, logger });
     const handler: UpgradeHandler = (given, socket, head) => {
       const request = toMessage(given);
       const { url = '' } = request;

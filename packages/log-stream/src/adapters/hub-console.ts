@@ -37,11 +37,15 @@ export function hubConsole(logger: Logger): HubConsole {
 /** What a console would print, without credentials. Never throws, although a value's own inspection or conversion may. */
 export function consoleText(values: readonly unknown[], redactor: Redactor): string {
   const inspecting = redactor.forInspection();
+  const [format] = values;
+  const places = typeof format === 'string' ? format.replaceAll('%%', '').match(/%[sdifjoOc]/g) : null;
   // The hub redacts the whole text, and a format such as `://%s:%s@` must keep its places.
-  const shown = values.map((value) => (typeof value === 'string' ? value : inspecting.value(value)));
+  const shown = values.map((value, at) =>
+    typeof value === 'string' ? value : (places?.[at - 1] === '%j' ? redactor : inspecting).value(value),
+  );
   try {
     return formatWithOptions(INSPECT_OPTIONS, ...shown);
   } catch {
-    return shown.map((value) => textValue(value)).join(' ');
+    return values.map((value) => textValue(redactor.value(value))).join(' ');
   }
 }

@@ -71,7 +71,9 @@ export class WinstonTransport extends Writable {
 function redactCopy(fields: Record<string, unknown>, argument: unknown, redactor: Redactor): void {
   if (typeof argument !== 'object' || argument === null || isError(argument)) return;
   const shown = redactor.fields(argument as LogFields);
-  const copied = Object.keys(fields).filter((key) => fields[key] === readMember(argument, key));
+  const copied = Object.keys(fields).filter(
+    (key) => Object.hasOwn(argument, key) && fields[key] === readMember(argument, key),
+  );
   const isSummary = copied.some((key) => !(key in shown));
   for (const key of copied) {
     if (isSummary) delete fields[key];

@@ -107,6 +107,18 @@ describe.each(['at once', 'later', 'in batches'])('a stream that fails %s', (mod
   });
 });
 
+test('a write from before the log does not count as lost with a later line', async () => {
+  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
+  const output = new Writable({
+    write: (chunk: Buffer, _encoding, done) =>
+      void setImmediate(done, chunk.includes('line') ? new Error('full') : null),
+  });
+  output.write('header');
+  createLogStream({ output }).logger.info('line');
+  await new Promise((resolve) => output.once('close', resolve));
+  expect(warn).toHaveBeenCalledTimes(1);
+});
+
 test('a log adds no listener for errors and no enumerable member to its stream', () => {
   const output = new PassThrough();
   const keys = Object.keys(output);

@@ -108,6 +108,9 @@ class StreamGuard implements Output {
     if (isLeftToProgram) return;
     stream.once('error', () => undefined);
     if (stream.destroyed) shared.failNextWrite(error);
+    // A standard stream goes on, but `console` ignores only the first error that it has had.
+    else if (standardDescriptorOf(stream) !== undefined)
+      Reflect.set(Object(Reflect.get(stream, '_writableState')) as object, 'errorEmitted', false);
   }
 
   #fail(error: Error, isLeftToProgram: boolean): void {

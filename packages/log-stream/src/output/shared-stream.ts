@@ -19,15 +19,16 @@ export class SharedStream {
   #finished = 0;
   #linesStart = 0;
   #linesEnd = 0;
+  /** The length of a write that was under way before, and ends unseen. */
+  #unfollowed: number;
   #hasLostData = false;
 
   constructor(stream: Writable) {
     this.#stream = stream;
-    const [write, writev, destroy] = [
-      stream._write.bind(stream),
-      stream._writev?.bind(stream),
-      stream._destroy.bind(stream),
-    ];
+    const waiting = (stream as { readonly writableBuffer?: readonly Chunk[] }).writableBuffer ?? [];
+    this.#unfollowed = stream.writableLength - this.#lengthOf(waiting);
+    const [write, destroy] = [originalOf(stream, '_write'), originalOf(stream, '_destroy')];
+    const writev = typeof stream._writev === 'function' ? originalOf(stream, '_writev') : undefined;
     override(stream, '_write', (chunk: Chunk['chunk'], encoding: BufferEncoding, done: Done) =>
       write(chunk, encoding, this.#follow([{ chunk, encoding }], done)),
     );
@@ -63,7 +64,7 @@ export class SharedStream {
     const stream = this.#stream;
     let isDue = true;
     for (const name of ['write', 'end'] as const) {
-      const method = stream[name].bind(stream) as (...args: readonly unknown[]) => unknown;
+      const method = originalOf(stream, name);
       override(stream, name, (...args: readonly unknown[]) => {
         const hasData = args[0] !== undefined && args[0] !== null && typeof args[0] !== 'function';
         if (isDue && hasData && stream.destroyed && this.#linesEnd !== Infinity) {
@@ -84,6 +85,8 @@ export class SharedStream {
     // The default `_write` calls `_writev`.
     if (this.passed !== undefined) return done;
     this.passed = chunks;
+    this.#finished += this.#unfollowed;
+    this.#unfollowed = 0;
     return (error) => {
       if (error) {
         this.#noteLoss();
@@ -91,15 +94,30 @@ export class SharedStream {
         process.nextTick(() => this.#noteLoss());
       }
       this.passed = undefined;
-      for (const { chunk } of chunks) this.#finished += this.#stream.writableObjectMode ? 1 : chunk.length;
+      this.#finished += this.#lengthOf(chunks);
       done(error);
     };
   }
 
+  #lengthOf(chunks: readonly Chunk[]): number {
+    return this.#stream.writableObjectMode ? chunks.length : chunks.reduce((sum, { chunk }) => sum + chunk.length, 0);
+  }
+
   #noteLoss(): void {
-    if (this.#finished < this.#linesStart || this.#end > Math.max(this.#linesEnd, this.#finished))
+    if (
+      this.#unfollowed > 0 ||
+      this.#finished < this.#linesStart ||
+      this.#end > Math.max(this.#linesEnd, this.#finished)
+    )
       this.#hasLostData = true;
   }
+}
+
+/** An inherited method is looked up for each call, so that a later spy on the prototype sees it. */
+function originalOf(stream: Writable, name: string): (...args: readonly unknown[]) => unknown {
+  const own: unknown = Object.hasOwn(stream, name) ? Reflect.get(stream, name) : undefined;
+  return (...args) =>
+    Reflect.apply((own ?? Reflect.get(Object.getPrototypeOf(stream) as object, name)) as () => unknown, stream, args);
 }
 
 function override(stream: Writable, name: string, value: unknown): void {

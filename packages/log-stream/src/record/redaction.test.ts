@@ -3,6 +3,7 @@ import { inLinearTime } from '@steppe/testing';
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { Readable } from 'node:stream';
+import { inspect } from 'node:util';
 import { pino } from 'pino';
 import { hubConsole } from '../adapters/hub-console.js';
 import { pinoDestination } from '../adapters/pino-destination.js';
@@ -68,7 +69,7 @@ const VALUES: Record<string, () => object> = {
   'the message of an error': () => new AggregateError([new Error(`no ${url}`)], `no ${url}`),
   'a query in an error': () => new Error(`401: GET https://h/?page=2&access_token=${SECRET}`),
   'options of a request': () => ({ options: { method: 'GET', headers: { 'x-own-login': SECRET }, callback } }),
-  'options with a callback': () => ({ password: SECRET, key: SECRET, auth: { word: SECRET }, callback }),
+  'options with a callback': () => ({ password: SECRET, key: SECRET.repeat(3), auth: { word: SECRET }, callback }),
   'a body beside a callback': () => ({ json: `{"password":"${SECRET}"}`, form: `a=1&token=${SECRET}`, callback }),
   'a cycle': cyclic,
   'an instance': () => new Pool({ password: SECRET, apiKey: SECRET }),
@@ -129,14 +130,56 @@ test('data without credentials reaches a sink as the same objects', () => {
   const given = {
     spelledOut: { password: 'a', token: 'b', authorization: { role: 'admin' }, cookie: true },
     allowed: ['authorization', 'content-type'],
-    addresses: ['ssh://git@host/a', 'http://h:80/@ada', 'docker://nginx:1@sha256:ab', 'http://h/?next_token=a'],
+    addresses: [
+      'ssh://git@host/a',
+      'http://h:80/@ada',
+      'docker://nginx:1@sha256:ab',
+      'http://h/?next_token=a',
+      "'https://a.test:80','ada@a.test'",
+      'abfss://a-long-name-of-a-container@h',
+    ],
     likeAxios: { status: 200, statusText: 'OK', config: { retries: 1 }, trailers: [] },
-    instance: new Pool({ key: 'a', maxTokens: 7, note: 'invalid token: expired' }),
-    options: { retries: 1, callback },
+    instance: new Pool({ key: 'a', maxTokens: 7, tokenType: 'a', nextToken: 'a', note: 'invalid token: expired' }),
+    options: { key: 'user:7', callback },
     error: new Error('failed'),
   };
   logger.info('m', given);
   for (const [key, value] of Object.entries(given)) expect(fields[0]?.[key]).toBe(value);
+});
+
+test('a log runs no getter of a class, and a console shows no more than the class does', () => {
+  class Card {
+    number = SECRET;
+    token = 'a';
+    get raw(): never {
+      throw new Error(`read ${calls.push('raw')}`);
+    }
+    toString() {
+      return 'card';
+    }
+  }
+  const calls: string[] = [];
+  const { logger, shown } = start();
+  const masked = Object.assign(new Card(), { [inspect.custom]: () => 'masked' });
+  hubConsole(logger).info('%s %j', new Card(), 1);
+  hubConsole(logger).info(masked, new Pool({ token: 'a' }));
+  logger.info('m', { card: new Card() });
+  expect(calls).toEqual([]);
+  expect(shown[1]?.['@message']).toBe("masked Pool { settings: { token: '<redacted>' } }");
+  expect(shown[0]?.['@message']).toBe('card 1');
+});
+
+test('what a format of winston has masked stays so', () => {
+  const { logger, everything } = start();
+  const info = {
+    level: 'info',
+    message: 'm',
+    pin: '***',
+    id: undefined,
+    [Symbol.for('splat')]: [{ pin: SECRET, card: SECRET }],
+  };
+  new WinstonTransport(logger).log(info, callback);
+  expect(everything()).not.toContain(SECRET);
 });
 
 test('the logged objects stay unchanged', () => {

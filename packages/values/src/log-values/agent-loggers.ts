@@ -23,13 +23,13 @@ export const AGENT_SECRET_KEYS: readonly string[] = [
 ];
 
 let redactor: Redactor | undefined;
+const agentRedactor = (): Redactor => (redactor ??= new Redactor(AGENT_SECRET_KEYS));
 
 /** For the loggers of an agent that print with `util.inspect`, because they have no hub. */
-export const redactForInspection = (fields: Fields): Fields =>
-  (redactor ??= new Redactor(AGENT_SECRET_KEYS)).forInspection().fields(fields);
+export const redactForInspection = (fields: Fields): Fields => agentRedactor().forInspection().fields(fields);
 
 /** Adds the fields of a call to those of its logger. A spread alone would make a request or another instance look like plain data. */
 export function mergeFields(bound: Fields, fields: Fields | undefined): Fields {
   const isInstance = typeof fields === 'object' && fields !== null && !isObjectLiteral(fields);
-  return { ...bound, ...(isInstance ? redactForInspection(fields) : fields) };
+  return { ...bound, ...(isInstance ? agentRedactor().fields(fields) : fields) };
 }

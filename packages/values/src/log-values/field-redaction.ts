@@ -1,9 +1,9 @@
 import { errorMessage } from '../errors/steppe-error.js';
 import { REDACTED } from '../secret/secret.js';
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 import type { KeyRules } from './key-rules.js';
-import { isError, readMember, UNREADABLE } from './read-fields.js';
-import { isCredentialHeader, PLACE, type Place } from './secret-keys.js';
+import { isError, peekMember, readMember, UNREADABLE } from './read-fields.js';
+import { isCredentialHeader, isOrdinaryKey, PLACE, type Place } from './secret-keys.js';
 import { redactText } from './secret-text.js';
 import { isRequestOptions, isSummarized, summarize } from './summary.js';
 import { TOO_DEEP, TOO_LARGE, ValueWalk } from './value-walk.js';
@@ -12,6 +12,10 @@ type Key = string | number;
 
 /** Only `util.inspect` shows the entries of these classes. */
 const LISTS_OF_PAIRS = new Set(['[object Headers]', '[object URLSearchParams]', '[object FormData]']);
+/** No log shows more with `util.inspect`. */
+const INSPECTED = { depth: 12, items: 100 };
+/** In the options of a request, any header or part of the body can be a credential, whatever its name. */
+const CONTENT_KEYS = new Set(['headers', 'body', 'data', 'json', 'form']);
 
 /** One pass over the value of one field. It copies only the objects that lead to something hidden. */
 export class FieldRedaction {
@@ -42,8 +46,9 @@ export class FieldRedaction {
       return this.#hide(REDACTED);
     let place = rule.holdsHeaders && outer === PLACE.plain ? PLACE.instance : outer;
     // An object in plain data is not a header, whatever its key.
-    if (rule.secretFrom <= outer && (outer > PLACE.plain || typeof value === 'string' || isList(value))) {
-      if (typeof value === 'number' && /pass(?:word)?$/i.test(key)) return this.#hide(REDACTED);
+    const isSecret = rule.secretFrom <= outer && (outer > PLACE.plain || typeof value === 'string' || isList(value));
+    if (isSecret && !isOrdinaryKey(key, value)) {
+      if (typeof value === 'number' && /password$/i.test(key)) return this.#hide(REDACTED);
       place = PLACE.secret;
     }
     return this.#below(key, value, place);
@@ -65,6 +70,7 @@ export class FieldRedaction {
     }
     if (typeof value === 'function' || typeof value === 'symbol') this.isLive = true;
     if (typeof value !== 'object' || value === null) return value;
+    if (this.#isInspected && this.#walk.depth > INSPECTED.depth) return value;
     const refusal = this.#walk.enter(value);
     if (refusal !== undefined) {
       this.isLive = true;
@@ -83,26 +89,36 @@ export class FieldRedaction {
 
   #object(value: object, outer: Place): unknown {
     const isLiteral = isObjectLiteral(value);
-    if (isLiteral && !('toJSON' in value)) return this.#members(value, outer);
+    if (isLiteral && !('toJSON' in value) && !this.#isInspected) return this.#members(value, outer);
     if (isError(value)) return this.#error(value as Error, outer);
     if (ArrayBuffer.isView(value)) return outer === PLACE.secret ? this.#hide(REDACTED) : value;
     if (types.isDate(value)) return value;
     const isCollection = Array.isArray(value) || types.isMap(value) || types.isSet(value);
     if (!isLiteral && !isCollection && isSummarized(value)) return this.#summary(value);
     const place = isLiteral || isCollection || outer > PLACE.plain ? outer : PLACE.instance;
-    if ('toJSON' in value && typeof value.toJSON === 'function') {
+    const tag = this.#isInspected ? Object.prototype.toString.call(value) : '';
+    const hasPairs = types.isMap(value) || LISTS_OF_PAIRS.has(tag);
+    // Such a class decides what it shows, and a copy of it could show more.
+    if (this.#isInspected && inspect.custom in value && !hasPairs && tag !== '[object URL]') return value;
+    if ((!this.#isInspected || tag === '[object URL]') && 'toJSON' in value && typeof value.toJSON === 'function') {
       const json: unknown = value.toJSON();
       const shown = json === value ? json : this.#value(json, place);
       if (shown !== json) return shown;
-      if (json !== value && !this.#isInspected && !Array.isArray(value)) return value;
+      if (json !== value && !Array.isArray(value)) return value;
     }
     if (Array.isArray(value)) return this.#items(value, place);
-    if (types.isSet(value)) return this.#converted(value, [...value], place, (items) => new Set(items));
-    if (types.isMap(value) || (this.#isInspected && LISTS_OF_PAIRS.has(Object.prototype.toString.call(value)))) {
-      const pairs = Array.from(value as Map<unknown, unknown>, ([key, member]) => [String(key), member] as const);
+    if (types.isSet(value)) return this.#converted(value, this.#list(value), place, (items) => new Set(items));
+    if (hasPairs) {
+      const pairs = this.#list(value as Map<unknown, unknown>).map(([key, member]) => [String(key), member] as const);
       return this.#converted(value, Object.fromEntries(pairs), place, (members) => new Map(Object.entries(members)));
     }
     return this.#members(value, place);
+  }
+
+  #list<Item>(all: Iterable<Item>): Item[] {
+    const items: Item[] = [];
+    for (const item of all) if (items.push(item) > INSPECTED.items && this.#isInspected) break;
+    return items;
   }
 
   #converted<Form extends object>(value: object, form: Form, place: Place, restore: (form: Form) => object): object {
@@ -111,29 +127,34 @@ export class FieldRedaction {
   }
 
   #members(value: object, place: Place): object {
-    if (place === PLACE.live && isRequestOptions(value)) return this.#summary(value);
+    const hasContent = place === PLACE.live && isRequestOptions(value);
     const keys = Object.keys(value);
     if (!this.#walk.count(keys.length)) return value;
-    let copy: Record<string, unknown> | undefined;
+    let copy: object | undefined;
     for (const key of keys) {
-      const member = readMember(value, key);
+      const member = this.#isInspected ? peekMember(value, key) : readMember(value, key);
       if (member === UNREADABLE) this.isLive = true;
       const rule = this.#rules.of(key);
       if (rule.isSummarized?.(value) === true) return this.#summary(value);
-      const isHeader = key === 'value' && namesCredential(readMember(value, 'name') ?? readMember(value, 'key'));
+      const isSecret =
+        key === 'value'
+          ? namesCredential(peekMember(value, 'name') ?? peekMember(value, 'key'))
+          : hasContent && CONTENT_KEYS.has(key);
       const shown =
         rule.isOrdinary && place === PLACE.plain
           ? this.#below(key, member, place)
-          : this.#member(key, member, isHeader ? PLACE.secret : place);
+          : this.#member(key, member, isSecret ? PLACE.secret : place);
       if (Object.is(shown, member)) continue;
-      copy ??= Object.fromEntries(keys.map((each) => [each, readMember(value, each)]));
-      copy[key] = shown;
+      copy ??= this.#isInspected
+        ? lookalikeOf(value)
+        : Object.fromEntries(keys.map((each) => [each, readMember(value, each)]));
+      Reflect.defineProperty(copy, key, { value: shown });
     }
     return copy ?? value;
   }
 
   #items(items: readonly unknown[], place: Place): readonly unknown[] {
-    const { length } = items;
+    const length = this.#isInspected ? Math.min(items.length, INSPECTED.items) : items.length;
     if (!this.#walk.count(length)) return items;
     const { paths } = this.#rules;
     let copy: unknown[] | undefined;
@@ -143,7 +164,8 @@ export class FieldRedaction {
         (n % 2 === 1 && typeof item === 'string' && isHeaderValue(readMember(items, n - 1), item, place)) ||
         (paths.hasOpenEnd && paths.matches(this.#path, n));
       const shown = isHidden ? this.#hide(REDACTED) : this.#below(n, item, place);
-      if (!Object.is(shown, item)) (copy ??= Array.from({ length }, (_, at) => readMember(items, at)))[n] = shown;
+      if (!Object.is(shown, item))
+        (copy ??= Array.from({ length: items.length }, (_, at) => readMember(items, at)))[n] = shown;
     }
     return copy ?? items;
   }
@@ -179,6 +201,17 @@ export function isObjectLiteral(value: object): boolean {
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
+/** A copy that `util.inspect` shows with the same class and getters, and `%s` with the same text. */
+function lookalikeOf(value: object): object {
+  const copy = Object.create(Reflect.getPrototypeOf(value)) as object;
+  for (const [key, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(value)))
+    Reflect.defineProperty(copy, key, { ...descriptor, configurable: true });
+  const toString = peekMember(value, 'toString');
+  if (typeof toString === 'function' && toString !== Object.prototype.toString)
+    Reflect.defineProperty(copy, 'toString', { value: toString.bind(value) });
+  return copy;
+}
+
 function isList(value: unknown): boolean {
   try {
     return Array.isArray(value);
@@ -192,4 +225,4 @@ const namesCredential = (name: unknown): boolean => typeof name === 'string' && 
 
 /** Lists of headers alternate between names and values. Plain data also has lists of words, such as the allowed headers. */
 const isHeaderValue = (name: unknown, item: string, place: Place): boolean =>
-  namesCredential(name) && (place > PLACE.plain || !/^[a-z-]*$/i.test(item));
+  namesCredential(name) && (place > PLACE.plain || !/^[a-z_-]*$/i.test(item));

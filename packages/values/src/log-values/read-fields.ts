@@ -40,3 +40,17 @@ export function isError(value: unknown): boolean {
     return false;
   }
 }
+
+/** Reads a property, also an inherited one, unless that would run a getter. Never throws. */
+export function peekMember(parent: object, key: string): unknown {
+  try {
+    if (!(key in parent)) return undefined;
+    for (let owner: object | null = parent; owner !== null; owner = Reflect.getPrototypeOf(owner)) {
+      const descriptor = Reflect.getOwnPropertyDescriptor(owner, key);
+      if (descriptor !== undefined) return descriptor.value;
+    }
+  } catch {
+    // A proxy may refuse to say.
+  }
+  return undefined;
+}

@@ -2,15 +2,15 @@ import { REDACTED } from '../secret/secret.js';
 import { isCredentialHeader, PLACE, secretFrom, type Place } from './secret-keys.js';
 
 /** The digest of an image also follows an `@`. */
-const USER_INFO = /:\/\/([^\s/?#"]+)@(?!sha\d+:)/g;
+const USER_INFO = /(https?)?:\/\/([^\s/?#"',:]*)(:(?!\d{1,5}[',])[^\s/?#"]*)?@(?!sha\d+:)/g;
 /** A password with an unescaped `/`, `?` or `#` makes its URL invalid, and an error then quotes it. It cannot be a port. */
-const INVALID_PASSWORD = /(:\/\/[\w.%-]{1,64}:)(?!\d{0,5}[/?#])[^\s"@]{1,128}@(?!sha\d+:)/g;
+const INVALID_PASSWORD = /(:\/\/[\w.%-]{1,64}:)(?!\d{0,5}[/?#',])[^\s"@]{1,128}@(?!sha\d+:)/g;
 /** The errors of HTTP clients quote their URLs. */
 const PASSWORD_PARAMETER =
   /([?&;](?:password|passwd|pwd|api[-_]?key|(?:client_)?secret|(?:(?:access|refresh|id|auth|private)_|x-nomad-|x-amz-security-)?token)=)[^\s&;#"]+/gi;
 /** What separates a name from its value in a query, a form, JSON or a header. */
-const SEPARATOR = /(?<=([\w-]{1,64}))(?:=|": ?|: )/g;
-/** A longer user name without a password is a token, as in the URLs of Git and Sentry. */
+const SEPARATOR = /(?:=|":|: )(?<=([\w-]{1,64})(?:=|":|: ))/g;
+/** A longer user name is a token, as in the URLs of Git and Sentry. */
 const MAX_USER_LENGTH = 19;
 
 /** Redacts the passwords of URLs. Outside of plain data, also cuts the text off at the value of a secret name. */
@@ -28,11 +28,9 @@ export function redactText(text: string, place: Place): string {
 
 const withoutPasswords = (text: string): string =>
   text
-    .replace(USER_INFO, (all, userInfo: string) => {
-      const colon = userInfo.indexOf(':');
-      const user = colon === -1 ? userInfo : userInfo.slice(0, colon);
-      if (user.length > MAX_USER_LENGTH && /^[\w-]+$/.test(user)) return `://${REDACTED}@`;
-      return colon === -1 ? all : `://${user}:${REDACTED}@`;
+    .replace(USER_INFO, (all, web: string | undefined, user: string, password: string | undefined) => {
+      if (web !== undefined && user.length > MAX_USER_LENGTH && /^[\w-]+$/.test(user)) return `${web}://${REDACTED}@`;
+      return password === undefined ? all : `${web ?? ''}://${user}:${REDACTED}@`;
     })
     .replace(INVALID_PASSWORD, `$1${REDACTED}@`)
     .replace(PASSWORD_PARAMETER, `$1${REDACTED}`);

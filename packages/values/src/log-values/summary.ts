@@ -1,4 +1,4 @@
-import { readMember, type Fields } from './read-fields.js';
+import { peekMember, readMember, type Fields } from './read-fields.js';
 
 /**
  * The keys that give away the messages of Node.js, the responses and settings of axios, and the responses of undici, each with a
@@ -23,15 +23,14 @@ export function isSummarized(value: object): boolean {
   return [raw, partOf(raw, 'req')].some(isMessage) || ['req', 'res'].every((key) => isMessage(partOf(value, key)));
 }
 
-/** Any header or body can be a credential, whatever its name. */
 export const isRequestOptions = (value: object): boolean =>
   typeof memberOf(value, 'method') === 'string' && partOf(value, 'headers') !== undefined;
 
 /** Says what such an object is, without its headers, query and body. */
 export function summarize(value: object): Fields {
-  const parts = [value, ...PARTS.map((key) => partOf(value, key))];
+  const parts = [value, ...PARTS.map((key) => readPart(value, key))];
   const find = (type: string, ...keys: readonly string[]): unknown =>
-    parts.flatMap((part) => keys.map((key) => memberOf(part, key))).find((each) => typeof each === type && each !== '');
+    parts.flatMap((part) => keys.map((key) => readOf(part, key))).find((each) => typeof each === type && each !== '');
   const method = find('string', 'method') as string | undefined;
   const url = find('string', 'originalUrl', 'url') ?? (method === undefined ? undefined : find('string', 'path'));
   const isPeer = isSocket(value);
@@ -40,8 +39,8 @@ export function summarize(value: object): Fields {
     method: method?.toUpperCase(),
     url: (url as string | undefined)?.split(/[?#]/, 1)[0],
     status: find('number', 'status', 'statusCode'),
-    remoteAddress: memberOf(isPeer ? value : partOf(value, 'socket'), 'remoteAddress'),
-    remotePort: isPeer ? memberOf(value, 'remotePort') : undefined,
+    remoteAddress: readOf(isPeer ? value : readPart(value, 'socket'), 'remoteAddress'),
+    remotePort: isPeer ? readOf(value, 'remotePort') : undefined,
   };
   return Object.fromEntries(Object.entries(summary).filter(([, member]) => member !== undefined));
 }
@@ -50,7 +49,7 @@ export function summarize(value: object): Fields {
 const isMessage = (value: object | undefined): boolean =>
   Array.isArray(memberOf(value, 'rawHeaders')) ||
   (has(value, 'setHeader') && has(value, 'end')) ||
-  (has(value, 'arrayBuffer') && typeof memberOf(value, 'bodyUsed') === 'boolean');
+  (has(value, 'arrayBuffer') && 'bodyUsed' in (value ?? {}));
 
 const isStream = (value: object | undefined): boolean => has(value, 'pipe') && has(value, 'on');
 
@@ -59,17 +58,20 @@ const isSettings = (value: object | undefined): boolean =>
 
 /** Includes WebSockets. */
 const isSocket = (value: object): boolean =>
-  has(value, 'setNoDelay') || (has(value, 'send') && typeof memberOf(value, 'bufferedAmount') === 'number');
+  has(value, 'setNoDelay') || (has(value, 'send') && 'bufferedAmount' in value);
 
-const memberOf = (value: object | undefined, key: string): unknown =>
-  value === undefined ? undefined : readMember(value, key);
+/** The getters of an unknown class may have effects. */
+const memberOf = (value: object | undefined, key: string): unknown => value && peekMember(value, key);
+
+const readOf = (value: object | undefined, key: string): unknown => value && readMember(value, key);
 
 const has = (value: object | undefined, method: string): boolean => typeof memberOf(value, method) === 'function';
 
-function partOf(value: object | undefined, key: string): object | undefined {
-  const part = memberOf(value, key);
-  return typeof part === 'object' && part !== null ? part : undefined;
-}
+const asObject = (part: unknown): object | undefined => (typeof part === 'object' && part !== null ? part : undefined);
+
+const partOf = (value: object | undefined, key: string): object | undefined => asObject(memberOf(value, key));
+
+const readPart = (value: object, key: string): object | undefined => asObject(readMember(value, key));
 
 function classOf(value: object): unknown {
   const name = memberOf(readMember(value, 'constructor') ?? undefined, 'name');
