@@ -279,6 +279,29 @@ describe('upgrades', () => {
     expect((await shakeHands(`${url}/cluster${SOCKET}`, { 'x-staff': '1' })).status).toBe(101);
   });
 
+  test('pass what is above an inner app that is passed, and that app once', async () => {
+    for (const express of [express4, express5] as const) {
+      const passes: string[] = [];
+      const count: RequestHandler = (request, _response, next) => next(void passes.push(request.url));
+      const inner = express().use(count).use('/cluster', plain.agent.requestHandler);
+      const router = express.Router().use(count).use('/cluster', plain.agent.requestHandler);
+      const hosts = [
+        [express().use(guard).use(inner), inner],
+        [express().use(guard).use(router), router],
+        [express().use(guard, (request, response, next) => void inner(request, response, next)), inner],
+        [express().use(guard).use('/cluster', plain.agent.requestHandler), inner],
+      ] as const;
+      for (const [outer, passed] of hosts) {
+        const { url, raw } = await MockServer.start(outer);
+        raw.on('upgrade', plain.agent.upgradeHandlerAt('/cluster', passed));
+        const answers = await Promise.all(
+          [{}, REFUSE].map((headers) => shakeHands(`${url}/cluster${SOCKET}`, headers)),
+        );
+        expect([answers.map(({ status }) => status), passes.splice(0).length]).toEqual([[101, 401], 1]);
+      }
+    }
+  });
+
   test("get a 404 and a warning if the server's app has no agent", async () => {
     const app = express5().use(guard);
     const { url, raw } = await MockServer.start(app);

@@ -50,6 +50,6 @@ test('no output of an agent has the token of a logged request, and positions are
     return all;
   });
   for (const output of outputs) expect(output).not.toContain(agent.token);
-  expect(agent.program.output).toMatch(/traced: part=spread method=GET url=\/v1\/jobs /);
+  expect(agent.program.output).toMatch(/acme\.mjs:6: extension\.acme: traced: part=spread method=GET url=\/v1\/jobs /);
   expect(agent.program.output).toMatch(/\[INFO\] {2}[\w-]+\/[\w-]+\.ts:\d+: nomad/);
 });

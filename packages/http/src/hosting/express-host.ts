@@ -68,10 +68,11 @@ export class ExpressHost {
     return app === this.#app;
   }
 
-  /** Whether an app has mounted this one above a path. Its layer does not say which app it leads to. */
-  isMountedIn(host: unknown, path: string): boolean {
+  /** Whether an app has mounted this one, and above the path if one is given. Its layer does not say which app it leads to. */
+  isMountedIn(host: unknown, path?: string): boolean {
     const { parent, mountpath } = (this.#app ?? {}) as { readonly parent?: unknown; readonly mountpath?: unknown };
-    return parent === host && typeof mountpath === 'string' && path.startsWith(`${withoutTrailingSlashes(mountpath)}/`);
+    if (parent !== host || path === undefined) return parent === host;
+    return typeof mountpath === 'string' && path.startsWith(`${withoutTrailingSlashes(mountpath)}/`);
   }
 
   hostOf(response: ServerResponse): HostApp | undefined {

@@ -18,6 +18,9 @@ export interface HandshakePathDeps {
 /** Express 4 puts these into every app. */
 const BUILT_IN_LAYERS = new Set(['query', 'expressInit']);
 
+/** By handshake: see {@link takeDetour}. */
+const DETOURS = new WeakMap<IncomingMessage, () => boolean>();
+
 /**
  * Passes handshakes through the app, router or middleware of a host. A guard calls `next` to admit a caller, and a
  * conditional mount to turn one away. Both can be plain functions, so what `next` means follows from the place of the app.
@@ -30,34 +33,76 @@ export function pathThrough(
     throw new TypeError('the second argument of upgradeHandlerAt must be an Express app or a middleware function');
   const app: RequestHandler = isExpressApp(first) ? first : createExpressApp().use(first);
 
+  /** Whether a listener for requests shows where it has the agent, if anywhere. */
+  const isPlain = (listener: { readonly name: string }, url: string): boolean =>
+    isAgent(listener) ||
+    showsAgent(listener, url) ||
+    host.isMountedIn(listener, url) ||
+    hasOnlyOtherRoutes(listener, url);
+
+  const mountsAgent = (): boolean => hasAgent(layersOf(first) ?? []) || host.isMountedIn(first);
+
+  const pass = (request: IncomingMessage, response: ServerResponse, next: () => void): void =>
+    app(request, response, (error) => (error ? sendError(response, error, logger) : next()));
+
   function proceed(request: IncomingMessage, response: ServerResponse, url: string): void {
-    const { server } = request.socket as { readonly server?: Server | null };
-    const listeners = server?.listeners('request') ?? [];
-    const layers = layersOf(first);
-    const isMounted = layers !== undefined && hasAgent(layers);
+    const listeners = listenersOf(request);
+    const isMounted = mountsAgent();
     const isServed = listeners.includes(first);
     const isOnlyGuard = isServed
       ? hasOnlyOtherRoutes(first, url)
-      : layers === undefined ||
-        listeners.every(
-          (each) =>
-            isAgent(each) || showsAgent(each, url) || host.isMountedIn(each, url) || hasOnlyOtherRoutes(each, url),
-        );
+      : layersOf(first) === undefined || listeners.every((each) => isPlain(each, url));
     if (isOnlyGuard && !isMounted) return api(request, response);
     if (!isMounted) response.once('finish', () => response.statusCode === 404 && onNotFound());
     request.url = url;
     // The server may pass its requests to the app through a wrapper, as with Socket.IO, so only it knows where they go.
-    if (!isServed && server?.emit('request', request, response) === true) return;
-    // An empty app has the 404 of Express.
-    const notFound: RequestHandler = createExpressApp();
+    if (!isServed && serverOf(request)?.emit('request', request, response) === true) return;
     notFound(request, response);
+  }
+
+  /** For an app that mounts the agent, and may itself be behind a login or a virtual host. */
+  function passFromServer(request: IncomingMessage & { readonly app?: unknown }, response: ServerResponse): void {
+    const { url = '' } = request;
+    const isNested = listenersOf(request).some((each) => contains(layersOf(each) ?? [], first));
+    DETOURS.set(request, () => {
+      if (isNested || request.app === first) return false;
+      // The server has another mount, which must not let the handshake skip the app.
+      pass(Object.assign(request, { url, baseUrl: '' }), response, () => notFound(request, response));
+      return true;
+    });
+    serverOf(request)?.emit('request', request, response);
   }
 
   return (request, response) => {
     const { url = '' } = request;
-    app(request, response, (error) => (error ? sendError(response, error, logger) : proceed(request, response, url)));
+    const listeners = listenersOf(request);
+    const mayBeAbove = listeners.some((each) => !isAgent(each) && !hasOnlyOtherRoutes(each, url));
+    if (mayBeAbove && !listeners.includes(first) && mountsAgent()) passFromServer(request, response);
+    else pass(request, response, () => proceed(request, response, url));
   };
 }
+
+/** Call it when a handshake has reached the API. @returns whether it must pass the host's app first, which it then does */
+export function takeDetour(request: IncomingMessage): boolean {
+  const detour = DETOURS.get(request);
+  DETOURS.delete(request);
+  return detour?.() === true;
+}
+
+const serverOf = (request: IncomingMessage): Server | undefined =>
+  (request.socket as { readonly server?: Server | null }).server ?? undefined;
+
+const listenersOf = (request: IncomingMessage): readonly { readonly name: string }[] =>
+  serverOf(request)?.listeners('request') ?? [];
+
+/** An empty app has the 404 of Express. */
+function notFound(request: IncomingMessage, response: ServerResponse): void {
+  const empty: RequestHandler = createExpressApp();
+  empty(request, response);
+}
+
+const contains = (layers: readonly Layer[], handler: object): boolean =>
+  layers.some(({ handle }) => handle === handler || contains(handle.stack ?? [], handler));
 
 /** `undefined` for anything but an app or a router. */
 const layersOf = (handler: object): readonly Layer[] | undefined =>

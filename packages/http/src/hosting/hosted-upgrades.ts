@@ -30,6 +30,10 @@ const NOT_MOUNTED = {
   message: 'a WebSocket of the API got status 404, because the application did not pass it to the agent',
   hint: 'if that is not intended, mount the agent at this path, or pass a middleware function to upgradeHandlerAt',
 };
+const PATTERN = {
+  message: 'the path of upgradeHandlerAt is literal, so its parameter matches nothing',
+  hint: 'call it for each handshake, with the path that the mount has matched',
+};
 const ANSWERED = {
   message: 'another upgrade listener has answered a WebSocket of the API',
   hint: 'let it ignore the paths of the API; a WebSocketServer of ws needs noServer for that',
@@ -48,6 +52,7 @@ export class HostedUpgrades {
   handlerAt(path: string, first?: Middleware): UpgradeHandler {
     const { sockets, api, host, logger } = this.#deps;
     const prefix = withoutTrailingSlashes(path);
+    if (prefix.includes('/:')) this.#warnOnce(PATTERN);
     const atPath = api.handlerAt(prefix);
     const isAgent = (listener: { readonly name: string }): boolean =>
       listener.name === HANDLER_NAME || host.isOwnApp(listener);

@@ -7,6 +7,7 @@ import type { Duplex } from 'node:stream';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
 import { hasHost, proxiedHost, type BrowserRequest, type OriginGuard } from '../access/origin-guard.js';
+import { takeDetour } from '../hosting/handshake-path.js';
 import { respondUnavailable } from '../hosting/mounted-api.js';
 import type { RequestHandler } from '../hosting/request-handler.js';
 import { encodeReply } from '../reply/encode-reply.js';
@@ -39,6 +40,9 @@ interface Handshake {
 const HANDSHAKES = new WeakMap<IncomingMessage, Handshake>();
 
 type UpgradeRequest = BrowserRequest & Pick<IncomingMessage, 'socket'> & { readonly url: string };
+
+const CROSS_ORIGIN =
+  'cross-origin WebSocket connections are not allowed; a proxy must keep the Host header, or send X-Forwarded-Host to an app with "trust proxy"';
 
 /** Maximum size of a client message and of a close reason, in bytes. */
 const MAX_MESSAGE = 1024 * 1024;
@@ -84,6 +88,7 @@ export class WebSocketCalls {
   accept(request: IncomingMessage, match: PathMatch): boolean {
     const handshake = HANDSHAKES.get(request);
     if (handshake === undefined || !takesWebSockets(match)) return false;
+    if (takeDetour(request)) return true;
     const { reply, socket, head } = handshake;
     const { url = '/' } = request;
     const origin = request.headers.origin ?? request.headers['sec-websocket-origin']?.toString();
@@ -94,8 +99,7 @@ export class WebSocketCalls {
     if (reply.response.headersSent) return true;
     if (this.#isStopped) respondUnavailable(reply.response, 'has stopped');
     // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands. Programs send no origin.
-    else if (origin !== undefined && !hasHost(origin, headers.host))
-      refuse(reply.response, 403, 'cross-origin WebSocket connections are not allowed');
+    else if (origin !== undefined && !hasHost(origin, headers.host)) refuse(reply.response, 403, CROSS_ORIGIN);
     else {
       const upgrade = { url, method: 'GET', headers, socket: request.socket };
       this.#server ??= this.#createServer();

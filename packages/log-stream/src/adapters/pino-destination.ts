@@ -47,6 +47,8 @@ export function pinoDestination(logger: Logger): PinoDestination {
       const level = levelOf(own) ?? levelNamed(record['severity']);
       const { [messageKey]: msg = '', ...others } = record;
       const fields = extraFields(others, redactor);
+      // The serializers of pino have made it plain data, with its query.
+      if ('req' in fields) fields['req'] = redactor.detail('req', fields['req']);
       if ('level' in record && (level === undefined || textValue(own) !== textValue(record['level'])))
         fields['level'] = record['level'];
       const named = typeof name === 'string' && name !== '' ? logger.named(name) : logger;

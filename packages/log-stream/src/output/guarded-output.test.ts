@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { PassThrough, Writable } from 'node:stream';
+import { PassThrough, Readable, Writable } from 'node:stream';
 import { createLogStream } from '../create-log-stream.js';
 import { guardOutput } from './guarded-output.js';
 
@@ -92,6 +92,13 @@ describe.each(['at once', 'later', 'in batches'])('a stream that fails %s', (mod
     const { run, unhandled } = start(good);
     await run(steps);
     expect(unhandled).toEqual(expected);
+  });
+
+  test('fails a program that pipes into it', async () => {
+    const { output, run, unhandled } = start();
+    Readable.from(['data']).pipe(output);
+    await run('');
+    expect(unhandled).toEqual(['full']);
   });
 
   test('fails the next write of the program, once, after only lines were lost', async () => {

@@ -60,6 +60,7 @@ class StreamGuard implements Output {
   #held: string[] | undefined;
   #dropped = 0;
   #failure: Error | undefined;
+  #leftError: Error | undefined;
   #isReported: boolean;
 
   constructor(stream: Stream) {
@@ -103,7 +104,9 @@ class StreamGuard implements Output {
   /** Runs just before the listeners for `error`. Without any, the error ends the program. */
   #monitor(error: Error, shared: SharedStream): void {
     const stream = this.#stream;
-    const isLeftToProgram = shared.takeLoss() || stream.listenerCount('error') > 0;
+    // The listener of `pipe` removes itself, and emits the error again.
+    const isLeftToProgram = shared.takeLoss() || stream.listenerCount('error') > 0 || error === this.#leftError;
+    if (isLeftToProgram) this.#leftError = error;
     this.#fail(error, isLeftToProgram);
     if (isLeftToProgram) return;
     stream.once('error', () => undefined);

@@ -14,10 +14,15 @@ interface SourceMapLookup {
   findEntry(line: number, column: number): object;
 }
 
+/** The loggers of an agent that pass records on, whose callers are the ones of interest. */
+const FORWARDING =
+  /[/\\](?:process[/\\]extension-log|loading[/\\]forwarding-logger|logger[/\\]rate-limited-logger)\.[jt]s$/;
+const FORWARDING_FRAMES = 3;
+
 export type FindSourceMap = (file: string) => SourceMapLookup | undefined;
 
 /**
- * The caller of a log method. Capturing it keeps one raw stack frame, which takes microseconds. File and line are resolved,
+ * The caller of a log method. Capturing it keeps a few raw stack frames, which takes microseconds. File and line are resolved,
  * and mapped to the source, only when they are printed.
  */
 export class CallSite {
@@ -38,7 +43,7 @@ export class CallSite {
     const holder = {};
     const limit = Error.stackTraceLimit;
     // The first frame on the stack is this function.
-    Error.stackTraceLimit = depth + 2;
+    Error.stackTraceLimit = depth + 2 + FORWARDING_FRAMES;
     Error.captureStackTrace(holder);
     Error.stackTraceLimit = limit;
     return new CallSite(holder, depth + 1, find);
@@ -62,10 +67,17 @@ export class CallSite {
   }
 
   #resolve(): SourcePosition | undefined {
-    const frame = rawFrames(this.#holder)?.[this.#frame];
-    const name = frame?.getFileName();
-    const line = frame?.getLineNumber();
-    if (frame === undefined || !name || !line) return undefined;
+    for (const frame of rawFrames(this.#holder)?.slice(this.#frame) ?? []) {
+      const position = this.#positionOf(frame);
+      if (position === undefined || !FORWARDING.test(position.file)) return position;
+    }
+    return undefined;
+  }
+
+  #positionOf(frame: NodeJS.CallSite): SourcePosition | undefined {
+    const name = frame.getFileName();
+    const line = frame.getLineNumber();
+    if (!name || !line) return undefined;
     const file = pathOf(name);
     const entry = this.#findSourceMap(name)?.findEntry(line - 1, (frame.getColumnNumber() ?? 1) - 1);
     if (entry !== undefined && 'originalSource' in entry && 'originalLine' in entry) {

@@ -67,6 +67,7 @@ const VALUES: Record<string, () => object> = {
   'a cause': () => new Error('failed', { cause: axiosResponse() }),
   'a property of an error': () => Object.assign(new Error('failed'), { token: SECRET, input: url }),
   'the message of an error': () => new AggregateError([new Error(`no ${url}`)], `no ${url}`),
+  'the URL of a request': () => ({ url: `/back?code=1&access_token=${SECRET}` }),
   'a query in an error': () => new Error(`401: GET https://h/?page=2&access_token=${SECRET}`),
   'options of a request': () => ({ options: { method: 'GET', headers: { 'x-own-login': SECRET }, callback } }),
   'options with a callback': () => ({ password: SECRET, key: SECRET.repeat(3), auth: { word: SECRET }, callback }),
@@ -180,6 +181,13 @@ test('what a format of winston has masked stays so', () => {
   };
   new WinstonTransport(logger).log(info, callback);
   expect(everything()).not.toContain(SECRET);
+});
+
+test('a header is redacted by its name, however harmless its value looks', () => {
+  const { logger, everything } = start();
+  const headers = { host: 'h:80', 'x-api-key': 'correct-horse' };
+  logger.info('m', { pairs: Object.entries(headers), flat: Object.entries(headers).flat() });
+  expect(everything()).not.toContain('horse');
 });
 
 test('the logged objects stay unchanged', () => {

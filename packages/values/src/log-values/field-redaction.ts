@@ -157,11 +157,15 @@ export class FieldRedaction {
     const length = this.#isInspected ? Math.min(items.length, INSPECTED.items) : items.length;
     if (!this.#walk.count(length)) return items;
     const { paths } = this.#rules;
+    // Headers alternate between names and values. Plain data also has lists of words, such as the allowed headers.
+    let isPairs: boolean | undefined =
+      place > PLACE.plain || (length === 2 && typeof this.#path.at(-1) === 'number') || undefined;
+    const hasPairs = (): boolean => (isPairs ??= length % 2 === 0 && !items.every(isWord));
     let copy: unknown[] | undefined;
     for (let n = 0; n < length; n += 1) {
       const item = readMember(items, n);
       const isHidden =
-        (n % 2 === 1 && typeof item === 'string' && isHeaderValue(readMember(items, n - 1), item, place)) ||
+        (n % 2 === 1 && typeof item === 'string' && namesCredential(readMember(items, n - 1)) && hasPairs()) ||
         (paths.hasOpenEnd && paths.matches(this.#path, n));
       const shown = isHidden ? this.#hide(REDACTED) : this.#below(n, item, place);
       if (!Object.is(shown, item))
@@ -223,6 +227,4 @@ function isList(value: unknown): boolean {
 
 const namesCredential = (name: unknown): boolean => typeof name === 'string' && isCredentialHeader(name);
 
-/** Lists of headers alternate between names and values. Plain data also has lists of words, such as the allowed headers. */
-const isHeaderValue = (name: unknown, item: string, place: Place): boolean =>
-  namesCredential(name) && (place > PLACE.plain || !/^[a-z_-]*$/i.test(item));
+const isWord = (item: unknown): boolean => typeof item === 'string' && /^[a-z_-]*$/i.test(item);

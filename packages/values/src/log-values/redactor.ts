@@ -2,7 +2,7 @@ import { FieldRedaction, isObjectLiteral } from './field-redaction.js';
 import { KeyRules } from './key-rules.js';
 import { readFields, type Fields } from './read-fields.js';
 import { isCredentialHeader, PLACE, type Place } from './secret-keys.js';
-import { redactText } from './secret-text.js';
+import { mayHaveUrl, redactText } from './secret-text.js';
 import { isSummarized, summarize } from './summary.js';
 
 /** The budget of the quick check: 1,000 members, or fewer levels than a log prints. */
@@ -118,7 +118,7 @@ function skipOrdinary(value: object, rules: KeyRules, budget: number): number {
 }
 
 function skipMember(value: unknown, rules: KeyRules, budget: number): number {
-  if (typeof value === 'string') return value.includes('://') ? -1 : budget - 1;
+  if (typeof value === 'string') return mayHaveUrl(value) ? -1 : budget - 1;
   if (typeof value === 'function' || typeof value === 'symbol') return -1;
   if (typeof value !== 'object' || value === null) return budget - 1;
   const prototype: unknown = Object.getPrototypeOf(value);

@@ -7,15 +7,18 @@ const USER_INFO = /(https?)?:\/\/([^\s/?#"',:]*)(:(?!\d{1,5}[',])[^\s/?#"]*)?@(?
 const INVALID_PASSWORD = /(:\/\/[\w.%-]{1,64}:)(?!\d{0,5}[/?#',])[^\s"@]{1,128}@(?!sha\d+:)/g;
 /** The errors of HTTP clients quote their URLs. */
 const PASSWORD_PARAMETER =
-  /([?&;](?:password|passwd|pwd|api[-_]?key|(?:client_)?secret|(?:(?:access|refresh|id|auth|private)_|x-nomad-|x-amz-security-)?token)=)[^\s&;#"]+/gi;
+  /([?&;#](?:password|passwd|pwd|x-amz-signature|api[-_]?key|(?:client_)?secret|(?:(?:access|refresh|id|auth|private)_|x-nomad-|x-amz-security-)?token)=)[^\s&;#"]+/gi;
 /** What separates a name from its value in a query, a form, JSON or a header. */
 const SEPARATOR = /(?:=|":|: )(?<=([\w-]{1,64})(?:=|":|: ))/g;
 /** A longer user name is a token, as in the URLs of Git and Sentry. */
 const MAX_USER_LENGTH = 19;
 
+/** Includes the path and query of a request. */
+export const mayHaveUrl = (text: string): boolean => text.includes('://') || (text[0] === '/' && text.includes('='));
+
 /** Redacts the passwords of URLs. Outside of plain data, also cuts the text off at the value of a secret name. */
 export function redactText(text: string, place: Place): string {
-  const shown = text.includes('://') ? withoutPasswords(text) : text;
+  const shown = mayHaveUrl(text) ? withoutPasswords(text) : text;
   if (place === PLACE.plain || text === '') return shown;
   if (place === PLACE.secret) return REDACTED;
   for (const { 0: separator, 1: name = '', index } of shown.matchAll(SEPARATOR)) {
