@@ -285,7 +285,9 @@ describe('upgrades', () => {
       const count: RequestHandler = (request, _response, next) => next(void passes.push(request.url));
       const inner = express().use(count).use('/cluster', plain.agent.requestHandler);
       const router = express.Router().use(count).use('/cluster', plain.agent.requestHandler);
+      const indirect = express().use(count).use('/cluster', express().use(plain.agent.requestHandler));
       const hosts = [
+        [express().use(guard).use(indirect), indirect],
         [express().use(guard).use(inner), inner],
         [express().use(guard).use(router), router],
         [express().use(guard, (request, response, next) => void inner(request, response, next)), inner],

@@ -4,6 +4,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createExpressApp, sendError, type ExpressHost } from './express-host.js';
 import { isExpressApp, layersFor, routerOf, type Layer } from './express-layers.js';
 import { HANDLER_NAME, type RequestHandler } from './request-handler.js';
+import { onAssignment } from './traced-routes.js';
 
 export interface HandshakePathDeps {
   readonly api: RequestHandler;
@@ -46,38 +47,46 @@ export function pathThrough(
     app(request, response, (error) => (error ? sendError(response, error, logger) : next()));
 
   function proceed(request: IncomingMessage, response: ServerResponse, url: string): void {
-    const listeners = listenersOf(request);
-    const isMounted = mountsAgent();
-    const isServed = listeners.includes(first);
-    const isOnlyGuard = isServed
-      ? hasOnlyOtherRoutes(first, url)
-      : layersOf(first) === undefined || listeners.every((each) => isPlain(each, url));
-    if (isOnlyGuard && !isMounted) return api(request, response);
-    if (!isMounted) response.once('finish', () => response.statusCode === 404 && onNotFound());
+    const isServed = listenersOf(request).includes(first);
+    if (!mountsAgent() && (!isServed || hasOnlyOtherRoutes(first, url))) return api(request, response);
+    warnOfNotFound(response);
     request.url = url;
-    // The server may pass its requests to the app through a wrapper, as with Socket.IO, so only it knows where they go.
-    if (!isServed && serverOf(request)?.emit('request', request, response) === true) return;
-    notFound(request, response);
+    if (isServed || serverOf(request)?.emit('request', request, response) !== true) notFound(request, response);
   }
 
-  /** For an app that mounts the agent, and may itself be behind a login or a virtual host. */
+  function warnOfNotFound(response: ServerResponse): void {
+    if (!mountsAgent()) response.once('finish', () => response.statusCode === 404 && onNotFound());
+  }
+
+  /** The app may be behind a login, a virtual host or a wrapper such as that of Socket.IO, so only the server knows the way. */
   function passFromServer(request: IncomingMessage & { readonly app?: unknown }, response: ServerResponse): void {
     const { url = '' } = request;
-    const isNested = listenersOf(request).some((each) => contains(layersOf(each) ?? [], first));
+    // A router leaves no trace on a request.
+    let hasPassed = mountsAgent() && listenersOf(request).some((each) => contains(layersOf(each) ?? [], first));
+    onAssignment(request, 'params', () => (hasPassed ||= request.app === first));
     DETOURS.set(request, () => {
-      if (isNested || request.app === first) return false;
+      if (hasPassed) return false;
       // The server has another mount, which must not let the handshake skip the app.
-      pass(Object.assign(request, { url, baseUrl: '' }), response, () => notFound(request, response));
+      pass(Object.assign(request, { url, baseUrl: '' }), response, () =>
+        (mountsAgent() ? notFound : api)(request, response),
+      );
       return true;
     });
+    warnOfNotFound(response);
     serverOf(request)?.emit('request', request, response);
+  }
+
+  function mayBeInner(request: IncomingMessage, url: string): boolean {
+    const listeners = listenersOf(request);
+    if (layersOf(first) === undefined || listeners.includes(first)) return false;
+    return listeners.some((each) =>
+      mountsAgent() ? !isAgent(each) && !hasOnlyOtherRoutes(each, url) : !isPlain(each, url),
+    );
   }
 
   return (request, response) => {
     const { url = '' } = request;
-    const listeners = listenersOf(request);
-    const mayBeAbove = listeners.some((each) => !isAgent(each) && !hasOnlyOtherRoutes(each, url));
-    if (mayBeAbove && !listeners.includes(first) && mountsAgent()) passFromServer(request, response);
+    if (mayBeInner(request, url)) passFromServer(request, response);
     else pass(request, response, () => proceed(request, response, url));
   };
 }

@@ -65,7 +65,7 @@ function patternOf(path: string, parameters: object = {}): string {
 }
 
 /** Calls back before each change. At the end of a response it is too late, because a failed request has left its router. */
-function onAssignment(request: object, name: string, listener: (value: unknown) => void): void {
+export function onAssignment(request: object, name: string, listener: (value: unknown) => void): void {
   let current: unknown = Reflect.get(request, name);
   const set = (value: unknown): void => {
     listener(value);

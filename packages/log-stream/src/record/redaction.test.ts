@@ -67,7 +67,7 @@ const VALUES: Record<string, () => object> = {
   'a cause': () => new Error('failed', { cause: axiosResponse() }),
   'a property of an error': () => Object.assign(new Error('failed'), { token: SECRET, input: url }),
   'the message of an error': () => new AggregateError([new Error(`no ${url}`)], `no ${url}`),
-  'the URL of a request': () => ({ url: `/back?code=1&access_token=${SECRET}` }),
+  'the URL of a request': () => ({ line: `GET /back?code=1&access_token=${SECRET} 200` }),
   'a query in an error': () => new Error(`401: GET https://h/?page=2&access_token=${SECRET}`),
   'options of a request': () => ({ options: { method: 'GET', headers: { 'x-own-login': SECRET }, callback } }),
   'options with a callback': () => ({ password: SECRET, key: SECRET.repeat(3), auth: { word: SECRET }, callback }),
@@ -81,7 +81,10 @@ const VALUES: Record<string, () => object> = {
   'other headers': () => ({ headers: { apikey: SECRET, referer: `/?token=${SECRET}` } }),
   'lists of headers': () => ({
     flat: ['Cookie', SECRET],
-    pairs: [['cookie', SECRET]],
+    pairs: [
+      ['cookie', SECRET],
+      ['set-cookie', [SECRET]],
+    ],
     har: [{ name: 'Cookie', value: SECRET }],
   }),
   collections: () => ({ map: new Map([['cookie', SECRET]]), set: new Set([url]) }),

@@ -165,7 +165,10 @@ export class FieldRedaction {
     for (let n = 0; n < length; n += 1) {
       const item = readMember(items, n);
       const isHidden =
-        (n % 2 === 1 && typeof item === 'string' && namesCredential(readMember(items, n - 1)) && hasPairs()) ||
+        (n % 2 === 1 &&
+          (typeof item === 'string' || isList(item)) &&
+          namesCredential(readMember(items, n - 1)) &&
+          hasPairs()) ||
         (paths.hasOpenEnd && paths.matches(this.#path, n));
       const shown = isHidden ? this.#hide(REDACTED) : this.#below(n, item, place);
       if (!Object.is(shown, item))

@@ -12,9 +12,12 @@ const PASSWORD_PARAMETER =
 const SEPARATOR = /(?:=|":|: )(?<=([\w-]{1,64})(?:=|":|: ))/g;
 /** A longer user name is a token, as in the URLs of Git and Sentry. */
 const MAX_USER_LENGTH = 19;
+/** That of `?pwd=a`. */
+const MIN_URL_LENGTH = 6;
 
-/** Includes the path and query of a request. */
-export const mayHaveUrl = (text: string): boolean => text.includes('://') || (text[0] === '/' && text.includes('='));
+/** Includes the path and query of a request, also within a text. */
+export const mayHaveUrl = (text: string): boolean =>
+  text.length >= MIN_URL_LENGTH && (text.includes('://') || text.includes('?'));
 
 /** Redacts the passwords of URLs. Outside of plain data, also cuts the text off at the value of a secret name. */
 export function redactText(text: string, place: Place): string {
