@@ -7419,6 +7419,7 @@ export interface Paths {
           Namespace: string;
         }[];
         Grants: readonly { Domain: string; Namespace: string }[];
+        Namespaces: readonly { Domains: number; Name: string; Orders: number; Trust: readonly string[] }[];
         NodeAddresses: readonly string[];
         /** Other services that have tags for Traefik. */
         Services: readonly {

@@ -1,6 +1,6 @@
 import type { Job } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { INGRESS_JOB, INGRESS_META } from '@steppe/domain/internal';
+import { INGRESS_JOB, INGRESS_META, NAMESPACE_TERMS } from '@steppe/domain/internal';
 import * as v from 'valibot';
 
 /** The name of its job, namespace, service and policy. With a namespace of its own, those who deploy cannot reach its keys. */
@@ -28,6 +28,7 @@ const SETTINGS = v.object({
   /** In MiB, if the user has chosen it. */
   memory: v.optional(v.number()),
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() }))),
+  terms: v.optional(NAMESPACE_TERMS),
   /** Its upload. Without one, Traefik reads tags from the servers, and orders certificates itself. */
   controller: v.optional(v.object({ source: v.string(), module: v.string() })),
 });

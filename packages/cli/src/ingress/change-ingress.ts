@@ -12,6 +12,7 @@ import {
   type IngressPlacement,
   type IngressSettings,
 } from '@steppe/apps/internal';
+import { termsOf } from '@steppe/domain/internal';
 import { goQuote, type FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
@@ -116,8 +117,11 @@ export async function runIngress(
   return code;
 }
 
-/** A rollback must not bring back a namespace or a grant that was removed, nor a canary, for which the ports are taken. */
-async function isSafeToRevert(client: ApiClient, { namespaces, grants = [] }: IngressSettings): Promise<boolean> {
+/** A rollback must not bring back a namespace, a grant or trust that was removed, nor a canary, for which the ports are taken. */
+async function isSafeToRevert(
+  client: ApiClient,
+  { namespaces, grants = [], terms = [] }: IngressSettings,
+): Promise<boolean> {
   const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', INGRESS_JOB)))?.Versions ?? [];
   // The newest version may still become stable.
   const targets = [versions[0], versions.find(({ Stable, Stop }) => Stable && !Stop)];
@@ -126,6 +130,9 @@ async function isSafeToRevert(client: ApiClient, { namespaces, grants = [] }: In
     targets
       .flatMap((job) => ingressSettingsOf(job)?.grants ?? [])
       .every((old) => grants.some((each) => isDeepStrictEqual(each, old))) &&
+    targets
+      .flatMap((job) => ingressSettingsOf(job)?.terms ?? [])
+      .every(({ namespace, trust = [] }) => trust.every((each) => termsOf(terms, namespace).trust.includes(each))) &&
     targets.every((job) => !job?.TaskGroups?.[0]?.Update?.Canary)
   );
 }

@@ -20,6 +20,7 @@ import { openIngress, proxyMemoryOf, runIngress } from './change-ingress.js';
 import { FLAGS, programOf, readChanges } from './ingress-flags.js';
 import { chooseNode, deleteSpareVolumes, ensureVolume, findRunning, takeOverCertificates } from './ingress-move.js';
 import { awaitStopped, fitMemory, tryProgram } from './ingress-preflight.js';
+import { readNamespaceChanges, withNamespaceChanges } from './namespace-flags.js';
 import { readPlace, requireOwnSettings } from './stored-ingress.js';
 
 const MAX_MEMORY_SHARE = 0.4;
@@ -31,6 +32,7 @@ export const ingressEnable = defineCommand({
   run: async ({ flags, io }) => {
     const warn = warnTo(io);
     const changes = await readChanges(flags, io);
+    const ownChanges = readNamespaceChanges(flags);
     const ingress = await openIngress({ flags, io });
     const { client, namespace, job, others } = ingress;
     if ((await unlessMissing(client.get('/v1/namespace/{name}', { name: namespace }))) === undefined)
@@ -41,6 +43,10 @@ export const ingressEnable = defineCommand({
     const program = programOf(flags, earlier, node);
     await ensureNamespace(client);
     const controller = await sendController(client, node, earlier, warn);
+    // A namespace that has left the ingress takes its share and its trust along.
+    const keptTerms = earlier?.terms?.filter((each) =>
+      each.namespace === namespace ? ingress.isEnabled : others.includes(each.namespace),
+    );
     const settings = {
       email: '',
       server: '',
@@ -49,6 +55,7 @@ export const ingressEnable = defineCommand({
       ...changes,
       ...program,
       namespaces: [...others, namespace].toSorted(),
+      terms: withNamespaceChanges(keptTerms, namespace, ownChanges),
       controller,
     };
     await awaitStopped(client, node.ID, io);

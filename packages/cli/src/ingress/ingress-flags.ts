@@ -9,6 +9,7 @@ import { UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { readText } from '../shared/read-input.js';
 import { COMMON_FLAGS } from './change-ingress.js';
+import { NAMESPACE_FLAGS } from './namespace-flags.js';
 
 const DEFAULT_IMAGE = 'docker.io/library/traefik:v3.7';
 const MIN_MEMORY = 128;
@@ -51,6 +52,7 @@ export const FLAGS = {
     kind: 'int',
     usage: `memory of the proxy in MiB; initially ${DEFAULT_MEMORY}, or at most 40% of the node’s`,
   },
+  ...NAMESPACE_FLAGS,
 } as const satisfies FlagTable;
 
 type Flags = FlagValues<typeof FLAGS>;

@@ -147,6 +147,14 @@ export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';
 export { parseAppVolume } from '../volume/app-volume-name.js';
+export {
+  DEFAULT_SHARE,
+  NAMESPACE_TERMS,
+  termsOf,
+  TRUSTS,
+  type IngressShare,
+  type NamespaceTerms,
+} from '../job/ingress-terms.js';
 export { domainsInTags, hostsInTags, INGRESS_JOB, INGRESS_META, isIngress, isRouteTag } from '../job/ingress.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { encodeNamespace } from '../namespace/namespace.js';

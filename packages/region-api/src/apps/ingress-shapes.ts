@@ -1,5 +1,5 @@
 import type { Job, StoredService } from '@steppe/domain';
-import { INGRESS_JOB, isHealthyService, serviceHealth } from '@steppe/domain/internal';
+import { INGRESS_JOB, isHealthyService, serviceHealth, termsOf } from '@steppe/domain/internal';
 import { findJob, readClaims, readIngressPolicy, readOwners } from '@steppe/region/internal';
 import {
   ALLOCATIONS,
@@ -73,6 +73,10 @@ export function encodeRoutes(reader: StateReader, isVisible: IsVisible, seesNode
     Grants: policy.grants
       .filter(({ namespace }) => namespaces.has(namespace))
       .map(({ domain, namespace }) => ({ Domain: domain, Namespace: namespace })),
+    Namespaces: Array.from(namespaces, (Name) => {
+      const { domains, orders, trust } = termsOf(policy.terms, Name);
+      return { Domains: domains, Name, Orders: orders, Trust: trust };
+    }),
     NodeAddresses: [...new Set(addresses)],
     Services: [...namespaces]
       .flatMap((namespace) => [...reader.range(SERVICES, { prefix: `${namespace}/` })])

@@ -99,6 +99,7 @@ const ROUTED = {
 export const ROUTES = objectOf({
   Apps: listOf(objectOf({ Domains: { ...listOf(TEXT), description: 'Those that it owns.' }, ...ROUTED })),
   Grants: listOf(objectOf({ Domain: TEXT, Namespace: TEXT })),
+  Namespaces: listOf(objectOf({ Domains: INTEGER, Name: TEXT, Orders: INTEGER, Trust: listOf(TEXT) })),
   NodeAddresses: listOf(TEXT),
   Services: { ...listOf(objectOf(ROUTED)), description: 'Other services that have tags for Traefik.' },
 });

@@ -1,6 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { domainsInTags, INGRESS_JOB, INGRESS_META, isIngress } from '@steppe/domain/internal';
+import { domainsInTags, INGRESS_JOB, INGRESS_META, isIngress, NAMESPACE_TERMS } from '@steppe/domain/internal';
 import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { APPS, DOMAIN_OWNERS } from '@steppe/state/internal';
 import * as v from 'valibot';
@@ -11,6 +11,7 @@ const POLICY = v.object({
   namespaces: v.array(v.string()),
   /** Each lets the jobs of a namespace serve a domain, and an app among them take it over. */
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() })), []),
+  terms: v.optional(NAMESPACE_TERMS, []),
 });
 export type IngressPolicy = v.InferOutput<typeof POLICY>;
 
@@ -31,7 +32,11 @@ export function findJob(reader: StateReader, key: JobKey): Job | undefined {
 
 /** That of a stopped ingress still holds, so that nobody takes a domain meanwhile. */
 export const readIngressPolicy = (reader: StateReader): IngressPolicy =>
-  tryDecodeJson(POLICY, findJob(reader, INGRESS_JOB)?.meta[INGRESS_META] ?? '') ?? { namespaces: [], grants: [] };
+  tryDecodeJson(POLICY, findJob(reader, INGRESS_JOB)?.meta[INGRESS_META] ?? '') ?? {
+    namespaces: [],
+    grants: [],
+    terms: [],
+  };
 
 export const tagsOf = ({ taskGroups }: Job): readonly string[] =>
   taskGroups.flatMap((group) =>

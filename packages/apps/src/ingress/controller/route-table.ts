@@ -1,4 +1,4 @@
-import { isHealthyService } from '@steppe/domain/internal';
+import { DEFAULT_SHARE, isHealthyService } from '@steppe/domain/internal';
 import * as v from 'valibot';
 
 const INSTANCE = v.object({
@@ -10,18 +10,29 @@ const INSTANCE = v.object({
   Tags: v.array(v.string()),
 });
 const SERVICE = v.object({ Namespace: v.string(), Name: v.string(), Instances: v.array(INSTANCE) });
+const TERMS = v.object({ Name: v.string(), Domains: v.number(), Orders: v.number(), Trust: v.array(v.string()) });
 
 /** The reply of `/v1/steppe/ingress/routes`, which the controller also keeps in a file. */
 export const ROUTE_TABLE = v.object({
   Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()) })),
   Services: v.array(SERVICE),
   Grants: v.array(v.object({ Domain: v.string(), Namespace: v.string() })),
+  /** The share of each, and what it is trusted with. Servers before 0.6.0 send none. */
+  Namespaces: v.optional(v.array(TERMS)),
   NodeAddresses: v.array(v.string()),
 });
 
 export type RouteTable = v.InferOutput<typeof ROUTE_TABLE>;
 export type Service = v.InferOutput<typeof SERVICE>;
 export type Instance = v.InferOutput<typeof INSTANCE>;
+
+export const termsIn = ({ Namespaces = [] }: RouteTable, Name: string): v.InferOutput<typeof TERMS> =>
+  Namespaces.find((each) => each.Name === Name) ?? {
+    Name,
+    Domains: DEFAULT_SHARE.domains,
+    Orders: DEFAULT_SHARE.orders,
+    Trust: [],
+  };
 
 export const isHealthy = ({ Health }: Instance): boolean => isHealthyService(Health);
 
