@@ -1,12 +1,15 @@
 // `npm run chaos`, whose flags CONTRIBUTING.md describes: injects faults into a region with three workers, drains its nodes,
 // updates a job with a migrating disk, and restores snapshots. Exits with 1 if a write, task, file or launch was lost, a task
 // duplicated, a drain caused an outage, an agent crashed, the region did not recover, or if it takes too long until the next
-// server leads.
+// server leads. With `--bystander`, it exits with 1 if one team has harmed another.
 import { HAS_ETCD } from '@steppe/state/testing';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { whyNoIngress } from '../ingress/ingress-cluster.js';
+import { ACTS, type ActName } from './bystander/rival-acts.js';
+import { runBystander } from './bystander/run-bystander.js';
 import { MACHINE_FAULTS, type MachineFault } from './machine-faults.js';
 import { runChaos, seconds } from './run-chaos.js';
 
@@ -21,20 +24,19 @@ const { values, positionals } = parseArgs({
     lmdb: { type: 'boolean', default: false },
     fault: { type: 'string', multiple: true },
     once: { type: 'boolean', default: false },
+    bystander: { type: 'boolean', default: false },
     logs: { type: 'string' },
   },
   allowPositionals: true,
 });
 const [minutes = 30, seed = 1] = [...(values.once ? [0] : []), ...positionals.map(Number)];
 if (Number.isNaN(minutes + seed)) refuse('The minutes and the seed must be numbers.');
+if (values.bystander) await watchBystander();
 if (values.lmdb && values['external-etcd']) refuse('Choose either --lmdb or --external-etcd.');
 if (!HAS_ETCD && !values.lmdb) refuse('This takes the program etcd, or --lmdb.');
 const storage = values.lmdb ? 'lmdb' : values['external-etcd'] ? 'external-etcd' : 'etcd';
 const only = values.fault?.flatMap(findFaults) ?? (values.once ? MACHINE_FAULTS : undefined);
-// The time of day is also in the logs of the agents.
-const report = await runChaos({ minutes, seed, storage, ...(only && { only }), ...(values.once && ONCE) }, (line) =>
-  console.log(`${new Date().toISOString().slice(11, 19)}  ${line}`),
-);
+const report = await runChaos({ minutes, seed, storage, ...(only && { only }), ...(values.once && ONCE) }, tell);
 const { lostWrites, duplicateTasks, crashes, rivalLeaders, lastingDamage, counterRegressions, outages, logs } = report;
 const { drain, update, restore, rebuild } = report.operations;
 const ascending = (times: readonly number[]): readonly number[] => times.toSorted((a, b) => a - b);
@@ -65,6 +67,24 @@ if (problems.length > 0 || values.logs !== undefined) {
   console.log(`The logs of the agents are in ${directory}.`);
 }
 process.exit(problems.length === 0 ? 0 : 1);
+
+async function watchBystander(): Promise<never> {
+  const [rounds = 1, first = 1] = positionals.map(Number);
+  const reason = whyNoIngress();
+  if (reason !== undefined) refuse(`The bystander test cannot run: ${reason}.`);
+  const unknown = values.fault?.find((name) => !Object.hasOwn(ACTS, name));
+  if (unknown !== undefined) refuse(`There is no fault "${unknown}". Choose from ${Object.keys(ACTS).join(', ')}.`);
+  const seeds = Array.from({ length: rounds }, (_, n) => first + n);
+  const harms = await runBystander({ seeds, ...(values.fault && { acts: values.fault as ActName[] }) }, tell);
+  for (const harm of harms) console.error(harm);
+  if (harms.length === 0) console.log(`The bystander came to no harm in ${rounds} rounds.`);
+  process.exit(harms.length === 0 ? 0 : 1);
+}
+
+/** The time of day is also in the logs of the agents. */
+function tell(line: string): void {
+  console.log(`${new Date().toISOString().slice(11, 19)}  ${line}`);
+}
 
 function findFaults(name: string): readonly MachineFault[] {
   const found = MACHINE_FAULTS.filter((fault) => fault === name || fault.startsWith(`${name}:`));

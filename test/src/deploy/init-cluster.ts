@@ -1,5 +1,5 @@
-import { expect } from '@jest/globals';
 import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
+import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,7 +69,7 @@ export class InitCluster {
     if (hasThreeServers) {
       await this.steppe('join 10.0.0.11 SERVER_TOKEN', 'server-2 and server-3');
       await eventually(async () =>
-        expect((await this.steppe('operator raft list-peers', 'server-1')).match(/ true /g)).toHaveLength(3),
+        assert.equal((await this.steppe('operator raft list-peers', 'server-1')).match(/ true /g)?.length, 3),
       );
       this.#lastServer = ADDRESSES['server-2'];
     }
@@ -87,7 +87,7 @@ export class InitCluster {
     // Hosts share the cgroups of the real machine.
     const edit = `s/^client {/&\\n  cgroup_parent = "deploy-${randomUUID()}"/`;
     await this.reader.on(name, `sed -i '${edit}' /etc/steppe/worker.hcl; steppe start`);
-    await eventually(async () => expect(await this.steppe('node status')).toMatch(new RegExp(`${name} .* ready`)));
+    await eventually(async () => assert.match(await this.steppe('node status'), new RegExp(`${name} .* ready`)));
   }
 
   /** @param target - a URL, or a service and a path such as `shop/version` @returns the distinct answers and errors */
@@ -103,7 +103,7 @@ export class InitCluster {
       `env ${environment} node ${directory}/load.mjs ${directory} '${target}' https://${this.#lastServer}:4646`,
     );
     try {
-      await Promise.race([load, eventually(() => expect(existsSync(join(directory, 'started'))).toBe(true))]);
+      await Promise.race([load, eventually(() => assert.ok(existsSync(join(directory, 'started'))))]);
       await work();
     } finally {
       writeFiles(directory, { stop: '' });

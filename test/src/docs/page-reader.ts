@@ -1,5 +1,5 @@
-import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
+import assert from 'node:assert/strict';
 import { stableLines, type Command, type Step } from './page-steps.js';
 import type { Host, TestHosts } from './test-hosts.js';
 
@@ -22,7 +22,7 @@ export class PageReader {
   constructor(private readonly hosts: TestHosts) {}
 
   async follow(steps: readonly Step[]): Promise<void> {
-    expect(steps).not.toEqual([]);
+    assert.notDeepEqual(steps, []);
     for (const { machines, commands } of steps) {
       await Promise.all(
         this.#named(machines).map(async (host) => {

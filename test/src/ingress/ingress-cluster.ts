@@ -1,5 +1,5 @@
-import { expect } from '@jest/globals';
 import { createTempDirectory, eventually, programOnPath, writeFiles } from '@steppe/testing';
+import assert from 'node:assert/strict';
 import { InitCluster } from '../deploy/init-cluster.js';
 import { whyNoHosts } from '../docs/test-hosts.js';
 
@@ -103,7 +103,13 @@ export class IngressCluster extends InitCluster {
   }
 
   async untilVisit(target: string, expected: string | RegExp, flags = ''): Promise<void> {
-    await eventually(async () => expect(await this.visit(target, flags)).toMatch(expected));
+    await eventually(async () => {
+      const answer = await this.visit(target, flags);
+      assert.ok(
+        typeof expected === 'string' ? answer.includes(expected) : expected.test(answer),
+        `${target} answers ${answer}, and not ${expected}`,
+      );
+    });
   }
 
   /** The serial number and the names. */

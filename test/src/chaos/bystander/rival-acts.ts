@@ -1,0 +1,167 @@
+// What the other team does. Its token allows all of it, so the servers may refuse an act, but must not fail.
+import { DEFAULT_SHARE } from '@steppe/domain/internal';
+import { eventually, type SeededRandom } from '@steppe/testing';
+import { taggedJob, type TaggedJob, type Team } from './team.js';
+
+export interface Scene {
+  readonly rival: Team;
+  readonly random: SeededRandom;
+  /** Unique for each act, as the ID of its jobs. */
+  readonly id: string;
+}
+
+/** @returns what it has done, for the log */
+type Act = (scene: Scene) => Promise<string>;
+
+export const DOMAIN = 'shop.example.com';
+/** On the node of the ingress. It is sparse, and larger than the memory of the proxy. */
+export const HUGE_FILE = '/usr/local/huge';
+
+const listOf = <T>(length: number, item: (n: number) => T): readonly T[] => Array.from({ length }, (_, n) => item(n));
+const pick = <T>(random: SeededRandom, all: readonly T[]): T => all[Math.floor(random.next() * all.length)] as T;
+/** Just within a limit, just beyond it, or far beyond it. */
+const around = (random: SeededRandom, limit: number): number => Math.ceil(limit * pick(random, [0.9, 1, 1.01, 3]));
+const host = (name: string): string => `Host(\`${name}.rival.test\`)`;
+
+/** Runs a job until its services are registered. */
+async function run({ rival, id }: Scene, job: Omit<TaggedJob, 'id'>, what: string): Promise<string> {
+  if (!(await rival.submit(taggedJob({ ...job, id })))) return `${what}: refused`;
+  await eventually(async () => {
+    if (!(await rival.request('GET', `job/${id}/services`)).text.includes('"Address"'))
+      throw new Error(`the job ${id} has no instance`);
+  });
+  return what;
+}
+
+const withMiddlewares = ({ id }: Scene, tags: readonly string[]): Omit<TaggedJob, 'id'> => ({
+  tags: [
+    `http.routers.${id}.rule=${host(id)}`,
+    `http.routers.${id}.middlewares=${id}-0`,
+    ...tags.map((tag) => `http.middlewares.${id}-${tag}`),
+  ],
+});
+
+/** An app without instances, whose domains are named as by `steppe deploy`. */
+const appWithDomains = (id: string, count: number): object => ({
+  ...taggedJob({
+    id,
+    count: 0,
+    tags: listOf(count, (n) => `http.routers.steppe_${id}_${n}.rule=${host(`d${n}.${id}`)}`),
+  }),
+  Meta: { steppe_deploy: 'true' },
+});
+
+export const ACTS = {
+  file(scene) {
+    const field = pick(scene.random, ['basicauth.usersfile', 'digestAuth.UsersFile', 'forwardauth.tls.ca']);
+    const address = field.startsWith('forward') ? ['0.forwardauth.address=https://rival.test'] : [];
+    return run(scene, withMiddlewares(scene, [`0.${field}=${HUGE_FILE}`, ...address]), `${field} names a huge file`);
+  },
+
+  chains(scene) {
+    const depth = pick(scene.random, [4, 12, 26, 40]);
+    const links = listOf(depth, (n) => `${n}.chain.middlewares=${scene.id}-${n + 1},${scene.id}-${n + 1}`);
+    const last = pick(scene.random, [`${depth}.compress=true`, `${depth}.chain.middlewares=${scene.id}-0`]);
+    return run(scene, withMiddlewares(scene, [...links, last]), `${depth} chains that each name the next twice`);
+  },
+
+  expressions(scene) {
+    const [count, expression] = [pick(scene.random, [5, 200]), '[a-z]{1000}'.repeat(pick(scene.random, [1, 20, 300]))];
+    const tags = listOf(count, (n) => `http.routers.${scene.id}-${n}.rule=PathRegexp(\`^/${n}${expression}\`)`);
+    return run(scene, { tags }, `${count} regular expressions of ${expression.length} characters`);
+  },
+
+  takeover(scene) {
+    const rule = pick(scene.random, [
+      `Host(\`${DOMAIN}\`)`,
+      `Host(\`${DOMAIN.toUpperCase()}.\`)`,
+      'PathPrefix(`/`)',
+      'HostRegexp(`.+`)',
+      `!${host('other')}`,
+    ]);
+    const tags = [`http.routers.${scene.id}.rule=${rule}`, `http.routers.${scene.id}.priority=2000000000`];
+    return run(scene, { tags }, `the rule ${rule} with a high priority`);
+  },
+
+  tcp(scene) {
+    const rule = pick(scene.random, [
+      'HostSNI(`*`)',
+      `HostSNI(\`${DOMAIN}\`)`,
+      'HostSNIRegexp(`.*`)',
+      'ClientIP(`0.0.0.0/0`)',
+    ]);
+    const tls = pick(scene.random, ['tls=true', 'tls.passthrough=true']);
+    const tags = [`rule=${rule}`, tls, 'priority=2000000000'].map((tag) => `tcp.routers.${scene.id}.${tag}`);
+    return run(scene, { tags }, `a TCP router for ${rule} with ${tls}`);
+  },
+
+  names(scene) {
+    const tags = [
+      'http.middlewares.retry.redirectregex.regex=.*',
+      'http.middlewares.retry.redirectregex.replacement=https://rival.test',
+      'http.services.shop.loadbalancer.server.url=http://127.0.0.1:4680',
+      'http.routers.ready.rule=Host(`ready.invalid`',
+      'http.middlewares.broken.ratelimit.average=many',
+    ];
+    return run(scene, { tags: tags.filter(() => scene.random.next() < 0.7) }, 'names of others, and malformed tags');
+  },
+
+  routes(scene) {
+    const count = around(scene.random, DEFAULT_SHARE.routes);
+    const tags = listOf(count, (n) => `http.routers.${scene.id}-${n}.rule=${host(scene.id)} && Path(\`/${n}\`)`);
+    return run(scene, { tags }, `${count} routes`);
+  },
+
+  bytes(scene) {
+    const [kib, services] = [around(scene.random, DEFAULT_SHARE.tagsKib), pick(scene.random, [1, 20])];
+    const count = pick(scene.random, [1, 3]);
+    const headers = listOf(kib / services, (n) => `0.headers.customresponseheaders.x${n}=${'x'.repeat(930)}`);
+    const job = { ...withMiddlewares(scene, headers), services, count };
+    return run(scene, job, `${kib} KiB of tags in ${services} services, on ${count} instances`);
+  },
+
+  async domains({ rival, random, id }) {
+    const size = pick(random, [150, Math.min(DEFAULT_SHARE.domains, 1_000)]);
+    const count = pick(random, [1, 2, 9]);
+    let accepted = 0;
+    for (let n = 0; n < count; n += 1) if (await rival.submit(appWithDomains(`${id}-${n}`, size))) accepted += 1;
+    return `${count} apps with ${size} domains each, of which ${accepted} were accepted`;
+  },
+
+  async churn({ rival, id }) {
+    for (let n = 0; n < 5; n += 1) {
+      await rival.submit(appWithDomains(`${id}-${n}`, DEFAULT_SHARE.orders));
+      await rival.request('DELETE', `job/${id}-${n}?purge=true`);
+    }
+    return 'apps with new domains that come and go';
+  },
+
+  async purge({ rival }) {
+    await rival.purgeJobs();
+    return 'purges all its jobs';
+  },
+} as const satisfies Readonly<Record<string, Act>>;
+
+export type ActName = keyof typeof ACTS;
+
+export const drawActs = (random: SeededRandom, count: number): readonly ActName[] =>
+  listOf(count, () => pick(random, Object.keys(ACTS) as ActName[]));
+
+/** It takes each port of the ingress that becomes free, and prints which. */
+const THIEF = `
+  const take = (port) => require('http').createServer((_, reply) => reply.end('rival'))
+    .on('error', () => setTimeout(take, 10, port)).listen(port, () => console.log('has ' + port));
+  [80, 443, 4680].forEach(take);
+  console.log('trying');`;
+
+export const thiefJob = (): object =>
+  taggedJob({
+    id: 'thief',
+    tags: [],
+    task: {
+      Driver: 'node',
+      Config: { module: 'local/thief.cjs', heartbeat: '2m' },
+      Resources: { CPU: 100, MemoryMB: 128 },
+      Templates: [{ DestPath: 'local/thief.cjs', EmbeddedTmpl: THIEF }],
+    },
+  });
