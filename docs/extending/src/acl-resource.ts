@@ -6,8 +6,6 @@ import {
   defineRoute,
   HttpRouteContribution,
   json,
-  plainText,
-  shapes,
 } from '@steppe/extension';
 
 const invoice = defineAclResource({
@@ -26,40 +24,10 @@ const approve = defineRoute({
   handle: ({ path }) => json({ Approved: path['id'] }),
 });
 
-const INVOICES = [{ ID: 'acme-1', Paid: false }];
-
-const list = defineRoute({
-  path: '/v1/acme/invoices',
-  methods: ['GET'],
-  summary: 'Lists the invoices that the caller may view.',
-  acl: { requires: [], later: 'view on each invoice', strict: true, tokenErrors: 'plain' },
-  parameters: (query) => ({ paid: query.get('paid') === 'true' }),
-  describes: {
-    query: { paid: shapes.FLAG },
-    reply: shapes.listOf(shapes.objectOf({ ID: shapes.TEXT, Paid: shapes.FLAG })),
-  },
-  handle: async (request) => {
-    const rows = INVOICES.filter(({ Paid }) => Paid === request.parameters.paid);
-    const allowed = await Promise.all(rows.map(({ ID }) => request.allows(invoice.check(ID, 'view'))));
-    return json(rows.filter((_, at) => allowed[at]));
-  },
-});
-
-const read = defineRoute({
-  path: '/v1/acme/invoice/:id',
-  methods: ['GET'],
-  summary: 'Reads an invoice.',
-  acl: { requires: [invoice.requires('view', { path: 'id' })], tokenErrors: 'plain' },
-  handle: ({ path }) => {
-    const found = INVOICES.find(({ ID }) => ID === path['id']);
-    return found === undefined ? plainText(404, 'invoice not found') : json(found);
-  },
-});
-
 export default defineExtension({
   setup: () =>
     new ContainerModule(({ bind }) => {
       bind(AclResource).toConstantValue(invoice);
-      bind(HttpRouteContribution).toConstantValue({ routes: [approve, list, read] });
+      bind(HttpRouteContribution).toConstantValue({ routes: [approve] });
     }),
 });

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ContainerModule, JobAdmission, type AdmittedJob } from '@steppe/extension';
 import { startTestAgent, type TestAgent } from '@steppe/server';
 import { eventually, jobSpec } from '@steppe/testing';
-import invoices from './acl-resource.js';
+import orders from './filter-a-list.js';
 import cpu from './read-jobs.js';
 import notes from './stored-notes.js';
 import { noteWatcherModule } from './watch-notes.js';
@@ -16,7 +16,7 @@ let agent: TestAgent;
 beforeAll(async () => {
   const settings = { client: { enabled: false }, acl: { enabled: true } };
   agent = await startTestAgent({
-    extensions: [notes, cpu, invoices],
+    extensions: [notes, cpu, orders],
     modules: [noteWatcherModule, recorder],
     settings,
   });
@@ -42,12 +42,11 @@ test('notes are written, read, watched, and restored from a snapshot', async () 
   await eventually(() => expect(lastChange()).toContain('count=1'));
 });
 
-test('invoices are filtered, and may be missing', async () => {
-  const listed = async (query: string, options = {}) =>
-    (await agent.request(`/v1/acme/invoices${query}`, options)).body;
+test('orders are filtered, and may be missing', async () => {
+  const listed = async (query: string, options = {}) => (await agent.request(`/v1/acme/orders${query}`, options)).body;
   expect(await listed('')).toEqual([{ ID: 'acme-1', Paid: false }]);
   expect([await listed('', { token: '' }), await listed('?paid=true')]).toEqual([[], []]);
-  expect(await agent.request('/v1/acme/invoice/none')).toMatchObject({ status: 404, body: 'invoice not found' });
+  expect(await agent.request('/v1/acme/order/none')).toMatchObject({ status: 404, body: 'order not found' });
 });
 
 test('jobs are read with their defaults', async () => {
