@@ -8,7 +8,7 @@ import { useSimulation } from './use-simulation.js';
 
 const { runner, seeds } = useSimulation();
 
-// The gate runs all fixed histories.
+// A system test runs all fixed seeds.
 test.each(seeds.slice(0, 10))('seed %i keeps all promises', async (seed) => {
   const { promise } = await runner.run({ history: generate(seed) });
   expect(promise && (await explainFailure({ seed, promise })).report).toBeUndefined();

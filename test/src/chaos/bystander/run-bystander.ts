@@ -84,7 +84,7 @@ class BystanderRun {
         await cluster.untilVisit(`new-${seed}`, version);
       });
       await this.#step(`seed ${seed}: restart`, () =>
-        cluster.run(`env ${this.#shop.steppe} app restart -name=shop`).then(() => undefined),
+        cluster.run(`env ${this.#shop.steppe} app restart -namespace=shop -name=shop`).then(() => undefined),
       );
       await this.#step(`seed ${seed}: purge`, () => this.#rival.purgeJobs());
     });
