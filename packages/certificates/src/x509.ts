@@ -90,7 +90,8 @@ export function signLeaf(template: LeafTemplate, ca: SigningCa): Promise<string>
 }
 
 /** A certificate request without names, in PEM. */
-export async function signRequest(key: KeyObject): Promise<string> {
+/** @param host - the name to ask for, as ACME needs it */
+export async function signRequest(key: KeyObject, host?: string): Promise<string> {
   const algorithm = algorithmOf(key);
   const request = await Pkcs10CertificateRequestGenerator.create({
     keys: {
@@ -98,6 +99,11 @@ export async function signRequest(key: KeyObject): Promise<string> {
       publicKey: await crypto.subtle.importKey('spki', spki(key), algorithm, true, ['verify']),
     },
     signingAlgorithm: algorithm,
+    ...(host !== undefined && {
+      // A common name has at most 64 characters.
+      name: host.length <= 64 ? [{ CN: [host] }] : [],
+      extensions: [new SubjectAlternativeNameExtension([{ type: 'dns', value: host }])],
+    }),
   });
   return `${request.toString('pem')}\n`;
 }

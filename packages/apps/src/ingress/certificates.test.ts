@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { chooseCertificates, isDue } from './certificates.js';
+import { chooseCertificates, dueTimes } from './certificates.js';
 
 const NOW = { authority: 'now', nowMs: 100 };
 const certificate = (changes: object) => ({
@@ -28,5 +28,12 @@ test.each([
   const all = [better, worse].map(certificate);
   for (const order of [all, all.toReversed()])
     expect(chooseCertificates(order, ['a.example.com'], NOW).get('a.example.com')).toBe(all[0]);
-  expect(isDue(all[0], NOW)).toBe(due);
+  expect(dueTimes(all.slice(0, 1), 'now')('a.example.com').dueMs <= NOW.nowMs).toBe(due);
+});
+
+test.each([
+  ['an own one', OWN],
+  ['one that lasts longer', { names: ['a.example.com', 'b.example.com'], fromMs: -900, untilMs: 200 }],
+])('%s that is due causes no order once its successor is there', (_, presented) => {
+  expect(dueTimes([presented, {}].map(certificate), 'now')('a.example.com').dueMs).toBe(150);
 });

@@ -1,7 +1,7 @@
 import { INGRESS_META } from '@steppe/domain/internal';
 import { attributes, block, named } from '../jobs/hcl-text.js';
-import { CERTIFICATES, INGRESS, type IngressSettings } from './ingress-settings.js';
-import { PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
+import { CERTIFICATES, hasIssuerTask, INGRESS, type IngressSettings } from './ingress-settings.js';
+import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
 import { issuerArguments, proxyArguments } from './traefik-arguments.js';
 
 export const PROXY_TASK = 'traefik';
@@ -41,10 +41,16 @@ export interface IngressPlacement {
 
 export function ingressText(settings: IngressSettings, placement: IngressPlacement): string {
   const { nodeId, volume, memory, autoRevert, hasCanary } = placement;
-  const { controller, ca } = settings;
-  const template = ca === '' ? '' : block('template', attributes({ destination: 'local/acme-ca.pem', data: ca }));
+  const { controller, ca, email, server } = settings;
+  const hasIssuer = hasIssuerTask(settings);
+  const template = ca === '' ? '' : block('template', attributes({ destination: ACME_CA_FILE, data: ca }));
   const times = { interval: '2s', timeout: '5s' };
-  const ports = { http: 80, https: 443, ...(controller && { private: PRIVATE_PORT, issuer: undefined }) };
+  const ports = {
+    http: 80,
+    https: 443,
+    ...(controller && { private: PRIVATE_PORT }),
+    ...(hasIssuer && { issuer: undefined }),
+  };
   const group = named(
     'group',
     'proxy',
@@ -96,24 +102,16 @@ export function ingressText(settings: IngressSettings, placement: IngressPlaceme
     ...(controller === undefined
       ? []
       : [
-          named(
-            'task',
-            ISSUER_TASK,
-            // The controller reads its file, and runs as this user.
-            settings.driver === 'exec' ? '' : attributes({ user: '65534' }),
-            ...traefikText(settings, issuerArguments(settings), { cpu: 50, memory: 128 }),
-            lifecycle('poststart', true),
-            RESTART_FOR_EVER,
-            template,
-          ),
+          hasIssuer ? issuerText(settings, template) : '',
           named(
             'task',
             CONTROLLER_TASK,
-            ...programText(controller, 'run', 192),
+            ...programText(controller, 'run', hasIssuer ? 192 : 256),
             lifecycle('prestart', true),
             RESTART_FOR_EVER,
             IDENTITY,
-            block('env', attributes({ ACME_SERVER: settings.server })),
+            block('env', attributes({ ACME_SERVER: server, ACME_EMAIL: hasIssuer ? undefined : email })),
+            hasIssuer ? '' : template,
           ),
           named('task', 'wait', ...programText(controller, 'wait', 96), lifecycle('prestart', false)),
         ]),
@@ -128,15 +126,27 @@ export function ingressText(settings: IngressSettings, placement: IngressPlaceme
   )}\n`;
 }
 
+const issuerText = (settings: IngressSettings, template: string): string =>
+  named(
+    'task',
+    ISSUER_TASK,
+    // The controller reads its file, and runs as this user.
+    settings.driver === 'exec' ? '' : attributes({ user: '65534' }),
+    ...traefikText(settings, issuerArguments(settings), { cpu: 50, memory: 128 }),
+    lifecycle('poststart', true),
+    RESTART_FOR_EVER,
+    template,
+  );
+
 export const TRIAL_JOB = `${INGRESS}-trial`;
 
-/** A job that only prints the version of Traefik. It also pulls the image. */
-export function trialText({ driver, source }: IngressSettings, nodeId: string): string {
+/** A job that only prints the version of Traefik. It also pulls the image, if the node lacks it or `pullsAgain` is set. */
+export function trialText({ driver, source }: IngressSettings, nodeId: string, pullsAgain: boolean): string {
   const task = named(
     'task',
     PROXY_TASK,
     attributes({ driver }),
-    configText({ driver, source }, ['version']),
+    configText({ driver, source }, ['version'], pullsAgain ? { force_pull: true } : {}),
     block('resources', attributes({ cpu: 50, memory: 128 })),
   );
   const once = ['restart', 'reschedule'].map((name) => block(name, attributes({ attempts: 0 })));
@@ -145,24 +155,33 @@ export function trialText({ driver, source }: IngressSettings, nodeId: string): 
 
 const onNode = (id: string): string => block('constraint', attributes({ attribute: '${node.unique.id}', value: id }));
 
-const configText = ({ driver, source }: Pick<IngressSettings, 'driver' | 'source'>, args: readonly string[]): string =>
+const configText = (
+  { driver, source }: Pick<IngressSettings, 'driver' | 'source'>,
+  args: readonly string[],
+  ofImage: object = {},
+): string =>
   block(
     'config',
-    attributes(driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args }),
+    attributes(
+      driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args, ...ofImage },
+    ),
   );
 
 const lifecycle = (hook: string, sidecar: boolean): string => block('lifecycle', attributes({ hook, sidecar }));
 
 const traefikText = (
-  { driver, source }: IngressSettings,
+  { driver, source, updates }: IngressSettings,
   args: readonly string[],
   resources: Readonly<Record<'cpu' | 'memory', number>>,
 ): readonly string[] => [
   // Traefik gives open requests 10 seconds.
   attributes({ driver, kill_timeout: '15s' }),
   configText({ driver, source }, args),
-  // Otherwise Go lets its heap grow to twice what is in use.
-  block('env', attributes({ GOMEMLIMIT: `${Math.floor(resources.memory * 0.85)}MiB` })),
+  // Without a limit, Go lets its heap grow to twice what is in use. A changed variable replaces the allocation.
+  block(
+    'env',
+    attributes({ GOMEMLIMIT: `${Math.floor(resources.memory * 0.85)}MiB`, STEPPE_UPDATES: updates?.toString() }),
+  ),
   MOUNT,
   block('resources', attributes(resources)),
 ];

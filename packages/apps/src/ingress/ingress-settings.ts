@@ -17,6 +17,12 @@ const SETTINGS = v.object({
   driver: v.string(),
   /** An image, or a program on the node. */
   source: v.string(),
+  /** Whether Steppe has chosen the image, and may raise it. 0.5.0 has not recorded that. */
+  isDefaultImage: v.optional(v.boolean()),
+  /** What that Traefik has printed when it was tried. */
+  version: v.optional(v.string()),
+  /** Counts the updates of Traefik, because another one can have the same path or tag. */
+  updates: v.optional(v.number()),
   email: v.string(),
   /** The URL of the ACME directory; empty for Let's Encrypt. */
   server: v.string(),
@@ -30,10 +36,21 @@ const SETTINGS = v.object({
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() }))),
   terms: v.optional(NAMESPACE_TERMS),
   /** Its upload. Without one, Traefik reads tags from the servers, and orders certificates itself. */
-  controller: v.optional(v.object({ source: v.string(), module: v.string() })),
+  controller: v.optional(
+    v.object({
+      source: v.string(),
+      module: v.string(),
+      /** Whether it orders certificates itself. That of 0.5.0 needs the task `issuer`. */
+      isIssuer: v.optional(v.boolean()),
+    }),
+  ),
 });
 
 export type IngressSettings = v.InferOutput<typeof SETTINGS>;
+
+/** Only `ingress enable` replaces the controller of 0.5.0. Other commands leave its tasks as they are, and so restart nothing. */
+export const hasIssuerTask = ({ controller }: IngressSettings): boolean =>
+  controller !== undefined && controller.isIssuer !== true;
 
 /** `undefined` if it is not an ingress. */
 export const ingressSettingsOf = (job: Job | undefined): IngressSettings | undefined =>

@@ -4,14 +4,20 @@ export const PRIVATE_PORT = 4680;
 /** Only there are files hidden from tokens that may read those of allocations. */
 export const VOLUME_DIRECTORY = '/certificates';
 export const PROXY_FILE = `${VOLUME_DIRECTORY}/proxy.yml`;
-export const ORDERS_FILE = `${VOLUME_DIRECTORY}/orders.yml`;
 export const CATALOG_SOCKET = `${VOLUME_DIRECTORY}/catalog.sock`;
 /** Where an ingress without a controller has its certificates. */
 export const SHARED_STORAGE = `${VOLUME_DIRECTORY}/acme.json`;
 /** The proxy answers for this host once it has its routes. */
 export const READY_HOST = 'ready.invalid';
 
-/** Traefik renews all that it has stored for ever, so each allocation begins with nothing. */
+/** In the directory of the task that orders certificates. */
+export const ACME_CA_FILE = 'local/acme-ca.pem';
+export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
+/** On port 80, it answers {@link ORDER_WAITS} for a domain whose order a share holds back. A team cannot read the log. */
+export const ORDER_STATE_PATH = `${CHALLENGE_PATH}steppe-order`;
+export const ORDER_WAITS = 'waiting';
+
+/** The file of the second Traefik, which orders the certificates for the controller of 0.5.0. */
 export const issuerStorage = (authority: string, allocId: string): string =>
   `${VOLUME_DIRECTORY}/issuer-${authority}-${allocId}.json`;
 

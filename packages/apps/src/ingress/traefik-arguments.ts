@@ -1,6 +1,14 @@
 import { authorityOf } from './certificates.js';
-import { DEFAULT_READ_TIMEOUT, type IngressSettings } from './ingress-settings.js';
-import { CATALOG_SOCKET, issuerStorage, ORDERS_FILE, PRIVATE_PORT, PROXY_FILE, SHARED_STORAGE } from './layout.js';
+import { DEFAULT_READ_TIMEOUT, hasIssuerTask, type IngressSettings } from './ingress-settings.js';
+import {
+  ACME_CA_FILE,
+  CATALOG_SOCKET,
+  issuerStorage,
+  PRIVATE_PORT,
+  PROXY_FILE,
+  SHARED_STORAGE,
+  VOLUME_DIRECTORY,
+} from './layout.js';
 
 const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--providers.providersThrottleDuration=100ms'];
 
@@ -12,13 +20,18 @@ export function proxyArguments(settings: IngressSettings): readonly string[] {
     responseTimeout = '0',
     trustedProxies = [],
   } = settings;
+  // Otherwise Traefik turns each into `&`.
+  const keepSemicolons = (name: string): readonly string[] =>
+    hasIssuerTask(settings) ? [] : [`--entryPoints.${name}.http.encodeQuerySemicolons=true`];
   const entryPoint = (name: string, port: number): readonly string[] => [
     `--entryPoints.${name}.address=:${port}`,
     `--entryPoints.${name}.transport.respondingTimeouts.readTimeout=${readTimeout}`,
+    ...keepSemicolons(name),
   ];
   const common = [
     ...COMMON,
     '--entryPoints.web.address=:80',
+    ...keepSemicolons('web'),
     '--entryPoints.web.http.redirections.entryPoint.to=websecure',
     ...entryPoint('websecure', 443),
     '--entryPoints.websecure.asDefault=true',
@@ -45,7 +58,7 @@ export function proxyArguments(settings: IngressSettings): readonly string[] {
     ];
   return [
     ...common,
-    // The route to the issuer comes first.
+    // The route of challenges comes first.
     '--entryPoints.web.http.redirections.entryPoint.priority=1',
     '--entryPoints.websecure.http.tls=true',
     ...entryPoint('private', PRIVATE_PORT),
@@ -64,7 +77,7 @@ export const issuerArguments = (settings: IngressSettings): readonly string[] =>
   ...COMMON,
   '--entryPoints.web.address=127.0.0.1:${NOMAD_PORT_issuer}',
   '--ping.manualRouting=true',
-  `--providers.file.filename=${ORDERS_FILE}`,
+  `--providers.file.filename=${VOLUME_DIRECTORY}/orders.yml`,
   ...acmeArguments(settings, issuerStorage(authorityOf(settings.server), '${NOMAD_ALLOC_ID}')),
   // The default of 4,096 bits makes each handshake several times as expensive.
   '--certificatesResolvers.acme.acme.keyType=RSA2048',
@@ -76,5 +89,5 @@ const acmeArguments = ({ email, server, ca }: IngressSettings, storage: string):
     'httpChallenge.entryPoint': 'web',
     email,
     caServer: server,
-    caCertificates: ca && '/local/acme-ca.pem',
+    caCertificates: ca && `/${ACME_CA_FILE}`,
   }).flatMap(([name, value]) => (value === '' ? [] : `--certificatesResolvers.acme.acme.${name}=${value}`));

@@ -18,12 +18,15 @@ export { packageFetcher } from '../downloads/package-archive.js';
 export type { AppEvent, Report } from '../events.js';
 export { execIn } from '../cluster/exec-in.js';
 export {
+  accountPath,
   authorityOf,
   chooseCertificates,
   listCertificates,
   OWN_PREFIX,
+  parseAcmeAccount,
   parseAcmeStorage,
   parseCertificate,
+  storeAccount,
   storeCertificate,
   validityOf,
 } from '../ingress/certificates.js';
@@ -44,6 +47,7 @@ export {
   CERTIFICATES,
   DEFAULT_MEMORY,
   DEFAULT_READ_TIMEOUT,
+  hasIssuerTask,
   INGRESS,
   INGRESS_JOB,
   ingressSettingsOf,
@@ -52,8 +56,16 @@ export {
 export type { IngressSettings } from '../ingress/ingress-settings.js';
 export { readIngress } from '../ingress/ingress-status.js';
 export type { IngressView } from '../ingress/ingress-status.js';
-export { PRIVATE_PORT, privateHost, SHARED_STORAGE } from '../ingress/layout.js';
+export {
+  issuerStorage,
+  ORDER_STATE_PATH,
+  ORDER_WAITS,
+  PRIVATE_PORT,
+  privateHost,
+  SHARED_STORAGE,
+} from '../ingress/layout.js';
 export { routeTags } from '../ingress/routes.js';
+export { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from '../ingress/traefik-release.js';
 export { attributes, block, named } from '../jobs/hcl-text.js';
 export { splitStored } from '../jobs/task-env.js';
 export { planAppChange } from '../plan/plan-change.js';

@@ -1,15 +1,22 @@
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { readdirSync, rmSync } from 'node:fs';
+import { createKey } from '@steppe/certificates';
+import { mapLimit, replaceFile } from '@steppe/runtime/internal';
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import * as v from 'valibot';
 import {
+  accountPath,
+  authorityOf,
   byPreference,
   ISSUED_PREFIX,
+  parseAcmeAccount,
   parseAcmeStorage,
   parseCertificate,
   pathOf,
+  shortDigest,
   STORED_CERTIFICATE,
+  storeAccount,
   storeCertificate,
   type Certificate,
   type Preference,
@@ -17,85 +24,181 @@ import {
 import { SHARED_STORAGE } from '../layout.js';
 import { readOrEmpty, readState, writeState } from './state-file.js';
 
-const COPIES = v.record(v.string(), v.object({ ...STORED_CERTIFICATE.entries, version: v.string() }));
+const CERTIFICATE = v.object({
+  ...STORED_CERTIFICATE.entries,
+  names: v.pipe(v.array(v.string()), v.readonly()),
+  fromMs: v.number(),
+  untilMs: v.number(),
+});
+/** `chain` and `key` name a file, which Traefik reads. So neither the memory nor each change of routes carries them. */
+const COPY = v.object({ ...CERTIFICATE.entries, version: v.string() });
+const OWN_STATE = v.object({
+  /** Those that are not variables yet. */
+  unsaved: v.array(CERTIFICATE),
+  account: v.optional(v.object({ path: v.string(), key: v.string(), isSaved: v.boolean() })),
+});
+/** Where 0.5.0 has its copies. */
+const EARLIER_COPIES = 'variables.json';
 /** A clock that is ahead must not delete what is valid. */
 const KEPT_AFTER_END_MS = 90 * 86_400_000;
+/** Time for the proxy to read its configuration, and for the rollback of an upgrade. */
+export const SPARE_FILE_MS = 600_000;
+const AT_ONCE = 8;
+
+type Copy = v.InferOutput<typeof COPY>;
 
 interface StoreOptions {
   readonly directory: string;
   /** The URL of the ACME directory. */
   readonly server: string;
-  /** The file of the issuer that runs now. */
-  readonly storage: string;
 }
 
-/** The certificates in the region's variables and in the files of issuers. It has them all without the servers too. */
-export class CertificateStore {
-  readonly #options: StoreOptions;
-  readonly #client: ApiClient;
-  readonly #file: string;
-  /** Of the variables, by their paths. */
-  #copies: v.InferOutput<typeof COPIES>;
-  #issued: readonly Certificate[] = [];
+/** What the proxy has been given. */
+export interface Usage {
+  readonly presented: readonly Certificate[];
+  readonly hosts: readonly string[];
+  /** How many certificates for other hosts each namespace may keep. One that is not listed keeps all. */
+  readonly spares: ReadonlyMap<string, number>;
+}
 
-  constructor(options: StoreOptions, client: ApiClient) {
-    this.#options = options;
+/** The certificates and the account in the region's variables. It has them without the servers too. */
+export class CertificateStore {
+  readonly #directory: string;
+  readonly #accountPath: string;
+  readonly #client: ApiClient;
+  /** Of the variables, by their paths. */
+  #copies: Map<string, Copy>;
+  /** By the paths that they will have. */
+  readonly #unsaved: Map<string, Certificate>;
+  #account: v.InferOutput<typeof OWN_STATE>['account'];
+  /** Since when each file has been of no use. */
+  #spareFiles: ReadonlyMap<string, number> = new Map();
+
+  constructor({ directory, server }: StoreOptions, client: ApiClient, preference: Preference) {
+    this.#directory = directory;
+    this.#accountPath = accountPath(authorityOf(server));
     this.#client = client;
-    this.#file = join(options.directory, 'variables.json');
-    this.#copies = readState(this.#file, COPIES) ?? {};
-    // Traefik does not replace its file atomically, and orders nothing after it has started with a corrupt one.
-    if (parseAcmeStorage(readOrEmpty(options.storage), options.server) === undefined) rmSync(options.storage);
+    mkdirSync(this.#pathOf('store'), { recursive: true });
+    const files = new Set(this.#list('store'));
+    const copies = Object.entries(readState(this.#pathOf('copies.json'), v.record(v.string(), COPY)) ?? {});
+    const earlier = Object.entries(readState(this.#pathOf(EARLIER_COPIES), v.record(v.string(), v.unknown())) ?? {});
+    this.#copies = new Map([
+      ...earlier.flatMap(([path, items]) => {
+        const certificate = parseCertificate(items);
+        return certificate === undefined ? [] : [[path, { ...certificate, version: '' }] as const];
+      }),
+      ...copies.filter(([, { chain }]) => files.has(chain)),
+    ]);
+    const { unsaved = [], account } = readState(this.#pathOf('unsaved.json'), OWN_STATE) ?? {};
+    this.#account = account?.path === this.#accountPath ? account : undefined;
+    // Before this controller, Traefik has ordered the certificates.
+    const found = [...this.#listIssuerFiles(), this.#pathOf(basename(SHARED_STORAGE))].flatMap((file) => {
+      const text = readOrEmpty(file);
+      const [, authority] = basename(file).split('-');
+      const key = parseAcmeAccount(text, server, authority);
+      if (key !== undefined) this.#account ??= { path: this.#accountPath, key, isSaved: false };
+      return parseAcmeStorage(text, server, authority) ?? [];
+    });
+    const worstFirst = [...found.toSorted(byPreference(preference)).toReversed(), ...unsaved];
+    this.#unsaved = new Map(worstFirst.map((each) => [pathOf(each), each]));
   }
 
   get all(): readonly Certificate[] {
-    return [...Object.values(this.#copies).flatMap((each) => parseCertificate(each) ?? []), ...this.#issued];
+    return [...this.#copies.values(), ...this.#unsaved.values()];
   }
 
-  /** Keeps what it has seen, because a file is empty while Traefik writes it. */
-  readIssued(preference: Preference): void {
-    const { directory, server } = this.#options;
-    const found = [join(directory, basename(SHARED_STORAGE)), ...this.#listStorages()].flatMap(
-      (file) => parseAcmeStorage(readOrEmpty(file), server, basename(file).split('-')[1]) ?? [],
-    );
-    const worstFirst = [...found, ...this.#issued].toSorted(byPreference(preference)).toReversed();
-    this.#issued = [...new Map(worstFirst.map((each) => [pathOf(each), each])).values()];
+  /** Creates one if there is none. */
+  requireAccountKey(): string {
+    if (this.#account !== undefined) return this.#account.key;
+    this.#account = { path: this.#accountPath, key: createKey(), isSaved: false };
+    this.saveOwnState();
+    return this.#account.key;
+  }
+
+  get hasUnsavedAccount(): boolean {
+    return this.#account?.isSaved === false;
+  }
+
+  add(certificate: Certificate): void {
+    this.#unsaved.set(pathOf(certificate), certificate);
+  }
+
+  saveOwnState(): void {
+    writeState(this.#pathOf('unsaved.json'), { unsaved: [...this.#unsaved.values()], account: this.#account });
   }
 
   async readVariables(): Promise<void> {
-    const copies: v.InferOutput<typeof COPIES> = {};
-    for (const { Path: path, ModifyIndex, ModifyTime } of (await this.#client.get('/v1/vars', {
-      prefix: 'certificates/',
-    })) ?? []) {
+    const listed = (await this.#client.get('/v1/vars', { prefix: 'certificates/' })) ?? [];
+    const read = async (path: string): Promise<Readonly<Record<string, string>> | undefined> =>
+      (await unlessMissing(this.#client.get('/v1/var/{path}', { path })))?.Items ?? undefined;
+    const copies = new Map<string, Copy>();
+    let accountKey: string | undefined;
+    await mapLimit(listed, AT_ONCE, async ({ Path: path, ModifyIndex, ModifyTime }) => {
       const version = `${ModifyIndex} ${ModifyTime}`;
-      const known = this.#copies[path];
-      const items =
-        known?.version === version ? known : (await unlessMissing(this.#client.get('/v1/var/{path}', { path })))?.Items;
-      const { success, output } = v.safeParse(STORED_CERTIFICATE, items);
-      if (success) copies[path] = { ...output, version };
-    }
+      const known = this.#copies.get(path);
+      if (known?.version === version) return void copies.set(path, known);
+      const items = await read(path);
+      if (path === this.#accountPath) accountKey = items?.['key'];
+      const certificate = parseCertificate(items);
+      if (certificate === undefined) return;
+      const text = `${certificate.chain}\n${certificate.key}`;
+      const file = this.#pathOf('store', `${shortDigest(`${path} ${text}`)}.pem`);
+      await replaceFile(file, text, { flush: 'file' });
+      const copy = { ...certificate, chain: file, key: file, version };
+      // After a failure, the next attempt goes on from here.
+      for (const each of [copies, this.#copies]) each.set(path, copy);
+    });
     this.#copies = copies;
-    writeState(this.#file, copies);
+    if (accountKey !== undefined) this.#account = { path: this.#accountPath, key: accountKey, isSaved: true };
+    else if (this.#account?.isSaved === true) this.#account = undefined;
+    writeState(this.#pathOf('copies.json'), Object.fromEntries(copies));
   }
 
-  /** Stores what issuers have got, and deletes what is of no more use. */
+  /** Stores what is new. It stays here until it has been read back. */
   async writeVariables(preference: Preference): Promise<void> {
-    const unsaved = this.#issued.filter((each) => {
-      const stored = parseCertificate(this.#copies[pathOf(each)]);
-      return each.untilMs > preference.nowMs && (stored === undefined || byPreference(preference)(each, stored) < 0);
-    });
-    for (const each of unsaved) await storeCertificate(this.#client, each);
-    for (const [path, copy] of Object.entries(this.#copies)) {
-      const isOld = (parseCertificate(copy)?.untilMs ?? 0) + KEPT_AFTER_END_MS < preference.nowMs;
-      if (unsaved.length === 0 && isOld && path.startsWith(ISSUED_PREFIX))
+    if (this.#account?.isSaved === false) await storeAccount(this.#client, this.#accountPath, this.#account.key);
+    for (const [path, each] of this.#unsaved) {
+      const stored = this.#copies.get(path);
+      // An authority can shorten its lifetimes, so of its certificates the later one counts.
+      const isBetter =
+        stored?.authority === each.authority
+          ? (each.fromMs - stored.fromMs || each.untilMs - stored.untilMs) > 0
+          : stored === undefined || byPreference(preference)(each, stored) < 0;
+      if (isBetter && each.untilMs + KEPT_AFTER_END_MS >= preference.nowMs) await storeCertificate(this.#client, each);
+      else this.#unsaved.delete(path);
+    }
+    this.saveOwnState();
+  }
+
+  /** Deletes the variables and files that are of no more use. */
+  async prune({ presented, hosts, spares }: Usage, nowMs: number): Promise<void> {
+    const named = new Set(hosts);
+    const room = new Map(spares);
+    const issued = [...this.#copies].filter(([path]) => path.startsWith(ISSUED_PREFIX));
+    for (const [path, { names, namespace = '', untilMs }] of issued.toSorted(([, a], [, b]) => b.untilMs - a.untilMs)) {
+      const isSpare = !names.some((name) => named.has(name));
+      const left = room.get(namespace) ?? Number.POSITIVE_INFINITY;
+      if (isSpare) room.set(namespace, left - 1);
+      if ((isSpare && left <= 0) || untilMs + KEPT_AFTER_END_MS < nowMs)
         await this.#client.delete('/v1/var/{path}', { path });
     }
-    if (unsaved.length === 0) for (const file of this.#listStorages()) if (file !== this.#options.storage) rmSync(file);
+    const used = new Set([...this.#copies.values(), ...presented].map(({ chain }) => chain));
+    const files = [...this.#list('store'), ...this.#listIssuerFiles(), this.#pathOf(EARLIER_COPIES)];
+    this.#spareFiles = new Map(
+      files.filter((file) => !used.has(file)).map((file) => [file, this.#spareFiles.get(file) ?? nowMs]),
+    );
+    for (const [file, sinceMs] of this.#spareFiles) if (nowMs - sinceMs >= SPARE_FILE_MS) rmSync(file, { force: true });
   }
 
-  #listStorages(): readonly string[] {
-    const { directory } = this.#options;
-    return readdirSync(directory)
-      .filter((name) => name.startsWith('issuer-'))
-      .map((name) => join(directory, name));
+  #pathOf(...names: readonly string[]): string {
+    return join(this.#directory, ...names);
+  }
+
+  #list(directory: string): readonly string[] {
+    return readdirSync(this.#pathOf(directory)).map((name) => this.#pathOf(directory, name));
+  }
+
+  #listIssuerFiles(): readonly string[] {
+    return this.#list('.').filter((file) => basename(file).startsWith('issuer-'));
   }
 }
