@@ -3,6 +3,7 @@ import { unlessMissing } from '@steppe/api/internal';
 import {
   DEFAULT_MEMORY,
   hashTree,
+  hasIssuerTask,
   INGRESS,
   INGRESS_JOB,
   ingressText,
@@ -10,25 +11,39 @@ import {
   registerJob,
   sendUploads,
   uploadSource,
+  versionIn,
   type IngressSettings,
 } from '@steppe/apps/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { BlockList, isIPv6 } from 'node:net';
 import { warnTo } from '../app/event-printer.js';
 import { defineCommand } from '../shared/command.js';
 import { openIngress, proxyMemoryOf, runIngress } from './change-ingress.js';
 import { FLAGS, programOf, readChanges } from './ingress-flags.js';
-import { chooseNode, deleteSpareVolumes, ensureVolume, findRunning, takeOverCertificates } from './ingress-move.js';
+import { chooseNode, deleteSpareVolumes, ensureVolume, findRunning, takeOverStorage } from './ingress-move.js';
 import { awaitStopped, fitMemory, tryProgram } from './ingress-preflight.js';
 import { readNamespaceChanges, withNamespaceChanges } from './namespace-flags.js';
 import { readPlace, requireOwnSettings } from './stored-ingress.js';
+import { updateTraefik } from './traefik-update.js';
 
 const MAX_MEMORY_SHARE = 0.4;
+const PRIVATE_RANGES = [
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  'fc00::/7',
+  'fe80::/10',
+  '::1/128',
+];
 
 export const ingressEnable = defineCommand({
   flags: FLAGS,
   takes: '',
-  help: 'Runs Traefik on the ports 80 and 443 of one node, and lets it serve the domains of the apps in a namespace, with certificates from an ACME server whose terms you thereby accept. Run it for each namespace. It also updates the ingress, and moves it with -node. Settings carry over to later runs.',
+  help: 'Runs Traefik on the ports 80 and 443 of one node, and lets it serve the domains of the apps in a namespace, with certificates from an ACME server whose terms you thereby accept. Run it for each namespace. It also updates the ingress, and moves it with -node. With -update, it updates Traefik too. Settings carry over to later runs.',
   run: async ({ flags, io }) => {
     const warn = warnTo(io);
     const changes = await readChanges(flags, io);
@@ -47,7 +62,7 @@ export const ingressEnable = defineCommand({
     const keptTerms = earlier?.terms?.filter((each) =>
       each.namespace === namespace ? ingress.isEnabled : others.includes(each.namespace),
     );
-    const settings = {
+    let settings: IngressSettings = {
       email: '',
       server: '',
       ca: '',
@@ -60,11 +75,18 @@ export const ingressEnable = defineCommand({
     };
     await awaitStopped(client, node.ID, io);
     const running = job && (await findRunning(client));
-    if (running?.NodeID === node.ID && program.source !== earlier?.source && flags.detach !== true)
-      await tryProgram(client, settings, node.ID, io);
-    if (controller !== undefined && earlier !== undefined && earlier.controller === undefined && running !== undefined)
-      await takeOverCertificates(client, running.ID, earlier.server, warn);
     const isMove = job !== undefined && place.volume?.NodeID !== node.ID;
+    if (isMove) settings = { ...settings, version: undefined };
+    if (flags.update === true)
+      settings = await updateTraefik(client, settings, { nodeId: node.ID, runningId: running?.ID }, io);
+    else if (running?.NodeID === node.ID && program.source !== earlier?.source && flags.detach !== true) {
+      const tried = await tryProgram(client, settings, { nodeId: node.ID, pullsAgain: false }, io);
+      settings = { ...settings, version: versionIn(tried ?? '') };
+    }
+    if (controller && earlier && running && (earlier.controller === undefined || (isMove && hasIssuerTask(earlier))))
+      await takeOverStorage(client, running.ID, earlier, warn);
+    if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(flags.email ?? ''))
+      warn('Let’s Encrypt refuses an -email at a domain for examples; pass your own address, or -email= for none');
     const wanted = {
       nodeId: node.ID,
       volume: await ensureVolume(client, place, node),
@@ -86,6 +108,10 @@ export const ingressEnable = defineCommand({
     io.writeOut(
       `\n${oneLine(`The ingress ${flags.detach === true ? 'will serve' : 'serves'} the namespaces ${settings.namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
     );
+    if (isPrivate(address))
+      io.writeOut(
+        'That address is private. Public domains need the public address that leads to this node, which a cloud shows in its console.\n',
+      );
     if (placement.hasCanary) {
       // A later change can be rolled back only to a version without a canary.
       const { JobModifyIndex } = await client.get('/v1/job/{id}', INGRESS_JOB);
@@ -99,6 +125,14 @@ export const ingressEnable = defineCommand({
     return 0;
   },
 });
+
+function isPrivate(address: string): boolean {
+  const familyOf = (each: string): 'ipv4' | 'ipv6' => (isIPv6(each) ? 'ipv6' : 'ipv4');
+  const list = new BlockList();
+  for (const [base = '', bits] of PRIVATE_RANGES.map((range) => range.split('/')))
+    list.addSubnet(base, Number(bits), familyOf(base));
+  return list.check(address, familyOf(address));
+}
 
 const defaultMemory = ({ NodeResources }: Node): number =>
   Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_SHARE));
@@ -136,5 +170,5 @@ async function sendController(
   }
   const upload = await hashTree('controller', files);
   await sendUploads({ client, report: () => undefined }, [upload]);
-  return { source: uploadSource(upload), module: files.module };
+  return { source: uploadSource(upload), module: files.module, isIssuer: true };
 }

@@ -1,5 +1,5 @@
 import type { Node } from '@steppe/api';
-import { DEFAULT_MEMORY, DEFAULT_READ_TIMEOUT, type IngressSettings } from '@steppe/apps/internal';
+import { DEFAULT_IMAGE, DEFAULT_MEMORY, DEFAULT_READ_TIMEOUT, type IngressSettings } from '@steppe/apps/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isIP } from 'node:net';
@@ -11,16 +11,23 @@ import { readText } from '../shared/read-input.js';
 import { COMMON_FLAGS } from './change-ingress.js';
 import { NAMESPACE_FLAGS } from './namespace-flags.js';
 
-const DEFAULT_IMAGE = 'docker.io/library/traefik:v3.7';
 const MIN_MEMORY = 128;
 
 export const FLAGS = {
   ...COMMON_FLAGS,
-  email: { kind: 'string', usage: 'address at which the certificate authority can reach you' },
+  email: {
+    kind: 'string',
+    usage: 'contact address of the ACME account; Let’s Encrypt needs none, and sends no warnings of expiry',
+  },
   image: { kind: 'string', usage: `image of Traefik; initially ${DEFAULT_IMAGE} if the node runs containers` },
   program: {
     kind: 'string',
     usage: 'name or path of Traefik on the node; initially traefik if the node runs no containers',
+  },
+  update: {
+    kind: 'bool',
+    usage:
+      'try the Traefik that is now at the same path or tag, or the default image of this release, and restart with it if it differs',
   },
   node: {
     kind: 'string',
@@ -97,7 +104,7 @@ export function programOf(
   { image, program }: Flags,
   earlier: IngressSettings | undefined,
   node: Node,
-): Pick<IngressSettings, 'driver' | 'source'> {
+): Pick<IngressSettings, 'driver' | 'source' | 'isDefaultImage' | 'version'> {
   const engine = ['docker', 'podman'].find((each) => node.Drivers?.[each]?.Healthy === true);
   const isImage =
     image !== undefined ||
@@ -105,7 +112,11 @@ export function programOf(
   const driver = isImage ? engine : 'exec';
   if (driver === undefined)
     throw new Error(`The node ${oneLine(node.Name)} runs no containers. Install Traefik there, and pass -program.`);
-  return { driver, source: image ?? program ?? earlier?.source ?? (isImage ? DEFAULT_IMAGE : 'traefik') };
+  const source = image ?? program ?? earlier?.source ?? (isImage ? DEFAULT_IMAGE : 'traefik');
+  const isDefaultImage = !isImage
+    ? undefined
+    : image === undefined && (earlier === undefined || earlier.isDefaultImage);
+  return { driver, source, isDefaultImage, version: source === earlier?.source ? earlier.version : undefined };
 }
 
 function requireTimeout(flag: string, text: string): string {

@@ -1,15 +1,21 @@
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import {
+  accountPath,
+  authorityOf,
   CERTIFICATES,
   createVolume,
   execIn,
   INGRESS,
   INGRESS_JOB,
+  issuerStorage,
+  parseAcmeAccount,
   parseAcmeStorage,
   PROXY_TASK,
   SHARED_STORAGE,
+  storeAccount,
   storeCertificate,
+  type IngressSettings,
 } from '@steppe/apps/internal';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
@@ -90,18 +96,29 @@ export async function deleteSpareVolumes(client: ApiClient, { all }: Place, kept
   }
 }
 
-/** The controller reads the same file, but not on another node, nor if a container has written it as root. */
-export async function takeOverCertificates(client: ApiClient, id: string, server: string, warn: Warn): Promise<void> {
+/**
+ * Stores what the Traefik that has ordered so far keeps in its file. The controller reads the same file, but not on another
+ * node, nor if a container has written it as root.
+ */
+export async function takeOverStorage(
+  client: ApiClient,
+  id: string,
+  { server, controller }: IngressSettings,
+  warn: Warn,
+): Promise<void> {
+  const authority = authorityOf(server);
   try {
-    const output = execIn(
-      { client, report: () => undefined },
-      { id, task: PROXY_TASK, words: ['cat', SHARED_STORAGE] },
-    );
+    const file = controller === undefined ? SHARED_STORAGE : issuerStorage(authority, id);
+    const output = execIn({ client, report: () => undefined }, { id, task: PROXY_TASK, words: ['cat', file] });
     const text = String(await readBody(output, MAX_STORAGE_BYTES));
-    for (const each of parseAcmeStorage(text, server) ?? []) await storeCertificate(client, each);
+    const key = parseAcmeAccount(text, server, controller && authority);
+    if (key !== undefined) await storeAccount(client, accountPath(authority), key);
+    // A controller has stored the certificates already.
+    if (controller === undefined)
+      for (const each of parseAcmeStorage(text, server) ?? []) await storeCertificate(client, each);
   } catch (error) {
     warn(
-      `the ingress may have to order its certificates again, because they could not be copied: ${oneLine(errorMessage(error))}`,
+      `the ingress may have to ${controller === undefined ? 'order its certificates again, because they' : 'register another ACME account, because the present one'} could not be copied: ${oneLine(errorMessage(error))}`,
     );
   }
 }

@@ -18,6 +18,8 @@ import {
 import { oneLine } from '@steppe/values/internal';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
+import { readBody } from '../shared/read-body.js';
+import { MAX_VERSION_BYTES } from './traefik-version.js';
 
 const LEAST_MEMORY = 256;
 
@@ -52,24 +54,36 @@ export async function fitMemory(
   });
 }
 
-/** Runs another program or image once, if the node has room for that. @throws an `Error` if it fails */
+/**
+ * Runs another program or image once.
+ * @returns what it prints about its version; `undefined` if the node has no room
+ * @throws an `Error` if it fails
+ */
 export async function tryProgram(
   client: ApiClient,
   settings: IngressSettings,
-  nodeId: string,
+  { nodeId, pullsAgain }: { readonly nodeId: string; readonly pullsAgain: boolean },
   io: CliIo,
-): Promise<void> {
-  const text = trialText(settings, nodeId);
+): Promise<string | undefined> {
+  const text = trialText(settings, nodeId, pullsAgain);
   const purge = (): Promise<unknown> => client.delete('/v1/job/{id}', { id: TRIAL_JOB, purge: true });
   await purge();
-  if (Object.keys((await planJob(client, text)).FailedTGAllocs ?? {}).length > 0) return;
+  if (Object.keys((await planJob(client, text)).FailedTGAllocs ?? {}).length > 0) return undefined;
   io.writeOut(`Trying ${oneLine(settings.source)}\n`);
   const { JobModifyIndex } = await registerJob(client, text, 0);
-  const { ClientStatus, TaskStates } = await awaitAllocation({ client, report: eventPrinter(io) }, TRIAL_JOB, (all) =>
+  const {
+    ID: id,
+    ClientStatus,
+    TaskStates,
+  } = await awaitAllocation({ client, report: eventPrinter(io) }, TRIAL_JOB, (all) =>
     all.find((each) => each.CreateIndex >= JobModifyIndex && hasEnded(each)),
   );
+  const output = await client
+    .download('/v1/client/fs/logs/{id}', { id, task: PROXY_TASK, type: 'stdout', plain: true })
+    .then(({ body }) => readBody(body, MAX_VERSION_BYTES))
+    .catch(() => '');
   await purge();
-  if (ClientStatus === 'complete') return;
+  if (ClientStatus === 'complete') return String(output);
   const event = TaskStates?.[PROXY_TASK]?.Events?.findLast(({ Type }) => /Terminated|Fail/.test(Type));
   throw new Error(
     oneLine(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Job } from '@steppe/api';
-import { ingressSettingsOf, policyText } from '@steppe/apps/internal';
+import { DEFAULT_IMAGE, ingressSettingsOf, policyText } from '@steppe/apps/internal';
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { jsonField } from '../shared/json-field.js';
@@ -128,7 +128,7 @@ test('ingress enable claims no success that it has not seen', async () => {
 });
 
 describe('ingress enable', () => {
-  const IMAGE = 'docker.io/library/traefik:v3.7';
+  const IMAGE = DEFAULT_IMAGE;
   const ENGINES = { docker: { Healthy: true }, podman: { Healthy: true } };
 
   test('first creates a namespace, a volume on the oldest usable node, and a policy for the job alone', async () => {
@@ -227,6 +227,74 @@ describe('ingress enable', () => {
     expect(error.includes('the proxy has 256 MiB')).toBe(isSmaller);
   });
 
+  test.each([
+    ['172.31.0.5', true],
+    ['fd00::5', true],
+    ['203.0.113.10', false],
+  ])('whether it calls the address %s private', async (address, isPrivate) => {
+    const { out } = await run(
+      'enable',
+      ['-detach'],
+      [],
+      nodeWith({ Attributes: { 'unique.network.ip-address': address } }),
+    );
+    expect(out.includes('That address is private')).toBe(isPrivate);
+  });
+
+  test('warns of an email address that Let’s Encrypt refuses', async () => {
+    expect(await run('enable', ['-detach', '-email=ops@example.com'])).toMatchObject({
+      code: 0,
+      error: expect.stringContaining('refuses an -email'),
+    });
+  });
+
+  describe('-update', () => {
+    const EARLIER = { driver: 'docker', source: 'docker.io/library/traefik:v3.7' };
+
+    async function update(earlier: object, ClientStatus = 'complete') {
+      const jobs: Job[] = [];
+      const agent = await startScriptedAgent({
+        ...granting(['default']),
+        ...volumes({}),
+        ...nodeWith({ Drivers: ENGINES }),
+        [`GET ${JOB}`]: version(['default'], {}, earlier),
+        [`GET ${JOB}/allocations`]: [],
+        'GET /v1/steppe/ingress': fails(404),
+        'GET /v1/nodes': [],
+        [`GET ${JOB}-trial/allocations`]: [{ ID: 't', CreateIndex: 1, ClientStatus }],
+        [`GET ${JOB}-trial/evaluations`]: [],
+        'GET /v1/client/fs/logs/t': () => ({ body: 'Version:      3.7.2\n' }),
+        'PUT /v1/jobs': ({ body }) => (
+          jobs.push(jsonField(body, 'Job') as Job), { body: { EvalID: 'e', JobModifyIndex: 1 } }
+        ),
+        '*': {},
+      });
+      const result = await agent.run('ingress enable', ['-detach', '-update']);
+      await agent.stop();
+      const [trial, proxy] = jobs.map((job) => job.TaskGroups?.[0]?.Tasks?.[0]);
+      return { ...result, trial, proxy, settings: ingressSettingsOf(jobs[1]) };
+    }
+
+    test.each([
+      ['the default of 0.5.0', EARLIER, IMAGE],
+      ['an earlier default', { ...EARLIER, source: 'old', isDefaultImage: true }, IMAGE],
+      ['a newer default', { ...EARLIER, source: 'new', isDefaultImage: true, version: '9.0.0' }, 'new'],
+      ['an image of the user', { ...EARLIER, isDefaultImage: false }, EARLIER.source],
+    ])('pulls and tries the image that follows %s, and restarts', async (_, earlier, image) => {
+      expect(await update(earlier)).toMatchObject({
+        code: 0,
+        error: expect.stringContaining('3.7.2 has known security holes'),
+        trial: { Config: { image, force_pull: true } },
+        proxy: { Config: { image }, Env: { STEPPE_UPDATES: '1' } },
+        settings: { version: '3.7.2' },
+      });
+    });
+
+    test('keeps the ingress if the trial fails', async () => {
+      expect(await update({}, 'failed')).toMatchObject({ code: 1, proxy: undefined });
+    });
+  });
+
   test('does not give up its controller', async () => {
     const earlier = { controller: { source: 'upload::x', module: 'main.mjs' } };
     expect(await run('enable', ['-detach'], [version(['default'], {}, earlier)])).toMatchObject(refusal('cannot run'));
@@ -296,6 +364,16 @@ describe('ingress disable', () => {
 
   test('stops the ingress after the last namespace, and keeps its volume', async () => {
     expect(await run('disable', ['-detach'])).toMatchObject({ code: 0, writes: STOP });
+  });
+
+  test.each([
+    [{}, ['traefik', 'issuer', 'controller', 'wait']],
+    [{ isIssuer: true }, ['traefik', 'controller', 'wait']],
+  ])('keeps the tasks that a controller with %j needs', async (changes, tasks) => {
+    const controller = { source: 'upload::x', module: 'main.mjs', ...changes };
+    const { group } = await run('disable', ['-detach'], [version(BOTH, {}, { controller })]);
+    expect(group?.Tasks?.map(({ Name }) => Name)).toEqual(tasks);
+    expect(JSON.stringify(group).includes('encodeQuerySemicolons')).toBe(!tasks.includes('issuer'));
   });
 
   test('refuses a namespace that is not served', async () => {

@@ -1,12 +1,12 @@
-import { validityOf, type Validity } from '@steppe/apps/internal';
+import { ORDER_STATE_PATH, ORDER_WAITS, validityOf, type Validity } from '@steppe/apps/internal';
 import { SystemClock } from '@steppe/runtime';
-import { clientTls } from '@steppe/runtime/http/internal';
+import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { abortable, sharedLookup, withDeadline } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 
 const TIMEOUT_MS = 2_000;
-/** Renewal begins when a third of the time is left, or 30 days. */
+/** Renewal begins when a third of the time is left. */
 const OVERDUE = { share: 1 / 4, ms: 25 * 86_400_000 };
 
 export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
@@ -33,6 +33,22 @@ function askHost(host: string, domain: string, outer: AbortSignal | undefined): 
       socket.destroy();
     }
   });
+}
+
+export const ORDER_IS_WAITING = 'its order waits, because its namespace has had its part of the orders of this hour';
+
+/** Whether the ingress says that a share holds back the order for a domain. */
+export function isOrderWaiting(address: string, domain: string, signal?: AbortSignal): Promise<boolean> {
+  const ask = async (host: string): Promise<boolean> => {
+    const { body } = await httpRequest(
+      { host, port: 80, path: ORDER_STATE_PATH, headers: { host: domain } },
+      { clock: new SystemClock(), timeoutMs: TIMEOUT_MS, signals: [signal], maxBytes: 1_024 },
+    );
+    return String(body) === ORDER_WAITS;
+  };
+  return ask(address)
+    .catch(() => ask(domain))
+    .catch(() => false);
 }
 
 /** What is wrong with it, as the end of a sentence about its domain. */

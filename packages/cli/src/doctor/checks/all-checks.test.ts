@@ -30,3 +30,14 @@ test('a node that ignores halt_restarts is named', () => {
   const value = ['0.4.0', '0.5.0-dev', '0.5.0'].map((Name) => ({ ID: 'id', Name, Version: `2.0.6+steppe.${Name}` }));
   expect(judge('region.safeguards', { scheduler, nodes: { value } })).toMatchObject([{ subject: 'node 0.4.0 (id)' }]);
 });
+
+test.each([
+  [
+    { value: { version: '3.7.1', settings: { driver: 'exec', source: 'traefik', namespaces: ['shop'] } } },
+    [{ remedy: expect.stringContaining('-namespace=shop -update') }],
+  ],
+  [{ value: { version: '9.0.0' } }, []],
+  [{ missing: 'denied' }, [{ reason: 'denied' }]],
+])('a Traefik with %j is judged', (traefik, outcomes) => {
+  expect(judge('jobs.traefik', { domains: { traefik } })).toMatchObject(outcomes);
+});

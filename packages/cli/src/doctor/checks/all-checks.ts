@@ -13,6 +13,7 @@ import { NODE_CHECKS } from './node-checks.js';
 import { REGION_CHECKS } from './region-checks.js';
 import { SECURITY_CHECKS } from './security-checks.js';
 import { SERVER_CHECKS } from './server-checks.js';
+import { TRAEFIK_CHECK } from './traefik-check.js';
 import { UNHEARD_CHECK } from './unheard-check.js';
 import { VAULT_CHECK } from './vault-check.js';
 import { VOLUME_CHECK } from './volume-check.js';
@@ -36,4 +37,5 @@ export const CHECKS: readonly Check[] = [
   ...JOB_CHECKS,
   APP_CHECK,
   DOMAIN_CHECK,
+  TRAEFIK_CHECK,
 ];

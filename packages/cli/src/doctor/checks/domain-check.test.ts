@@ -15,7 +15,12 @@ const left = (days: number, of = 90, source = 'acme') => ({
 test.each([
   [left(29), /^$/],
   [left(2, 6), /^$/],
-  [left(20), /^warning .*overdue.* -task=issuer/],
+  [left(20), /^warning .*overdue.* -task=controller steppe-ingress/],
+  [{ ...left(20), issuer: 'issuer' }, /-task=controller -task=issuer/],
+  [
+    { certificates: { 'a.example.com': { validity: { value: null }, isWaiting: true } } },
+    /^critical .*waits.*-max-orders/,
+  ],
   [left(20, 365, 'own'), /^warning .*overdue.*certificate add/],
   [left(80, 90, 'earlier'), /^warning .*earlier ACME server/],
   [left(-1), /^critical .*expired/],

@@ -1,6 +1,6 @@
 import { allowCommand, CONTROLLER_TASK, INGRESS, ISSUER_TASK, type Validity } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
-import { certificateProblem } from '../../ingress/presented-certificate.js';
+import { certificateProblem, ORDER_IS_WAITING } from '../../ingress/presented-certificate.js';
 import type { DomainFacts } from '../facts/domain-facts.js';
 import { given, type Check, type Outcome } from './check.js';
 
@@ -31,7 +31,7 @@ function judgeIngress({
 }
 
 function judgeDomain(
-  { Namespaces, HasController, certificates }: DomainFacts,
+  { Namespaces, HasController, certificates, issuer }: DomainFacts,
   domain: DomainFacts['Domains'][number],
   nowMs: number,
 ): readonly Outcome[] {
@@ -53,8 +53,10 @@ function judgeDomain(
     );
   const facts = certificates[Name];
   if (facts === undefined) return [];
-  const { source, error } = facts;
-  const tasks = HasController ? ` -task=${CONTROLLER_TASK} -task=${ISSUER_TASK}` : '';
+  const { source, error, isWaiting } = facts;
+  const tasks = HasController
+    ? ` -task=${CONTROLLER_TASK}${issuer === ISSUER_TASK ? ` -task=${ISSUER_TASK}` : ''}`
+    : '';
   const judge = (validity: Validity | null): readonly Outcome[] => {
     const problem =
       certificateProblem(validity, nowMs) ??
@@ -65,6 +67,10 @@ function judgeDomain(
       return [
         { severity, subject, cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' },
       ];
+    if (isWaiting === true && error === undefined) {
+      const remedy = `Wait for the next hour, or raise its share with \`${enable(Namespace)} -max-orders=COUNT\`.`;
+      return [{ severity, subject, cause: `It ${problem}, and ${ORDER_IS_WAITING}`, remedy }];
+    }
     const cause =
       error === undefined ? `It ${problem}. The ingress may still be asking for one` : `It ${problem}: ${error}`;
     const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`steppe job restart -yes -namespace=${INGRESS}${tasks} ${INGRESS}\`${HasController ? ', up to four times an hour' : ''}.`;

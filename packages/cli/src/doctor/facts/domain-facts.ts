@@ -2,6 +2,8 @@ import type { ApiClient } from '@steppe/api';
 import {
   authorityOf,
   chooseCertificates,
+  CONTROLLER_TASK,
+  hasIssuerTask,
   INGRESS,
   INGRESS_JOB,
   ingressSettingsOf,
@@ -12,12 +14,15 @@ import {
   type IngressView,
   type Validity,
 } from '@steppe/apps/internal';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
-import { askCertificate } from '../../ingress/presented-certificate.js';
+import * as v from 'valibot';
+import { askCertificate, isOrderWaiting } from '../../ingress/presented-certificate.js';
 import { readBody } from '../../shared/read-body.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact } from './fact.js';
+import { collectTraefikFacts, readAllocationId, type TraefikFacts } from './traefik-facts.js';
 
 interface CertificateFacts {
   /** `null` if the ingress presents none. */
@@ -26,16 +31,23 @@ interface CertificateFacts {
   readonly source: 'own' | 'earlier' | 'acme';
   /** What the ingress has last logged about its attempt to get one. */
   readonly error: string | undefined;
+  /** Whether a share holds back its order. */
+  readonly isWaiting?: boolean;
 }
 
 export interface DomainFacts extends IngressView {
   /** By the domains that a running ingress serves. */
   readonly certificates: Readonly<Record<string, CertificateFacts>>;
+  /** Of a running ingress. */
+  readonly traefik?: Fact<TraefikFacts> | undefined;
+  /** The task that orders certificates. */
+  readonly issuer?: string;
 }
 
 const AT_ONCE = 8;
 const LOG_BYTES = 256 * 1_024;
 const MAX_ERROR_LENGTH = 600;
+const FAILURE = v.object({ error: v.string() });
 
 /** The ingress, and the domains of the apps that the token can see. */
 export async function collectDomainFacts(client: ApiClient, deadline: Deadline): Promise<DomainFacts | undefined> {
@@ -45,12 +57,16 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   const domains = Domains.filter(({ Namespace }) => Address !== '' && Namespaces.includes(Namespace)).map(
     ({ Name }) => Name,
   );
-  if (domains.length === 0) return { ...ingress, certificates: {} };
-  const log = deadline.attempt((options) => readLog(client, HasController ? ISSUER_TASK : PROXY_TASK, options));
-  const sources = deadline.attempt(async (options) => {
-    const authority = authorityOf(
-      ingressSettingsOf(await client.get('/v1/job/{id}', INGRESS_JOB, options))?.server ?? '',
-    );
+  // A token that sees no served namespace has no business with the proxy.
+  const traefik = Address !== '' && Namespaces.length > 0 ? collectTraefikFacts(client, deadline) : undefined;
+  if (domains.length === 0) return { ...ingress, certificates: {}, traefik: await traefik };
+  const job = await deadline.attempt((options) => client.get('/v1/job/{id}', INGRESS_JOB, options));
+  const settings = ingressSettingsOf(valueOf(job));
+  const issuer = !HasController ? PROXY_TASK : settings && hasIssuerTask(settings) ? ISSUER_TASK : CONTROLLER_TASK;
+  const log = deadline.attempt((options) => readLog(client, issuer, options));
+  const sources = deadline.attempt(async () => {
+    if (settings === undefined) return undefined;
+    const authority = authorityOf(settings.server);
     return {
       authority,
       chosen: chooseCertificates(HasController ? await listCertificates(client) : [], domains, {
@@ -61,25 +77,48 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   });
   const entries = await mapLimit(domains, AT_ONCE, async (domain): Promise<[string, CertificateFacts]> => {
     const validity = await deadline.attempt(({ signal }) => askCertificate(Address, domain, signal));
-    const line = valueOf(await log)?.findLast((each) => each.split(/[^\w.-]/).includes(domain));
-    const error = line && oneLine(line.slice(line.indexOf('error=') + 'error='.length).slice(0, MAX_ERROR_LENGTH));
+    const lines = valueOf(await log) ?? [];
+    const found = issuer === CONTROLLER_TASK ? errorOfController(lines, domain) : errorOfTraefik(lines, domain);
+    const error = found && oneLine(found.slice(0, MAX_ERROR_LENGTH));
+    const isWaiting =
+      valueOf(validity) === null &&
+      valueOf(await deadline.attempt(({ signal }) => isOrderWaiting(Address, domain, signal))) === true;
     const { authority, chosen } = valueOf(await sources) ?? {};
     const stored = chosen?.get(domain)?.authority ?? authority;
-    return [domain, { validity, error, source: stored === authority ? 'acme' : stored === '' ? 'own' : 'earlier' }];
+    return [
+      domain,
+      { validity, error, isWaiting, source: stored === authority ? 'acme' : stored === '' ? 'own' : 'earlier' },
+    ];
   });
-  return { ...ingress, certificates: Object.fromEntries(entries) };
+  return { ...ingress, certificates: Object.fromEntries(entries), traefik: await traefik, issuer };
 }
 
-/** Its last errors. */
+function errorOfTraefik(lines: readonly string[], domain: string): string | undefined {
+  const line = lines.findLast(
+    (each) => each.includes(' ERR ') && each.includes('error=') && each.split(/[^\w.-]/).includes(domain),
+  );
+  return line?.slice(line.indexOf('error=') + 'error='.length);
+}
+
+/** The last failure of its order, or one of all orders that none has followed. */
+function errorOfController(lines: readonly string[], domain: string): string | undefined {
+  const lastOrder = lines.findLastIndex((line) => /^\S{1,40} ordering certificates /.test(line));
+  const line = lines.findLast(
+    (each, at) =>
+      (at > lastOrder && /^\S{1,40} failed to order certificates /.test(each)) ||
+      each.includes(` an order has failed {"host":"${domain}"`),
+  );
+  return line && tryDecodeJson(FAILURE, line.slice(line.indexOf('{')))?.error;
+}
+
+/** Its last lines. */
 async function readLog(
   client: ApiClient,
   task: string,
   options: { readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
-  const [instance] =
-    (await client.get('/v1/service/{path}', { path: INGRESS, namespace: INGRESS, stale: true }, options)) ?? [];
   const query = {
-    id: instance?.AllocID ?? '',
+    id: await readAllocationId(client, options),
     namespace: INGRESS,
     task,
     type: 'stdout',
@@ -88,7 +127,5 @@ async function readLog(
     plain: true,
   };
   const { body } = await client.download('/v1/client/fs/logs/{id}', query, options);
-  return String(await readBody(body, 2 * LOG_BYTES))
-    .split('\n')
-    .filter((line) => line.includes(' ERR ') && line.includes('error='));
+  return String(await readBody(body, 2 * LOG_BYTES)).split('\n');
 }
