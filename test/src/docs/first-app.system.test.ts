@@ -1,5 +1,6 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { SAFE_TRAEFIK } from '@steppe/apps/internal';
 import { eventually, programOnPath, skipUnless } from '@steppe/testing';
 import { ACME_FLAGS, IngressCluster, ROOTS, whyNoIngress } from '../ingress/ingress-cluster.js';
 import { mirrorOfNode } from '../machine/workstation.js';
@@ -27,17 +28,18 @@ const guide = readSteps('docs/start/first-app.md').map((step) => ({
 }));
 const mistake = guide.findIndex(({ heading }) => heading.endsWith('Break it, and revert'));
 
-/** The archive has the version that we test, so the guide must name that. */
+/** The archive holds the Traefik that we have, under the name of the release that the guide must name. */
 const WORKSTATION = `
   ln -s /run/shared/server/main.mjs /usr/local/bin/steppe
   CURL_CA_BUNDLE=${ROOTS}
   echo silent > ~/.curlrc
   echo show-error >> ~/.curlrc
   echo 'a long passphrase' > /run/passphrase
-  version=v$(traefik version | sed -n 's/^Version: *//p')
+  version=v${SAFE_TRAEFIK[0]}
   downloads=/run/github/traefik/traefik/releases/download/$version
   mkdir -p $downloads
-  tar -hc -C $(dirname $(command -v traefik)) traefik | gzip -1 > $downloads/traefik_\${version}_linux_amd64.tar.gz`;
+  tar -hc -C $(dirname $(command -v traefik)) traefik | gzip -1 > $downloads/traefik_\${version}_linux_amd64.tar.gz
+  (cd $downloads; sha256sum *.gz > traefik_\${version}_checksums.txt)`;
 
 /** It has no Traefik yet, one core, and what Linux leaves of 2 GB. */
 const SMALL_MACHINE = `

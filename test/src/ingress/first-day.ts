@@ -24,6 +24,10 @@ export function testFirstDay(cluster: IngressCluster): void {
     expect(await cluster.run(presented)).toContain('no-certificate.invalid');
   });
 
+  test('passes on a semicolon in a query', async () => {
+    expect(await cluster.visit('shop/query/?q=a;b')).toBe('a;b');
+  });
+
   test('adds a domain with new code, without a failed request or an order of its own accord', async () => {
     expect(await cluster.during('shop', () => cluster.deploy('shop', 'two', SHOP))).toEqual(['one', 'two']);
     await cluster.untilVisit('www', 'two');

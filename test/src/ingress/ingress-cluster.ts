@@ -22,11 +22,11 @@ const serverText = (version: string): string => `
     if (path === 'call') return fetch('http://' + value).then((reply) => reply.text()).catch((error) => String(error.cause)).then((text) => response.end(text));
     if (path === 'stream') return response.write('begin '), setTimeout(() => response.end('end'), value);
     if (path === 'late') return setTimeout(() => response.end('late'), value);
-    const body = { port: process.env.PORT, visitor: request.headers['x-forwarded-for'] }[path] ?? '${version}';
+    const body = { port: process.env.PORT, query: new URL(request.url, 'http://host').searchParams.get('q'), visitor: request.headers['x-forwarded-for'] }[path] ?? '${version}';
     request.resume().on('end', () => setTimeout(() => response.writeHead(path === 'health' ? status : 200).end(body), 100));
   }).listen(process.env.PORT);`;
 
-/** A cluster with Traefik on its clients, and Pebble on the workstation. Traefik renews its certificates at each start. */
+/** A cluster with Traefik on its clients, and Pebble on the workstation. */
 export class IngressCluster extends InitCluster {
   async startPebble(): Promise<void> {
     const pebble = {

@@ -9,7 +9,6 @@ const { reader } = cluster;
 const reason = whyNoIngress();
 const PRIVATE = 'shop/call/shop.default.app.nomad:4680';
 const steppe = (line: string) => cluster.steppe(line);
-const restart = (task: string) => steppe(`job restart -yes -namespace=steppe-ingress -task=${task} steppe-ingress`);
 const serving = async (work: () => Promise<unknown>) => expect(await cluster.during('shop', work)).toEqual(['two']);
 const nodeId = async (name: string) => new RegExp(`^(\\w+) .* ${name} `, 'm').exec(await steppe('node status'))?.[1];
 
@@ -78,14 +77,19 @@ skipUnless(
     expect(await upload).toBe('two');
   });
 
-  test('renews certificates, and prefers a wildcard of the team', async () => {
+  test('replaces a certificate that was deleted, and prefers a wildcard of the team', async () => {
     const before = await cluster.readCertificate('shop');
     await cluster.run(
       `openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -addext 'subjectAltName=DNS:*.example.com' -keyout own.key -out own.pem; cat own.pem >> ${ROOTS}`,
     );
+    await steppe(
+      `var purge -namespace=steppe-ingress certificates/issued/$(printf shop.example.com | sha256sum | cut -c1-16)`,
+    );
+    await eventually(async () => {
+      const now = await cluster.readCertificate('shop');
+      expect([now === before, now]).toEqual([false, expect.stringContaining('DNS:shop.example.com')]);
+    });
     await serving(async () => {
-      await restart('issuer');
-      await eventually(async () => expect(await cluster.readCertificate('shop')).not.toBe(before));
       const renewed = await cluster.readCertificate('shop');
       await steppe('ingress certificate add own.key own.pem');
       await eventually(async () => expect(await cluster.readCertificate('shop')).toContain('DNS:*.example.com'));
@@ -129,6 +133,11 @@ skipUnless(
     expect(await cluster.visit('shop')).toBe('two');
   });
 
+  test('finds out which Traefik runs, and does not restart for the same one', async () => {
+    expect(await steppe('doctor || true')).toMatch(/jobs\.traefik[^]*runs Traefik 3\./);
+    await serving(async () => expect(await steppe('ingress enable -update')).toContain('already runs'));
+  });
+
   test('has settings for time limits, trusted proxies and memory', async () => {
     const visitor = () => cluster.visit('shop/visitor', `-H 'X-Forwarded-For: 192.0.2.7'`);
     expect(await visitor()).toBe('10.0.0.2');
@@ -169,5 +178,7 @@ skipUnless(
     await expect(steppe('ingress enable')).rejects.toThrow('Pass -node');
     await steppe('ingress enable -node=client-1');
     expect([await cluster.visit(PRIVATE), await cluster.readCertificate('shop')]).toEqual(['two', certificate]);
+    // The name `typo` is ordered again on each node.
+    expect(await cluster.run('grep -c "accounts in memory" /run/pebble.log')).toBe('1\n');
   });
 });

@@ -108,11 +108,15 @@ for (const release of replayed(APP_RELEASES)) {
 
     test('the ingress is enabled with its earlier settings', async () => {
       await region.steppe('ingress enable -detach');
-      const args = expect.arrayContaining([expect.stringContaining('email=ops@example.com')]);
       expect(await region.request('/v1/job/steppe-ingress?namespace=steppe-ingress')).toMatchObject({
         Stop: false,
+        Meta: { steppe_ingress: expect.stringContaining('"email":"ops@example.com"') },
         TaskGroups: [
-          { Tasks: expect.arrayContaining([expect.objectContaining({ Config: { command: '/bin/true', args } })]) },
+          {
+            Tasks: expect.arrayContaining([
+              expect.objectContaining({ Config: expect.objectContaining({ command: '/bin/true' }) }),
+            ]),
+          },
         ],
       });
     });
