@@ -13,6 +13,7 @@ import {
 } from '@steppe/testing';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
+import { once } from 'node:events';
 import { createKeyPair } from '../../testing/key-pair.js';
 import { parseCertificate } from '../certificates.js';
 import { AcmeClient } from './acme-client.js';
@@ -43,7 +44,10 @@ skipUnless(
     pebble = spawn(program ?? '', ['-strict', '-config', 'config'], { cwd, env, stdio: 'ignore' });
     await eventually(() => connect().open(createKey()));
   });
-  afterAll(() => void pebble.kill());
+  afterAll(async () => {
+    pebble.kill();
+    await once(pebble, 'exit');
+  });
 
   test.each([
     ['its own key', createKey()],
