@@ -14,7 +14,7 @@ import {
 import { spawn, type ChildProcess } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { createKeyPair } from '../../testing/key-pair.js';
+import { createKeyPair } from './test-key-pair.js';
 import { parseCertificate } from '../certificates.js';
 import { AcmeClient } from './acme-client.js';
 

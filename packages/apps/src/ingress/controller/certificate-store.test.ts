@@ -3,7 +3,7 @@ import type { ApiClient } from '@steppe/api';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { createKeyPair } from '../../testing/key-pair.js';
+import { createKeyPair } from './test-key-pair.js';
 import { authorityOf, parseCertificate, pathOf, type Certificate } from '../certificates.js';
 import { CertificateStore, SPARE_FILE_MS } from './certificate-store.js';
 

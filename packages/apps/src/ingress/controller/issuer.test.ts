@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import { join } from 'node:path';
-import { createKeyPair } from '../../testing/key-pair.js';
+import { createKeyPair } from './test-key-pair.js';
 import { Issuer, type Wish } from './issuer.js';
 
 const SHARES = new Map([
