@@ -22,7 +22,10 @@ export interface Catalog {
 type App = RouteTable['Apps'][number];
 const NOWHERE = { Address: '127.0.0.1', Port: 1 };
 
-export function catalogOf({ Apps, Services, Grants }: RouteTable, warn: (problem: string) => void): Catalog {
+export function catalogOf(
+  { Apps, Services, Grants }: RouteTable,
+  warn: (problem: string) => void,
+): Catalog & { readonly hostsByNamespace: ReadonlyMap<string, readonly string[]> } {
   const foreign = new Map<string, ReadonlySet<string>>();
   const confinementOf = ({ Namespace: namespace, Name }: Service): Confinement => {
     const domains =
@@ -36,8 +39,10 @@ export function catalogOf({ Apps, Services, Grants }: RouteTable, warn: (problem
     return { namespace, foreign: domains, warn: (problem) => warn(`service ${namespace}/${Name}: ${problem}`) };
   };
   const parts = [
-    ...Apps.map((app) => ofApp(app, confinementOf(app))),
-    ...Services.flatMap((service) => ofService(service, confinementOf(service))),
+    ...Apps.map((app) => ({ ...ofApp(app, confinementOf(app)), namespace: app.Namespace })),
+    ...Services.flatMap((service) =>
+      ofService(service, confinementOf(service)).map((part) => ({ ...part, namespace: service.Namespace })),
+    ),
   ];
   const ready = routerTags('ready', { rule: hostRule(READY_HOST), entrypoints: 'private', service: 'ping@internal' });
   return {
@@ -46,6 +51,12 @@ export function catalogOf({ Apps, Services, Grants }: RouteTable, warn: (problem
       ...parts.flatMap(({ entries }) => entries),
     ],
     hosts: [...new Set(parts.flatMap(({ hosts }) => hosts))],
+    hostsByNamespace: new Map(
+      [...foreign.keys()].map((name) => [
+        name,
+        [...new Set(parts.flatMap(({ namespace, hosts }) => (namespace === name ? hosts : [])))],
+      ]),
+    ),
   };
 }
 
