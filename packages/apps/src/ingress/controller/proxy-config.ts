@@ -1,11 +1,13 @@
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { isIP } from 'node:net';
 import type { Certificate } from '../certificates.js';
+import { CHALLENGE_PATH } from '../layout.js';
 import { hostRule } from '../routes.js';
 import { privateRule } from './catalog.js';
 import type { RouteTable } from './route-table.js';
 
 const TEN_YEARS_MS = 3_650 * 86_400_000;
+const DEFAULT_NAME = 'no-certificate.invalid';
 
 export type KeyPair = Pick<Certificate, 'chain' | 'key'>;
 
@@ -38,12 +40,14 @@ export function proxyConfig(
     http: {
       routers: {
         ...Object.fromEntries(fallbacks.map((router, at) => [`fallback-${at}`, router])),
-        challenges: { rule: 'PathPrefix(`/.well-known/acme-challenge/`)', entryPoints: ['web'], service: 'issuer' },
+        challenges: { rule: `PathPrefix(\`${CHALLENGE_PATH}\`)`, entryPoints: ['web'], service: 'issuer' },
       },
       services: {
         unavailable: { loadBalancer: { passHostHeader: true } },
-        issuer: { loadBalancer: { servers: [{ url: `http://127.0.0.1:${issuerPort}` }] } },
+        issuer: { loadBalancer: { servers: [{ url: `https://127.0.0.1:${issuerPort}` }], serversTransport: 'issuer' } },
       },
+      // Whoever else listens on that port lacks the key.
+      serversTransports: { issuer: { serverName: DEFAULT_NAME, rootCAs: [defaultCertificate.chain] } },
       middlewares: { nodes: { ipAllowList: { sourceRange: [...localRanges, ...nodes] } } },
     },
     tls: {
@@ -64,5 +68,5 @@ export async function createDefaultCertificate(nowMs: number): Promise<KeyPair> 
   const key = createKey();
   const request = await createCertificateRequest(key);
   const ca = await createCa({ name: 'Steppe ingress', ...lifetime });
-  return { chain: await issueCertificate({ request, dnsNames: ['no-certificate.invalid'], ...lifetime }, ca), key };
+  return { chain: await issueCertificate({ request, dnsNames: [DEFAULT_NAME], ...lifetime }, ca), key };
 }
