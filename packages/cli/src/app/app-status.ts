@@ -15,7 +15,12 @@ import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
-import { askCertificate, certificateProblem } from '../ingress/presented-certificate.js';
+import {
+  askCertificate,
+  certificateProblem,
+  isOrderWaiting,
+  ORDER_IS_WAITING,
+} from '../ingress/presented-certificate.js';
 import { buildJobFailureSections } from '../job/job-failures.js';
 import { defineCommand } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
@@ -64,6 +69,8 @@ async function readCertificateWarnings(
   const warnings = await mapLimit(domains, 32, async (domain) => {
     try {
       const problem = certificateProblem(await askCertificate(Address, domain), Date.now());
+      if (problem !== undefined && (await isOrderWaiting(Address, domain)))
+        return [`the domain ${domain} ${problem}, and ${ORDER_IS_WAITING}`];
       return problem === undefined ? [] : [`the domain ${domain} ${problem}; \`steppe doctor\` shows what to do`];
     } catch (error) {
       return [`the certificate of ${domain} could not be checked: ${errorMessage(error)}`];
