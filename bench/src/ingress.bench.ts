@@ -98,7 +98,7 @@ async function measureRound(instance: Instance, plainPort: number): Promise<read
 }
 
 function readMemory(worker: BuiltAgent): readonly string[] {
-  return ['entryPoints.websecure', 'acme.storage', 'controller'].map((mark) => {
+  return ['entryPoints.websecure', 'controller'].map((mark) => {
     const sizes = processTree(worker.pid)
       .filter(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(mark))
       .map(({ pid }) => Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]));
@@ -127,7 +127,7 @@ async function measureSockets(worker: BuiltAgent): Promise<string> {
   } finally {
     for (const each of sockets) each.destroy();
   }
-  return table(['Idle connections', 'still open', 'proxy', 'issuer', 'controller'], rows);
+  return table(['Idle connections', 'still open', 'proxy', 'controller'], rows);
 }
 
 const NOTE =
