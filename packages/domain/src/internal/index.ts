@@ -156,6 +156,18 @@ export {
   type NamespaceTerms,
 } from '../job/ingress-terms.js';
 export { domainsInTags, hostsInTags, INGRESS_JOB, INGRESS_META, isIngress, isRouteTag } from '../job/ingress.js';
+export {
+  confineTags,
+  enablesTraefik,
+  privateNameOf,
+  type ConfinedTags,
+  type Router,
+} from '../ingress-tags/confine-tags.js';
+export { DefinitionGraph } from '../ingress-tags/definition-graph.js';
+export { fieldsAtInstance, isTrusted, qualifiedNameOf, type Definition } from '../ingress-tags/definition.js';
+export { ingressTagProblems } from '../ingress-tags/job-problems.js';
+export { costBudgetOf, OVER_BUDGET } from '../ingress-tags/load.js';
+export type { Matcher } from '../ingress-tags/rule.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';
