@@ -24,6 +24,7 @@ import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from 
 import { stoppedJobWarnings } from '../apps/record-write.js';
 import { recordPurge } from '../apps/stop-cron-jobs.js';
 import { domainWarnings } from '../domains/domain-claims.js';
+import { tagWarnings } from '../domains/tag-warnings.js';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
@@ -406,7 +407,11 @@ interface JobChange {
 
 /** Why a job that was just stored does not run. */
 const idleWarnings = (reader: StateReader, job: Job): readonly string[] =>
-  holdWarnings(reader, job).concat(stoppedJobWarnings(reader, job), domainWarnings(reader, job));
+  holdWarnings(reader, job).concat(
+    stoppedJobWarnings(reader, job),
+    domainWarnings(reader, job),
+    tagWarnings(reader, job),
+  );
 
 /** Creates the evaluation of a changed job; `undefined` for periodic and parameterized jobs. */
 const evaluationOf = (job: Job, details: NewEvaluation): Evaluation | undefined =>

@@ -30,6 +30,7 @@ import { withReview, type WithAdmissions } from '../admission/job-admissions.js'
 import { reviewSubmission } from '../admission/review-submission.js';
 import { requireAdmitted } from '../admission/verdict.js';
 import { domainWarnings, requireDomains } from '../../domains/domain-claims.js';
+import { tagWarnings } from '../../domains/tag-warnings.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
 import { isStalled } from '../is-stalled.js';
 import type { JobSettings } from '../job-settings.js';
@@ -132,6 +133,7 @@ export class JobPlans {
         ...nodeWarnings(view, planned),
         ...holdWarnings(snapshot, planned),
         ...domainWarnings(snapshot, planned),
+        ...tagWarnings(snapshot, planned),
       ],
       nextLaunch: encodeNextLaunch(planned, clock.now()),
     };

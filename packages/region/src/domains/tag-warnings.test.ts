@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import { NAMESPACE_WIRE } from '@steppe/domain';
+import { INGRESS_JOB } from '@steppe/domain/internal';
+import { NAMESPACES } from '@steppe/state';
+import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
+
+test('a job is told of the tags that are left out, if its namespace is served and not trusted', async () => {
+  const region = new AppRegion();
+  await region.start();
+  await region.state.transact((tx) => tx.put(NAMESPACES, { ...NAMESPACE_WIRE.empty, name: INGRESS_JOB.namespace }));
+  const Tags = ['traefik.enable=true', 'traefik.http.middlewares.m.basicauth.usersfile=/users'];
+  const job = serviceJob('x', { count: 0, crons: [], task: { Services: [{ Name: 'web', Provider: 'nomad', Tags }] } });
+  const warningsWith = async (settings: object) => {
+    const meta = { steppe_ingress: JSON.stringify(settings) };
+    await region.jobs.register({ ...serviceJob('x', { count: 0 }), ...INGRESS_JOB, meta }, USER);
+    return (await region.jobs.register(job, USER)).warnings;
+  };
+  const namespaces = ['default'];
+  expect(await warningsWith({ namespaces })).toContain('usersfile');
+  expect(await warningsWith({ namespaces: [] })).not.toContain('usersfile');
+  expect(await warningsWith({ namespaces, terms: [{ namespace: 'default', trust: ['all'] }] })).not.toContain(
+    'usersfile',
+  );
+  await region.stop();
+});
