@@ -3,8 +3,14 @@ import { isRouteTag } from '@steppe/domain/internal';
 
 export const ENABLE = 'traefik.enable=true';
 /** Traefik repeats only requests that it could not deliver, as to an instance that has just ended. */
-const ATTEMPTS = 20;
-const STICKY = '.loadbalancer.sticky.cookie.';
+export const ATTEMPTS = 20;
+const STICKY = 'loadbalancer.sticky.cookie.';
+export const STICKY_FIELDS = Object.entries({
+  name: 'steppe_instance',
+  secure: 'true',
+  httponly: 'true',
+  samesite: 'none',
+}).map(([setting, value]) => [STICKY + setting, value] as const);
 
 export interface Route {
   readonly namespace: string;
@@ -28,7 +34,7 @@ export function routeTags({ namespace, name, domains, sticky = false }: Route): 
       }),
     ),
     retryTag(id),
-    ...(sticky ? stickyTags(id) : []),
+    ...(sticky ? STICKY_FIELDS.map(([field, value]) => `traefik.http.services.${id}.${field}=${value}`) : []),
   ];
 }
 
@@ -37,15 +43,10 @@ export const hostRule = (domain: string): string => `Host(\`${domain}\`)`;
 export const routerTags = (name: string, fields: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(fields).map(([field, value]) => `traefik.http.routers.${name}.${field}=${value}`);
 
-export const retryTag = (name: string): string => `traefik.http.middlewares.${name}.retry.attempts=${ATTEMPTS}`;
-
-export const stickyTags = (service: string): readonly string[] =>
-  ['name=steppe_instance', 'secure=true', 'httponly=true', 'samesite=none'].map(
-    (setting) => `traefik.http.services.${service}${STICKY}${setting}`,
-  );
+const retryTag = (name: string): string => `traefik.http.middlewares.${name}.retry.attempts=${ATTEMPTS}`;
 
 export const isSticky = (tags: readonly string[]): boolean =>
-  tags.some((tag) => isRouteTag(tag) && tag.includes(STICKY));
+  tags.some((tag) => isRouteTag(tag) && tag.includes(`.${STICKY}`));
 
 /** The tags that the user has set. */
 export function withoutRouteTags(tags: readonly string[]): readonly string[] {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
-import { createServer, type ServerResponse } from 'node:http';
+import { createServer, type Server, type ServerResponse } from 'node:http';
 import { ENABLE } from '../routes.js';
 import type { Entry } from './catalog.js';
 
@@ -13,6 +13,7 @@ const HEADERS = { 'X-Nomad-Index': '1', 'X-Nomad-LastContact': '0' };
 export class CatalogServer {
   readonly #streams = new Set<ServerResponse>();
   #instances = '';
+  #server: Server | undefined;
 
   publish(entries: readonly Entry[]): void {
     const instances = JSON.stringify(entries.map((entry, at) => ({ ID: `${at}`, ...entry })));
@@ -29,7 +30,12 @@ export class CatalogServer {
       this.#streams.add(response);
       response.once('close', () => this.#streams.delete(response)).flushHeaders();
     });
+    this.#server = server;
     rmSync(path, { force: true });
     await once(server.listen(path), 'listening');
+  }
+
+  close(): void {
+    this.#server?.close().closeAllConnections();
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { routeTags } from '../routes.js';
 import { catalogOf } from './catalog.js';
-import { qualified } from './confine-tags.js';
+import { nextHolders } from './host-holders.js';
 import { withRechecked, type Instance, type RouteTable } from './route-table.js';
 
 const ROUTE = { namespace: 'a', name: 'shop', domains: ['shop.example.com'] };
@@ -21,29 +21,29 @@ const tableOf = (Instances: Instance[], more = {}) => ({
   NodeAddresses: [],
   ...more,
 });
-const entriesOf = (table: RouteTable) => catalogOf(table, () => undefined).entries.slice(1);
-
-function tagged(
-  tags: string[],
-  { Namespace = 'b', Health = 'passing', ...more }: { Namespace?: string; Health?: string } & Partial<RouteTable> = {},
-) {
-  const Tags = ['enable=true', ...tags].map((tag) => `traefik.${tag}`);
-  const problems: string[] = [];
-  const table = tableOf([], {
-    Services: [{ Namespace, Name: 'web', Instances: [instance(9, { Tags, Health })] }],
-    ...more,
-  });
-  const { entries, hosts } = catalogOf(table, (problem) => problems.push(problem));
-  const text = entries[1]?.Tags.join('\n').replaceAll(qualified('a', ''), 'A-').replaceAll(qualified('b', ''), 'B-');
-  return { text, hosts, problems };
-}
+const catalog = (table: RouteTable) => catalogOf(table, () => undefined);
+const entriesOf = (table: RouteTable) => catalog(table).entries.filter(({ Port }) => Port !== 1);
+const textOf = (table: RouteTable) => JSON.stringify(catalog(table).entries);
+const service = (Namespace: string, tags: readonly string[], changes = {}) => ({
+  Namespace,
+  Name: 'web',
+  Instances: [instance(9, { Tags: ['enable=true', ...tags].map((tag) => `traefik.${tag}`), ...changes })],
+});
+const appOf = (Namespace: string, count: number, Instances = [instance(2)]) => ({
+  Namespace,
+  Name: 'big',
+  Domains: Array.from({ length: count }, (_, at) => `d${at}.${Namespace}.test`),
+  Instances,
+});
 
 test.each([
   [[{}, { Health: 'critical' }, { Health: 'pending' }, { Health: 'unreachable' }], [0]],
   [[{}, { Canary: true }], [0]],
   [[{ Health: 'critical' }, { Canary: true }], [1]],
 ])('of the instances %j, requests go to %j', (all, ports) => {
-  expect(entriesOf(tableOf(all.map((each, at) => instance(at, each)))).map(({ Port }) => Port)).toEqual(ports);
+  expect(entriesOf(tableOf(all.map((each, at) => instance(at + 10, each)))).map(({ Port }) => Port - 10)).toEqual(
+    ports,
+  );
 });
 
 test('all instances of an app get the tags of the newest, and only the domains that it owns', () => {
@@ -51,72 +51,86 @@ test('all instances of an app get the tags of the newest, and only the domains t
     'traefik.http.services.own.loadbalancer.passhostheader=false',
     ...routeTags({ ...ROUTE, domains: ['taken.example.com'], sticky: true }),
   ];
-  const [first, second] = entriesOf(tableOf([instance(1), instance(2, { JobVersion: 1, Tags })]));
+  const table = tableOf([instance(2), instance(3, { JobVersion: 1, Tags })]);
+  const [first, second] = entriesOf(table);
   expect(first?.Tags).toEqual(second?.Tags);
-  expect(first?.Tags.join()).toMatch(/shop\.example\.com.*service=\w+-own,.*-own\.loadbalancer\.sticky/);
-  expect(first?.Tags.join()).not.toContain('taken');
+  expect(first?.Tags.join()).toMatch(/-own\.loadbalancer\.passhostheader=false.*-own\.loadbalancer\.sticky/);
+  expect(textOf(table)).not.toContain('taken');
 });
 
 test('instances stay in service while a changed check has no result, but new ones wait', () => {
   let table: RouteTable | undefined;
   const ports = ['pending', 'passing', 'pending', 'pending', 'critical', 'pending'].map((Health) => {
-    table = withRechecked(tableOf([instance(1, { Health })]), table);
+    table = withRechecked(tableOf([instance(2, { Health })]), table);
     return entriesOf(table).length;
   });
   expect(ports).toEqual([0, 1, 1, 1, 0, 0]);
 });
 
 test.each([
-  'Host(`SHOP.example.com`)',
-  'Host(`shop.example.com.`)',
-  'Host("\\x73hop.example.com")',
-  'Host(`*.example.com`)',
-  'Host(`b.example.com`, `shop.example.com`)',
-  'Host(`b.example.com`) || Path(`/`)',
-  '!Host(`b.example.com`)',
-  'HostRegexp(`(.*`)',
-])('the rule %s of another namespace leaves out the domain, and keeps its priority', (rule) => {
-  const tags = [`HTTP.Routers.r.RULE = ${rule}`];
-  expect(tagged(tags).text).toContain(`B-r.rule=(${rule}) && !(Host(\`shop.example.com\`))\n`);
-  expect(tagged(tags).text).toContain(`B-r.priority=${rule.length}`);
-  for (const allowed of [{ Namespace: 'a' }, { Grants: [{ Domain: 'shop.example.com', Namespace: 'b' }] }])
-    expect(tagged(tags, allowed).text).toContain(`rule=${rule}\n`);
+  [{ OwnPorts: [9] }, [], true],
+  [{ OwnPorts: [8] }, [], false],
+  [{ OwnPorts: [9] }, ['http.services.s.loadbalancer.server.port=4680'], false],
+  [{ OwnPorts: [8] }, ['http.services.s.loadbalancer.server.port=8'], true],
+  [{ OwnPorts: [], OwnsAddress: true }, [], true],
+  [{ OwnPorts: [9], Address: 'localhost' }, [], false],
+  [{ Address: '127.0.0.1' }, [], false],
+  [{ Address: '::ffff:127.0.0.1' }, [], false],
+  [{ Port: 4680 }, [], false],
+])('whether the instance %j with the tags %j is published without trust: %j', (changes, tags, isPublished) => {
+  const table = tableOf([], { Services: [service('b', tags, changes)] });
+  expect(entriesOf(table)).toHaveLength(isPublished ? 1 : 0);
+  expect(entriesOf({ ...table, Namespaces: [{ Name: 'b', Domains: 1, Orders: 1, Trust: ['all'] }] })).toHaveLength(1);
 });
 
-test.each([
-  'http.routers.r.rule=Path(`/`)) || (Path(`/`)',
-  'http.routers.r.rule=Path(`/`) /*',
-  `http.routers.r.rule=${'('.repeat(200)}Path(\`/\`)${')'.repeat(200)}`,
-  'http.routers.r.entrypoints=web,private',
-  'http.routers.r.tls.options=strict',
-  'http.router\u017f.r.rule=Path(`/`)',
-  'tls.stores.default.defaultgeneratedcert.resolver=acme',
-])('the tag %# is left out with a warning', (tag) => {
-  expect(tagged([tag])).toMatchObject({ text: 'traefik.enable=true', problems: [expect.stringContaining('ignored')] });
+test('what an instance or a rule for any host adds does not depend on the number of domains', () => {
+  const added = (count: number) => {
+    const sizeOf = (more: number) =>
+      textOf(
+        tableOf([], {
+          Apps: [appOf('a', count, [instance(2), ...(more > 1 ? [instance(3)] : [])])],
+          Services: [
+            service('b', ['http.routers.x.rule=Path(`/`)', ...(more > 1 ? ['http.routers.y.rule=Path(`/y`)'] : [])]),
+          ],
+        }),
+      ).length;
+    return sizeOf(2) - sizeOf(1);
+  };
+  expect(added(1_000) - added(1)).toBeLessThan(10);
 });
 
-test('a TCP router of another namespace leaves out the domain too', () => {
-  expect(tagged(['tcp.routers.r.rule=HostSNIRegexp(`.`)', 'tcp.routers.r.tls.passthrough=true']).text).toContain(
-    '!(HostSNI(`shop.example.com`))',
-  );
+test('rules for any host cannot multiply the domains of their own namespace', () => {
+  const tags = Array.from({ length: 1_000 }, (_, at) => [
+    `http.routers.r${at}.rule=Path("/${at}")`,
+    `http.routers.r${at}.priority=99`,
+  ]).flat();
+  expect(textOf(tableOf([], { Apps: [appOf('b', 1_000)], Services: [service('b', tags)] })).length).toBeLessThan(2e6);
 });
 
-test('names are those of their namespace, and the controller orders the certificates', () => {
-  const { text, hosts } = tagged([
-    'http.routers.r.rule=Host(`b.example.com`) || Host(`localhost`)',
-    'http.routers.r.middlewares=own, auth@nomad-a,nodes@file',
-    'http.routers.r.tls.certresolver=acme',
-    'http.middlewares.own.chain.middlewares=zip@nomad-b',
-  ]);
-  expect(text).toMatch(/B-own\.chain\.middlewares=B-zip[^]*middlewares=B-own,A-auth,/);
-  expect(text).not.toMatch(/certresolver|@/);
-  expect(hosts).toEqual(['shop.example.com', 'b.example.com']);
+test('each namespace is told the hosts that need a certificate', () => {
+  const tags = ['http.routers.r.rule=Host(`b.test`) || Host(`localhost`) || Host(`shop.example.com`)'];
+  const { hosts, hostsByNamespace } = catalog(tableOf([], { Services: [service('b', tags)] }));
+  expect(hosts).toEqual(['shop.example.com', 'b.test']);
+  expect(Object.fromEntries(hostsByNamespace)).toEqual({ a: ['shop.example.com'], b: ['b.test'] });
 });
 
-test('a service without a healthy instance answers 503', () => {
-  expect(tagged(['http.routers.r.rule=Host(`b.example.com`)'], { Health: 'critical' }).text).toContain(
-    'service=unavailable@file',
-  );
+test('a host stays with its first namespace through an absence of less than an hour', () => {
+  let holders: ReturnType<typeof nextHolders> = [];
+  const steps = [
+    ['a', 0],
+    ['ab', 1],
+    ['b', 2],
+    ['ab', 3],
+    ['b', 100],
+    ['b', 159],
+    ['b', 161],
+    ['ab', 162],
+  ] as const;
+  const seen = steps.map(([namespaces, minutes]) => {
+    holders = nextHolders(holders, new Map([['x.test', new Set(namespaces)]]), minutes * 60_000);
+    return holders.map(({ namespace }) => namespace).join();
+  });
+  expect(seen.join('')).toBe('aaaaaabb');
 });
 
 test('no change of domains or stickiness redefines a name in the tags of an app', () => {

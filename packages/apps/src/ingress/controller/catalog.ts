@@ -1,10 +1,14 @@
 // Turns the routes into the instances that Traefik's Nomad provider reads. Unlike its file provider, that skips only the
-// instance with a bad tag.
-import { shortDigest } from '../certificates.js';
-import { privateHost, READY_HOST } from '../layout.js';
-import { ENABLE, hostRule, isSticky, retryTag, routerTags, stickyTags, withoutRouteTags } from '../routes.js';
-import { confineTags, isEnabled, qualified, type Confined, type Confinement } from './confine-tags.js';
-import { isHealthy, type Instance, type RouteTable, type Service } from './route-table.js';
+// instance with a bad tag. So whatever has unchecked tags is an instance of its own, as is each server of a service.
+import { costBudgetOf, DefinitionGraph, isTrusted } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/values';
+import { READY_HOST } from '../layout.js';
+import { ATTEMPTS, ENABLE, hostRule, routerTags, STICKY_FIELDS } from '../routes.js';
+import { assignHosts, type Holder } from './host-holders.js';
+import { routersOfNamespace } from './namespace-routes.js';
+import { BANDS, groupBy, guardOf, httpsMarkOf, tagsOfRouters, type RankedRouter } from './ranked-routers.js';
+import { termsIn, type RouteTable } from './route-table.js';
+import { sourceOfApp, sourcesOfService, type Server, type Source } from './sources.js';
 
 export interface Entry {
   readonly ServiceName: string;
@@ -17,97 +21,156 @@ export interface Catalog {
   readonly entries: readonly Entry[];
   /** Those that need a certificate. */
   readonly hosts: readonly string[];
+  /** The same, with the domains of apps first. Several namespaces can have one host. */
+  readonly hostsByNamespace: ReadonlyMap<string, readonly string[]>;
+  /** For the next call. */
+  readonly holders: readonly Holder[];
 }
 
-type App = RouteTable['Apps'][number];
-const NOWHERE = { Address: '127.0.0.1', Port: 1 };
+interface CatalogContext {
+  readonly holders: readonly Holder[];
+  readonly nowMs: number;
+  readonly certificates: readonly { readonly names: readonly string[] }[];
+}
 
-export function catalogOf({ Apps, Services, Grants }: RouteTable, warn: (problem: string) => void): Catalog {
-  const foreign = new Map<string, ReadonlySet<string>>();
-  const confinementOf = ({ Namespace: namespace, Name }: Service): Confinement => {
-    const domains =
-      foreign.get(namespace) ??
-      new Set(
-        Apps.filter(({ Namespace }) => Namespace !== namespace)
-          .flatMap(({ Domains }) => Domains)
-          .filter((domain) => !Grants.some((each) => each.Domain === domain && each.Namespace === namespace)),
-      );
-    foreign.set(namespace, domains);
-    return { namespace, foreign: domains, warn: (problem) => warn(`service ${namespace}/${Name}: ${problem}`) };
-  };
-  const parts = [
-    ...Apps.map((app) => ofApp(app, confinementOf(app))),
-    ...Services.flatMap((service) => ofService(service, confinementOf(service))),
-  ];
-  const ready = routerTags('ready', { rule: hostRule(READY_HOST), entrypoints: 'private', service: 'ping@internal' });
+const NOWHERE = { Address: '127.0.0.1', Port: 1 };
+/** Traefik gives an instance without a router a default one, so each repeats this. */
+const READY = routerTags('ready', { rule: hostRule(READY_HOST), entrypoints: 'private', service: 'ping@internal' });
+/** Traefik reads the names in one instance in quadratic time. */
+const NAMES_PER_ENTRY = 32;
+/**
+ * All attempts of a sticky visitor go to one instance, until Traefik marks it as down. That also counts each status from 500,
+ * so it takes more failures in a row than an app is likely to answer in that time. The attempts of one request reach them.
+ */
+const STICKY_FAILURES = 100;
+const PASSIVE_CHECK = [
+  ['loadbalancer.passivehealthcheck.maxfailedattempts', `${STICKY_FAILURES}`],
+  ['loadbalancer.passivehealthcheck.failurewindow', '2s'],
+] as const;
+const RETRIES = [
+  `retry.retry.attempts=${ATTEMPTS}`,
+  `retry-sticky.retry.attempts=${2 * STICKY_FAILURES}`,
+  'retry-sticky.retry.timeout=15s',
+].map((tag) => `traefik.http.middlewares.${tag}`);
+
+export function catalogOf(
+  table: RouteTable,
+  warn: (problem: string) => void,
+  context: CatalogContext = { holders: [], nowMs: 0, certificates: [] },
+): Catalog {
+  const sources = readSources(table, warn);
+  const all = [...sources.values()].flat();
+  const graph = new DefinitionGraph(
+    all.flatMap(({ definitions }) => definitions),
+    true,
+  );
+  const servers = groupBy(
+    all.flatMap((source) => source.servers),
+    ({ definition }) => definition.id,
+  );
+  const { holders, httpHosts, rightsOf } = assignHosts(table, sources, context);
+  const used = new Set<string>();
+  const hostsByNamespace = new Map<string, readonly string[]>();
+  const shared = groupBy(
+    context.certificates.flatMap(({ names }) => names.map((name) => ({ name, names }))),
+    ({ name }) => name,
+  );
+  const routers = [...sources].flatMap(([namespace, own]) => {
+    const rights = rightsOf(namespace);
+    const terms = termsIn(table, namespace);
+    const tagged = own.flatMap((source) => source.routers);
+    const certified = tagged
+      .flatMap((router) => router.certified)
+      .filter((host) => rights.bandOf(host, 'http') !== undefined);
+    const domains = own.flatMap(({ app }) => app?.Domains ?? []);
+    hostsByNamespace.set(namespace, [...new Set([...domains, ...certified])]);
+    const named = new Set(rights.hosts);
+    const isOwn = (name: string): boolean => rights.domains.has(name) || named.has(name);
+    return routersOfNamespace(own, {
+      namespace,
+      isBounded: !isTrusted({ trust: terms.Trust }),
+      budget: costBudgetOf(terms.Routes ?? 0),
+      rights,
+      graph,
+      countServers: (id) => servers.get(id)?.length ?? 0,
+      sharesCertificate: (host) =>
+        shared.has(host.replace(/^[^.]*/, '*')) || (shared.get(host) ?? []).some(({ names }) => !names.every(isOwn)),
+      use: (id) => used.add(id),
+    });
+  });
+  for (const id of used) for (const each of graph.get(id)?.uses ?? []) used.add(each.id);
+  const sticky = new Set(all.flatMap(({ app, appService }) => (app?.isSticky === true ? (appService?.id ?? []) : [])));
+  const middlewares = [...used].flatMap((id) => graph.get(id) ?? []).filter(({ kind }) => kind === 'middlewares');
+  const tagsOfMiddlewares = (isBounded: boolean): readonly (readonly string[])[] =>
+    middlewares.filter((each) => each.isBounded === isBounded).map(({ id, fields }) => tagsOf(id, fields));
   return {
     entries: [
-      { ServiceName: 'ready', ...NOWHERE, Tags: [ENABLE, ...ready] },
-      ...parts.flatMap(({ entries }) => entries),
+      entryOf([...READY, ...RETRIES]),
+      ...joined(tagsOfRouters(withGuards(routers, table, httpHosts))).map(entryOf),
+      ...[...joined(tagsOfMiddlewares(true)), ...tagsOfMiddlewares(false)].map((tags) => entryOf([...READY, ...tags])),
+      ...[...used].flatMap(
+        (id) => servers.get(id)?.map((each, _, { length }) => entryOfServer(each, sticky.has(id), length)) ?? [],
+      ),
     ],
-    hosts: [...new Set(parts.flatMap(({ hosts }) => hosts))],
+    hosts: [...new Set([...table.Apps.flatMap(({ Domains }) => Domains), ...[...hostsByNamespace.values()].flat()])],
+    hostsByNamespace,
+    holders,
   };
 }
 
-/** It matches in any domain of the agents' DNS. */
-export const privateRule = ({ Namespace, Name }: Service): string =>
-  `HostRegexp(\`^${privateHost(Namespace, Name.replaceAll(/[^\w-]/g, '_'), '').replaceAll('.', '[.]')}\`)`;
-
-/** All its instances get the tags of the newest, because Traefik drops whatever they define differently. */
-function ofApp(app: App, confinement: Confinement): Catalog {
-  const { Namespace, Name, Domains } = app;
-  const healthy = app.Instances.filter(isHealthy);
-  const instances = healthy.every(({ Canary }) => Canary) ? healthy : healthy.filter(({ Canary }) => !Canary);
-  const given = instances.toSorted((a, b) => b.JobVersion - a.JobVersion)[0]?.Tags ?? [];
-  const own = confineTags(isEnabled(given) ? withoutRouteTags(given) : [], confinement);
-  const id = `app-${shortDigest(`${Namespace}/${Name}`)}`;
-  const [defined] = own.tags.flatMap((tag) => /^traefik\.http\.services\.([^.]+)/i.exec(tag)?.[1] ?? []);
-  // The routers of jobs can refer to the service by its name, in which Traefik replaces separators.
-  const service = defined ?? (/^[a-z\d]+(?:-[a-z\d]+)*$/i.test(Name) ? qualified(Namespace, Name) : id);
-  const tags = [
-    ...tagsOf(own),
-    ...Domains.flatMap((domain, at) =>
-      routerTags(`${id}-${at}`, { rule: hostRule(domain), service, middlewares: 'retry' }),
-    ),
-    ...routerTags(id, { rule: privateRule(app), entrypoints: 'private', service, middlewares: 'retry' }),
-    retryTag('retry'),
-    ...(isSticky(given) ? stickyTags(service) : []),
-  ];
-  return { entries: instances.map((each) => entryOf(service, each, tags)), hosts: [...Domains, ...own.hosts] };
+function readSources(table: RouteTable, warn: (problem: string) => void): ReadonlyMap<string, readonly Source[]> {
+  const nodeAddresses = new Set(table.NodeAddresses);
+  const apps = groupBy(table.Apps, ({ Namespace }) => Namespace);
+  const services = groupBy(table.Services, ({ Namespace }) => Namespace);
+  return new Map(
+    Array.from(new Set([...apps.keys(), ...services.keys()]), (namespace) => {
+      const context = { trust: termsIn(table, namespace).Trust, nodeAddresses, warn };
+      const own = apps.get(namespace) ?? [];
+      try {
+        const others = (services.get(namespace) ?? []).flatMap((service) => sourcesOfService(service, context));
+        return [namespace, own.map((app) => sourceOfApp(app, context)).concat(others)];
+      } catch (error) {
+        // Any of its tags may restrict any of its routes.
+        warn(`the namespace ${namespace} is closed, because its tags cannot be read: ${errorMessage(error)}`);
+        return [namespace, own.map((app) => sourceOfApp({ ...app, Instances: [] }, context))];
+      }
+    }),
+  );
 }
 
-function ofService({ Namespace, Name, Instances }: Service, confinement: Confinement): readonly Catalog[] {
-  const enabled = Instances.filter(({ Tags }) => isEnabled(Tags));
-  const healthy = enabled.filter(isHealthy);
-  return (healthy.length > 0 ? healthy : enabled.slice(0, 1)).map((instance) => {
-    const confined = confineTags(instance.Tags, confinement);
-    const entry =
-      healthy.length > 0 ? entryOf(qualified(Namespace, Name), instance, tagsOf(confined)) : unavailable(confined);
-    return { entries: [entry], hosts: confined.hosts };
-  });
+/** Adds what keeps the hosts of HTTP routers from rules for any host. Those of TCP need trust. */
+function withGuards(
+  routers: readonly RankedRouter[],
+  { Apps }: RouteTable,
+  httpHosts: ReadonlySet<string>,
+): readonly RankedRouter[] {
+  const hasAnyHost = (protocol: string): boolean =>
+    routers.some((each) => each.protocol === protocol && each.band === BANDS.anyHost);
+  const [forHttp, forTcp] = [hasAnyHost('http'), hasAnyHost('tcp')];
+  const guards = Array.from(groupBy(forHttp ? Apps : [], ({ Namespace }) => Namespace).values(), (apps) =>
+    apps.flatMap(({ Domains }) => Domains),
+  ).flatMap((domains) => (domains.length > 0 ? guardOf(domains) : []));
+  // Traefik takes an HTTP rule without `Host` for one that needs all connections, and so precedes this plain TCP rule.
+  const ofTcp = (router: RankedRouter): RankedRouter =>
+    !forHttp && router.fields['rule'] === 'HostSNI(`*`)'
+      ? { ...router, fields: { ...router.fields, rule: 'HostSNI(`*`) && HostSNI(`*`)' } }
+      : router;
+  return [...routers.map(ofTcp), ...guards, ...(forTcp && httpHosts.size > 0 ? [httpsMarkOf([...httpHosts])] : [])];
 }
 
-/** The rules of a service without a healthy instance answer 503, and its middlewares remain for the routers of others. */
-function unavailable({ routers, tags }: Confined): Entry {
-  const rules = routers.flatMap(({ protocol, fields: { rule, priority, rulesyntax = 'v3' } }) => {
-    if (protocol !== 'http' || rule === undefined) return [];
-    const fields = { rule, rulesyntax, priority: `${Number(priority) - 1 || -1}`, service: 'unavailable@file' };
-    return routerTags(`down-${shortDigest(JSON.stringify(fields))}`, fields);
-  });
-  const middlewares = tags.filter((tag) => /^traefik\.http\.middlewares\./i.test(tag));
-  return entryOf(qualified('', 'down'), NOWHERE, [ENABLE, ...rules, ...middlewares]);
+const joined = (all: readonly (readonly string[])[]): readonly (readonly string[])[] =>
+  Array.from({ length: Math.ceil(all.length / NAMES_PER_ENTRY) }, (_, at) =>
+    all.slice(at * NAMES_PER_ENTRY, (at + 1) * NAMES_PER_ENTRY).flat(),
+  );
+
+function entryOfServer({ Address, Port, definition, fields }: Server, isSticky: boolean, count: number): Entry {
+  const hasCheck = [...fields.keys()].some((field) => field.includes('healthcheck'));
+  const added = isSticky ? [...STICKY_FIELDS, ...(count > 1 && !hasCheck ? PASSIVE_CHECK : [])] : [];
+  const tags = tagsOf(definition.id, new Map([...fields, ...added]));
+  return { ...entryOf(definition.protocol === 'http' ? [...READY, ...tags] : tags), Address, Port };
 }
 
-const entryOf = (
-  ServiceName: string,
-  { Address, Port }: Pick<Instance, 'Address' | 'Port'>,
-  Tags: readonly string[],
-): Entry => ({ ServiceName, Address, Port, Tags });
+const entryOf = (tags: readonly string[]): Entry => ({ ServiceName: 'unused', ...NOWHERE, Tags: [ENABLE, ...tags] });
 
-const tagsOf = ({ routers, tags }: Confined): readonly string[] => [
-  ENABLE,
-  ...tags,
-  ...routers.flatMap(({ protocol, name, fields }) =>
-    Object.entries(fields).map(([field, value]) => `traefik.${protocol}.routers.${name}.${field}=${value}`),
-  ),
-];
+const tagsOf = (id: string, fields: ReadonlyMap<string, string>): readonly string[] =>
+  Array.from(fields, ([field, value]) => `traefik.${id}.${field}=${value}`);

@@ -1,8 +1,6 @@
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { isIP } from 'node:net';
 import type { Certificate } from '../certificates.js';
-import { hostRule } from '../routes.js';
-import { privateRule } from './catalog.js';
 import type { RouteTable } from './route-table.js';
 
 const TEN_YEARS_MS = 3_650 * 86_400_000;
@@ -17,27 +15,15 @@ interface ProxyOptions {
   readonly localRanges: readonly string[];
 }
 
-/** For Traefik's file provider: all that does not depend on instances. It has no text of a tag. */
+/** For Traefik's file provider: all that does not depend on jobs. It has no text of a tag. */
 export function proxyConfig(
-  { Apps, NodeAddresses }: RouteTable,
+  { NodeAddresses }: RouteTable,
   { certificates, defaultCertificate, issuerPort, localRanges }: ProxyOptions,
 ): object {
-  // The default priority is the length of the rule, so these apply while an app has no healthy instance.
-  const fallback = (rule: string, entryPoint: string): object => ({
-    rule,
-    entryPoints: [entryPoint],
-    priority: rule.length - 1,
-    service: 'unavailable',
-  });
-  const fallbacks = Apps.flatMap((app) => [
-    ...app.Domains.map((domain) => fallback(hostRule(domain), 'websecure')),
-    fallback(privateRule(app), 'private'),
-  ]);
   const nodes = NodeAddresses.filter((address) => isIP(address) !== 0 && !address.includes('%'));
   return {
     http: {
       routers: {
-        ...Object.fromEntries(fallbacks.map((router, at) => [`fallback-${at}`, router])),
         challenges: { rule: 'PathPrefix(`/.well-known/acme-challenge/`)', entryPoints: ['web'], service: 'issuer' },
       },
       services: {
@@ -46,7 +32,10 @@ export function proxyConfig(
       },
       middlewares: { nodes: { ipAllowList: { sourceRange: [...localRanges, ...nodes] } } },
     },
+    // Without a server, it closes each connection.
+    tcp: { services: { unavailable: { loadBalancer: { proxyProtocol: { version: 2 } } } } },
     tls: {
+      options: { http1: { alpnProtocols: ['http/1.1'] } },
       ...(certificates.length > 0 && { certificates: certificates.map(filesOf) }),
       stores: { default: { defaultCertificate: filesOf(defaultCertificate) } },
     },
