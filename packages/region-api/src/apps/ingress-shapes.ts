@@ -12,6 +12,7 @@ import {
   SERVICES,
   type StateReader,
 } from '@steppe/state';
+import { encodeOwnPorts } from './own-ports.js';
 
 type IsVisible = (namespace: string) => boolean;
 
@@ -74,8 +75,8 @@ export function encodeRoutes(reader: StateReader, isVisible: IsVisible, seesNode
       .filter(({ namespace }) => namespaces.has(namespace))
       .map(({ domain, namespace }) => ({ Domain: domain, Namespace: namespace })),
     Namespaces: Array.from(namespaces, (Name) => {
-      const { domains, orders, trust } = termsOf(policy.terms, Name);
-      return { Domains: domains, Name, Orders: orders, Trust: trust };
+      const { domains, orders, routes, trust } = termsOf(policy.terms, Name);
+      return { Domains: domains, Name, Orders: orders, Routes: routes, Trust: trust };
     }),
     NodeAddresses: [...new Set(addresses)],
     Services: [...namespaces]
@@ -103,6 +104,7 @@ function encodeInstance(reader: StateReader, row: StoredService, app?: Job): obj
     Canary: deploymentStatus?.canary === true,
     Health: healthOf(reader, row),
     JobVersion: jobVersion,
+    ...encodeOwnPorts(reader, row),
     Port: row.port,
     Tags: isHidden ? (declaredTags(reader.get(JOB_VERSIONS, jobVersionKey(app, jobVersion)) ?? app) ?? []) : row.tags,
   };

@@ -90,7 +90,16 @@ export const INGRESS = named(
 
 const ROUTED = {
   Instances: listOf(
-    objectOf({ Address: TEXT, Canary: FLAG, Health: TEXT, JobVersion: INTEGER, Port: INTEGER, Tags: listOf(TEXT) }),
+    objectOf({
+      Address: TEXT,
+      Canary: FLAG,
+      Health: TEXT,
+      JobVersion: INTEGER,
+      OwnPorts: listOf(INTEGER),
+      OwnsAddress: FLAG,
+      Port: INTEGER,
+      Tags: listOf(TEXT),
+    }),
   ),
   Name: TEXT,
   Namespace: TEXT,
@@ -99,7 +108,7 @@ const ROUTED = {
 export const ROUTES = objectOf({
   Apps: listOf(objectOf({ Domains: { ...listOf(TEXT), description: 'Those that it owns.' }, ...ROUTED })),
   Grants: listOf(objectOf({ Domain: TEXT, Namespace: TEXT })),
-  Namespaces: listOf(objectOf({ Domains: INTEGER, Name: TEXT, Orders: INTEGER, Trust: listOf(TEXT) })),
+  Namespaces: listOf(objectOf({ Domains: INTEGER, Name: TEXT, Orders: INTEGER, Routes: INTEGER, Trust: listOf(TEXT) })),
   NodeAddresses: listOf(TEXT),
   Services: { ...listOf(objectOf(ROUTED)), description: 'Other services that have tags for Traefik.' },
 });

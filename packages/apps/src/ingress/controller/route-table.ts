@@ -8,9 +8,18 @@ const INSTANCE = v.object({
   Canary: v.boolean(),
   JobVersion: v.number(),
   Tags: v.array(v.string()),
+  /** The ports at the address that are allocated to it, or whether all are. Servers before 0.6.0 send neither. */
+  OwnPorts: v.optional(v.array(v.number())),
+  OwnsAddress: v.optional(v.boolean()),
 });
 const SERVICE = v.object({ Namespace: v.string(), Name: v.string(), Instances: v.array(INSTANCE) });
-const TERMS = v.object({ Name: v.string(), Domains: v.number(), Orders: v.number(), Trust: v.array(v.string()) });
+const TERMS = v.object({
+  Name: v.string(),
+  Domains: v.number(),
+  Orders: v.number(),
+  Routes: v.optional(v.number()),
+  Trust: v.array(v.string()),
+});
 
 /** The reply of `/v1/steppe/ingress/routes`, which the controller also keeps in a file. */
 export const ROUTE_TABLE = v.object({

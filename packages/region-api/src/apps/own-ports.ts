@@ -1,0 +1,42 @@
+// A job can write any address and port into a service. The ingress may connect only to those that are allocated to it.
+import { allPortsOf, type AllocatedPort, type Allocation, type StoredService } from '@steppe/domain';
+import { INGRESS_JOB } from '@steppe/domain/internal';
+import { ALLOCATIONS, JOB_VERSIONS, jobKey, jobVersionKey, NODES, type StateReader } from '@steppe/state';
+
+const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
+
+const portsOf = ({ allocatedResources }: Allocation): readonly AllocatedPort[] =>
+  allocatedResources === undefined ? [] : allPortsOf(allocatedResources);
+
+export function encodeOwnPorts(
+  reader: StateReader,
+  { allocId, address }: StoredService,
+): { readonly OwnPorts: readonly number[]; readonly OwnsAddress: boolean } {
+  const allocation = reader.get(ALLOCATIONS, allocId);
+  if (allocation === undefined || (isLoopback(address) && !isBesideIngress(reader, allocation)))
+    return { OwnPorts: [], OwnsAddress: false };
+  const OwnPorts = portsOf(allocation).flatMap(({ hostIp, value }) => (hostIp === address ? value : []));
+  return { OwnPorts, OwnsAddress: OwnPorts.length === 0 && hasNetworkAt(reader, allocation, address) };
+}
+
+/** Elsewhere, a local address leads to something else. An ingress on loopback shares its machine with all nodes. */
+const isBesideIngress = (reader: StateReader, { nodeId }: Allocation): boolean =>
+  [...reader.find(ALLOCATIONS, 'job', jobKey(INGRESS_JOB))].some(
+    (each) =>
+      (each.clientStatus === 'running' || each.clientStatus === 'pending') &&
+      (each.nodeId === nodeId || portsOf(each).some(({ hostIp }) => isLoopback(hostIp))),
+  );
+
+/** Whether it is the address of a network that the node or a driver has made for the allocation. */
+function hasNetworkAt(reader: StateReader, allocation: Allocation, address: string): boolean {
+  const { namespace, jobId: id, jobVersion, taskGroup, nodeId, networkStatus } = allocation;
+  const node = reader.get(NODES, nodeId);
+  const job = reader.get(JOB_VERSIONS, jobVersionKey({ namespace, id }, jobVersion));
+  const group = job?.taskGroups.find(({ name }) => name === taskGroup);
+  if (node === undefined || group === undefined || isLoopback(address)) return false;
+  const ofNode = (node.resources.interfaces ?? []).flatMap(({ addresses }) => addresses.map((each) => each.address));
+  if (address === node.attributes['unique.network.ip-address'] || ofNode.includes(address)) return false;
+  const isWritten = [group, ...group.tasks].some(({ services }) => services.some((each) => each.address !== ''));
+  if (isWritten && address !== networkStatus?.address) return false;
+  return group.networks.some(({ mode }) => mode.startsWith('cni/')) || isBesideIngress(reader, allocation);
+}
