@@ -9,6 +9,7 @@ import { CATALOG_SOCKET, issuerStorage, PROXY_FILE, VOLUME_DIRECTORY } from '../
 import { CatalogServer } from './catalog-server.js';
 import { catalogOf } from './catalog.js';
 import { CertificateStore } from './certificate-store.js';
+import { HOLDERS, type Holder } from './host-holders.js';
 import { awaitIssuer, placeOrders, writeOrders } from './issuer.js';
 import { ORDERS, OrderSchedule } from './order-schedule.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
@@ -17,6 +18,7 @@ import { readState, writeState } from './state-file.js';
 
 const ROUTES_FILE = `${VOLUME_DIRECTORY}/routes.json`;
 const RECENT_FILE = `${VOLUME_DIRECTORY}/recent-orders.json`;
+const HOLDERS_FILE = `${VOLUME_DIRECTORY}/host-holders.json`;
 const RETRY = { baseMs: 250, maxMs: 2_000 };
 const MINUTE_MS = 60_000;
 /** Bounds what a busy region costs the servers. */
@@ -51,6 +53,7 @@ export class Controller {
   readonly #duties: Readonly<Record<'publish' | 'keep' | 'save' | 'order' | 'lookUp', Duty>>;
   #table: RouteTable | undefined = readState(ROUTES_FILE, ROUTE_TABLE);
   readonly #awaited = new Set(['routes', 'certificates']);
+  #holders: readonly Holder[] = readState(HOLDERS_FILE, HOLDERS) ?? [];
   #isListening = false;
   #problems: ReadonlySet<string> = new Set();
   #due: readonly string[] = [];
@@ -127,7 +130,9 @@ export class Controller {
     const table = this.#table;
     if (table === undefined || this.#awaited.size > 0) return;
     const problems = new Set<string>();
-    const { entries, hosts } = catalogOf(table, (problem) => problems.add(problem));
+    const context = { holders: this.#holders, nowMs: this.#deps.clock.now(), certificates: this.#store.all };
+    const { entries, hosts, holders } = catalogOf(table, (problem) => problems.add(problem), context);
+    this.#holders = holders;
     // This comes first, so that a full disk does not freeze the routes.
     this.#catalog.publish(entries);
     for (const problem of problems)
@@ -152,6 +157,7 @@ export class Controller {
 
   async #keep(): Promise<void> {
     if (this.#table !== undefined) await replaceFile(ROUTES_FILE, JSON.stringify(this.#table), { flush: 'file' });
+    await replaceFile(HOLDERS_FILE, JSON.stringify(this.#holders), { flush: 'file' });
   }
 
   async #save(): Promise<void> {
