@@ -1,5 +1,7 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { ingressSettingsOf } from '@steppe/apps/internal';
+import { isIngress } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { JOB_NOTES } from './notes.js';
 
@@ -19,6 +21,10 @@ export interface JobsCheck {
 export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
   const stubs = (await client.get('/v1/jobs', { namespace: '*' })).filter(({ Stop, ParentID }) => !Stop && !ParentID);
   const concerned = new Map<(typeof JOB_NOTES)[number], string[]>(JOB_NOTES.map((note) => [note, []]));
+  const stub = stubs.find(({ Namespace, ID }) => isIngress(Namespace, ID));
+  const ingress = ingressSettingsOf(
+    stub && (await client.get('/v1/job/{id}', { id: stub.ID, namespace: stub.Namespace }).catch(() => undefined)),
+  );
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
     const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace })).catch((error: unknown) => {
@@ -26,7 +32,8 @@ export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
       denied += 1;
       return undefined;
     });
-    for (const [note, names] of concerned) if (job !== undefined && note.applies(job)) names.push(`${namespace}/${id}`);
+    for (const [note, names] of concerned)
+      if (job !== undefined && note.applies(job, ingress)) names.push(`${namespace}/${id}`);
   });
   return { concerned, checked: stubs.length - denied, denied, versions: await readVersions(client) };
 }

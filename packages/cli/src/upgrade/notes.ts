@@ -1,13 +1,15 @@
 import type { Job, Task, TaskGroup } from '@steppe/api';
-import { hasFaultyHelper } from '@steppe/apps/internal';
+import { hasFaultyHelper, type IngressSettings } from '@steppe/apps/internal';
 import type { AgentConfig } from '@steppe/config';
+import { JOB_WIRE } from '@steppe/domain';
+import { ingressTagProblems, isIngress, termsOf } from '@steppe/domain/internal';
 import { join } from 'node:path';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
-interface Note<Subject> {
+interface Note<Subject, Context extends readonly unknown[] = []> {
   /** The version that has brought the change. */
   readonly version: '0.3.0' | '0.4.0' | '0.5.0' | '0.6.0';
-  readonly applies: (subject: Subject) => boolean;
+  readonly applies: (subject: Subject, ...context: Context) => boolean;
   readonly text: string;
   /** A further sentence about the subject. */
   readonly detail?: (subject: Subject) => string;
@@ -39,8 +41,26 @@ function mayExportFunction({ Driver, Config, Templates }: Task): boolean {
   return !source || /\bdefault\b|\bexports\b/.test(source);
 }
 
+function hasTagProblems(job: Job, ingress: IngressSettings | undefined): boolean {
+  const namespace = job.Namespace ?? '';
+  if (ingress?.namespaces.includes(namespace) !== true) return false;
+  const terms = termsOf(ingress.terms ?? [], namespace);
+  return ingressTagProblems(JOB_WIRE.decode(job, 'Job'), terms, job.Meta?.['steppe_deploy'] === 'true').length > 0;
+}
+
 /** The most harmful are first. */
-export const JOB_NOTES: readonly Note<Job>[] = [
+export const JOB_NOTES: readonly Note<Job, [ingress: IngressSettings | undefined]>[] = [
+  {
+    version: '0.6.0',
+    applies: ({ Namespace, ID }) => isIngress(Namespace ?? '', ID ?? ''),
+    text: 'An upgrade does not replace the ingress. Until you run `steppe ingress enable` after it, any served namespace can end the ingress with a tag.',
+  },
+  {
+    version: '0.6.0',
+    applies: hasTagProblems,
+    needsAction: true,
+    text: 'The ingress of this version leaves out some of its Traefik tags, and may answer 503 for its routes. On upgraded servers, `steppe job plan` and `steppe deploy` name them. Change them, or trust the namespace with `steppe ingress enable -trust`.',
+  },
   {
     version: '0.5.0',
     applies: anyTask(mayExportFunction),

@@ -163,3 +163,27 @@ test('every app that must be deployed again is named', async () => {
   const cured = jobSpec('cured', { ...site, job: { Meta: { steppe_deploy_helper: '2' } } });
   expect((await check([], { jobs: [...jobs, cured] })).out).toMatch(/team\/20 \(since 0\.5\.0\)\n.*Any visitor/);
 });
+
+test('jobs of served namespaces are named if the ingress will leave out their tags', async () => {
+  const tagged = (id: string, tag: string) => ({
+    ...jobSpec(id, { group: { Services: [{ Name: id, Provider: 'nomad', Tags: ['traefik.enable=true', tag] }] } }),
+    Namespace: 'team',
+  });
+  const jobs = [
+    tagged('yes', 'traefik.http.middlewares.m.basicauth.usersfile=/users'),
+    tagged('no', 'traefik.http.middlewares.m.compress=true'),
+  ];
+  const outputOf = async (changes: object) => {
+    const settings = { namespaces: ['team'], driver: 'exec', source: '', email: '', server: '', ca: '', ...changes };
+    const ingress = {
+      ID: 'steppe-ingress',
+      Namespace: 'steppe-ingress',
+      Meta: { steppe_ingress: JSON.stringify(settings) },
+    };
+    const script = { 'GET /v1/jobs': () => ({ body: [...jobs, ingress] }), 'GET /v1/job/steppe-ingress': ingress };
+    return (await check(['-from=0.5.0'], { jobs, script })).out;
+  };
+  expect(await outputOf({})).toMatch(/does not replace the ingress[^]*\* job team\/yes \(since .*\n.*Traefik tags/);
+  for (const changes of [{ namespaces: [] }, { terms: [{ namespace: 'team', trust: ['all'] }] }])
+    expect(await outputOf(changes)).not.toContain('Traefik tags');
+});
