@@ -7412,6 +7412,8 @@ export interface Paths {
             Canary: boolean;
             Health: string;
             JobVersion: number;
+            OwnPorts: readonly number[];
+            OwnsAddress: boolean;
             Port: number;
             Tags: readonly string[];
           }[];
@@ -7419,7 +7421,13 @@ export interface Paths {
           Namespace: string;
         }[];
         Grants: readonly { Domain: string; Namespace: string }[];
-        Namespaces: readonly { Domains: number; Name: string; Orders: number; Trust: readonly string[] }[];
+        Namespaces: readonly {
+          Domains: number;
+          Name: string;
+          Orders: number;
+          Routes: number;
+          Trust: readonly string[];
+        }[];
         NodeAddresses: readonly string[];
         /** Other services that have tags for Traefik. */
         Services: readonly {
@@ -7428,6 +7436,8 @@ export interface Paths {
             Canary: boolean;
             Health: string;
             JobVersion: number;
+            OwnPorts: readonly number[];
+            OwnsAddress: boolean;
             Port: number;
             Tags: readonly string[];
           }[];
