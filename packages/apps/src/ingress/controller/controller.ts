@@ -10,6 +10,7 @@ import { CatalogServer } from './catalog-server.js';
 import { catalogOf } from './catalog.js';
 import { CertificateStore, SPARE_FILE_MS, type Usage } from './certificate-store.js';
 import { ChallengeServer } from './challenge-server.js';
+import { HOLDERS, type Holder } from './host-holders.js';
 import { Issuer } from './issuer.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
 import { ROUTE_TABLE, termsIn, withRechecked, type RouteTable } from './route-table.js';
@@ -17,6 +18,7 @@ import { readState, writeState } from './state-file.js';
 
 const ROUTES_FILE = `${VOLUME_DIRECTORY}/routes.json`;
 const RECENT_FILE = `${VOLUME_DIRECTORY}/recent-orders.json`;
+const HOLDERS_FILE = `${VOLUME_DIRECTORY}/host-holders.json`;
 const RETRY = { baseMs: 250, maxMs: 2_000 };
 const MINUTE_MS = 60_000;
 /** Bounds what a busy region costs the servers. */
@@ -53,6 +55,7 @@ export class Controller {
   #issuerPort = 0;
   #table: RouteTable | undefined = readState(ROUTES_FILE, ROUTE_TABLE);
   readonly #awaited = new Set(['routes', 'certificates']);
+  #holders: readonly Holder[] = readState(HOLDERS_FILE, HOLDERS) ?? [];
   #isListening = false;
   #problems: ReadonlySet<string> = new Set();
   #usage: Usage | undefined;
@@ -145,7 +148,9 @@ export class Controller {
     const table = this.#table;
     if (table === undefined || this.#awaited.size > 0) return;
     const problems = new Set<string>();
-    const { entries, hosts, hostsByNamespace } = catalogOf(table, (problem) => problems.add(problem));
+    const context = { holders: this.#holders, nowMs: this.#deps.clock.now(), certificates: this.#store.all };
+    const { entries, hosts, hostsByNamespace, holders } = catalogOf(table, (problem) => problems.add(problem), context);
+    this.#holders = holders;
     // This comes first, so that a full disk does not freeze the routes.
     this.#catalog.publish(entries);
     for (const problem of problems)
@@ -153,8 +158,7 @@ export class Controller {
     this.#problems = problems;
     const localRanges = [...BRIDGE_RANGES, ...readLocalRanges()];
     // Most changes concern only instances, and must not cost more for many certificates.
-    const apps = table.Apps.map(({ Namespace, Name, Domains }) => [Namespace, Name, Domains]);
-    const input = JSON.stringify([apps, table.NodeAddresses, table.Namespaces, [...hostsByNamespace], localRanges]);
+    const input = JSON.stringify([table.NodeAddresses, table.Namespaces, [...hostsByNamespace], localRanges]);
     const atMs = this.#deps.clock.monotonic();
     if (input !== this.#written?.input || atMs - this.#written.atMs >= MINUTE_MS / 2) {
       this.#supplyCertificates(table, { hosts, hostsByNamespace }, localRanges);
@@ -196,6 +200,7 @@ export class Controller {
   async #keep(): Promise<void> {
     this.#store.saveOwnState();
     if (this.#table !== undefined) await replaceFile(ROUTES_FILE, JSON.stringify(this.#table), { flush: 'file' });
+    await replaceFile(HOLDERS_FILE, JSON.stringify(this.#holders), { flush: 'file' });
   }
 
   async #save(): Promise<void> {
