@@ -2,7 +2,11 @@ import { unpackTar, type TarHeader } from 'modern-tar';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { appError } from '../errors.js';
 import { isWithin, type TreeEntry } from '../uploads/file-tree.js';
+
+/** A small archive can unpack to any size. Node.js has about 200 MiB. */
+const MAX_BYTES = 2 ** 30;
 
 /**
  * Reads a gzipped tar archive into memory, where modes and names survive on every system.
@@ -17,7 +21,7 @@ export async function readArchive(
   const tar = pipeline(Readable.from([archive]), createGunzip({ chunkSize: 2 ** 20 }), () => undefined);
   const nameOf = ({ name }: TarHeader): string => name.split('/').slice(1).join('/');
   const filter = (header: TarHeader): boolean => isWanted(nameOf(header));
-  for (const { header, data = new Uint8Array() } of await unpackTar(ReadableStream.from<Uint8Array>(tar), { filter })) {
+  for (const { header, data = new Uint8Array() } of await unpackTar(ReadableStream.from(bounded(tar)), { filter })) {
     const { type, linkname = '', mode = 0 } = header;
     const path = join(directory, nameOf(header));
     const target = join(path, '..', linkname);
@@ -28,4 +32,13 @@ export async function readArchive(
     if (type === 'symlink') entries.set(path, { type, path, target });
   }
   return [...entries.values()];
+}
+
+async function* bounded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let size = 0;
+  for await (const chunk of chunks) {
+    size += chunk.length;
+    if (size > MAX_BYTES) throw appError('APP_DOWNLOAD_FAILED', 'A downloaded archive unpacks to more than 1 GiB.');
+    yield chunk;
+  }
 }

@@ -3,7 +3,7 @@ import { SystemClock } from '@steppe/runtime';
 import { openHttpRequest } from '@steppe/runtime/http/internal';
 import { AbortScope, findForeignOwner, replaceFile, userDirectory, type Environment } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
-import { createReadStream, mkdirSync } from 'node:fs';
+import { createReadStream, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -16,6 +16,8 @@ export interface DownloadOptions {
 
 const MAX_REDIRECTS = 10;
 const SILENCE_MS = 30_000;
+const PARTIAL = /\.[\da-f-]{36}$/;
+const ABANDONED_MS = 10 * 60_000;
 
 /** Where downloads of one kind are kept. The directory may not exist yet. */
 export function downloadCache(kind: string, environment: Environment): string {
@@ -25,12 +27,18 @@ export function downloadCache(kind: string, environment: Environment): string {
   return join(isUsable ? directory : join(userInfo().homedir, '.cache', 'steppe'), kind);
 }
 
-export async function storeInCache(
-  path: string,
-  content: string | Uint8Array | AsyncIterable<Uint8Array>,
-): Promise<void> {
+export async function storeInCache(path: string, content: string | Uint8Array): Promise<void> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  removePartialFiles(dirname(path));
   await replaceFile(path, content, { flush: 'file', temporary: `${path}.${randomUUID()}` });
+}
+
+/** A command that is killed while it writes leaves one. */
+function removePartialFiles(directory: string): void {
+  for (const name of readdirSync(directory).filter((each) => PARTIAL.test(each))) {
+    const { mtimeMs = Infinity } = statSync(join(directory, name), { throwIfNoEntry: false }) ?? {};
+    if (Date.now() - mtimeMs > ABANDONED_MS) rmSync(join(directory, name), { force: true });
+  }
 }
 
 /** Reads a `file:`, `http:` or `https:` URL. Only silence has a time limit, because a slow line is no fault. */

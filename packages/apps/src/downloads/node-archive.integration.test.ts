@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, MockServer, serveNodeMirror, writeNodeMirror } from '@steppe/testing';
-import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync, truncateSync, utimesSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import type { AppEvent } from '../events.js';
 import { fetchNodeArchive, resolveNodeVersion } from './node-archive.js';
@@ -63,6 +64,19 @@ test('a proxy is used, and one file can be the mirror', async () => {
     const archive = await fetchNodeArchive(await resolveNodeVersion('22', [X64], options), X64, options);
     expect(archive.directory).toBe('node-v22.3.0-linux-x64');
   }
+});
+
+test('an archive has a size limit, and an abandoned partial file goes', async () => {
+  const own = writeNodeMirror([{ version: '24.1.0', platforms: [X64, 'linux-arm64'] }]);
+  const options = using(own);
+  const { path } = await fetchNodeArchive('24.1.0', X64, options);
+  const [old, fresh] = [`${path}.${randomUUID()}`, `${path}.${randomUUID()}`];
+  for (const each of [old, fresh, path]) appendFileSync(each, 'part');
+  utimesSync(old, 0, 0);
+  await fetchNodeArchive('24.1.0', X64, options);
+  expect([old, fresh].map((each) => existsSync(each))).toEqual([false, true]);
+  truncateSync(join(own, 'v24.1.0/node-v24.1.0-linux-arm64.tar.gz'), 2 ** 28 + 1);
+  await expect(fetchNodeArchive('24.1.0', 'linux-arm64', options)).rejects.toThrow('larger than 256 MiB');
 });
 
 test('a changed or aborted download leaves no file', async () => {

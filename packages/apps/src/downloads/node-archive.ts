@@ -41,6 +41,8 @@ type Release = v.InferOutput<typeof RELEASE>;
 const VARIABLES = ['STEPPE_NODE_MIRROR', 'NVM_NODEJS_ORG_MIRROR', 'NODEJS_ORG_MIRROR'];
 const REMEDY = 'STEPPE_NODE_MIRROR can name another mirror, or an official .tar.gz file with SHASUMS256.txt beside it.';
 const MAX_LIST_BYTES = 16 * 2 ** 20;
+/** Official archives have about 60 MiB. */
+const MAX_ARCHIVE_BYTES = 256 * 2 ** 20;
 const NEWEST: ReadonlySet<string> = new Set(['node', 'stable', 'latest', 'current']);
 
 /**
@@ -88,7 +90,10 @@ export async function fetchNodeArchive(version: string, platform: string, option
     return line.slice(0, 64);
   });
   const label = `Node.js ${version} for ${platform}`;
-  await reading(new URL(name, base), options, (url) => storeInCache(path, readVerified(url, sha256, label, options)));
+  await reading(new URL(name, base), options, async (url) =>
+    // In memory, an interrupted download leaves nothing behind.
+    storeInCache(path, await readBody(readVerified(url, sha256, label, options), MAX_ARCHIVE_BYTES)),
+  );
   await storeInCache(`${path}.sha256`, sha256);
   return { path, directory, sha256 };
 }
