@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { compileModule } from './compile-module.js';
 import { holdAllocation, runHeld, whileHeld } from './held-allocation.js';
+import { parseStrings } from './json-strings.js';
 import { servePreviousAssets } from './previous-assets.js';
 import { runManager, runShell } from './run-command.js';
 import { serveSite } from './serve-site.js';
@@ -18,7 +19,7 @@ const [, main, role, ...args] = process.argv;
 if (main === self) {
   const [first = '', ...rest] = args;
   const exit = (code: number): void => process.exit(code);
-  if (role === 'site') serveSite(first, rest);
+  if (role === 'site') serveSite(first, rest, [...parseStrings(links ?? '{}').values()]);
   // The node would replace references in an argument.
   else if (role === 'shell') void runShell(self, decodeURIComponent(first)).then(exit);
   else if (role === 'manager') void runManager(self, first, rest).then(exit);

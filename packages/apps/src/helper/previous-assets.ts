@@ -1,5 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { Server, type IncomingMessage, type ServerResponse } from 'node:http';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { Server, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import { join, posix } from 'node:path';
 import { listPublicFiles, pathOf } from './public-files.js';
 import { IMMUTABLE, sendFile } from './send-file.js';
@@ -18,7 +18,8 @@ interface Asset {
 export function servePreviousAssets(local: string, assets: string): void {
   const byName = new Map<string, readonly Asset[]>();
   for (const release of readdirSync(join(local, 'previous'))) {
-    for (const [name, file] of listPublicFiles(join(local, 'previous', release, assets))) {
+    const directory = join(realpathSync(local), 'previous', release, assets);
+    for (const [name, file] of listPublicFiles(directory, [directory])) {
       if (existsSync(join(local, 'app', assets, name))) continue;
       const key = posix.basename(name);
       byName.set(key, [...(byName.get(key) ?? []), { suffix: `/${posix.basename(assets)}${name}`, file }]);
@@ -30,8 +31,14 @@ export function servePreviousAssets(local: string, assets: string): void {
       const [event, request, response] = args;
       const path = event === 'request' && /^(?:GET|HEAD)$/.test(request.method ?? '') ? pathOf(request) : '';
       const asset = byName.get(posix.basename(path))?.find(({ suffix }) => path.endsWith(suffix));
-      const isSent = asset !== undefined && sendFile(response, asset.file, { 'Cache-Control': IMMUTABLE });
+      const isSent = asset !== undefined && sendFile(response, asset.file, headersOf(asset));
       return isSent || Reflect.apply(emit, server, args);
     },
   });
 }
+
+/** Another token may have made that release, so none of its pages acts in the name of the site. A worker would obey the policy too. */
+const headersOf = ({ file }: Asset): OutgoingHttpHeaders => ({
+  'Cache-Control': IMMUTABLE,
+  ...(!/\.m?js$/.test(file) && { 'Content-Security-Policy': 'sandbox' }),
+});

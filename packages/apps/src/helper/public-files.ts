@@ -1,18 +1,22 @@
 // Requests only choose among files that were listed at the start, so no path of a visitor is ever opened.
 import { readdirSync, realpathSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { tryStat } from './send-file.js';
 
-/** The files below a directory by their paths in URLs, without hidden ones. */
-export function listPublicFiles(directory: string): ReadonlyMap<string, string> {
+/**
+ * The files below a directory by their paths in URLs, without hidden ones.
+ * @param roots - the directories into which links may lead, without links in their own paths
+ */
+export function listPublicFiles(directory: string, roots: readonly string[]): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
   const visit = (file: string, path: string, parents: readonly string[]): void => {
     const stats = tryStat(file);
-    if (stats?.isFile() === true) files.set(path.normalize(), file);
-    if (stats?.isDirectory() !== true) return;
+    if (stats === undefined) return;
     const real = realpathSync(file);
-    if (parents.includes(real)) return;
+    if (!roots.some((root) => join(real, sep).startsWith(join(root, sep)))) return;
+    if (stats.isFile()) files.set(path.normalize(), file);
+    if (!stats.isDirectory() || parents.includes(real)) return;
     for (const name of readdirSync(file))
       if (!name.startsWith('.') || name === '.well-known')
         visit(join(file, name), `${path}/${name}`, [...parents, real]);

@@ -14,9 +14,15 @@ interface Range {
 
 /**
  * Answers a `GET` or `HEAD` request with a file. A failure ends only its connection.
+ * @param isEncoded - whether it stands in for the file without its ending `.br` or `.gz`
  * @returns false, without an answer, if the file is gone
  */
-export function sendFile(response: ServerResponse, file: string, caching: OutgoingHttpHeaders): boolean {
+export function sendFile(
+  response: ServerResponse,
+  file: string,
+  caching: OutgoingHttpHeaders,
+  isEncoded = false,
+): boolean {
   const stats = tryStat(file);
   if (stats?.isFile() !== true) return false;
   const { size, mtime } = stats;
@@ -31,7 +37,7 @@ export function sendFile(response: ServerResponse, file: string, caching: Outgoi
   else {
     response.writeHead(range === undefined ? 200 : 206, {
       ...common,
-      ...contentHeaders(file),
+      ...contentHeaders(file, isEncoded),
       'Content-Length': end - start + 1,
       ...(range !== undefined && { 'Content-Range': `bytes ${start}-${end}/${size}` }),
     });
@@ -61,8 +67,8 @@ function rangeOf({ method, headers }: IncomingMessage, { size, mtime }: Stats): 
   return { start: Number(first), end: Math.min(size - 1, Number(last || size)) };
 }
 
-function contentHeaders(file: string): OutgoingHttpHeaders {
-  const encoding = ENCODINGS[extname(file)];
+function contentHeaders(file: string, isEncoded: boolean): OutgoingHttpHeaders {
+  const encoding = isEncoded ? ENCODINGS[extname(file)] : undefined;
   const type = lookup(encoding === undefined ? file : file.slice(0, -'.gz'.length));
   return {
     ...(typeof type === 'string' && { 'Content-Type': type === 'text/html' ? `${type};charset=utf-8` : type }),

@@ -1,27 +1,38 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { listPublicFiles, pathOf } from './public-files.js';
 import { IMMUTABLE, sendFile } from './send-file.js';
 
-/** Serves a directory on `PORT`. @param args - `--assets` with the path of the hashed files, and `--all-pages` */
-export function serveSite(directory: string, args: readonly string[]): void {
-  const options = { assets: { type: 'string' }, 'all-pages': { type: 'boolean' } } as const;
-  const { assets, 'all-pages': hasAllPages = false } = parseArgs({ args: [...args], options }).values;
-  const has = (name: string): boolean => existsSync(join(directory, name));
+const OPTIONS = {
+  assets: { type: 'string' },
+  'all-pages': { type: 'boolean' },
+  'all-links': { type: 'boolean' },
+} as const;
+
+/**
+ * Serves a directory on `PORT`.
+ * @param args - `--assets` with the path of the hashed files, `--all-pages` and `--all-links`
+ * @param volumes - the mounts to which links may lead
+ */
+export function serveSite(directory: string, args: readonly string[], volumes: readonly string[]): void {
+  const { values } = parseArgs({ args: [...args], options: OPTIONS });
+  const { assets, 'all-pages': hasAllPages = false, 'all-links': followsAll = false } = values;
+  const files = listPublicFiles(directory, followsAll ? ['/'] : [realpathSync(directory), ...volumes]);
+  const has = (name: string): boolean => files.has(`/${name}`);
   const notFound = has('404.html') ? readFileSync(join(directory, '404.html')) : undefined;
   // By a common convention, a site with a page for errors is no single-page app, unless it also has 200.html.
   const fallback = has('200.html') ? '/200.html' : hasAllPages || notFound !== undefined ? undefined : '/index.html';
   const isAsset = (path: string): boolean => assets !== undefined && path.startsWith(`/${assets}/`);
-  const files = listPublicFiles(directory);
   const send = (response: ServerResponse, path: string): boolean =>
-    candidatesOf(path, response.req).some((name) => {
+    candidatesOf(path, response.req).some(({ name, isEncoded }) => {
       const file = files.get(name);
       if (file === undefined) return false;
       // Builds copy the files of `public` under their own names.
       const isHashed = isAsset(path) && !existsSync(join('public', path));
-      return sendFile(response, file, { 'Cache-Control': isHashed ? IMMUTABLE : 'no-cache', Vary: 'Accept-Encoding' });
+      const caching = { 'Cache-Control': isHashed ? IMMUTABLE : 'no-cache', Vary: 'Accept-Encoding' };
+      return sendFile(response, file, caching, isEncoded);
     });
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     const path = pathOf(request);
@@ -41,7 +52,7 @@ export function serveSite(directory: string, args: readonly string[]): void {
 }
 
 /** The files that can answer for a path, the best first. A build may have compressed them. */
-function candidatesOf(path: string, { headers }: IncomingMessage): readonly string[] {
+function candidatesOf(path: string, { headers }: IncomingMessage): readonly { name: string; isEncoded: boolean }[] {
   const accepted = (headers['accept-encoding'] ?? '').toLowerCase().replaceAll(' ', '').split(',');
   const compressed = (encoding: string, ending: string): readonly string[] =>
     accepted.some((each) => each.split(';')[0] === encoding && Number(each.split(';q=')[1]) !== 0)
@@ -49,5 +60,7 @@ function candidatesOf(path: string, { headers }: IncomingMessage): readonly stri
       : [];
   const base = path.endsWith('/') ? path.slice(0, -1) : path;
   const endings = [...compressed('br', '.br'), ...compressed('gzip', '.gz'), '', '.html', '.htm'];
-  return endings.flatMap((ending) => [`${base}${ending}`, `${base}/index${ending}`]);
+  return endings.flatMap((ending) =>
+    [`${base}${ending}`, `${base}/index${ending}`].map((name) => ({ name, isEncoded: /\.(?:br|gz)$/.test(ending) })),
+  );
 }

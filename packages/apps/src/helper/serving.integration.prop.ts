@@ -23,6 +23,10 @@ const ASSETS = {
   '.env': 'sesame',
   loop: '-> .',
   dangling: '-> absent',
+  inner: '-> a.js',
+  outer: '-> ../../key',
+  up: '-> ../..',
+  'b.tar.gz': 'packed',
 };
 const PROGRAMS = {
   'app/server.cjs': "require('http').createServer((_, response) => response.writeHead(404).end('app')).listen(0)",
@@ -41,7 +45,13 @@ const requestText = (line: string, headers: readonly string[] = []): string =>
 /** Runs the built helper as a task does. */
 async function start([module = '', ...args]: readonly string[], files: Strings) {
   const local = realpathSync(
-    writeFiles(createTempDirectory(), { ...PROGRAMS, 'app/key': 'sesame', 'previous/2/key': 'sesame', ...files }),
+    writeFiles(createTempDirectory(), {
+      ...PROGRAMS,
+      'app/key': 'sesame',
+      'previous/1/key': 'sesame',
+      'previous/2/key': 'sesame',
+      ...files,
+    }),
   );
   const program = new Program(module, args, {
     runner: [process.execPath, '--require=../port.cjs', ...(module === HELPER ? [] : ['--import', HELPER])],
@@ -211,6 +221,19 @@ describe.each([
     expect((await server.ask('GET /other/a.js')).status).toBe(404);
   });
 
+  test('follows links only within its directory, and sends an archive as it is', async () => {
+    const bodies = await Promise.all(
+      ['inner', 'outer', 'up/key'].map(async (name) => (await server.ask(`GET /assets/${name}`)).body),
+    );
+    expect(bodies).toEqual([DIGITS, expect.not.stringContaining('sesame'), expect.not.stringContaining('sesame')]);
+    const { header } = await server.ask('GET /assets/b.tar.gz', 'Accept-Encoding: gzip');
+    expect(['Content-Type', 'Content-Encoding', 'Content-Security-Policy'].map(header)).toEqual([
+      'application/gzip',
+      undefined,
+      command === SITE ? undefined : 'sandbox',
+    ]);
+  });
+
   test('answers pipelined requests in turn', async () => {
     const requests =
       requestText('GET /assets/a.js').repeat(299) + requestText('GET /assets/a.js', ['Connection: close']);
@@ -298,6 +321,8 @@ test('a site finds pages, compressed files and the newest asset, and ends on SIG
 test.each<[Strings, string[], number, string]>([
   [{ '404.html': 'lost' }, [], 404, 'lost'],
   [{ '404.html': 'lost', '200.html': 'app' }, [], 200, 'app'],
+  [{ '404.html': '-> ../key' }, ['--all-pages'], 404, 'Not found'],
+  [{ page: '-> ../key' }, ['--all-links'], 200, 'sesame'],
   [{}, ['--all-pages'], 404, 'Not found'],
 ])('an unknown page of a site with %j and %j gets %i', async (files, flags, status, body) => {
   const { ask } = await start([...SITE, ...flags], below('app/dist', { 'index.html': '', ...files }));
