@@ -31,9 +31,22 @@ export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<O
   session.signal?.throwIfAborted();
   await checkPlan(session, plan);
   if (action.type !== 'release' || action.build === undefined) return applyAction(plan, session);
-  const build = await compileModules(session, action.build, action.spec.runtime);
+  let build = await compileModules(session, action.build, action.spec.runtime);
   // The jobs name the compiled files by their digests. The first plan has judged the volumes.
-  const final = build === action.build ? plan : planAppChange(app, { kind: 'code', build, newVolumes: true });
+  const replan = (): FullPlan =>
+    build === action.build ? plan : planAppChange(app, { kind: 'code', build, newVolumes: true });
+  let final = replan();
+  if (final.action.type === 'release') {
+    const { spec } = final.action;
+    // The servers may refuse one, which should happen before anything has changed.
+    for (const { text } of [...stepJobsOf(final.action), ...cronJobsOf(spec, build.helper)])
+      await planJob(session.client, text);
+    const mounts = await ensureVolumes(session, app, spec.runtime);
+    if (!isDeepStrictEqual(mounts, build.volumes.mounts)) {
+      build = { ...build, volumes: { ...build.volumes, mounts } };
+      final = replan();
+    }
+  }
   const outcome = await applyAction(final, session);
   return build.caveats.length === 0 ? outcome : { ...outcome, warnings: [...new Set(build.caveats)] };
 }
@@ -117,9 +130,6 @@ async function prepareRelease(session: Session, app: AppState, action: ReleaseAc
   const cronJobs = cronJobsOf(spec, helper);
   const batch = [...stepJobsOf(action), ...cronJobs];
   if (build !== undefined) {
-    // The servers may refuse one, which should happen before anything has changed.
-    for (const { text } of batch) await planJob(client, text);
-    await ensureVolumes(session, app, spec.runtime);
     if (!app.record.KeepStopped) await requireRoom(client, job);
     await sendUploads(session, build.uploads).catch(async (error: unknown) => {
       await build.forgetDigests();

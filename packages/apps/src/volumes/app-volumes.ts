@@ -1,5 +1,6 @@
 import type { ApiClient, HostVolumeStub } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
+import { errorMessage } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -10,12 +11,14 @@ import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { untilReady } from './host-volumes.js';
 import { problemText, volumeProblem } from './own-volumes.js';
-import { chooseSource, keyOf, volumePrefix, volumesNamed } from './volume-names.js';
+import { chooseSource, keyOf, randomSource, volumePrefix, volumesNamed } from './volume-names.js';
 
 /** The user of sandboxed tasks. */
 const NOBODY = '65534';
 /** How many volumes that an app no longer mounts stay in its record. */
 const MAX_FORMER = 20;
+/** As in Nomad, only the text of a refusal says that a node has a volume of that name. */
+const NAME_TAKEN = /: [1-9]\d{0,8} nodes had existing volume/;
 const OF_THE_SANDBOX = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
 
 export interface VolumePlan {
@@ -100,11 +103,18 @@ export function createVolume(client: ApiClient, { name, requirements, nodeId }: 
   });
 }
 
-/** Creates the volumes that an app lacks, all on one node, and records them. Its plan has allowed the losses that `app` shows. */
-export async function ensureVolumes(session: Session, app: AppState, runtime: Runtime): Promise<void> {
+/**
+ * Creates the volumes that an app lacks, all on one node, and records them. Its plan has allowed the losses that `app` shows.
+ * @returns its mounts, with other sources for those whose names another namespace has taken
+ */
+export async function ensureVolumes(
+  session: Session,
+  app: AppState,
+  runtime: Runtime,
+): Promise<readonly VolumeMount[]> {
   const { client, report } = session;
   const sources = runtime.volumes.map(({ source }) => source);
-  if (sources.length === 0) return;
+  if (sources.length === 0) return [];
   // A build can take minutes.
   let now = await withCurrentVolumes(client, app);
   const lost = sources.flatMap((source) => {
@@ -116,10 +126,20 @@ export async function ensureVolumes(session: Session, app: AppState, runtime: Ru
   for (const volume of lost) await giveUp(session, volume);
   now = await recordVolumes(client, { ...now, volumes: now.volumes?.filter((each) => !lost.includes(each)) }, sources);
   const absent = sources.filter((source) => volumesNamed(now, source).length === 0);
-  if (absent.length === 0) return;
+  if (absent.length === 0) return runtime.volumes;
   let nodeId = now.volumes?.find(({ Name }) => sources.includes(Name))?.NodeID;
-  for (const name of absent) {
-    nodeId = await createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
+  for (const planned of absent) {
+    let name = planned;
+    const create = (): Promise<string> => createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
+    nodeId = await create().catch(async (error: unknown) => {
+      // Servers with records refuse a twin in the app's own namespace for another reason.
+      if (!app.isRecorded || !NAME_TAKEN.test(errorMessage(error))) throw error;
+      name = randomSource(planned);
+      report({ type: 'notice', message: `The name ${planned} is taken outside of this namespace.` });
+      sources[sources.indexOf(planned)] = name;
+      now = await recordVolumes(client, await withCurrentVolumes(client, now), sources);
+      return create();
+    });
     const message = `Created the empty volume ${name} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`;
     report({ type: 'notice', message });
   }
@@ -128,6 +148,7 @@ export async function ensureVolumes(session: Session, app: AppState, runtime: Ru
   const [problem] = sources.flatMap((source) => volumeProblem(now, source) ?? []);
   if (problem !== undefined) throw appError('APP_REFUSED', problemText(problem));
   await recordVolumes(client, now, sources);
+  return runtime.volumes.map((mount, at) => ({ ...mount, source: sources[at] ?? mount.source }));
 }
 
 const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({

@@ -57,6 +57,13 @@ test('a volume that is lost during the build is not replaced', async () => {
   await expect(ensureVolumes(session, app, specWith(DATA).runtime)).rejects.toThrow('no longer exists');
 });
 
+test('the advice for a lost volume quotes its name', () => {
+  const source = 'steppe-shop--$(id)';
+  const versions = [{ ...JOB, TaskGroups: [{ Volumes: { data: { Source: source } } }] }];
+  const app = appWith({ versions, spec: specWith(source) });
+  expect(() => judgeVolumes(app, specWith(source), { allowsNew: false })).toThrow(`-replace '${source}' FILE`);
+});
+
 test('only new volumes have names that differ between namespaces', () => {
   const sources = ['default', 'a', 'b'].map((namespace) => chooseSource(appWith({ namespace }), 'data', false));
   expect(new Set(sources).size).toBe(3);

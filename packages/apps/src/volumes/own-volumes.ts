@@ -1,4 +1,5 @@
 // Whether the volumes that an app would start on are those that hold its data.
+import { shellWord } from '@steppe/command-line';
 import { appError } from '../errors.js';
 import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
@@ -18,7 +19,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   if (app.volumes === undefined) return undefined;
   const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
   const [volume, ...others] = volumesNamed(app, source);
-  const restore = `\`steppe app volume restore -replace ${keyOf(source)} FILE\``;
+  const restore = `\`steppe app volume restore -replace ${shellWord(keyOf(source))} FILE\``;
   const anew =
     app.isRecorded && app.spec !== undefined
       ? `To continue from a saved archive, run \`steppe app stop\`, \`steppe deploy -new-volumes\`, ${restore} and \`steppe app start\`. To start without the data, run only \`steppe deploy -new-volumes\`.`

@@ -1,6 +1,6 @@
 import type { HostVolumeStub, Job } from '@steppe/api';
 import { parseAppVolume } from '@steppe/domain/internal';
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import type { AppState } from '../record/app-state.js';
 
 /** Policies can name only letters, digits and hyphens. The names after it have no `--`, so no two apps share a volume. */
@@ -23,8 +23,11 @@ export function chooseSource(app: AppState, name: string, isStaged: boolean): st
     ...app.versions.flatMap(sourcesOf),
     ...(app.volumes ?? []).map(({ Name }) => Name),
     ...app.record.Volumes.map(({ Source }) => Source),
-  ];
+  ].filter((source) => source === plain || (source.startsWith(`${plain}.`) && parseAppVolume(source) !== undefined));
   // The command line of 0.4.0 knows only plain names, and only servers with records keep it from creating such a twin.
   const isPlain = app.namespace === 'default' || !app.isRecorded || isStaged;
-  return known.find((source) => source === plain || source === scoped) ?? (isPlain ? plain : scoped);
+  return known.find((source) => volumesNamed(app, source).length > 0) ?? known[0] ?? (isPlain ? plain : scoped);
 }
+
+/** Another name for a new volume, which no other namespace can foresee. */
+export const randomSource = (source: string): string => `${source.split('.', 1)[0]}.${randomBytes(4).toString('hex')}`;

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { HOST_VOLUMES } from '@steppe/state';
+import { NAMESPACE_WIRE } from '@steppe/domain';
+import { HOST_VOLUMES, NAMESPACES } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { AppRegion, SHOP } from '../testing/app-region.js';
 import { appVolumeProblem } from './app-volume-guard.js';
@@ -55,6 +56,15 @@ test('a recorded volume is created only when a deployment has announced it, and 
 });
 
 test('the command line of 0.4.0 cannot pass over a volume whose name has its namespace', async () => {
-  await store(`${NAME}.0123abcd`);
+  await store(`${NAME}.37a8eec1`);
   expect(problem()).toContain('0.5.0');
+  await store(`${NAME}.0123abcd`);
+  expect(problem()).toContain('0.6.0');
+});
+
+test('a name with the digest of a namespace is only for that', async () => {
+  await region.state.transact((tx) => tx.put(NAMESPACES, NAMESPACE_WIRE.decode({ Name: 'team' }, 'Namespace')));
+  expect(problem({ Name: `${NAME}.ca8b22d0` })).toContain('reserved');
+  expect(problem({ Name: `${NAME}.ca8b22d0`, Namespace: 'team' })).toBeUndefined();
+  expect(problem({ Name: `${NAME}.0123abcd` })).toBeUndefined();
 });

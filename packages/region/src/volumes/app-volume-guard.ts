@@ -1,7 +1,8 @@
 import type { DynamicVolume } from '@steppe/domain';
 import { parseAppVolume } from '@steppe/domain/internal';
-import { HOST_VOLUMES, jobKey, JOBS, type StateReader } from '@steppe/state';
+import { HOST_VOLUMES, jobKey, JOBS, NAMESPACES, type StateReader } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
+import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { isAppService } from '../apps/app-jobs.js';
 import { jobOfRow } from '../scheduling/job-rows.js';
@@ -14,11 +15,17 @@ export function appVolumeProblem(
 ): string | undefined {
   const owner = parseAppVolume(name);
   if (owner === undefined) return undefined;
+  const isOf = (source: string, other: string): boolean => source.endsWith(`.${digestOf(other)}`);
+  // Names are unique on a node, and the command line of 0.5.0 tries no other.
+  if (!isOf(name, namespace) && [...reader.rows(NAMESPACES)].some((each) => isOf(name, each.name)))
+    return `the name ${name} is reserved for an app of another namespace`;
   const isSame = (source: string): boolean => isDeepStrictEqual(parseAppVolume(source), owner);
   const twins = [...reader.rows(HOST_VOLUMES)].filter((each) => each.namespace === namespace && isSame(each.name));
   const renamed = twins.find((each) => each.name !== name);
-  if (renamed !== undefined)
-    return `the app "${owner.app}" has this data in the volume ${renamed.name}: deploy it with Steppe 0.5.0 or later`;
+  if (renamed !== undefined) {
+    const version = renamed.name.includes('.') && !isOf(renamed.name, namespace) ? '0.6.0' : '0.5.0';
+    return `the app "${owner.app}" has this data in the volume ${renamed.name}: deploy it with Steppe ${version} or later`;
+  }
   const key = jobKey({ namespace, id: owner.app });
   const recorded = reader.get(APPS, key)?.volumes.find(({ source }) => isSame(source));
   const row = reader.get(JOBS, key);
@@ -33,3 +40,5 @@ export function appVolumeProblem(
   if (isRegistered || (recorded?.id === '' && recorded.source === name)) return undefined;
   return `the app "${owner.app}" has lost its volume ${name}, and would start on an empty one: \`steppe deploy -new-volumes\` of Steppe 0.5.0 or later allows that`;
 }
+
+const digestOf = (namespace: string): string => createHash('sha256').update(namespace).digest('hex').slice(0, 8);
