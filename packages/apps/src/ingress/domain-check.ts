@@ -43,4 +43,4 @@ export function ingressWarnings(
 }
 
 export const allowCommand = ({ Name, Namespace, App }: IngressView['Domains'][number]): string =>
-  `steppe ingress allow -namespace=${shellWord(Namespace)} -app=${shellWord(App)} ${Name}`;
+  `steppe ingress allow -namespace=${shellWord(Namespace)} -app=${shellWord(App)} ${shellWord(Name)}`;

@@ -1,6 +1,7 @@
 import type { AppEvent, Report } from '@steppe/apps/internal';
 import { oneLine } from '@steppe/values/internal';
 import { LiveText } from '../deployment/live-text.js';
+import { printableOutput } from '../format/control-characters.js';
 import { printWarnings } from '../job/job-warnings.js';
 import type { CliIo } from '../shared/cli-io.js';
 
@@ -14,6 +15,7 @@ export const warnTo =
 /** @param isVerbose - false leaves out details, and shows uploads only on a terminal */
 export function eventPrinter(io: CliIo, isVerbose = true): Report {
   const printUpload = uploadPrinter(io, isVerbose);
+  const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
   return (event) => {
     switch (event.type) {
       case 'warning':
@@ -32,8 +34,11 @@ export function eventPrinter(io: CliIo, isVerbose = true): Report {
             ? '==> Running the pre-deploy step\n'
             : 'The pre-deploy step has already succeeded for this release.\n',
         );
-      case 'step-output':
-        return (event.stream === 'stdout' ? io.writeOut : io.writeError)(event.bytes);
+      case 'step-output': {
+        // Another token may have started the step, and a pipe often ends at a terminal too.
+        const text = decoders[event.stream].decode(event.bytes, { stream: true });
+        return (event.stream === 'stdout' ? io.writeOut : io.writeError)(printableOutput(text));
+      }
       default:
         return printWarnings({ Warnings: event.warnings }, io);
     }

@@ -7,6 +7,11 @@ export function printableChunks(): (chunk: Uint8Array) => string {
   return (chunk) => printable(decoder.decode(chunk, { stream: true }));
 }
 
+const COLOURS = new RegExp(`${'\u001b'}\\[[\\d;]{0,64}m`, 'g');
+
+/** The output of a task as {@link printable} text, without its colours. */
+export const printableOutput = (text: string): string => printable(text.replace(COLOURS, ''));
+
 /** Makes all text that commands write {@link printable}. Bytes are raw data, such as the logs of a task, and pass unchanged. */
 export function withPrintableText(io: CliIo): CliIo {
   const safe = (output: string | Uint8Array): string | Uint8Array =>

@@ -1,4 +1,5 @@
-import { oneLine, printable } from '@steppe/values/internal';
+import { oneLine } from '@steppe/values/internal';
+import { printableOutput } from '../../format/control-characters.js';
 import { OriginTags } from '../../monitor/origin-tags.js';
 import type { CliIo } from '../../shared/cli-io.js';
 import type { LogSource } from './log-sources.js';
@@ -13,7 +14,6 @@ export interface LogOutput {
 }
 
 const ESCAPE = '\u001b';
-const TASK_COLOURS = new RegExp(`${ESCAPE}\\[[\\d;]{0,64}m`, 'g');
 
 export function createLogOutput(source: LogSource, io: CliIo, isColoured: boolean): LogOutput {
   let name = source.name();
@@ -39,7 +39,7 @@ function namedOutput({ query, name: currentName }: LogSource, io: CliIo, isColou
   const print = (lines: string): void => {
     if (lines === '') return;
     // In a terminal, a task could overwrite its tag and the lines of others.
-    const text = io.isTerminal ? printable(lines.replace(TASK_COLOURS, '')) : lines;
+    const text = io.isTerminal ? printableOutput(lines) : lines;
     io.writeOut(Buffer.from(isColoured ? text.replaceAll(`[${name}]`, () => coloured) : text));
   };
   return {
