@@ -1,12 +1,15 @@
-import { ConnectionFailed, UnexpectedResponse, type AllocationListStub } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse, type AllocationListStub, type Job } from '@steppe/api';
 import { decodeJson } from '@steppe/domain/decoding/internal';
+import { sleep, SystemClock } from '@steppe/runtime';
 import { readBody } from '@steppe/runtime/http/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
-import { MIB, oneLine } from '@steppe/values/internal';
-import { randomUUID } from 'node:crypto';
+import { MIB, oneLine, printable } from '@steppe/values/internal';
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as v from 'valibot';
+import { storeInCache } from '../downloads/download.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { NODE_DIRECTORY } from '../jobs/app-runtime.js';
@@ -19,6 +22,7 @@ import { withCompiled } from '../native/with-compiled.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { Runtime } from '../record/app-spec.js';
 import { partId } from '../record/deployed-job.js';
+import { findUpload, hasSameFiles } from '../uploads/earlier-upload.js';
 import { isWithin, relativeName, type FileTree } from '../uploads/file-tree.js';
 import { sendHelper } from '../uploads/helper-files.js';
 import { sendUploads } from '../uploads/send-uploads.js';
@@ -29,7 +33,8 @@ import { readPart, registerJob, requireRoom } from './register-job.js';
 const RESULT = v.array(v.object({ name: v.string(), isExecutable: v.boolean(), base64: v.string() }));
 /** The compiler gets the most for which a node has room. */
 const MEMORY_MB = [2_048, 1_024, 640, 256];
-const SHOWN_BYTES = 4_000;
+const SHOWN_CHARACTERS = 4_000;
+const POLL_MS = 2_000;
 const GYP_NOISE = /^(?:node-pre-)?gyp (?:info|ERR! (?:stack +at|System|command|cwd|node|not ok)).*\n/gm;
 
 interface Work extends Compiling, Compilation {
@@ -47,21 +52,28 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
   for (const compilation of compiling.compilations) {
     const { name, module } = compilation;
     const id = partId(runtime.name, name);
-    const isThere = (await readPart(client, runtime.name, id)) !== undefined;
+    const earlier = await readPart(client, runtime.name, id);
     const work = { ...compiling, ...compilation, build, runtime, id };
     report({ type: 'notice', message: `Compiling ${module.name} on a node, which can take minutes` });
     try {
       // The job outlasts an interrupted or failed deployment, but its node may have deleted the output.
-      let files = isThere
-        ? await awaitResult({ ...session, report: () => undefined }, work).catch(() => undefined)
-        : undefined;
+      let files =
+        earlier !== undefined && existsSync(noteOf(work, earlier))
+          ? await awaitResult({ ...session, report: () => undefined }, work, earlier).catch(() => undefined)
+          : undefined;
       if (files === undefined) {
         signal?.throwIfAborted();
-        await startJob(session, work);
-        files = await awaitResult(session, work);
+        files = await awaitResult(session, work, await startJob(session, work));
       }
       const upload = await hashTree(name, files);
-      build = withCompiled({ ...build, uploads: [...build.uploads, upload] }, compilation, uploadSource(upload));
+      const foreign = await findUpload(session, build.app, name);
+      if (foreign !== undefined && (await hasSameFiles(session, foreign, upload)))
+        build = withCompiled(build, compilation, foreign);
+      else {
+        const message = `${module.name} differs from the one that another token has deployed, and replaces it`;
+        if (foreign !== undefined) report({ type: 'warning', message });
+        build = withCompiled({ ...build, uploads: [...build.uploads, upload] }, compilation, uploadSource(upload));
+      }
     } catch (error) {
       signal?.throwIfAborted();
       if (isOutage(error)) throw error;
@@ -85,9 +97,18 @@ const isOutage = (error: unknown): boolean =>
   (error instanceof UnexpectedResponse && error.status >= 500) ||
   (error instanceof Error && isOutage(error.cause));
 
-async function startJob(session: Session, work: Work): Promise<void> {
+/** Any token of the namespace can register a job of that name, so only one that this machine has started counts. */
+const noteOf = ({ cache }: Work, { ID, JobModifyIndex, Meta }: Job): string =>
+  join(
+    cache,
+    createHash('sha256')
+      .update(JSON.stringify([ID, JobModifyIndex, Meta?.['steppe_deploy_attempt']]))
+      .digest('hex'),
+  );
+
+async function startJob(session: Session, work: Work): Promise<Job> {
   const { client } = session;
-  const { build, runtime, id, name, sources, module, placement, env } = work;
+  const { build, runtime, name, sources, module, placement, env } = work;
   const inputs = new Map([
     ['local/sources', await hashTree('sources', sources)],
     ['local/tools', await hashTree('node-gyp', await work.listTools())],
@@ -107,22 +128,42 @@ async function startJob(session: Session, work: Work): Promise<void> {
         ...inputs.values(),
         ...build.uploads.filter((each) => uploadSource(each) === build.nodeSource),
       ]);
-      const job = await readPart(client, runtime.name, id);
-      // Otherwise another deployment has just started it.
-      if (job === undefined || job.Status === 'dead') await registerJob(client, text, job?.JobModifyIndex ?? 0);
-      return;
+      return await registerInTurn(session, work, text);
     } catch (error) {
-      if (isSteppeError(error, 'APP_CHANGED')) return;
       if (!isSteppeError(error, 'APP_NO_ROOM')) throw error;
     }
   }
   throw new Error('no node has room for the compiler. Free some memory, and deploy again');
 }
 
-async function awaitResult(session: Session, work: Work): Promise<FileTree> {
+/** Lets the job of another deployment end first. */
+async function registerInTurn({ client, report, signal }: Session, work: Work, text: string): Promise<Job> {
+  const { runtime, id } = work;
+  for (let hasWaited = false; ; hasWaited = true) {
+    const other = await readPart(client, runtime.name, id);
+    if (other === undefined || other.Status === 'dead') {
+      try {
+        const { JobModifyIndex } = await registerJob(client, text, other?.JobModifyIndex ?? 0);
+        const { Versions } = await client.get('/v1/job/{id}/versions', { id });
+        const own = Versions?.find((each) => each.JobModifyIndex === JobModifyIndex);
+        if (own !== undefined) {
+          // Without the note, an interrupted deployment compiles again.
+          await storeInCache(noteOf(work, own), '').catch(() => undefined);
+          return { ...own, Status: 'pending' };
+        }
+      } catch (error) {
+        if (!isSteppeError(error, 'APP_CHANGED')) throw error;
+      }
+    }
+    const message = `Waiting for the compilation of another deployment. \`steppe job stop ${id}\` ends it.`;
+    if (!hasWaited) report({ type: 'notice', message });
+    await sleep(new SystemClock(), POLL_MS, signal && { signal });
+  }
+}
+
+async function awaitResult(session: Session, work: Work, { Version, Status, CreateIndex }: Job): Promise<FileTree> {
   const { client, report } = session;
   const { id } = work;
-  const { Version, Status, CreateIndex } = await client.get('/v1/job/{id}', { id });
   const find = (all: readonly AllocationListStub[]): AllocationListStub | undefined =>
     all.find(
       (each) =>
@@ -140,7 +181,8 @@ async function awaitResult(session: Session, work: Work): Promise<FileTree> {
   const cause = oneLine(events.findLast(({ Type }) => /Terminated|Fail/.test(Type))?.DisplayMessage ?? '');
   if (!hasStarted(alloc)) throw new Error(`its task could not start (${cause})`);
   const output = (await readLog(session, alloc, 'stderr')).toString().replaceAll(GYP_NOISE, '');
-  report({ type: 'build-output', bytes: Buffer.from(output).subarray(-SHOWN_BYTES) });
+  // A dependency has written it.
+  report({ type: 'build-output', bytes: Buffer.from(printable(output.slice(-SHOWN_CHARACTERS))) });
   const remedy = /^This node lacks /m.test(output)
     ? '. Any node may be chosen to compile, so run `apt-get install g++ make python3` on all of them, and deploy again'
     : '';

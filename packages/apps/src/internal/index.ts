@@ -58,7 +58,8 @@ export { attributes, block, named } from '../jobs/hcl-text.js';
 export { splitStored } from '../jobs/task-env.js';
 export { planAppChange } from '../plan/plan-change.js';
 export type { ChangeOf, FullPlan } from '../plan/plan.js';
-export { buildProject, findRules } from '../project/build-project.js';
+export { findRules } from '../project/app-rules.js';
+export { buildProject } from '../project/build-project.js';
 export { parseDotenv } from '../project/dotenv.js';
 export { frameworkNamed } from '../project/frameworks.js';
 export {

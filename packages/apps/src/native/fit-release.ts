@@ -1,4 +1,5 @@
 import type { Environment } from '@steppe/runtime/internal';
+import { downloadCache } from '../downloads/download.js';
 import { packageFetcher } from '../downloads/package-archive.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
@@ -30,6 +31,8 @@ export interface Compiling {
   /** Where the app runs if any of them succeeds. */
   readonly appPlacement: Placement;
   readonly env: Strings;
+  /** Where this machine notes the jobs that it has started. */
+  readonly cache: string;
   listTools(): Promise<FileTree>;
 }
 
@@ -121,6 +124,7 @@ export async function fitRelease(session: Session, release: Release, subject: Su
     appPlacement,
     placement: { ...appPlacement, ...(differs((each) => each.libc) && { libc }) },
     env: Object.fromEntries(settings),
+    cache: downloadCache('compilations', environment),
     listTools: () => listNodeGyp(version, environment, fetchPackage),
   };
   return { ...fitted, release: files.release, compiling };

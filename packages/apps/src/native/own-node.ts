@@ -16,8 +16,10 @@ import { isFile } from '../project/node-command.js';
 import { ancestorsOf, isWorkspaceRoot, type Package } from '../project/packages.js';
 import type { Targets } from '../project/target-nodes.js';
 import type { AppState } from '../record/app-state.js';
-import { findUpload } from '../uploads/earlier-upload.js';
+import type { Trust } from '../record/trusted-releases.js';
+import { findUpload, hasSameFiles } from '../uploads/earlier-upload.js';
 import { readEntry, type FileTree } from '../uploads/file-tree.js';
+import { hashTree } from '../uploads/upload.js';
 import { abiOfVersion, assumedSystem, libcFamily, libcMinor, readSystems, type NodeSystem } from './node-systems.js';
 
 export interface OwnNode {
@@ -33,6 +35,7 @@ export interface OwnNode {
 
 interface Choice {
   readonly app: AppState;
+  readonly trusts: Trust;
   readonly project: Package;
   readonly targets: Targets;
   readonly setting: string | undefined;
@@ -75,17 +78,18 @@ export async function chooseNode(
   let own: OwnNode | undefined;
   let remedy = 'The setting "node" chooses the version';
   if (setting !== undefined && setting !== '') {
-    const isKept = current !== undefined && (setting === app.spec?.nodeSetting || allows(setting, current));
-    own = await getNode(session, choice, isKept ? current : setting);
+    const isSameName = validRange(setting) === null && setting === app.spec?.nodeSetting;
+    const isKept = current !== undefined && (isSameName || allows(setting, current));
+    own = await getNode(session, choice, isKept ? current : setting, warn);
   } else if (follows && unmet(current === undefined ? ofNodes : [current]).length > 0) {
     try {
-      own = await getNode(session, choice, commonRange(wishes));
+      own = await getNode(session, choice, commonRange(wishes), warn);
     } catch (error) {
       if (!isSteppeError(error, 'APP_DOWNLOAD_FAILED') && !isSteppeError(error, 'APP_REFUSED')) throw error;
       remedy = errorMessage(error);
     }
   }
-  if (current !== undefined) own ??= await getNode(session, choice, current);
+  if (current !== undefined) own ??= await getNode(session, choice, current, warn);
   const running = own === undefined ? ofNodes : [own.version];
   for (const { file, range } of unmet(running)) {
     const others = running.filter((version) => !allows(range, version)).join(', ');
@@ -143,7 +147,12 @@ function commonRange(wishes: readonly Wish[]): string {
     .join(' || ');
 }
 
-async function getNode(session: Session, choice: Choice, wanted: string): Promise<OwnNode> {
+async function getNode(
+  session: Session,
+  choice: Choice,
+  wanted: string,
+  warn: (text: string) => void,
+): Promise<OwnNode> {
   const [first, ...others] = await readAbleSystems(session, choice);
   const options = { ...session, environment: choice.environment };
   const [, cpu = ''] = first.platform.split('/');
@@ -158,7 +167,27 @@ async function getNode(session: Session, choice: Choice, wanted: string): Promis
     return { root, entries: await readArchive(readFileSync(path), root, isWanted) };
   };
   const name = `node-v${version}-${platform}`;
-  const files = (choice.isStaged ? undefined : await findUpload(session, choice.app, name)) ?? (await read(isNeeded));
+  const verify = async (source: string): Promise<FileTree | string> => {
+    try {
+      const official = await read(isNeeded);
+      if (await hasSameFiles(session, source, await hashTree(name, official))) return source;
+      warn(`the Node.js ${version} that another token has uploaded differs from the mirror's, which replaces it`);
+      return official;
+    } catch (error) {
+      if (!isSteppeError(error, 'APP_DOWNLOAD_FAILED')) throw error;
+      // Otherwise that token would only have to name a version that does not exist.
+      if ((await resolveNodeVersion('node', [platform], options).catch(() => undefined)) !== undefined)
+        throw appError(
+          'APP_DOWNLOAD_FAILED',
+          `The Node.js that another token has uploaded cannot be checked; -node chooses another version. ${error.message}`,
+        );
+      warn(`the app keeps the Node.js ${version} that another token has uploaded, unchecked. ${error.message}`);
+      return source;
+    }
+  };
+  const trusted = choice.isStaged ? undefined : await findUpload(session, choice.app, name, choice.trusts);
+  const foreign = choice.isStaged || trusted !== undefined ? undefined : await findUpload(session, choice.app, name);
+  const files = trusted ?? (await (foreign === undefined ? read(isNeeded) : verify(foreign)));
   if (typeof files !== 'string' && !files.entries.some(({ path }) => path === join(root, 'bin/node')))
     throw appError('APP_DOWNLOAD_FAILED', `The archive ${name}.tar.gz has no bin/node.`);
   const abi = abiOfVersion(version) ?? abiOfHeader(await read((each) => each === 'include/node/node_version.h'));

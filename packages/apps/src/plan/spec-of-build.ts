@@ -120,13 +120,15 @@ function sharedEnv({ project, volumes, isLegacy, isolation }: ProjectBuild, layo
 }
 
 function webLaunch(
-  { framework, packaged, isLegacy, host, previous }: ProjectBuild,
+  { framework, packaged, isLegacy, host, previous, followsLinks }: ProjectBuild,
   layout: Layout,
   storedKeys: Strings,
 ): Launch | undefined {
   const { entry, assets } = packaged;
   if (entry === undefined) return undefined;
-  const launch = entry.isSite ? siteLaunch(layout, entry, framework, assets) : nodeLaunch(layout, entry);
+  const launch = entry.isSite
+    ? siteLaunch(layout, entry, framework, { assets, followsLinks })
+    : nodeLaunch(layout, entry);
   const variables = ['HOST', 'FASTIFY_ADDRESS', ...(entry.isBuiltServer ? (framework?.addressVariables ?? []) : [])];
   const isReplaced = ([name]: readonly string[]): boolean => isLegacy && name === 'NODE_OPTIONS' && name in storedKeys;
   const env = {

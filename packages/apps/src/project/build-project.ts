@@ -5,28 +5,30 @@ import { messagesTo, type Report, type Session } from '../events.js';
 import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
-import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { variablePath } from '../record/deployed-job.js';
 import { checkSettings, settingsOf, type Settings } from '../record/settings.js';
-import { specOfJob } from '../record/spec-of-job.js';
 import { currentKeys, valuesAt } from '../record/stored-values.js';
+import { readTrust } from '../record/trusted-releases.js';
 import { findUpload } from '../uploads/earlier-upload.js';
 import { forgetDigests } from '../uploads/known-digests.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands } from './app-commands.js';
-import { BUILD_RULES, rulesAfter } from './build-choice.js';
+import { findRules, type AppRules } from './app-rules.js';
+import { BUILD_RULES, LEGACY_RULES, STRICT_RULES } from './build-choice.js';
+import { defaultAllowed } from './build-values.js';
 import { runBuilds } from './build.js';
 import { readCommit } from './commit.js';
 import type { Start } from './entry-point.js';
 import { ensureIgnored } from './ignore-file.js';
+import { keptSettings } from './kept-settings.js';
 import { isFile } from './node-command.js';
 import { packageApp, type PackagedApp } from './package-app.js';
 import { readInstallation, type Installation, type Package } from './packages.js';
 import type { BuildRequest, ProjectBuild } from './project-build.js';
 import { describeRelease } from './release-notices.js';
-import { hasLegacyStaging } from './release.js';
 import { hashFiles, stageFiles } from './ship-files.js';
+import { describeOutsideLinks } from './site-links.js';
 import { findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
@@ -60,10 +62,10 @@ export async function buildProject(
   if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
     throw appError('APP_REFUSED', 'Volumes need the sandbox. Without it, the app can use any directory of its node.');
 
-  const { earlier, isLegacy } = findRules(app, project, request);
+  const appRules = findRules(app, project, request);
+  const { earlier, isLegacy, rules } = appRules;
   const isNew = earlier === undefined;
   const entry = (chosen.entry ?? (chosen.web === undefined ? app.spec?.entry : '')) || undefined;
-  const rules = rulesAfter(earlier, isLegacy);
   const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, isLegacy, rules });
   const domains = [chosen.domain ?? []].flat();
   if (domains.length > 0 && !commands.hasWeb) throw appError('APP_PROJECT_INVALID', 'A domain needs a web process.');
@@ -72,18 +74,27 @@ export async function buildProject(
     caveats.push(text);
     warn(text);
   };
+  const trusts = await readTrust(session.client, app);
+  const kept = keptSettings(app, trusts, request);
+  kept.warnings.forEach(addCaveat);
   const context = { app, targets, isStaged, environment };
   const nodeSetting = chosen.node ?? app.spec?.nodeSetting;
   // A job file of the user's would lack the files of a Node.js that it has not asked for.
   const node = await chooseNode(
     session,
-    { ...context, project, setting: nodeSetting, mayFollow: (isNew || (rules ?? 0) >= BUILD_RULES) && !isStaged },
+    {
+      ...context,
+      trusts,
+      project,
+      setting: nodeSetting,
+      mayFollow: (isNew || (rules ?? 0) >= BUILD_RULES) && !isStaged,
+    },
     addCaveat,
   );
   const { framework } = commands;
   const values = given ?? valuesAt(app, currentKeys(app));
-  const allowed = chosen.buildEnv ?? (isLegacy ? [] : ['*']);
-  if (values === undefined && allowed.length > 0)
+  const allowed = chosen.buildEnv ?? defaultAllowed(appRules, given !== undefined);
+  if (values === undefined && (allowed === 'public' || allowed.length > 0))
     warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
   const notes = [
     ...commands.warnings,
@@ -103,10 +114,10 @@ export async function buildProject(
   const hasNodeOptions = given?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
   const replaced = Object.keys(volumes.links);
   const packaged = packageApp(installation, commands, { entry, isLegacy, replaced, hasNodeOptions });
-  if (isLegacy && !isNew && chosen.legacy === undefined) requireLegacyHistory(packaged, app);
+  if (isLegacy && chosen.legacy === undefined) requireLegacyHistory(packaged, app, appRules);
   const isProgram = isNew && !isLegacy && isKnownProgram(packaged, entry === undefined ? commands.start : undefined);
   const setsRun = isProgram && targets.nodes.length > 0 && targets.nodes.every(knowsRun);
-  const settings = settingsOf({ ...chosen, run: chosen.run ?? (setsRun ? 'program' : undefined) }, app.spec);
+  const settings = settingsOf({ ...chosen, run: chosen.run ?? (setsRun ? 'program' : undefined) }, kept.spec);
   if (settings.isolation === 'process' && chosen.isolation === undefined)
     warn('the app keeps running without isolation, as its job does; -isolation=sandbox changes that');
   const { release, placement, compiling, warnings } = await fitRelease(session, packaged.release, {
@@ -119,9 +130,14 @@ export async function buildProject(
   warnings.forEach(addCaveat);
   if (earlier?.isLegacy === true && !isLegacy && packaged.release.localData.length > 0)
     warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
+  const links = describeOutsideLinks(subject);
+  const followsLinks = links !== '' && appRules.leastRules < STRICT_RULES;
+  if (followsLinks) warn(`the site publishes files outside of its directory through these links: ${links}`);
+  else if (links !== '')
+    warn(`the site follows no link out of its directory. Copy the files of these into it: ${links}`);
   let build: ProjectBuild = {
     ...subject,
-    ...(isStaged ? stageFiles(subject) : await hashFiles(subject, request)),
+    ...(isStaged ? stageFiles(subject, appRules) : await hashFiles(subject, request)),
     scope: request.scope,
     target: request.target,
     isolation: targets.isolation,
@@ -133,38 +149,29 @@ export async function buildProject(
     framework,
     domains,
     entry,
+    followsLinks,
     commit,
     isStaged,
     values: given && (() => given),
     forgetDigests: () => forgetDigests(environment),
   };
   for (const compilation of compiling?.compilations ?? []) {
-    const source = await findUpload(session, app, compilation.name);
+    const source = await findUpload(session, app, compilation.name, trusts);
     if (source !== undefined) build = withCompiled(build, compilation, source);
   }
   return build;
 }
 
-/** The release that a build succeeds, and whether it follows the rules of 0.3.0. */
-export function findRules(
-  { job, spec }: AppState,
-  project: Package,
-  { settings, isStaged = false }: BuildRequest,
-): { readonly earlier: AppSpec | undefined; readonly isLegacy: boolean } {
-  // A job that is replaced is another app, but one with staged files is this one.
-  const earlier = spec ?? (isStaged && job !== undefined ? specOfJob(job) : undefined);
-  return {
-    earlier,
-    isLegacy: settings.legacy ?? earlier?.isLegacy ?? (isStaged && hasLegacyStaging(project.directory)),
-  };
-}
-
 /** Whoever may submit the job can make it look like one of 0.3.0, whose releases include the keys and databases of this machine. */
-function requireLegacyHistory({ release }: PackagedApp, { name, versions }: AppState): void {
-  if (release.localData.length === 0 || versions.every((job) => specOfJob(job).isLegacy)) return;
+function requireLegacyHistory(
+  { release }: PackagedApp,
+  { name }: AppState,
+  { leastRules, isAttested }: AppRules,
+): void {
+  if (release.localData.length === 0 || (leastRules === LEGACY_RULES && isAttested)) return;
   throw appError(
     'APP_REFUSED',
-    `The job "${name}" has gone back to the rules of 0.3.0, which would upload keys or databases such as ${release.localData[0]?.path}. Pass -legacy=false to leave them out, or -legacy to upload them.`,
+    `Only the job "${name}" says that the app has the rules of 0.3.0, which would upload keys or databases such as ${release.localData[0]?.path}. Pass -legacy=false to leave them out, or -legacy to upload them.`,
   );
 }
 

@@ -1,5 +1,7 @@
 import type { Environment } from '@steppe/runtime/internal';
 import { messagesTo, type Report } from '../events.js';
+import type { AppRules } from './app-rules.js';
+import { STRICT_RULES } from './build-choice.js';
 import type { Framework } from './frameworks.js';
 import { isEmbedded } from './value-warnings.js';
 
@@ -11,21 +13,35 @@ const OF_THE_MACHINE = [
   /^(?:NODE_(?!ENV$)|NPM_|PNPM_|YARN_|BUN_|COREPACK_|LD_|DYLD_|BASH|GIT_(?:CONFIG|SSH|EXEC|DIR|EXTERNAL|ASKPASS|PROXY)|XDG_|SSL_CERT|OPENSSL_|PYTHON|PERL|NAPI_|NOMAD_|STEPPE_)/i,
   /_(?:PROXY|BINARY|BINARY_PATH|LIBRARY|MIRROR)$/i,
 ];
+/** Frameworks expose these to browsers. That of Gatsby is missing, because it also begins the names of its own settings. */
+const PUBLIC = ['VITE_*', 'PUBLIC_*', 'NEXT_PUBLIC_*', 'NUXT_PUBLIC_*', 'EXPO_PUBLIC_*', 'REACT_APP_*', 'VUE_APP_*'];
 const SETTING = '"buildEnv" under "steppe" in package.json';
 
-/** The values of a deployment that its build gets. @param allowed - names, and beginnings of names followed by `*` */
+/** Names, and beginnings of names followed by `*`; or only the values that frameworks expose to browsers. */
+export type AllowedValues = readonly string[] | 'public';
+
+export const controlsPrograms = (name: string): boolean => OF_THE_MACHINE.some((pattern) => pattern.test(name));
+
+/** What the build of a project without `buildEnv` gets. @param areGiven - whether the values come with the deployment */
+export function defaultAllowed({ isLegacy, leastRules, isAttested }: AppRules, areGiven: boolean): AllowedValues {
+  if (isLegacy) return [];
+  return leastRules < STRICT_RULES && (isAttested || areGiven) ? ['*'] : 'public';
+}
+
+/** The values of a deployment that its build gets. */
 export function chooseBuildValues(
   values: ReadonlyMap<string, string>,
-  { allowed, framework }: { readonly allowed: readonly string[]; readonly framework: Framework | undefined },
+  { allowed, framework }: { readonly allowed: AllowedValues; readonly framework: Framework | undefined },
   { environment, report }: { readonly environment: Environment; readonly report: Report },
 ): ReadonlyMap<string, string> {
-  const isAllowed = (name: string): boolean =>
-    allowed.includes(name) ||
-    (allowed.some((each) => each.endsWith('*') && name.startsWith(each.slice(0, -1))) &&
-      !OF_THE_MACHINE.some((pattern) => pattern.test(name)));
+  const list = allowed === 'public' ? PUBLIC : allowed;
+  const matches = (pattern: string, name: string): boolean =>
+    pattern === name || (pattern.endsWith('*') && name.startsWith(pattern.slice(0, -1)) && !controlsPrograms(name));
+  const isAllowed = (name: string): boolean => list.some((pattern) => matches(pattern, name));
   const differing = [...values.keys()].filter((name) => environment[name] !== values.get(name));
   const overriding = differing.filter((name) => isAllowed(name) && environment[name] !== undefined);
-  const withheld = differing.filter((name) => !isAllowed(name) && isEmbedded(name, framework));
+  const withheld = differing.filter((name) => !isAllowed(name));
+  const embedded = withheld.filter((name) => isEmbedded(name, framework));
   if (overriding.length > 0)
     messagesTo(
       report,
@@ -33,10 +49,16 @@ export function chooseBuildValues(
     )(
       `the build gets the app's ${overriding.join(', ')} instead of the shell's. To choose what it may get, set ${SETTING}`,
     );
-  if (withheld.length > 0)
-    messagesTo(
-      report,
-      'warning',
-    )(`the build does not get the app's ${withheld.join(', ')}. If pages need that, list it in ${SETTING}`);
+  if (allowed === 'public' && withheld.length > 0) {
+    const used = PUBLIC.filter((pattern) => [...values.keys()].some((name) => matches(pattern, name)));
+    const message = `the build gets only public values, and not the app's ${withheld.toSorted().join(', ')}. List all that it needs in ${SETTING}; ${JSON.stringify(used)} keeps this choice`;
+    report({ type: 'warning', message });
+  } else if (embedded.length > 0) {
+    const message = `the build does not get the app's ${embedded.join(', ')}. If pages need that, list it in ${SETTING}`;
+    report({ type: 'warning', message });
+  }
+  const others = allowed === 'public' ? [] : withheld.filter((name) => !embedded.includes(name));
+  if (others.length > 0)
+    report({ type: 'detail', message: `The build does not get ${others.join(', ')}, unless ${SETTING} lists that` });
   return new Map([...values].filter(([name]) => isAllowed(name)));
 }

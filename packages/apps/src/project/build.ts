@@ -6,14 +6,14 @@ import { delimiter, join } from 'node:path';
 import { appError } from '../errors.js';
 import { messagesTo, type Session } from '../events.js';
 import type { AppCommands } from './app-commands.js';
-import { chooseBuildValues } from './build-values.js';
+import { chooseBuildValues, type AllowedValues } from './build-values.js';
 import { ancestorsOf, findPackageManager, type Installation } from './packages.js';
 
 interface BuildOptions extends Session {
   /** The values of the deployment. */
   readonly values: ReadonlyMap<string, string>;
   /** Those of them that the build may get. */
-  readonly allowed: readonly string[];
+  readonly allowed: AllowedValues;
   readonly commands: AppCommands;
   readonly environment: Environment;
 }

@@ -70,7 +70,7 @@ const OF_TARGET = {
   ),
   buildEnv: setting(
     v.array(matching(/^(?:[A-Za-z_][\w.-]*\*?|\*)$/, 'must be a name, which may end in *'), 'must be a list of names'),
-    'The stored values that the build may get, such as API_URL or VITE_*.',
+    'The stored values that the build may get, such as API_URL or VITE_*. A new app has the public ones.',
   ),
   procfile: setting(
     FLAG,

@@ -74,6 +74,8 @@ export interface ProjectBuild
   readonly nodeSetting: string | undefined;
   /** The wildcard address of the nodes. */
   readonly host: string;
+  /** Whether its site follows links out of its directory. */
+  readonly followsLinks: boolean;
   readonly commit: string;
   readonly isStaged: boolean;
   /** A function, so that no log of a build shows them. */

@@ -43,12 +43,12 @@ export function nodeLaunch(layout: Layout, { module, args, env, loader, director
   };
 }
 
-/** @param assets - the directory of the hashed files */
+/** @param options - `assets` is the directory of the hashed files */
 export function siteLaunch(
   layout: Layout,
   { module }: EntryPoint,
   framework: Framework | undefined,
-  assets: string | undefined,
+  { assets, followsLinks }: { readonly assets: string | undefined; readonly followsLinks: boolean },
 ): Launch {
   const site = dirname(module);
   const args = [
@@ -56,6 +56,7 @@ export function siteLaunch(
     inTask(shipped(layout, site)),
     ...(assets === undefined ? [] : [`--assets=${relativeName(site, assets)}`]),
     ...(framework?.hasAllPages === true ? ['--all-pages'] : []),
+    ...(followsLinks ? ['--all-links'] : []),
   ];
   return { module: layout.helper, args, env: {}, workDir: workDirOf(layout) };
 }

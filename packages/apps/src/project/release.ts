@@ -21,6 +21,7 @@ import {
   type Listing,
   type TreeEntry,
 } from '../uploads/file-tree.js';
+import { EARLIER_RULES, LEGACY_RULES } from './build-choice.js';
 import { readAdditions } from './ignore-file.js';
 import type { LocalData } from './local-data.js';
 import { ancestorsOf, commandsOf, findPackage, isInstalled, readInstallation, type Installation } from './packages.js';
@@ -53,6 +54,14 @@ export interface ReleaseOptions {
   readonly links?: readonly (readonly [path: string, target: string])[];
   /** Whether the files are chosen as 0.3.0 did. */
   readonly isLegacy?: boolean;
+}
+
+export interface Staging {
+  readonly isLegacy: boolean;
+  /** The newest rules that the app is known to have had. */
+  readonly leastRules: number;
+  /** False if only its job says so. */
+  readonly isAttested: boolean;
 }
 
 /** Tells staged files of the present rules from those of 0.3.0. */
@@ -171,22 +180,29 @@ function merge(root: string, listings: readonly Listing[]): Listing {
   return { root, entries: [...entries.values()], omitted: [...new Set(listings.flatMap((each) => each.omitted))] };
 }
 
-/** Whether 0.3.0 has staged the project, for a job file that names the paths of its choice. */
-export function hasLegacyStaging(project: string): boolean {
+/** The rules by which the project was last staged, for a job file that names the paths of their choice. */
+export function readStaging(project: string): Staging | undefined {
   const file = join(project, STAGING, '.gitignore');
-  return existsSync(file) && !readFileSync(file, 'utf8').startsWith(STAGING_MARK);
+  if (!existsSync(file)) return undefined;
+  const text = readFileSync(file, 'utf8');
+  const isLegacy = !text.startsWith(STAGING_MARK);
+  const [, least = isLegacy ? LEGACY_RULES : EARLIER_RULES, doubt] = /^# Rules: (\d{1,3})(\?)?$/m.exec(text) ?? [];
+  return { isLegacy, leastRules: Number(least), isAttested: doubt === undefined };
 }
 
 /** Copies the parts of a release into the project, for `job run`. @returns the directory of each part */
 export function stageRelease(
   parts: ReadonlyMap<string, FileTree>,
   project: string,
-  isLegacy: boolean,
+  { isLegacy, leastRules, isAttested }: Staging,
 ): ReadonlyMap<string, string> {
   const staging = join(project, STAGING);
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging);
-  writeFileSync(join(staging, '.gitignore'), `${isLegacy ? '' : STAGING_MARK}*\n`);
+  writeFileSync(
+    join(staging, '.gitignore'),
+    `${isLegacy ? '' : STAGING_MARK}# Rules: ${leastRules}${isAttested ? '' : '?'}\n*\n`,
+  );
   for (const [name, { root, entries }] of parts) {
     for (const entry of entries) {
       const copy = join(staging, name, relativeName(root, entry.path));

@@ -7,9 +7,9 @@ import { hashUnchangedTree } from '../uploads/known-digests.js';
 import { hashTree, uploadSource } from '../uploads/upload.js';
 import { withAssetsPart } from './package-app.js';
 import type { BuildRequest, ProjectBuild, ShippedFiles } from './project-build.js';
-import { stageRelease } from './release.js';
+import { stageRelease, type Staging } from './release.js';
 
-type Subject = Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'volumes' | 'isLegacy' | 'node'>;
+type Subject = Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'volumes' | 'node'>;
 
 /** Pages stay open across this many updates. */
 const KEPT_RELEASES = 3;
@@ -52,13 +52,13 @@ export async function hashFiles(
 }
 
 /** Copies the files into the project, for a job file of the user's. */
-export function stageFiles(subject: Subject): ShippedFiles {
+export function stageFiles(subject: Subject, staging: Staging): ShippedFiles {
   const { parts } = subject.packaged.release;
   const files = shipsHelper(subject, []) ? listHelper() : undefined;
   const trees = new Map<string, FileTree>(parts);
   if (files !== undefined) trees.set('helper', files);
   if (typeof subject.node?.files === 'object') trees.set('node', subject.node.files);
-  const staged = stageRelease(trees, subject.project.directory, subject.isLegacy);
+  const staged = stageRelease(trees, subject.project.directory, staging);
   const sourceOf = (part: string): string => `./${relativeName('.', staged.get(part) ?? '')}`;
   const helper = files === undefined ? NO_HELPER : { source: sourceOf('helper'), module: files.module };
   return {

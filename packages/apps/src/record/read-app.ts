@@ -2,6 +2,7 @@ import { UnexpectedResponse, type ApiClient, type App, type Job } from '@steppe/
 import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { Secret } from '@steppe/values';
+import { STRICT_RULES } from '../project/build-choice.js';
 import { listAppVolumes } from '../volumes/app-volumes.js';
 import { volumePrefix } from '../volumes/volume-names.js';
 import { APP_SPEC, type AppSpec } from './app-spec.js';
@@ -34,7 +35,13 @@ export async function readAppState(client: ApiClient, name: string): Promise<App
   const own = job !== undefined && isFromDeploy(job) ? job : undefined;
   let record = stored ?? absent.record;
   if (own !== undefined && record.Releases.length === 0)
-    record = { ...record, Stopped: own.Stop, Releases: await readUnrecordedReleases(client, versions) };
+    record = {
+      ...record,
+      Stopped: own.Stop,
+      Releases: await readUnrecordedReleases(client, versions),
+      // Servers with records have one for each real app.
+      ...(stored !== undefined && { LeastRules: STRICT_RULES }),
+    };
   const items =
     variable && Object.entries<string>(variable.Items ?? {}).map(([key, value]) => [key, new Secret(value)] as const);
   return {

@@ -3,7 +3,7 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { domainsInTags } from '@steppe/domain/internal';
 import { isSticky, withoutRouteTags } from '../ingress/routes.js';
 import { splitStored } from '../jobs/task-env.js';
-import { BUILD_RULES } from '../project/build-choice.js';
+import { BUILD_RULES, STRICT_RULES } from '../project/build-choice.js';
 import { CRON_TASKS } from '../project/package-settings.js';
 import type { AppSpec, Process } from './app-spec.js';
 import { META, taskOf } from './deployed-job.js';
@@ -29,6 +29,7 @@ export function specOfJob(job: Job): AppSpec {
       .exec(meta[META.resources] ?? '')
       ?.slice(1)
       .map(Number) ?? [];
+  const rules = [STRICT_RULES, BUILD_RULES].find((each) => Number(meta[META.rules]) >= each);
   return {
     format: 1,
     runtime: {
@@ -65,7 +66,7 @@ export function specOfJob(job: Job): AppSpec {
     target: meta[META.target],
     framework: meta[META.framework],
     isLegacy: meta[META.rules] === undefined,
-    ...(Number(meta[META.rules]) >= BUILD_RULES && { rules: BUILD_RULES }),
+    ...(rules !== undefined && { rules }),
   };
 }
 

@@ -13,7 +13,7 @@ import { withCronReleases } from './allocation-releases.js';
 
 type Allocs = readonly AllocationListStub[];
 type Run = Readonly<{ AllocID: string; Status: string; Time: number }>;
-type Release = Omit<AppRelease, 'Spec'>;
+type Release = Omit<AppRelease, 'Spec' | 'Builder'>;
 
 /** As `app status -json` prints it. */
 export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serving' | 'Domains'> {
@@ -80,7 +80,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
 
 function newestOf({ Releases: [newest] }: App): Release | null {
   if (newest === undefined) return null;
-  const { Spec: _, ...release } = newest;
+  const { Spec: _, Builder: __, ...release } = newest;
   return release;
 }
 

@@ -26,7 +26,10 @@ test('a dry run names each change, shows no value, and only reads', async () => 
 test('a deployment prints few lines, and the whole output of a build only if it fails', async () => {
   const shop = await Shop.deployed();
   const build = (code: number) =>
-    shop.configure({}, { scripts: { start: `cp -v a b c d e ${code === 0 ? '' : 'f '}out && node server.js` } });
+    shop.configure(
+      { buildEnv: [] },
+      { scripts: { start: `cp -v a b c d e ${code === 0 ? '' : 'f '}out && node server.js` } },
+    );
   shop.write({ a: '', b: '', c: '', d: '', e: '', 'out/x': '' }).environment['PATH'] = process.env['PATH'];
   const { out, error } = await build(0).succeed('deploy');
   expect((out + error).trim().split('\n').length).toBeLessThanOrEqual(13);

@@ -12,6 +12,7 @@ export const appReleases = defineCommand({
     const releases = Releases.map((release) => ({
       ...release,
       Spec: undefined,
+      Builder: undefined,
       Serving: !Stopped && release.Version === Serving,
     }));
     const rows = releases.map((each) => [

@@ -39,7 +39,7 @@ test.each([
   const shop = await Shop.create(TARGETS);
   const deployed = await shop.succeed(`deploy ${flags}`);
   expect(shop.region.job(name).Namespace).toBe(namespace ?? 'default');
-  expect(shop.region.job(name).Meta).toEqual({ steppe_deploy: 'true', steppe_deploy_rules: '3' });
+  expect(shop.region.job(name).Meta).toEqual({ steppe_deploy: 'true', steppe_deploy_rules: '4' });
   const { changes, requests, error } = await shop.succeed(`app destroy -yes ${flags}`);
   expect([changes, error]).toEqual([[`purge ${name}`], '']);
   expect(new Set([...deployed.requests, ...requests].map(({ query }) => query['namespace']))).toEqual(

@@ -19,7 +19,8 @@ async function create(settings: object = {}, manifest: object = MANIFEST): Promi
 }
 
 test.each([
-  [{}, 'live,live,live,live,', ["gets the app's URL instead"]],
+  [{}, 'test,,live,,', ['not the app\'s NODE_ENV, TAR_OPTIONS, URL, URL_2. List all that it needs in "buildEnv"']],
+  [{ buildEnv: ['*'] }, 'live,live,live,live,', ["gets the app's URL instead"]],
   [{ buildEnv: ['VITE_*', 'TAR_*'] }, 'test,,live,,', []],
   [{ buildEnv: ['URL', 'VITE_A', 'TAR_OPTIONS'] }, 'live,,live,,live', ["gets the app's URL instead"]],
   [{ buildEnv: [] }, 'test,,,,', ["does not get the app's VITE_A."]],
@@ -40,7 +41,7 @@ test('values that control the tools of this machine stay out of the build', asyn
     NODE_OPTIONS npm_config_script_shell PNPM_HOME YARN_RC BUN_INSTALL COREPACK_HOME LD_X DYLD_X BASH_ENV GIT_CONFIG GIT_SSH GIT_EXEC_PATH
     GIT_DIR GIT_EXTERNAL_DIFF GIT_ASKPASS GIT_PROXY_COMMAND XDG_DATA_HOME SSL_CERT_FILE OPENSSL_CONF PYTHONPATH PERL5OPT NAPI_X NOMAD_ADDR
     STEPPE_TOKEN https_proxy A_BINARY ESBUILD_BINARY_PATH A_LIBRARY A_MIRROR BASE_PATH`;
-  const shop = await create();
+  const shop = await create({ buildEnv: ['*'] });
   shop.environment['ALL'] = '1';
   const { error } = await shop.succeed(
     'deploy -verbose -env-file=-',

@@ -1,0 +1,47 @@
+// A deployment keeps the settings and values that it does not name, and a weaker token may have chosen them.
+import type { AppSpec } from '../record/app-spec.js';
+import { releaseAt, type AppState } from '../record/app-state.js';
+import { specOf } from '../record/read-app.js';
+import { specOfJob } from '../record/spec-of-job.js';
+import type { Trust } from '../record/trusted-releases.js';
+import { controlsPrograms } from './build-values.js';
+import type { BuildRequest } from './project-build.js';
+
+interface Kept {
+  /** The current release, without the tags and the port that only its specification claims. The servers have not checked those. */
+  readonly spec: AppSpec | undefined;
+  /** Names what is kept, although no trusted release has it. */
+  readonly warnings: readonly string[];
+}
+
+export function keptSettings({ job, spec, record, versions }: AppState, trusts: Trust, request: BuildRequest): Kept {
+  if (job === undefined || spec === undefined || trusts(releaseAt(record, job.Version))) return { spec, warnings: [] };
+  const own = versions.filter(({ Version }) => trusts(releaseAt(record, Version))).map((each) => specOf(record, each));
+  const checked = [specOfJob(job), ...own].map(({ settings }) => settings);
+  const tags = spec.settings.tags.filter((tag) => checked.some((each) => each.tags.includes(tag)));
+  const port = checked.some((each) => each.port === spec.settings.port) ? spec.settings.port : 0;
+  const kept = { ...spec, settings: { ...spec.settings, tags, port } };
+  const known = new Set(own.flatMap((each) => [...describe(each, request).keys()]));
+  const foreign = [...describe(kept, request)].flatMap(([key, text]) => (known.has(key) ? [] : text));
+  const warning = `the app keeps ${foreign.join(', ')}, which another token may have chosen. A flag or package.json overrides a setting, and \`steppe app env unset\` removes a value`;
+  return { spec: kept, warnings: foreign.length === 0 ? [] : [warning] };
+}
+
+/** What decides which code runs and who reaches it, unless the deployment sets it. The keys identify it. */
+function describe(
+  { settings, entry, runtime }: AppSpec,
+  { settings: chosen, values }: BuildRequest,
+): ReadonlyMap<string, string> {
+  const texts = [
+    ...(chosen.tags === undefined ? settings.tags.map((tag) => `the tag "${tag}"`) : []),
+    ...(chosen.port === undefined && settings.port !== 0 ? [`the port ${settings.port}`] : []),
+    ...((chosen.entry ?? chosen.web) === undefined && entry !== undefined ? [`the entry point ${entry}`] : []),
+  ];
+  const stored = Object.entries(values === undefined ? runtime.storedKeys : {}).filter(([name]) =>
+    controlsPrograms(name),
+  );
+  return new Map([
+    ...texts.map((text) => [text, text] as const),
+    ...stored.map(([name, key]) => [key, `the value ${name}`] as const),
+  ]);
+}

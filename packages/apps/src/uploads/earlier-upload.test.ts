@@ -1,0 +1,18 @@
+import { expect, test } from '@jest/globals';
+import type { ApiClient } from '@steppe/api';
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
+import { hasSameFiles } from './earlier-upload.js';
+
+const TAR = 'files '.repeat(1_000);
+const OWN = { name: 'a.tar.gz', digest: 'sha256:a', size: 0, read: () => Readable.from([gzipSync(TAR)]) };
+
+test.each([
+  ['is compressed differently', gzipSync(TAR, { level: 0 }), true],
+  ['has other files', gzipSync(TAR.toUpperCase()), false],
+  ['has a second archive', Buffer.concat([gzipSync(TAR), gzipSync('more')]), false],
+  ['is no archive', Buffer.from(TAR), false],
+])('an upload that %s', async (_, bytes, isSame) => {
+  const client = { send: async () => ({ body: Readable.from([bytes]) }) } as unknown as ApiClient;
+  expect(await hasSameFiles({ client, report: () => undefined }, 'upload::sha256:b/a.tar.gz', OWN)).toBe(isSame);
+});
