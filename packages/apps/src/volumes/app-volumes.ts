@@ -1,6 +1,5 @@
-import type { ApiClient, HostVolumeStub } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type HostVolumeStub } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
-import { errorMessage } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,8 +16,6 @@ import { chooseSource, keyOf, randomSource, volumePrefix, volumesNamed } from '.
 const NOBODY = '65534';
 /** How many volumes that an app no longer mounts stay in its record. */
 const MAX_FORMER = 20;
-/** As in Nomad, only the text of a refusal says that a node has a volume of that name. */
-const NAME_TAKEN = /: [1-9]\d{0,8} nodes had existing volume/;
 const OF_THE_SANDBOX = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
 
 export interface VolumePlan {
@@ -129,18 +126,28 @@ export async function ensureVolumes(
   if (absent.length === 0) return runtime.volumes;
   let nodeId = now.volumes?.find(({ Name }) => sources.includes(Name))?.NodeID;
   for (const planned of absent) {
-    let name = planned;
-    const create = (): Promise<string> => createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
-    nodeId = await create().catch(async (error: unknown) => {
-      // Servers with records refuse a twin in the app's own namespace for another reason.
-      if (!app.isRecorded || !NAME_TAKEN.test(errorMessage(error))) throw error;
-      name = randomSource(planned);
-      report({ type: 'notice', message: `The name ${planned} is taken outside of this namespace.` });
-      sources[sources.indexOf(planned)] = name;
-      now = await recordVolumes(client, await withCurrentVolumes(client, now), sources);
-      return create();
-    });
-    const message = `Created the empty volume ${name} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`;
+    const at = sources.indexOf(planned);
+    const create = (name: string): Promise<string> =>
+      createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
+    const announce = async (name: string): Promise<string> => {
+      sources[at] = name;
+      now = await recordVolumes(client, now, sources);
+      return name;
+    };
+    try {
+      nodeId = await create(planned);
+    } catch (error) {
+      // Names are unique on a node, and a token cannot see those of other namespaces.
+      now = await withCurrentVolumes(client, now);
+      if (!app.isRecorded || !isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
+      nodeId = await create(await announce(randomSource(planned))).catch(async (second: unknown) => {
+        if (!isRefused(second)) throw second;
+        await announce(planned);
+        throw error;
+      });
+      report({ type: 'notice', message: `The name ${planned} was refused; another namespace may have taken it.` });
+    }
+    const message = `Created the empty volume ${sources[at]} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`;
     report({ type: 'notice', message });
   }
   now = await withCurrentVolumes(client, now);
@@ -150,6 +157,9 @@ export async function ensureVolumes(
   await recordVolumes(client, now, sources);
   return runtime.volumes.map((mount, at) => ({ ...mount, source: sources[at] ?? mount.source }));
 }
+
+const isRefused = (error: unknown): boolean =>
+  error instanceof Error && error.cause instanceof UnexpectedResponse && error.cause.code === 'VOLUME_REFUSED';
 
 const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
   ...app,

@@ -179,10 +179,9 @@ test('the output of a pre-deploy step is only text', async () => {
 
 test('a volume whose name another namespace has taken gets another, and keeps it', async () => {
   const { shop, state } = await create({ volumes: { data: '/data', more: '/more' }, release: 'migrate' });
-  const refused = {
-    status: 500,
-    body: 'could not place volume: no node meets constraints: 1 nodes had existing volume',
-  };
+  const refused = { status: 500, headers: { 'X-Steppe-Error': 'VOLUME_REFUSED' }, body: 'no node' };
+  shop.script['PUT /v1/volume/host/create'] = () => refused;
+  expect((await shop.run('deploy')).error).toContain('volume steppe-shop--data: ');
   shop.script['PUT /v1/volume/host/create'] = (request: SeenRequest) =>
     JSON.stringify(request.body).includes('--more"') ? refused : shop.region.answer(request);
   await shop.succeed('deploy');

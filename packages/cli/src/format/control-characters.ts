@@ -7,7 +7,8 @@ export function printableChunks(): (chunk: Uint8Array) => string {
   return (chunk) => printable(decoder.decode(chunk, { stream: true }));
 }
 
-const COLOURS = new RegExp(`${'\u001b'}\\[[\\d;]{0,64}m`, 'g');
+const ESCAPE = '\u001b';
+const COLOURS = new RegExp(`${ESCAPE}\\[[\\d;]{0,64}m`, 'g');
 
 /** The output of a task as {@link printable} text, without its colours. */
 export const printableOutput = (text: string): string => printable(text.replace(COLOURS, ''));
