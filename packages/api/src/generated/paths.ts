@@ -656,6 +656,8 @@ export interface App {
   InitialValues: Readonly<Record<string, string>>;
   /** Whether new releases are stored stopped. */
   KeepStopped: boolean;
+  /** The oldest rules of steppe deploy that its job may claim. */
+  LeastRules?: number;
   ModifyIndex: number;
   Name: string;
   Namespace: string;
@@ -672,6 +674,8 @@ export interface AppRelease {
   Author: string;
   /** Whether it is the revert after a failed rollout. */
   Automatic: boolean;
+  /** The accessor ID of the token that has handed it in as code, or management. */
+  Builder?: string;
   Commit: string;
   /** The cause of a failure. */
   Description: string;

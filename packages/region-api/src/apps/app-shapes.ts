@@ -19,6 +19,7 @@ export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false 
     return {
       Author: release.author,
       Automatic: release.isAutomatic,
+      Builder: release.builder || undefined,
       Commit: release.commit,
       Description: release.description,
       Kind: release.kind,
@@ -43,6 +44,7 @@ export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false 
     Domains: domainsOf(job),
     InitialValues: app.initialValues,
     KeepStopped: app.keepStopped,
+    LeastRules: app.leastRules,
     ModifyIndex: row?.modifyIndex ?? 0,
     Name: app.id,
     Namespace: app.namespace,

@@ -23,19 +23,24 @@ const INITIAL_VALUES = { ...mapOf(TEXT), description: 'The item keys of values t
 
 const RELEASE = named(
   'AppRelease',
-  objectOf({
-    Author: TEXT,
-    Automatic: { ...FLAG, description: 'Whether it is the revert after a failed rollout.' },
-    Commit: TEXT,
-    Description: { ...TEXT, description: 'The cause of a failure.' },
-    Kind: KIND,
-    Origin: { ...INTEGER, description: 'For a revert, the origin of the release that it repeats; else its version.' },
-    Outcome: oneOf('pending', 'deployed', 'failed', 'cancelled'),
-    Revertible: FLAG,
-    Spec: SPEC,
-    Time: { ...INTEGER, description: 'Unix nanoseconds.' },
-    Version: { ...INTEGER, description: 'The version of the service job that began it.' },
-  }),
+  objectOf(
+    {
+      Author: TEXT,
+      Automatic: { ...FLAG, description: 'Whether it is the revert after a failed rollout.' },
+      Commit: TEXT,
+      Description: { ...TEXT, description: 'The cause of a failure.' },
+      Kind: KIND,
+      Origin: { ...INTEGER, description: 'For a revert, the origin of the release that it repeats; else its version.' },
+      Outcome: oneOf('pending', 'deployed', 'failed', 'cancelled'),
+      Revertible: FLAG,
+      Spec: SPEC,
+      Time: { ...INTEGER, description: 'Unix nanoseconds.' },
+      Version: { ...INTEGER, description: 'The version of the service job that began it.' },
+    },
+    {
+      Builder: { ...TEXT, description: 'The accessor ID of the token that has handed it in as code, or management.' },
+    },
+  ),
 );
 
 const CRON_TASK = objectOf({
@@ -47,21 +52,26 @@ const CRON_TASK = objectOf({
 
 export const APP = named(
   'App',
-  objectOf({
-    CreateIndex: INTEGER,
-    CronTasks: listOf(CRON_TASK),
-    Domains: listOf(TEXT),
-    InitialValues: INITIAL_VALUES,
-    KeepStopped: { ...FLAG, description: 'Whether new releases are stored stopped.' },
-    ModifyIndex: INTEGER,
-    Name: TEXT,
-    Namespace: TEXT,
-    Releases: { ...listOf(RELEASE), description: 'The newest first.' },
-    Serving: { ...orNull(INTEGER), description: 'The version of the release that serves.' },
-    Stopped: FLAG,
-    SucceededSteps: listOf(TEXT),
-    Volumes: VOLUMES,
-  }),
+  objectOf(
+    {
+      CreateIndex: INTEGER,
+      CronTasks: listOf(CRON_TASK),
+      Domains: listOf(TEXT),
+      InitialValues: INITIAL_VALUES,
+      KeepStopped: { ...FLAG, description: 'Whether new releases are stored stopped.' },
+      ModifyIndex: INTEGER,
+      Name: TEXT,
+      Namespace: TEXT,
+      Releases: { ...listOf(RELEASE), description: 'The newest first.' },
+      Serving: { ...orNull(INTEGER), description: 'The version of the release that serves.' },
+      Stopped: FLAG,
+      SucceededSteps: listOf(TEXT),
+      Volumes: VOLUMES,
+    },
+    {
+      LeastRules: { ...INTEGER, description: 'The oldest rules of steppe deploy that its job may claim.' },
+    },
+  ),
 );
 
 export const UPDATE_REQUEST = objectOf({}, { InitialValues: INITIAL_VALUES, Volumes: VOLUMES });

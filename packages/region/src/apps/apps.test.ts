@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { DENY_ALL_ACL } from '@steppe/acl';
 import { canonicalJob, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
 import { APP_CONTENTS } from '@steppe/state/internal';
 import { PeriodicJobs } from '../launches/periodic-jobs.js';
@@ -204,4 +205,53 @@ test.each([
   await region.release('one', { count: 0 });
   await region.release('one', { count: 0 });
   expect([region.job('shop/release')?.stop, history()]).toEqual([isStopped, ['0 code deployed']]);
+});
+
+const withRules = (code: string, rules?: string): Job => {
+  const job = serviceJob(code);
+  return rules === undefined ? job : { ...job, meta: { ...job.meta, steppe_deploy_rules: rules } };
+};
+
+test.each([
+  [undefined, undefined, 1],
+  [undefined, '3', 4],
+  ['3', undefined, 2],
+])('an app from before the upgrade with the rules %s, and then %s, has at least %i', async (first, later, least) => {
+  await writeUnrecorded(withRules('old', first));
+  for (let at = 0; at < 12; at += 1) await region.jobs.register(withRules(`v${at}`, later), USER);
+  expect(region.record?.leastRules).toBe(least);
+});
+
+test.each([
+  ['is purged', () => region.stopJob('shop', true)],
+  ['is no app for a while', () => region.jobs.register({ ...serviceJob('plain'), meta: {} }, USER)],
+])('an old app whose job %s is new afterwards', async (_, act) => {
+  await writeUnrecorded(serviceJob('old'));
+  await region.settle();
+  expect(region.record?.leastRules).toBe(1);
+  await act();
+  await region.jobs.register(serviceJob('old'), USER);
+  expect(region.record?.leastRules).toBe(4);
+});
+
+test('only whoever hands in code is its builder', async () => {
+  const hand = (code: string, kind: 'code' | 'values', accessorId: string) =>
+    region.apps.release(serviceJob(code), {
+      ...USER,
+      isManagement: accessorId === 'root',
+      caller: { accessorId, name: '', acl: DENY_ALL_ACL, workload: undefined },
+      release: { kind, commit: '', claimedAuthor: '', spec: '{}', cronJobs: [cronJob('a', code)] },
+    });
+  const builders = () => region.record?.releases.map(({ builder }) => builder);
+  await hand('a', 'code', 'ci');
+  await region.finish();
+  await region.apps.stop(SHOP);
+  await region.apps.start(SHOP, { isManagement: true });
+  expect(builders()).toEqual(['ci']);
+  await hand('b', 'values', 'root');
+  expect(builders()).toEqual(['', 'ci']);
+  await hand('b', 'code', 'root');
+  expect(builders()).toEqual(['management', 'ci']);
+  await hand('b', 'values', 'ci');
+  expect(builders()).toEqual(['', 'ci']);
 });

@@ -15,6 +15,7 @@ import {
   succeededStep,
 } from './app-jobs.js';
 import { afterStop, cronTaskOf, NONE, type CronSituation } from './cron-tasks.js';
+import { withProvenance } from './provenance.js';
 import {
   contentOf,
   releaseOfVersion,
@@ -48,7 +49,8 @@ export function readApp(reader: StateReader, key: JobKey): AppRecord | undefined
   const job = readJob(reader, key);
   if (job === undefined || !isAppService(job)) return row?.releases.length === 0 ? row : undefined;
   const isOfPurgedJob = row !== undefined && row.releases.length > 0 && row.modifyIndex < job.createIndex;
-  const stored = row === undefined || isOfPurgedJob ? emptyApp(key) : row;
+  const known = row === undefined || isOfPurgedJob ? emptyApp(key) : row;
+  const stored = known.leastRules === undefined ? withProvenance(known, jobVersions(reader, job)) : known;
   const releases = readReleases(reader, job, stored.releases);
   const app = { ...stored, releases, initialValues: {}, keepStopped: stored.keepStopped && job.stop };
   const names = new Set([

@@ -8,6 +8,7 @@ import { appKeyOf, cronNameOf, isAppPart, isAppService, isSameJob, isSameRelease
 import { putApp, putContent, rememberCronJobs, syncApp } from './app-rows.js';
 import { afterRegistration, afterStop, NONE, withCronTask } from './cron-tasks.js';
 import type { HandedRelease } from './handed-release.js';
+import { builderOf, leastRulesAfter } from './provenance.js';
 import {
   emptyApp,
   findCronNames,
@@ -84,7 +85,13 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
           }),
           job,
         );
-  let app: AppRecord = { ...before, releases, initialValues: {}, keepStopped: before.keepStopped && job.stop };
+  let app: AppRecord = {
+    ...before,
+    releases,
+    initialValues: {},
+    keepStopped: before.keepStopped && job.stop,
+    leastRules: leastRulesAfter(before, previous, job),
+  };
   if (before.releases.length === 0)
     app = { ...app, cronTasks: findCronNames(tx, app).map((name) => readCronTask(tx, app, name)) };
   if (handed !== undefined) app = putHanded(tx, app, handed, author);
@@ -144,10 +151,12 @@ function putHanded(
   const { cronJobs } = handed;
   const spec = handed.spec || (handed.kind === 'revert' ? readContent(tx, app, newest).spec : '');
   const cronNames = cronJobs.flatMap((job) => cronNameOf(job) ?? []);
+  // The other kinds copy a job, so their submitter does not answer for what it runs.
+  const builder = handed.kind === 'code' ? builderOf(submitterOf(author).submitter) : '';
   const release = putContent(
     tx,
     app,
-    { ...newest, ...submitterOf(author), isHandedIn: true, cronNames },
+    { ...newest, ...submitterOf(author), builder, isHandedIn: true, cronNames },
     { spec, cronJobs },
   );
   const cronTasks = app.cronTasks.map((task) => ({ ...task, followed: Math.min(task.followed, newest.version - 1) }));
