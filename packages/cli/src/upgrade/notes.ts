@@ -42,6 +42,11 @@ function mayExportFunction({ Driver, Config, Templates }: Task): boolean {
 /** The most harmful are first. */
 export const JOB_NOTES: readonly Note<Job>[] = [
   {
+    version: '0.6.0',
+    applies: (job) => ['2', '3'].includes(job.Meta?.['steppe_deploy_rules'] ?? ''),
+    text: 'Unless package.json has "buildEnv", the build of this app keeps getting all stored values, so whoever can store one may run code on the machine that deploys. List what it needs. With -output, do so before you upgrade, because a fresh checkout gets only the public ones.',
+  },
+  {
     version: '0.5.0',
     applies: anyTask(mayExportFunction),
     text: 'The node driver skips a default function that its module uses and that reads no context, which 0.4.0 called. If it must run, set run = "function" before you upgrade nodes of 0.4.0.',
