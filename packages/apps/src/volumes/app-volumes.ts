@@ -1,4 +1,4 @@
-import type { ApiClient, HostVolumeStub } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type HostVolumeStub } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
@@ -10,7 +10,7 @@ import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { untilReady } from './host-volumes.js';
 import { problemText, volumeProblem } from './own-volumes.js';
-import { chooseSource, keyOf, volumePrefix, volumesNamed } from './volume-names.js';
+import { chooseSource, keyOf, randomSource, volumePrefix, volumesNamed } from './volume-names.js';
 
 /** The user of sandboxed tasks. */
 const NOBODY = '65534';
@@ -100,11 +100,18 @@ export function createVolume(client: ApiClient, { name, requirements, nodeId }: 
   });
 }
 
-/** Creates the volumes that an app lacks, all on one node, and records them. Its plan has allowed the losses that `app` shows. */
-export async function ensureVolumes(session: Session, app: AppState, runtime: Runtime): Promise<void> {
+/**
+ * Creates the volumes that an app lacks, all on one node, and records them. Its plan has allowed the losses that `app` shows.
+ * @returns its mounts, with other sources for those whose names another namespace has taken
+ */
+export async function ensureVolumes(
+  session: Session,
+  app: AppState,
+  runtime: Runtime,
+): Promise<readonly VolumeMount[]> {
   const { client, report } = session;
   const sources = runtime.volumes.map(({ source }) => source);
-  if (sources.length === 0) return;
+  if (sources.length === 0) return [];
   // A build can take minutes.
   let now = await withCurrentVolumes(client, app);
   const lost = sources.flatMap((source) => {
@@ -116,11 +123,31 @@ export async function ensureVolumes(session: Session, app: AppState, runtime: Ru
   for (const volume of lost) await giveUp(session, volume);
   now = await recordVolumes(client, { ...now, volumes: now.volumes?.filter((each) => !lost.includes(each)) }, sources);
   const absent = sources.filter((source) => volumesNamed(now, source).length === 0);
-  if (absent.length === 0) return;
+  if (absent.length === 0) return runtime.volumes;
   let nodeId = now.volumes?.find(({ Name }) => sources.includes(Name))?.NodeID;
-  for (const name of absent) {
-    nodeId = await createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
-    const message = `Created the empty volume ${name} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`;
+  for (const planned of absent) {
+    const at = sources.indexOf(planned);
+    const create = (name: string): Promise<string> =>
+      createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
+    const announce = async (name: string): Promise<string> => {
+      sources[at] = name;
+      now = await recordVolumes(client, now, sources);
+      return name;
+    };
+    try {
+      nodeId = await create(planned);
+    } catch (error) {
+      // Names are unique on a node, and a token cannot see those of other namespaces.
+      now = await withCurrentVolumes(client, now);
+      if (!app.isRecorded || !isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
+      nodeId = await create(await announce(randomSource(planned))).catch(async (second: unknown) => {
+        if (!isRefused(second)) throw second;
+        await announce(planned);
+        throw error;
+      });
+      report({ type: 'notice', message: `The name ${planned} was refused; another namespace may have taken it.` });
+    }
+    const message = `Created the empty volume ${sources[at]} on node ${oneLine(nodeId.slice(0, 8))}. The app runs only there, and is down while that node is.`;
     report({ type: 'notice', message });
   }
   now = await withCurrentVolumes(client, now);
@@ -128,7 +155,11 @@ export async function ensureVolumes(session: Session, app: AppState, runtime: Ru
   const [problem] = sources.flatMap((source) => volumeProblem(now, source) ?? []);
   if (problem !== undefined) throw appError('APP_REFUSED', problemText(problem));
   await recordVolumes(client, now, sources);
+  return runtime.volumes.map((mount, at) => ({ ...mount, source: sources[at] ?? mount.source }));
 }
+
+const isRefused = (error: unknown): boolean =>
+  error instanceof Error && error.cause instanceof UnexpectedResponse && error.cause.code === 'VOLUME_REFUSED';
 
 const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
   ...app,
