@@ -1,4 +1,4 @@
-import { totalsOf, type Allocation, type JobKey } from '@steppe/domain';
+import { allPortsOf, totalsOf, type Allocation, type JobKey, type TaskGroup } from '@steppe/domain';
 import { isIngress, staticPortsOf } from '@steppe/domain/internal';
 import { NO_CORES } from '../rank/assign-cores.js';
 import { NO_PORTS } from '../rank/assign-ports.js';
@@ -14,12 +14,34 @@ export interface IngressHold {
 }
 
 /** What a job must leave to the ingress on a node; `undefined` if nothing. */
-export function ingressHold(state: SchedulingState, nodeId: string, job: JobKey): IngressHold | undefined {
+export function ingressHold(
+  state: SchedulingState,
+  nodeId: string,
+  job: JobKey,
+  allocations: readonly Allocation[],
+): IngressHold | undefined {
   const group = isIngress(job.namespace, job.id) ? undefined : state.ingressOn?.(nodeId);
   if (group === undefined) return undefined;
   const totals = totalsOf(resourcesOf(group, { ports: NO_PORTS, cores: NO_CORES }, state.configuration));
-  return { ports: staticPortsOf(group), usage: { ...totals, allocations: 1 } };
+  const assigned = portsOf(allocations.filter(({ namespace, jobId }) => isIngress(namespace, jobId)));
+  return { ports: [...staticPortsOf(group), ...assigned], usage: { ...totals, allocations: 1 } };
 }
+
+/** The ports that a job gets on no address of a node. The ingress shares the number of a dynamic port with nobody. */
+export function withheldPorts(
+  job: JobKey,
+  group: TaskGroup,
+  { allocations, hold }: { readonly allocations: readonly Allocation[]; readonly hold?: IngressHold | undefined },
+): readonly number[] | undefined {
+  if (!isIngress(job.namespace, job.id)) return hold?.ports;
+  const asked = staticPortsOf(group);
+  return portsOf(allocations).filter((port) => !asked.includes(port));
+}
+
+const portsOf = (allocations: readonly Allocation[]): readonly number[] =>
+  allocations
+    .flatMap(({ allocatedResources }) => (allocatedResources === undefined ? [] : allPortsOf(allocatedResources)))
+    .map(({ value }) => value);
 
 /** Total resources of allocations, and of the ingress unless it is among them. */
 export const usedWithHold = (allocations: readonly Allocation[], hold: IngressHold | undefined): Usage =>

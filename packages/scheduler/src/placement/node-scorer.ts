@@ -6,6 +6,7 @@ import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { spreadValues, type SpreadValues } from '../rank/spread-score.js';
 import { capacityOf, exceededLimit, type Usage } from '../resources/node-fit.js';
 import type { RuleVerdicts } from '../rules/rule-verdicts.js';
+import { withheldPorts } from './ingress-hold.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 import { resourcesOf, type Assigned } from './resources-of.js';
 
@@ -95,7 +96,8 @@ export class NodeScorer {
     group: TaskGroup,
     { allocations: proposed, used: others, hold }: ProposedOnNode,
   ): (Assigned & { readonly used: Usage }) | string {
-    const ports = assignPorts(node, group, { proposed, withheld: hold?.ports, random: this.#random });
+    const withheld = withheldPorts(this.#job, group, { allocations: proposed, hold });
+    const ports = assignPorts(node, group, { proposed, withheld, random: this.#random });
     if (typeof ports === 'string') return ports;
     const cores = assignCores(node, group, { proposed });
     if (cores === undefined) return 'cores';

@@ -125,7 +125,7 @@ export class PlacementContext {
     const known = this.#proposed.get(nodeId);
     if (known !== undefined) return known;
     const { allocations, used } = this.#withPlan(nodeId, this.#loadOf(nodeId));
-    const hold = ingressHold(this.state, nodeId, this.#job);
+    const hold = ingressHold(this.state, nodeId, this.#job, allocations);
     const proposed = {
       allocations,
       used: hold === undefined ? used : usedWithHold(allocations, hold),

@@ -14,7 +14,7 @@ export function ingressProblem(
   node: Node,
   { live, staying, added }: Readonly<Record<'live' | 'staying' | 'added', readonly Allocation[]>>,
 ): string | undefined {
-  const hold = ingressHold(state, node.id, plan.job);
+  const hold = ingressHold(state, node.id, plan.job, live);
   if (hold === undefined) return undefined;
   if (live.some((each) => isIngress(each.namespace, each.jobId) && !staying.includes(each)))
     return 'the ingress cannot be evicted';
