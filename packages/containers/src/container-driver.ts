@@ -225,7 +225,8 @@ export class ContainerDriver implements TaskDriver {
     this.#collector.use(imageId, name);
     try {
       const sharedCores = this.#cores.shared;
-      const request = this.#request(task, settings, { imageId, sharedCores, sources });
+      const user = await this.#chooseUser(task, imageId);
+      const request = this.#request({ ...task, user }, settings, { imageId, sharedCores, sources });
       stateFile.writeFiles(request.files);
       await sources.pin();
       stateFile.write({ containerId: '', name, imageId });
@@ -250,6 +251,15 @@ export class ContainerDriver implements TaskDriver {
       // Removing the allocation tries again.
       await sources.release().catch(() => undefined);
     }
+  }
+
+  async #chooseUser({ user, takeGroupId }: TaskStart, imageId: string): Promise<string> {
+    const { engine, health } = this.#deps;
+    // A rootless engine has only a few IDs.
+    if (takeGroupId === undefined || health.abilities.isRootless) return user;
+    const [name] = (user || (await engine.imageUser(imageId))).split(':');
+    const gid = await takeGroupId();
+    return gid === undefined ? user : `${name || 0}:${gid}`;
   }
 
   /** Finds a container that was started, but not recorded, before the agent restarted. */

@@ -121,6 +121,10 @@ export class AllocRunner {
     this.ended = this.#machine.until(({ phase }) => phase.kind === 'ended');
   }
 
+  get taskRunners(): readonly TaskRunner[] {
+    return this.#tasks;
+  }
+
   get assigned(): AssignedAllocation {
     return this.#assigned;
   }

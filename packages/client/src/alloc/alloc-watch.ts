@@ -21,6 +21,8 @@ export interface WatchedAllocations {
     changed: readonly AssignedAllocation[],
     deleted?: readonly string[],
   ): void;
+  /** Tells whether the ingress belongs on the node. */
+  expectIngress?(isExpected: boolean): void;
 }
 
 export interface AllocWatchDeps {
@@ -147,6 +149,7 @@ export class AllocWatch {
     round.throwIfAborted();
     if (this.#deps.isHeldBack?.() === true || region?.admits(reply) === false) return this.#refuse(reply, lifetime);
     if (query.minIndex === 0 || reply.index > query.minIndex) return this.#apply(reply, round);
+    if (reply.index === query.minIndex) this.#deps.allocations.expectIngress?.(reply.hasIngress === true);
     // No change, or a stale response from a lagging server, which an immediate retry would repeat.
     return MIN_POLL_INTERVAL_MS - (clock.monotonic() - askedMs);
   }
@@ -159,6 +162,7 @@ export class AllocWatch {
     round.throwIfAborted();
     region?.advance(reply);
     allocations.apply(reply.allocs, changed, reply.deleted);
+    allocations.expectIngress?.(reply.hasIngress === true);
     // The server may not have some of them yet, or may have deleted them.
     const isIncomplete = changed.length < ids.length;
     this.#knownIndex = reply.index;

@@ -5,6 +5,8 @@ import { AllocCollector } from '../gc/alloc-collector.js';
 import { Leftovers } from '../gc/leftovers.js';
 import { Handovers } from '../handover/handovers.js';
 import type { ContactKind } from '../heartbeat/heartbeat-loop.js';
+import { runsIngress } from '../ingress/ingress-allocations.js';
+import type { IngressPorts } from '../ingress/ingress-ports.js';
 import { DeferredStops } from '../prefetch/deferred-stops.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { DiskServers } from '../servers/disk-link.js';
@@ -31,6 +33,8 @@ export interface AllocationsOptions {
 
 export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'> {
   readonly store: AllocStore;
+  /** Without it, the ports of the ingress are like any others. */
+  readonly ingressPorts?: IngressPorts;
   readonly csi?: Pick<CsiService, 'release'> | undefined;
   /** Without them, only predecessors on this node are waited for and hand over their disks. */
   readonly diskServers?: DiskServers | undefined;
@@ -135,9 +139,15 @@ export class Allocations implements WatchedAllocations {
 
   /** Restores the allocations that existed before the agent restarted. */
   async restore(): Promise<void> {
+    await this.#deps.ingressPorts?.load();
     await this.#reconciler.restore();
+    this.#deps.ingressPorts?.follow();
     this.#isRestored = true;
     this.#disconnect.reconcile();
+  }
+
+  get ingressPorts(): IngressPorts | undefined {
+    return this.#deps.ingressPorts;
   }
 
   /** Ids of all allocations that have data on the node. */
@@ -186,6 +196,10 @@ export class Allocations implements WatchedAllocations {
     this.#leftovers.sweepOnce((id) => this.#reconciler.leftoverAction(id, allocs));
     this.#disconnect.reconcile();
     this.#collectExcess();
+  }
+
+  expectIngress(isExpected: boolean): void {
+    this.#deps.ingressPorts?.update(isExpected);
   }
 
   /**
@@ -299,6 +313,7 @@ export class Allocations implements WatchedAllocations {
     }
     const all = [...runners, ...this.#reconciler.superseded];
     await Promise.all(all.map((runner) => runner.detach()));
+    await this.#deps.ingressPorts?.stop({ release: killTasks });
     await Promise.all([sweeping, ...writers.map((writer) => writer.save())]);
     await Promise.all(writers.map((writer) => writer.close()));
     await this.#waitUntilReleased(all);
@@ -332,6 +347,7 @@ export class Allocations implements WatchedAllocations {
     this.#collector.changed(runner);
     this.#deferredStops?.changed(runner);
     if (runner.isTerminal) this.handovers.ended(runner);
+    if (runsIngress(runner)) this.#deps.ingressPorts?.update();
     if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
     this.#unreported.add(runner);
     return this.#table.save(runner.id);

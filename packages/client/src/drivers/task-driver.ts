@@ -42,6 +42,11 @@ export interface TaskStart {
   readonly afterReboot?: boolean | undefined;
   /** Called while a task is recovered, if the driver cannot read one of its records. The driver keeps a copy. */
   readonly onUnreadableRecord?: ((file: string) => void) | undefined;
+  /**
+   * Set for the tasks of the ingress. A driver calls it just before it creates the process, and runs that with the
+   * resulting group ID, if there is one. @internal
+   */
+  readonly takeGroupId?: () => Promise<number | undefined>;
 }
 
 /** A task that will start on this node. Its hooks have not run, and its directories do not exist yet. */

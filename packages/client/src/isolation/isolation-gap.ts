@@ -14,6 +14,7 @@ export interface IsolationGap {
     | 'TASKS_UNLIMITED'
     | 'TASKS_UNFILTERED'
     | 'FILES_VISIBLE'
+    | 'INGRESS_PORTS_OPEN'
     | 'DOWNLOADS_UNISOLATED'
     | 'DOWNLOADS_SEE_FILES'
     | 'TEMPLATES_IN_AGENT'

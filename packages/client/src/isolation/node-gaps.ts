@@ -32,6 +32,7 @@ export async function findNodeGaps(deps: NodeGapsDeps): Promise<readonly Isolati
     ...gapsOf('NO_TMPFS', storage.tmpfsProblem),
     ...(await findSecretsOnDisk(ids.map((id) => storage.directories.root(id)))),
     ...findSwappableSecrets(ids),
+    ...gapsOf('INGRESS_PORTS_OPEN', allocations.ingressPorts?.problem),
     ...(wantsSandbox || isAllowed('raw_exec') ? await findProcessGaps(deps, wantsSandbox) : []),
   ];
 }

@@ -6,12 +6,14 @@ import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
 import type { TaskHooks } from '../hooks/task-hooks.js';
+import type { IngressPorts } from '../ingress/ingress-ports.js';
 import type { TaskInput } from './task-phase.js';
 
 export interface TaskLauncherDeps {
   /** `undefined` if this node does not have the driver. */
   readonly driver: TaskDriver | undefined;
   readonly hooks: () => TaskHooks;
+  readonly ingressPorts?: Pick<IngressPorts, 'start'>;
   /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
   readonly build: (added?: Variables, references?: Variables) => Promise<TaskStart>;
 }
@@ -42,7 +44,7 @@ export class TaskLauncher {
 
   /** Rejects with CLIENT_HOOK_FAILED, or with the reason of `start.signal`. */
   async start(start: TaskStart): Promise<RunningTask> {
-    const { driver } = this.#deps;
+    const { driver, ingressPorts } = this.#deps;
     if (driver === undefined) {
       const reason = `failed to initialize task: this node has no driver ${JSON.stringify(this.#driverName)}`;
       throw hookFailure(TASK_EVENTS.driverFailure(reason), 'stop');
@@ -50,7 +52,7 @@ export class TaskLauncher {
     try {
       if (driver.configSchema !== undefined) await checkConfig(driver, start.config);
       await abortable(requireMounts(...(start.surroundings?.mounts ?? []).map(({ source }) => source)), start.signal);
-      return await driver.start(start);
+      return await (ingressPorts?.start(start, (task) => driver.start(task)) ?? driver.start(start));
     } catch (error) {
       if (start.signal?.aborted === true && error === start.signal.reason) throw error;
       const event = TASK_EVENTS[isSteppeError(error, 'DRIVER_CONFIG_INVALID') ? 'validationFailure' : 'driverFailure'];

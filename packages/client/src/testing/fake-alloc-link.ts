@@ -24,6 +24,7 @@ export class FakeAllocLink implements AllocLink {
   readonly hidden = new Set<string>();
   readonly #deleted: string[] = [];
   index = 1;
+  hasIngress = false;
   #signed = 0;
   #changed = new AbortController();
 
@@ -61,7 +62,8 @@ export class FakeAllocLink implements AllocLink {
       signal.throwIfAborted();
     }
     const allocs = [...this.#allocs.values()].map(({ allocation }) => [allocation.id, allocation.allocModifyIndex]);
-    return { index: this.index, allocs: Object.fromEntries(allocs) as Record<string, number>, deleted: this.#deleted };
+    const extras = { deleted: this.#deleted, ...(this.hasIngress && { hasIngress: this.hasIngress }) };
+    return { index: this.index, allocs: Object.fromEntries(allocs) as Record<string, number>, ...extras };
   }
 
   async allocations(

@@ -5,6 +5,9 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { unmount } from '../alloc-fs/mount-programs.js';
 import { runProgram } from '../host/run-program.js';
+import { loadBindFilter } from '../ingress/bind-filter-loader.js';
+import { PORT_RECORD, readPortRecord } from '../ingress/port-record.js';
+import { reserveSourcePorts } from '../ingress/source-ports.js';
 import type { BridgeOptions } from '../networks/bridge-options.js';
 import { CNI_RECORDS } from '../networks/cni/cni-port.js';
 import { removeCgroups } from './remove-cgroups.js';
@@ -33,7 +36,16 @@ export async function uninstallNode(node: StoppedNode, clock: Clock): Promise<re
   if (mounts.length > 0) await unmount(mounts).catch(() => undefined);
   const stuck = (await readMountpoints()).filter(isOfAllocation);
   if (stuck.length > 0) throw new Error(`Failed to unmount ${stuck.join(', ')}.`);
+  await releaseIngressPorts(node);
   return [...kept, ...(await releaseCniAttachments(node, clock)), ...(await removeNetworks(node.id, node.bridge))];
+}
+
+async function releaseIngressPorts({ id, stateDir }: StoppedNode): Promise<void> {
+  if (stateDir === undefined) return;
+  const { ports, reserved } = await readPortRecord(join(stateDir, PORT_RECORD));
+  // Where these fail, the agent could not guard the ports either.
+  if (ports.length > 0)
+    await Promise.allSettled([loadBindFilter(id, { ports: [], passes: [] }), reserveSourcePorts([], reserved)]);
 }
 
 async function releaseCniAttachments({ stateDir }: StoppedNode, clock: Clock): Promise<readonly string[]> {

@@ -7,6 +7,8 @@ const { flag, list, map, number, object, optional, text } = lenient;
 /** Any reply about a container, an image or an exec instance. */
 export const IDENTIFIED = object({ Id: text });
 
+export const IMAGE_USER = object({ Config: object({ User: text }) });
+
 export const REFUSAL = object({ message: text });
 
 export const VERSION = object({ Version: text });

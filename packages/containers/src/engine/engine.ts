@@ -13,6 +13,7 @@ import {
   EXEC_INSTANCE,
   IDENTIFIED,
   IMAGE_REPORT,
+  IMAGE_USER,
   INFO,
   NETWORKS,
   PODMAN_INFO,
@@ -323,6 +324,11 @@ export class Engine {
   /** @returns the image's id. Rejects if the engine does not have it. */
   async requireImage(name: string): Promise<string> {
     return decodeValue(IDENTIFIED, await this.#client.json({ path: `/images/${name}/json` })).Id;
+  }
+
+  /** @returns the user that the image names, possibly with a group; empty for none */
+  async imageUser(id: string): Promise<string> {
+    return decodeValue(IMAGE_USER, await this.#client.json({ path: `/images/${id}/json` })).Config.User;
   }
 
   /** Resolves when the image has been pulled. */

@@ -122,6 +122,8 @@ export interface AllocationIndexes {
   readonly changed?: readonly AssignedAllocation[];
   /** Changes with the node's host volumes. Only if the query has one; missing in replies of earlier versions. */
   readonly volumeStamp?: string;
+  /** Set if the ingress belongs on the node, with or without an allocation. @internal */
+  readonly hasIngress?: true;
 }
 
 /** An allocation as sent to its node, with the job version it belongs to. */

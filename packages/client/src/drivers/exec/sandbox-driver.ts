@@ -129,7 +129,7 @@ export abstract class SandboxDriver extends ProcessDriver {
       ipcMode,
       network: surroundings.network?.namespace,
     });
-    const { launcher, prefix } = confine(confinement, {
+    const { launcher, prefix } = confine(withGroup(confinement, await task.takeGroupId?.()), {
       hasChrootEnv: this.#options.chrootEnv !== undefined,
       initTitle: pidMode === 'host' ? undefined : taskProcessTitle('init', task),
     });
@@ -214,6 +214,10 @@ export abstract class SandboxDriver extends ProcessDriver {
 }
 
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
+
+/** The user's own group stays among the supplementary ones. */
+const withGroup = (confinement: Confinement, gid: number | undefined): Confinement =>
+  gid === undefined ? confinement : { ...confinement, user: { uid: 0, groups: [0], ...confinement.user, gid } };
 
 /** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
 function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {

@@ -13,6 +13,8 @@ import { DeniedUsers } from '../../hooks/denied-users.js';
 import { runProgram } from '../../host/run-program.js';
 import { listNames, readText } from '../../host/text-reader.js';
 import type { NodeIdentity } from '../../identity/node-identity.js';
+import { IngressPorts } from '../../ingress/ingress-ports.js';
+import { PORT_RECORD } from '../../ingress/port-record.js';
 import { visibleHostEnvironment } from '../../interpolation/host-environment.js';
 import { bridgesOf } from '../../networks/bridge-options.js';
 import { CNI_RECORDS } from '../../networks/cni/cni-port.js';
@@ -82,12 +84,20 @@ export function createAllocations(parts: AllocationParts): Allocations {
   const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, maxAllocs = DEFAULT_MAX_ALLOCS } = options;
   const { environment = {}, lists = {}, prefetchImages = true } = options;
   const records = storage.statePath('allocs');
-  return new Allocations(
+  const ingressPorts = new IngressPorts({
+    nodeId: parts.identity.id,
+    file: storage.statePath(PORT_RECORD),
+    runners: () => allocations.runners(),
+    clock,
+    logger: logger.named('network'),
+  });
+  const allocations: Allocations = new Allocations(
     { maxKillTimeoutMs, maxAllocs, prefetchImages },
     {
       ...allocRpcs(parts),
       restartSlots: restartSlots(parts),
       csi: parts.csi,
+      ingressPorts,
       drivers: new Map(
         parts.drivers.map((each) => [each.name, parts.enabledDrivers.get(each.name) ?? deniedDriver(each)]),
       ),
@@ -113,6 +123,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
       logger,
     },
   );
+  return allocations;
 }
 
 function restartSlots(parts: AllocationParts): AllocationsDeps['restartSlots'] {
