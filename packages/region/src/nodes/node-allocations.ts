@@ -18,6 +18,7 @@ import { REGION_IDENTITY } from '@steppe/state/internal';
 import { regionIdentity, stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
 import { knownSize, requireOneMessage } from '../jobs/job-delivery.js';
+import { groupOn, readIngressPlace } from '../scheduling/ingress-place.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
@@ -103,7 +104,9 @@ export class NodeAllocations {
       ) {
         const deleted = tombstonesOf(this.#state.snapshot(), node.id, minIndex);
         const stamp = stampFor(this.#state.snapshot(), node.id);
-        return { index: now.index, allocs: now.allocs(), ...(deleted.length > 0 && { deleted }), ...volumes, ...stamp };
+        const hasIngress = groupOn(readIngressPlace(this.#state.snapshot()), node.id) !== undefined;
+        const extras = { ...(deleted.length > 0 && { deleted }), ...(hasIngress && { hasIngress }) };
+        return { index: now.index, allocs: now.allocs(), ...extras, ...volumes, ...stamp };
       }
       // A different count becomes news as soon as any write takes the table beyond `minIndex`.
       const target = now.count === known ? own : { table: ALLOCATIONS };

@@ -3,7 +3,7 @@ import type { Allocation, Plan } from '@steppe/domain';
 import { evaluatePlan } from '@steppe/scheduler';
 import { HOST_VOLUMES } from '@steppe/state';
 import { InProcessThread } from '../testing/in-process-thread.js';
-import { RegionFixture } from '../testing/region-fixture.js';
+import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume } from '../volumes/host-volumes.js';
 
 const INGRESS = 'steppe-ingress';
@@ -15,12 +15,12 @@ const WHOLE_NODE = needing({ CPU: 100, MemoryMB: 8_000 });
 let region: RegionFixture;
 afterEach(() => region.stop());
 
-async function runIngress(Namespace = INGRESS, changes: object = {}): Promise<Allocation> {
+async function runIngress(Namespace = INGRESS, changes: object = {}, ports: object = ON_PORT): Promise<Allocation> {
   const volume = decodeVolume({ ID: 'v', Name: 'certificates', Namespace, NodeID: 'n1' });
   if (!('Stop' in changes))
     await region.state.transact((tx) => tx.put(HOST_VOLUMES, { ...volume, step: 'keep', problem: '' }));
   const Volumes = { certificates: { Name: 'certificates', Type: 'host', Source: 'certificates' } };
-  await region.run({ ID: INGRESS, Namespace, Priority: 80, ...changes }, { ...ON_PORT, Volumes });
+  await region.run({ ID: INGRESS, Namespace, Priority: 80, ...changes }, { ...ports, Volumes });
   await region.settle();
   return region.allocations(INGRESS, Namespace)[0] as Allocation;
 }
@@ -70,6 +70,30 @@ describe.each([false, true])('with threads: %s', (hasThreads) => {
     expect(region.evaluations().filter(({ status }) => status === 'failed')).toEqual([]);
     await runIngress(INGRESS, { Stop: true });
     expect(rivalNodes()).toEqual(['n1', 'n2']);
+  });
+
+  test('the ingress shares its dynamic port with nobody, on any address', async () => {
+    const dynamic = { Networks: [{ DynamicPorts: [{ Label: 'issuer' }] }] };
+    await runIngress(INGRESS, {}, dynamic);
+    await runRival(ON_PORT);
+    expect(rivalNodes()).toEqual(['n2']);
+  });
+
+  test('the ingress gets no dynamic port that a job has on another address', async () => {
+    await runRival(ON_PORT);
+    expect(await runIngress(INGRESS, {}, { Networks: [{ DynamicPorts: [{ Label: 'issuer' }] }] })).toBeUndefined();
+  });
+
+  test('its node is told to expect the ingress until that is stopped', async () => {
+    const query = { minIndex: 0, maxWaitMs: 0, signal: new AbortController().signal };
+    const told = () =>
+      Promise.all(
+        ['n1', 'n2'].map(async (id) => (await region.assigned.indexes({ id, secret: NODE_SECRET }, query)).hasIngress),
+      );
+    await region.report(await runIngress(), 'failed');
+    expect(await told()).toEqual([true, undefined]);
+    await runIngress(INGRESS, { Stop: true });
+    expect(await told()).toEqual([undefined, undefined]);
   });
 
   test('a copy of the ingress in another namespace is not protected', async () => {
