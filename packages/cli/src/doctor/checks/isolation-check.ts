@@ -76,6 +76,11 @@ const ADVICE: ReadonlyMap<string, Advice> = new Map(
       remedy:
         'Enable these cgroup controllers. A rootless engine needs cgroup v2, with the controllers delegated to its user. Then restart the engine and the agent.',
     },
+    INGRESS_PORTS_OPEN: {
+      cause: 'Its other tasks can take the ports of the ingress while that restarts',
+      remedy:
+        'Remove that cause and restart the ingress, or move it with `steppe ingress enable -node=NAME`. Until then, keep jobs that you do not trust off this node.',
+    },
     ENGINE_WITHOUT_SECCOMP: {
       cause: 'Its container engine applies no seccomp filter',
       remedy: "Enable the engine's default seccomp profile, and restart the engine and the agent.",
