@@ -155,7 +155,36 @@ export {
   type IngressShare,
   type NamespaceTerms,
 } from '../job/ingress-terms.js';
-export { domainsInTags, hostsInTags, INGRESS_JOB, INGRESS_META, isIngress, isRouteTag } from '../job/ingress.js';
+export {
+  appPart,
+  combineUse,
+  definitionInTag,
+  describeExcess,
+  domainPart,
+  hostsInRule,
+  instancePart,
+  isWithin,
+  limitOfShare,
+  NO_USE,
+  routedAppTags,
+  sumOfUse,
+  UseTally,
+  type IngressUse,
+  type RoutedPart,
+} from '../job/ingress-use.js';
+export {
+  domainsInTags,
+  domainsOfJob,
+  hostsInTags,
+  INGRESS_JOB,
+  INGRESS_META,
+  isIngress,
+  isRoutedJob,
+  isRouteTag,
+  isTraefikTag,
+  servicesOfGroup,
+  tagsOfJob,
+} from '../job/ingress.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';

@@ -1,3 +1,7 @@
+import type { Job } from './job.js';
+import type { Service } from './service.js';
+import type { TaskGroup } from './task-group.js';
+
 /** The job of `steppe ingress`. Its namespace identifies it, because any job can copy an ID or metadata. */
 export const INGRESS_JOB = { id: 'steppe-ingress', namespace: 'steppe-ingress' } as const;
 
@@ -11,10 +15,12 @@ export const INGRESS_META = 'steppe_ingress';
 export const isRouteTag = (tag: string): boolean =>
   /^traefik\.http\.(?:routers|middlewares|services)\.steppe_/.test(tag);
 
+export const isTraefikTag = (tag: string): boolean => tag.startsWith('traefik.');
+
 /** The host names in the rules among Traefik's tags. */
 export function hostsInTags(tags: readonly string[]): readonly string[] {
   const matches = tags
-    .filter((tag) => tag.startsWith('traefik.'))
+    .filter(isTraefikTag)
     .flatMap((tag) => [...tag.matchAll(/Host(?:SNI)?\([`"]([a-z\d.-]{1,253})[`"]\)/gi)]);
   const hosts = matches.map(([, host = '']) => host.toLowerCase().replace(/\.$/, ''));
   // Traefik ignores a final dot, so a name with two would be a second spelling of another's domain.
@@ -22,3 +28,22 @@ export function hostsInTags(tags: readonly string[]): readonly string[] {
 }
 
 export const domainsInTags = (tags: readonly string[]): readonly string[] => hostsInTags(tags.filter(isRouteTag));
+
+export const servicesOfGroup = (group: TaskGroup): readonly Service[] =>
+  [group, ...group.tasks].flatMap(({ services }) => services);
+
+export const tagsOfJob = ({ taskGroups }: Job): readonly string[] =>
+  taskGroups.flatMap(servicesOfGroup).flatMap(({ tags }) => tags);
+
+const knownDomains = new WeakMap<Job['taskGroups'], readonly string[]>();
+
+export function domainsOfJob(job: Job): readonly string[] {
+  let domains = knownDomains.get(job.taskGroups);
+  if (domains === undefined) knownDomains.set(job.taskGroups, (domains = domainsInTags(tagsOfJob(job))));
+  return domains;
+}
+
+/** Whether a job may be an app, or has tags for Traefik. */
+export const isRoutedJob = ({ meta, taskGroups }: Job): boolean =>
+  meta['steppe_deploy'] === 'true' ||
+  taskGroups.flatMap(servicesOfGroup).some(({ tags, canaryTags }) => [...tags, ...canaryTags].some(isTraefikTag));

@@ -1,8 +1,17 @@
-import { INGRESS_JOB } from '@steppe/domain/internal';
+import type { StoredService } from '@steppe/domain';
+import { INGRESS_JOB, isRoutedJob, isTraefikTag } from '@steppe/domain/internal';
 import { empty, json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
-import { requireApp, type Apps } from '@steppe/region/internal';
-import { jobKey, NODES, SERVICES, type StateStore } from '@steppe/state';
+import { readIngressPolicy, requireApp, type Apps } from '@steppe/region/internal';
+import {
+  JOB_VERSIONS,
+  jobKey,
+  NODES,
+  SERVICE_INSTANCES,
+  SERVICES,
+  type StateStore,
+  type WatchTarget,
+} from '@steppe/state';
 import { APP_CONTENTS, APPS } from '@steppe/state/internal';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
@@ -14,10 +23,10 @@ import { rowsWhere, shownAs } from '../shared/listing.js';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
-import { inNamespace, ofJob } from '../shared/watch-targets.js';
+import { inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
 import { encodeApp } from './app-shapes.js';
 import type { APPS_API } from './contract.js';
-import { encodeIngress, encodeRoutes } from './ingress-shapes.js';
+import { IngressShapes } from './ingress-shapes.js';
 import { appKeyOf, RELEASE_BODY, UPDATE_BODY } from './requests.js';
 
 interface AppHandlersDeps {
@@ -26,7 +35,16 @@ interface AppHandlersDeps {
   readonly state: StateStore;
 }
 
-const ROUTED = [{ table: APPS }, { table: SERVICES }, jobRow(INGRESS_JOB)];
+const ROUTED: readonly WatchTarget[] = [
+  { table: JOB_VERSIONS, mattersName: 'routed', matters: onlyRows(isRoutedJob) },
+  {
+    table: SERVICE_INSTANCES,
+    mattersName: 'routed',
+    matters: onlyRows(
+      ({ serviceName, jobId, tags }: StoredService) => serviceName === jobId || tags.some(isTraefikTag),
+    ),
+  },
+];
 
 export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf<typeof APPS_API> => ({
   list: async (request) => {
@@ -73,15 +91,32 @@ export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf
 
   start: async (request) => jobWritten(await writeAsAuthor(request, (author) => apps.start(appKeyOf(request), author))),
 
+  ...ingressHandlers(reads, new IngressShapes(state)),
+});
+
+const ingressHandlers = (
+  reads: StateReads,
+  shapes: IngressShapes,
+): Pick<HandlersOf<typeof APPS_API>, 'ingress' | 'routes'> => ({
   ingress: async (request) => {
-    const read = await readRows(reads, request, ROUTED);
-    return json(encodeIngress(read.value, await resolveVisibleNamespaces(request, READ_JOBS)), readHeaders(read));
+    const named = namespaceOf(request.query);
+    const own = inNamespace({ table: SERVICES }, INGRESS_JOB.namespace);
+    // An app of any namespace can take or release a domain.
+    const targets = [{ table: APPS }, own, ...ROUTED.map((each) => inNamespace(each, named)), jobRow(INGRESS_JOB)];
+    const read = await readRows(reads, request, targets);
+    return json(shapes.encodeIngress(await resolveVisibleNamespaces(request, READ_JOBS)), readHeaders(read));
   },
 
   routes: async (request) => {
-    const read = await readRows(reads, request, [...ROUTED, { table: NODES }]);
+    const read = await readRows(reads, request, (snapshot) => [
+      ...readIngressPolicy(snapshot).namespaces.flatMap((name) =>
+        [{ table: APPS }, ...ROUTED].map((each) => inNamespace(each, name)),
+      ),
+      jobRow(INGRESS_JOB),
+      { table: NODES },
+    ]);
     const isVisible = await resolveVisibleNamespaces(request, READ_JOBS);
     const seesNodes = READ_NODES.predicate(request, await request.permissions())();
-    return json(encodeRoutes(read.value, isVisible, seesNodes), readHeaders(read));
+    return json(shapes.encodeRoutes(isVisible, seesNodes), readHeaders(read));
   },
 });

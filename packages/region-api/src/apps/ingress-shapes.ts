@@ -1,109 +1,183 @@
-import type { Job, StoredService } from '@steppe/domain';
-import { INGRESS_JOB, isHealthyService, serviceHealth, termsOf } from '@steppe/domain/internal';
-import { findJob, readClaims, readIngressPolicy, readOwners } from '@steppe/region/internal';
+import type { StoredService } from '@steppe/domain';
 import {
-  ALLOCATIONS,
-  JOB_VERSIONS,
-  jobKey,
-  jobVersionKey,
-  NODES,
-  SERVICE_INSTANCES,
-  serviceKey,
-  SERVICES,
-  type StateReader,
-} from '@steppe/state';
+  INGRESS_JOB,
+  isHealthyService,
+  limitOfShare,
+  serviceHealth,
+  termsOf,
+  type IngressUse,
+} from '@steppe/domain/internal';
+import {
+  DomainOwners,
+  findJob,
+  keepWithinShare,
+  readClaims,
+  readIngressPolicy,
+  type KeptRoutes,
+  type RoutedInstance,
+} from '@steppe/region/internal';
+import { ALLOCATIONS, NODES, SERVICE_INSTANCES, serviceKey, type StateReader, type StateStore } from '@steppe/state';
+import { APPS } from '@steppe/state/internal';
+import { JsonSnapshot } from '@steppe/values';
+import { NamespaceCache } from './namespace-cache.js';
 
 type IsVisible = (namespace: string) => boolean;
 
-const instancesOf = (reader: StateReader, namespace: string, serviceName: string): readonly StoredService[] =>
-  [...reader.find(SERVICE_INSTANCES, 'service', serviceKey({ namespace, serviceName }))].filter(
-    ({ isDeleted }) => !isDeleted,
-  );
+const MAX_LEFT_OUT = 100;
+
+/** Encodes the replies about the ingress from the newest state. */
+export class IngressShapes {
+  readonly #state: StateStore;
+  readonly #domains: NamespaceCache<ReturnType<typeof encodeDomains>>;
+  readonly #routes: NamespaceCache<ReturnType<typeof encodeNamespace>>;
+
+  constructor(state: StateStore) {
+    this.#state = state;
+    this.#domains = new NamespaceCache(state, 'apps', (name) => encodeDomains(state.snapshot(), name));
+    this.#routes = new NamespaceCache(state, 'instances', (name) => encodeNamespace(state.snapshot(), name));
+  }
+
+  /** What the owners of apps may know about the ingress. */
+  encodeIngress(isVisible: IsVisible): object {
+    const reader = this.#state.snapshot();
+    const job = findJob(reader, INGRESS_JOB);
+    const Namespaces = job?.stop === false ? readIngressPolicy(reader).namespaces.filter(isVisible) : [];
+    const key = serviceKey({ namespace: INGRESS_JOB.namespace, serviceName: INGRESS_JOB.id });
+    const instances = Namespaces.length === 0 ? [] : [...reader.find(SERVICE_INSTANCES, 'service', key)];
+    return {
+      Address: instances.find((each) => !each.isDeleted && isHealthyService(healthOf(reader, each)))?.address ?? '',
+      Domains: [...namespacesWithApps(reader)].filter(isVisible).flatMap((name) => this.#domains.get(name).domains),
+      HasController: job?.taskGroups[0]?.tasks.some(({ name }) => name === 'controller') === true,
+      Namespaces,
+      Shares: Namespaces.map((name) => this.#routes.get(name).share),
+    };
+  }
+
+  /** All that the ingress routes. */
+  encodeRoutes(isVisible: IsVisible, seesNodes: boolean): object {
+    const reader = this.#state.snapshot();
+    const policy = readIngressPolicy(reader);
+    const namespaces = new Set(policy.namespaces.filter(isVisible));
+    const addresses = (seesNodes ? [...reader.range(NODES)] : [])
+      .flatMap(({ resources }) => resources.interfaces ?? [])
+      .flatMap((each) => each.addresses.map(({ address }) => address));
+    return {
+      Apps: inKeyOrder([...namespaces]).flatMap((name) => this.#routes.get(name).apps),
+      Grants: policy.grants
+        .filter(({ namespace }) => namespaces.has(namespace))
+        .map(({ domain, namespace }) => ({ Domain: domain, Namespace: namespace })),
+      Namespaces: Array.from(namespaces, (Name) => {
+        const { domains, orders, trust } = termsOf(policy.terms, Name);
+        return { Domains: domains, Name, Orders: orders, Trust: trust };
+      }),
+      NodeAddresses: [...new Set(addresses)],
+      Services: [...namespaces].flatMap((name) => this.#routes.get(name).services),
+    };
+  }
+}
+
+function* namespacesWithApps(reader: StateReader): Generator<string> {
+  // The keys of a namespace continue with a slash, which the digit 0 follows.
+  for (let [app] = reader.range(APPS); app !== undefined; [app] = reader.range(APPS, { from: `${app.namespace}0` }))
+    yield app.namespace;
+}
+
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+const inKeyOrder = (namespaces: readonly string[]): readonly string[] =>
+  namespaces.toSorted((a, b) => compare(`${a}/`, `${b}/`));
 
 const healthOf = (reader: StateReader, row: StoredService): string => serviceHealth(row, reader.get(NODES, row.nodeId));
 
-/** What the owners of apps may know about the ingress. */
-export function encodeIngress(reader: StateReader, isVisible: IsVisible): object {
-  const job = findJob(reader, INGRESS_JOB);
-  const Namespaces = job?.stop === false ? readIngressPolicy(reader).namespaces.filter(isVisible) : [];
-  const instances = Namespaces.length === 0 ? [] : instancesOf(reader, INGRESS_JOB.namespace, INGRESS_JOB.id);
-  return {
-    Address: instances.find((each) => isHealthyService(healthOf(reader, each)))?.address ?? '',
-    Domains: encodeDomains(reader, isVisible),
-    HasController: job?.taskGroups[0]?.tasks.some(({ name }) => name === 'controller') === true,
-    Namespaces,
-  };
-}
-
-function encodeDomains(reader: StateReader, isVisible: IsVisible): readonly object[] {
-  const owners = readOwners(reader);
-  return readClaims(reader, isVisible).flatMap(({ job, domains }) =>
-    domains.map((Name) => ({
-      App: job.id,
-      Name,
-      Namespace: job.namespace,
-      Taken: jobKey(owners.get(Name) ?? job) !== jobKey(job),
-    })),
+function encodeDomains(reader: StateReader, Namespace: string) {
+  const owners = new DomainOwners(reader);
+  const domains = readClaims(reader, Namespace).flatMap(({ job, domains: names }) =>
+    Array.from(names, (Name) => ({ App: job.id, Name, Namespace, Taken: owners.isTaken(Name, job) })),
   );
+  // In a namespace that is not served, any app of those that are can take a domain.
+  const { namespaces } = owners.policy;
+  const rivals = namespaces.includes(Namespace) || domains.length === 0 ? owners.consulted : new Set(namespaces);
+  return { domains, rivals, nodeIds: new Set<string>() };
 }
 
-/** All that the ingress routes. */
-export function encodeRoutes(reader: StateReader, isVisible: IsVisible, seesNodes: boolean): object {
-  const policy = readIngressPolicy(reader);
-  const namespaces = new Set(policy.namespaces.filter(isVisible));
-  const owners = readOwners(reader);
-  const claims = readClaims(reader, (namespace) => namespaces.has(namespace));
-  const apps = new Set(claims.map(({ job }) => jobKey(job)));
-  const isTagged = ({ namespace, jobId: id, serviceName, tags }: StoredService): boolean =>
-    tags.some((tag) => tag.startsWith('traefik.')) && !(serviceName === id && apps.has(jobKey({ namespace, id })));
-  const addresses = (seesNodes ? [...reader.range(NODES)] : [])
-    .flatMap(({ resources }) => resources.interfaces ?? [])
-    .flatMap((each) => each.addresses.map(({ address }) => address));
+function encodeNamespace(reader: StateReader, Namespace: string) {
+  const owners = new DomainOwners(reader);
+  const limit = limitOfShare(termsOf(owners.policy.terms, Namespace));
+  const kept = keepWithinShare(reader, Namespace, limit);
+  const jobs = kept.jobs.toSorted((a, b) => compare(a.demand.id, b.demand.id));
+  const encode = (instances: readonly RoutedInstance[]): readonly object[] =>
+    instances.toSorted((a, b) => compare(a.row.id, b.row.id)).map((each) => encodeInstance(reader, each));
+  const apps = jobs.flatMap(({ demand: { id, claim }, domains, instances }) =>
+    claim === undefined || domains === undefined
+      ? []
+      : {
+          Domains: [...claim.domains].filter((domain) => domains.has(domain) && !owners.isTaken(domain, claim.job)),
+          Instances: encode([...instances].filter(({ isApp }) => isApp)),
+          Name: id,
+          Namespace,
+        },
+  );
+  const byService = groupByService(jobs.flatMap(({ instances }) => [...instances].filter(({ isApp }) => !isApp)));
+  const services = [
+    ...byService.map(([Name, instances]) => ({ Instances: encode(instances), Name, Namespace })),
+    ...kept.standIns.map(({ serviceName: Name, tags: Tags }) => ({
+      Instances: [{ Address: '', Canary: false, Health: 'critical', JobVersion: 0, Port: 0, Tags }],
+      Name,
+      Namespace,
+    })),
+  ];
   return {
-    Apps: claims
-      .filter(({ job, domains }) => domains.length > 0 || declaredTags(job) !== undefined)
-      .map(({ job, domains }) => ({
-        Domains: domains.filter((domain) => jobKey(owners.get(domain) ?? job) === jobKey(job)),
-        Instances: instancesOf(reader, job.namespace, job.id)
-          .filter(({ jobId }) => jobId === job.id)
-          .map((row) => encodeInstance(reader, row, job)),
-        Name: job.id,
-        Namespace: job.namespace,
-      })),
-    Grants: policy.grants
-      .filter(({ namespace }) => namespaces.has(namespace))
-      .map(({ domain, namespace }) => ({ Domain: domain, Namespace: namespace })),
-    Namespaces: Array.from(namespaces, (Name) => {
-      const { domains, orders, trust } = termsOf(policy.terms, Name);
-      return { Domains: domains, Name, Orders: orders, Trust: trust };
-    }),
-    NodeAddresses: [...new Set(addresses)],
-    Services: [...namespaces]
-      .flatMap((namespace) => [...reader.range(SERVICES, { prefix: `${namespace}/` })])
-      .map(({ namespace, serviceName }) => ({
-        Instances: instancesOf(reader, namespace, serviceName)
-          .filter(isTagged)
-          .map((row) => encodeInstance(reader, row)),
-        Name: serviceName,
-        Namespace: namespace,
-      }))
-      .filter(({ Instances }) => Instances.length > 0),
+    apps: apps.map((each) => new JsonSnapshot(each)),
+    services: services.map((each) => new JsonSnapshot(each)),
+    share: { LeftOut: encodeLeftOut(kept), Limit: encodeUse(limit), Namespace, Use: encodeUse(kept.use) },
+    rivals: owners.consulted,
+    nodeIds: new Set(jobs.flatMap(({ demand }) => demand.instances.map(({ row }) => row.nodeId))),
   };
 }
 
-const declaredTags = (app: Job): readonly string[] | undefined =>
-  app.taskGroups.flatMap(({ services }) => services).find(({ name }) => name === app.id)?.tags;
+function groupByService(
+  instances: readonly RoutedInstance[],
+): readonly (readonly [string, readonly RoutedInstance[]])[] {
+  const groups = new Map<string, RoutedInstance[]>();
+  for (const each of instances) {
+    const group = groups.get(each.row.serviceName);
+    if (group === undefined) groups.set(each.row.serviceName, [each]);
+    else group.push(each);
+  }
+  return [...groups].toSorted(([a], [b]) => compare(a, b));
+}
 
-function encodeInstance(reader: StateReader, row: StoredService, app?: Job): object {
+function encodeInstance(reader: StateReader, { row, tags }: RoutedInstance): object {
   const { jobVersion = 0, deploymentStatus } = reader.get(ALLOCATIONS, row.allocId) ?? {};
-  // The canary of an app has only this tag, also for a moment after its promotion.
-  const isHidden = app !== undefined && row.tags.join() === 'canary';
   return {
     Address: row.address,
     Canary: deploymentStatus?.canary === true,
     Health: healthOf(reader, row),
     JobVersion: jobVersion,
     Port: row.port,
-    Tags: isHidden ? (declaredTags(reader.get(JOB_VERSIONS, jobVersionKey(app, jobVersion)) ?? app) ?? []) : row.tags,
+    Tags: tags,
   };
+}
+
+const encodeUse = ({ bytes, domains, routes }: IngressUse): object => ({
+  Bytes: bytes,
+  Domains: domains,
+  Routes: routes,
+});
+
+function encodeLeftOut({ jobs }: KeptRoutes): readonly object[] {
+  const services = jobs.flatMap(({ demand: { id, claim, instances: all }, domains, instances }) => {
+    const counts = new Map(
+      groupByService(all.filter((each) => !instances.has(each))).map(([name, rows]) => [name, rows.length]),
+    );
+    const missing = (claim?.domains.size ?? 0) - (domains?.size ?? 0);
+    if (missing > 0 && !counts.has(id)) counts.set(id, 0);
+    return Array.from(counts, ([Name, Instances]) => ({
+      Domains: Name === id ? missing : 0,
+      Instances,
+      Job: id,
+      Name,
+    }));
+  });
+  return services.slice(0, MAX_LEFT_OUT);
 }

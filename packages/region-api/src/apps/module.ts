@@ -1,6 +1,6 @@
 import { TokenResolver } from '@steppe/acl/di';
 import { JobRegistry, StateReads } from '@steppe/region';
-import { AppKeeper, Apps, CronFollower, JobAdmissions } from '@steppe/region/internal';
+import { AppKeeper, Apps, CronFollower, JobAdmissions, OwnerKeeper } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -30,6 +30,11 @@ export const appsModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('nomad.apps'),
     },
     (deps) => new AppKeeper(deps),
+  );
+  provide(
+    bind(Startable),
+    { state: StateStore, leadership: Leadership, clock: Clock, logger: namedLogger('nomad.apps') },
+    (deps) => new OwnerKeeper(deps),
   );
   provide(bind(APPS_API.handlers), { apps: Apps, reads: StateReads, state: StateStore }, appHandlers);
 });

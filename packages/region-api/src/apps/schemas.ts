@@ -71,21 +71,39 @@ export const RELEASE_REQUEST = objectOf(
   { Author: TEXT, Commit: TEXT, RevertOf: INTEGER, Submission: orNull(accepted(JOB_SUBMISSION_WIRE)) },
 );
 
+const USE = objectOf({ Bytes: INTEGER, Domains: INTEGER, Routes: INTEGER });
+
+const SHARE = objectOf({
+  LeftOut: {
+    ...listOf(objectOf({ Domains: INTEGER, Instances: INTEGER, Job: TEXT, Name: TEXT })),
+    description: 'Up to 100 services, with how many of their domains and instances the ingress leaves out.',
+  },
+  Limit: USE,
+  Namespace: TEXT,
+  Use: { ...USE, description: 'Including what is left out, and instances that do not run yet.' },
+});
+
 export const INGRESS = named(
   'IngressStatus',
-  objectOf({
-    Address: { ...TEXT, description: 'That of its node; empty unless it is healthy and serves one of the namespaces.' },
-    Domains: listOf(
-      objectOf({
-        App: TEXT,
-        Name: TEXT,
-        Namespace: TEXT,
-        Taken: { ...FLAG, description: 'Whether another app owns it.' },
-      }),
-    ),
-    HasController: { ...FLAG, description: 'Without one, it routes by tags alone.' },
-    Namespaces: { ...listOf(TEXT), description: 'Those of the requested namespaces that it serves.' },
-  }),
+  objectOf(
+    {
+      Address: {
+        ...TEXT,
+        description: 'That of its node; empty unless it is healthy and serves one of the namespaces.',
+      },
+      Domains: listOf(
+        objectOf({
+          App: TEXT,
+          Name: TEXT,
+          Namespace: TEXT,
+          Taken: { ...FLAG, description: 'Whether another app owns it.' },
+        }),
+      ),
+      HasController: { ...FLAG, description: 'Without one, it routes by tags alone.' },
+      Namespaces: { ...listOf(TEXT), description: 'Those of the requested namespaces that it serves.' },
+    },
+    { Shares: { ...listOf(SHARE), description: 'One for each of those namespaces.' } },
+  ),
 );
 
 const ROUTED = {

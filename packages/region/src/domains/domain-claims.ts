@@ -1,17 +1,18 @@
 // What the submitter of a job learns about the domains of others. The ingress enforces the same for running jobs.
 import type { Job } from '@steppe/domain';
-import { hostsInTags } from '@steppe/domain/internal';
-import { SERVICE_INSTANCES, serviceKey, SERVICES, type StateReader } from '@steppe/state';
+import { hostsInTags, tagsOfJob } from '@steppe/domain/internal';
+import { SERVICE_INSTANCES, type StateReader } from '@steppe/state';
 import { isAppService } from '../apps/app-jobs.js';
 import { regionError } from '../errors.js';
-import { domainsOf, isGranted, readClaim, readClaims, readIngressPolicy, readOwners, tagsOf } from './domain-owners.js';
+import { DomainOwners, domainsOf, isGranted, readClaim } from './domain-owners.js';
+import { shareRefusal, shareWarnings } from './share-admission.js';
 
 const MAX_DOMAINS = 1_000;
 const MAX_WARNINGS = 10;
 
 /** @throws APP_CONFLICT */
 export function requireDomains(reader: StateReader, job: Job): void {
-  const refusal = domainRefusal(reader, job);
+  const refusal = domainRefusal(reader, job) ?? shareRefusal(reader, job);
   if (refusal !== undefined) throw regionError('APP_CONFLICT', refusal);
 }
 
@@ -19,40 +20,44 @@ export function requireDomains(reader: StateReader, job: Job): void {
 function domainRefusal(reader: StateReader, job: Job): string | undefined {
   const wanted = isAppService(job) ? domainsOf(job) : [];
   if (wanted.length === 0) return undefined;
-  const policy = readIngressPolicy(reader);
-  const held = new Set(readClaim(reader, job)?.domains);
-  const added = wanted.filter((domain) => !held.has(domain) && !isGranted(policy, domain, job));
+  const owners = new DomainOwners(reader);
+  const held = readClaim(reader, job)?.domains;
+  const added = wanted.filter((domain) => held?.has(domain) !== true && !isGranted(owners.policy, domain, job));
   if (added.length === 0) return undefined;
   if (wanted.length > MAX_DOMAINS) return `An app can have at most ${MAX_DOMAINS} domains.`;
-  const holders = new Map<string, string>();
-  for (const namespace of policy.namespaces.filter((each) => each !== job.namespace))
-    for (const host of readTaggedHosts(reader, namespace)) holders.set(host, 'a job of another namespace');
-  for (const other of readClaims(reader, (each) => each === job.namespace || policy.namespaces.includes(each))) {
-    const name = other.job.namespace === job.namespace ? `the app "${other.job.id}"` : 'an app of another namespace';
-    for (const domain of other.domains) holders.set(domain, name);
+  for (const domain of added) {
+    const holder = describeHolder(reader, owners, domain, job);
+    if (holder !== undefined)
+      return `The domain ${domain} belongs to ${holder}. Remove it there first, or have an operator run \`steppe ingress allow -namespace=${job.namespace} -app=${job.id} ${domain}\`.`;
   }
-  const taken = added.find((domain) => holders.has(domain));
-  return (
-    taken &&
-    `The domain ${taken} belongs to ${holders.get(taken)}. Remove it there first, or have an operator run \`steppe ingress allow -namespace=${job.namespace} -app=${job.id} ${taken}\`.`
-  );
+  return undefined;
 }
 
-const readTaggedHosts = (reader: StateReader, namespace: string): readonly string[] =>
-  [...reader.range(SERVICES, { prefix: `${namespace}/` })]
-    .flatMap((service) => [...reader.find(SERVICE_INSTANCES, 'service', serviceKey(service))])
-    .flatMap(({ tags }) => hostsInTags(tags));
+function describeHolder(reader: StateReader, owners: DomainOwners, domain: string, job: Job): string | undefined {
+  const { namespaces } = owners.policy;
+  const app = owners
+    .claimsOn(domain)
+    .map((claim) => claim.job)
+    .findLast(({ namespace }) => namespace === job.namespace || namespaces.includes(namespace));
+  if (app !== undefined) return app.namespace === job.namespace ? `the app "${app.id}"` : 'an app of another namespace';
+  for (const { namespace } of reader.find(SERVICE_INSTANCES, 'host', domain))
+    if (namespace !== job.namespace && namespaces.includes(namespace)) return 'a job of another namespace';
+  return undefined;
+}
 
-/** Names the rules in a job's tags that the ingress ignores. They are no error, because another proxy may read them. */
-export function domainWarnings(reader: StateReader, job: Job): readonly string[] {
+/** Names what the ingress leaves out of a job's tags. That is no error, because another proxy may read them. */
+export const domainWarnings = (reader: StateReader, job: Job): readonly string[] => [
+  ...ownerWarnings(reader, job),
+  ...shareWarnings(reader, job),
+];
+
+function ownerWarnings(reader: StateReader, job: Job): readonly string[] {
   const { namespace } = job;
-  const hosts = hostsInTags(tagsOf(job));
-  if (hosts.length === 0) return [];
-  const { namespaces, grants } = readIngressPolicy(reader);
+  const owners = new DomainOwners(reader);
+  const { namespaces, grants } = owners.policy;
   if (!namespaces.includes(namespace)) return [];
-  const owners = readOwners(reader);
-  return hosts
-    .filter((host) => (owners.get(host)?.namespace ?? namespace) !== namespace)
+  return hostsInTags(tagsOfJob(job))
+    .filter((host) => (owners.ownerOf(host)?.namespace ?? namespace) !== namespace)
     .filter((host) => !grants.some((grant) => grant.domain === host && grant.namespace === namespace))
     .slice(0, MAX_WARNINGS)
     .map(

@@ -5,7 +5,8 @@ import { NAMESPACES } from '@steppe/state';
 import { DOMAIN_OWNERS } from '@steppe/state/internal';
 import { putServices } from '../services/service-writes.js';
 import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
-import { readOwners } from './domain-owners.js';
+import { DomainOwners } from './domain-owners.js';
+import { OwnerKeeper } from './owner-keeper.js';
 
 const DOMAIN = 'shop.example.com';
 const tagOf = (domain: string) => `traefik.http.routers.steppe_x.rule=Host(\`${domain}\`)`;
@@ -39,7 +40,20 @@ const serve = (namespaces: string[], grants: object[] = []) =>
     },
     USER,
   );
-const owner = () => readOwners(region.state.snapshot()).get(DOMAIN)?.id;
+const owner = () => new DomainOwners(region.state.snapshot()).ownerOf(DOMAIN)?.id;
+const recorded = () =>
+  region.state
+    .snapshot()
+    .rows(DOMAIN_OWNERS)
+    .map(({ domain }) => domain);
+
+async function keepOwners(meanwhile?: () => Promise<void>): Promise<void> {
+  const keeper = new OwnerKeeper(region);
+  await keeper.start();
+  await meanwhile?.();
+  await region.settle();
+  await keeper.stop();
+}
 
 test('an older app does not take a domain when its namespace is enabled, but when the owner is gone', async () => {
   await serve(['default']);
@@ -84,9 +98,6 @@ test('a domain changes hands only once a rollout has succeeded, and stays withou
   expect(owner()).toBe('shop');
   await region.finish();
   expect(owner()).toBe('old');
-  await serve([]);
-  await serve([]);
-  expect(region.state.snapshot().count(DOMAIN_OWNERS)).toBe(0);
 });
 
 test('no other spelling of a domain gets an owner of its own', async () => {
@@ -95,5 +106,42 @@ test('no other spelling of a domain gets an owner of its own', async () => {
   await expect(deploy('b/blog', 'SHOP.example.com.')).rejects.toThrow('belongs to');
   await deploy('b/dots', `${DOMAIN}..`);
   await deploy('b/empty', '.');
-  expect([...readOwners(region.state.snapshot()).keys()]).toEqual([DOMAIN]);
+  await keepOwners();
+  expect(recorded()).toEqual([DOMAIN]);
+});
+
+test('stale owners cost a writer nothing, and the leader deletes them in batches', async () => {
+  await serve(['default', 'b']);
+  await region.state.transact((tx) => {
+    for (let at = 0; at < 1_200; at += 1) tx.put(DOMAIN_OWNERS, { domain: `d${at}.test`, namespace: 'b', id: 'gone' });
+  });
+  const sizes: number[] = [];
+  region.state.onDidCommit((commit) => sizes.push(commit?.mutations.length ?? 0));
+  await deploy('default/shop');
+  await serve(['default']);
+  expect(Math.max(...sizes)).toBeLessThan(20);
+  await keepOwners();
+  expect(recorded()).toEqual([DOMAIN]);
+  expect(Math.max(...sizes)).toBeLessThan(520);
+});
+
+test('the leader follows apps and the ingress', async () => {
+  await serve(['default']);
+  await keepOwners(async () => {
+    await deploy('default/shop');
+    await deploy('default/blog', 'blog.test');
+    await region.stopJob('blog', true);
+    expect(recorded()).toEqual([DOMAIN]);
+    await serve([]);
+  });
+  expect(recorded()).toEqual([]);
+});
+
+test('enabling a namespace takes no domain from one that was enabled earlier', async () => {
+  await serve([]);
+  await deploy('b/early');
+  await deploy('default/shop');
+  await serve(['default']);
+  await serve(['default', 'b']);
+  expect(owner()).toBe('shop');
 });

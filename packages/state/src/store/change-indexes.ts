@@ -113,11 +113,17 @@ export class ChangeIndexes {
       if (after === undefined) history.deleted.set(key, index);
       for (const [name, definition] of Object.entries(now.table.indexes)) {
         const [from, to] = [valuesOf(definition, before), valuesOf(definition, after)];
-        for (const value of from) if (!to.includes(value)) history.moved(name).set(value, index);
-        for (const value of to) if (!from.includes(value)) history.moved(name).set(value, index);
+        for (const value of without(from, to)) history.moved(name).set(value, index);
+        for (const value of without(to, from)) history.moved(name).set(value, index);
       }
     }
   }
+}
+
+/** A row can have a thousand values in an index, but most have one, for which a set would be slower. */
+function without(values: readonly string[], others: readonly string[]): readonly string[] {
+  const set = others.length > 8 ? new Set(others) : undefined;
+  return values.filter((value) => !(set?.has(value) ?? others.includes(value)));
 }
 
 const modifyIndexOf = ({ modifyIndex }: RowIndexes): number => modifyIndex;

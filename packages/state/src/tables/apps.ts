@@ -74,6 +74,7 @@ export const DOMAIN_OWNERS = defineTable<Infer<typeof DOMAIN_OWNER> & RowIndexes
   isBuiltIn: true,
   key: ({ domain }) => domain,
   codec: checkedJsonCodec(DOMAIN_OWNER, ['domain', 'namespace', 'id']),
+  indexes: { job: { values: jobKey } },
 });
 
 const CONTENT_WIRE = wireSchema({

@@ -1,5 +1,5 @@
 import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, type Job, type JobKey } from '@steppe/domain';
-import { uploadDigestsOf, VERSION_TAG_WIRE } from '@steppe/domain/internal';
+import { domainsOfJob, isRoutedJob, uploadDigestsOf, VERSION_TAG_WIRE } from '@steppe/domain/internal';
 import { fields, list, plainSchema, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
@@ -98,6 +98,8 @@ export const JOB_VERSIONS = defineTable<Job>({
       values: ({ namespace, taskGroups }) =>
         uploadDigestsOf(taskGroups).map((digest) => uploadKey({ namespace, digest })),
     },
+    routed: { values: (job) => (isRoutedJob(job) ? job.namespace : undefined) },
+    domain: { values: (job) => (job.meta['steppe_deploy'] === 'true' ? domainsOfJob(job) : undefined) },
     csiPlugin: { values: csiPluginIdsOf },
     system: { values: ({ type, stop }) => (type === 'system' && !stop ? 'true' : undefined) },
   },

@@ -1,4 +1,5 @@
 import type { StoredService } from '@steppe/domain';
+import { hostsInTags, isRouteTag, isTraefikTag } from '@steppe/domain/internal';
 import { fields, STORED_SERVICE, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
@@ -18,8 +19,24 @@ export const SERVICE_INSTANCES = defineTable<StoredService>({
     allocation: { values: ({ allocId }) => allocId },
     job: { values: ({ namespace, jobId }) => `${namespace}/${jobId}` },
     service: { values: serviceKey },
+    routed: { values: ({ namespace, tags }) => (tags.some(isTraefikTag) ? namespace : undefined) },
+    host: { values: taggedHosts },
   },
 });
+
+const MAX_INDEXED_HOSTS = 1_000;
+const knownHosts = new WeakMap<StoredService, readonly string[]>();
+
+/** The domains of an app are found by its job. */
+function taggedHosts(row: StoredService): readonly string[] | undefined {
+  const { serviceName, jobId, tags } = row;
+  if (!tags.some(isTraefikTag)) return undefined;
+  const hosts =
+    knownHosts.get(row) ??
+    hostsInTags(serviceName === jobId ? tags.filter((tag) => !isRouteTag(tag)) : tags).slice(0, MAX_INDEXED_HOSTS);
+  knownHosts.set(row, hosts);
+  return hosts;
+}
 
 const SERVICE_ROW = fields({
   namespace: v.string(),

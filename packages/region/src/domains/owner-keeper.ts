@@ -1,0 +1,104 @@
+import { INGRESS_JOB } from '@steppe/domain/internal';
+import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
+import { JOB_VERSIONS, jobKey, type Leadership, type StateStore } from '@steppe/state';
+import { APPS, DOMAIN_OWNERS } from '@steppe/state/internal';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
+import { DomainOwners, readClaim, recordOwners } from './domain-owners.js';
+
+interface OwnerKeeperDeps {
+  readonly state: StateStore;
+  readonly leadership: Leadership;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const INGRESS_VERSIONS = `${jobKey(INGRESS_JOB)} `;
+
+/**
+ * On the leader, records the owners of domains and deletes the rows that no longer count, in transactions of its own. A server of
+ * 0.5.0 would do all of that in the next write of any app.
+ */
+export class OwnerKeeper implements Startable {
+  readonly name = 'steppe.owner-keeper';
+  readonly phase: Phase = 'work';
+  readonly #deps: OwnerKeeperDeps;
+  readonly #duty: Duty;
+  /** The keys of apps. */
+  readonly #waiting = new Set<string>();
+  #hasScanned = false;
+  #unlisten: (() => void) | undefined;
+
+  constructor(deps: OwnerKeeperDeps) {
+    this.#deps = deps;
+    this.#duty = new Duty(
+      {
+        task: 'record the owners of domains',
+        whileLeading: deps.leadership,
+        onEnd: () => {
+          this.#hasScanned = false;
+          this.#waiting.clear();
+        },
+        round: (signal) => this.#round(signal),
+      },
+      deps,
+    );
+  }
+
+  async start(): Promise<void> {
+    const { state, leadership } = this.#deps;
+    this.#unlisten = state.onDidCommit((commit) => {
+      if (!leadership.isLeader) return;
+      if (commit === undefined) return this.#duty.restart();
+      for (const { table, key } of commit.mutations) {
+        if (table === APPS.name) this.#waiting.add(key);
+        else if (table === JOB_VERSIONS.name && key.startsWith(INGRESS_VERSIONS)) this.#hasScanned = false;
+        else continue;
+        this.#duty.wake();
+      }
+    });
+    this.#duty.start();
+  }
+
+  stop(): Promise<void> {
+    this.#unlisten?.();
+    return this.#duty.stop();
+  }
+
+  async #round(signal: AbortSignal): Promise<number> {
+    const { state, clock } = this.#deps;
+    if (!this.#hasScanned) {
+      this.#hasScanned = true;
+      const snapshot = state.snapshot();
+      for (const row of [...snapshot.range(APPS), ...snapshot.range(DOMAIN_OWNERS)]) this.#waiting.add(jobKey(row));
+    }
+    const turns = new TimeSlicer(clock);
+    for (const key of this.#waiting) {
+      if (turns.isOver) await turns.next();
+      if (signal.aborted) break;
+      this.#waiting.delete(key);
+      try {
+        await this.#record(key);
+      } catch (error) {
+        this.#waiting.add(key);
+        throw error;
+      }
+    }
+    return Number.POSITIVE_INFINITY;
+  }
+
+  async #record(key: string): Promise<void> {
+    const { state } = this.#deps;
+    const snapshot = state.snapshot();
+    const owners = new DomainOwners(snapshot);
+    const app = snapshot.get(APPS, key);
+    const isServed = app !== undefined && owners.policy.namespaces.includes(app.namespace);
+    const domains = new Set(isServed ? readClaim(snapshot, app)?.domains : []);
+    for (const { domain } of snapshot.find(DOMAIN_OWNERS, 'job', key)) domains.add(domain);
+    await writeInBatches(
+      [...domains].filter((domain) => !owners.isRecorded(domain)),
+      async (batch, options) => (await state.transact((tx) => recordOwners(tx, batch), options)).index,
+      batchSizeOf(state),
+    );
+  }
+}
