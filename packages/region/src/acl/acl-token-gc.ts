@@ -84,7 +84,8 @@ export class AclTokenGc implements Startable {
     const { value } = await state.transact((tx) => {
       const expired = tx
         .rows(ONE_TIME_TOKENS)
-        .filter((row) => this.#watch.ageMs(row, row.expiresAtMs - ONE_TIME_LIFETIME_MS) > ONE_TIME_LIFETIME_MS);
+        .filter((row) => this.#watch.ageMs(row, row.expiresAtMs - ONE_TIME_LIFETIME_MS) > ONE_TIME_LIFETIME_MS)
+        .slice(0, MAX_PER_PASS);
       for (const { accessorId } of expired) tx.delete(ONE_TIME_TOKENS, accessorId);
       return expired.length;
     });

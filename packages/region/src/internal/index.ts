@@ -81,6 +81,7 @@ export type { UploadPeer, UploadPeers } from '../uploads/upload-peers.js';
 export { UploadRegistry } from '../uploads/upload-registry.js';
 export { UploadReplica } from '../uploads/upload-replica.js';
 export { versionsWith, type Upload } from '../uploads/upload-rows.js';
+export { deleteManyUploads } from '../jobs/namespaces.js';
 export { deleteUploadsOf } from '../uploads/upload-rows.js';
 export { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';
 export { WaitRepair } from '../time/wait-repair.js';

@@ -1,10 +1,20 @@
 import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
 import { limitsProblem } from '@steppe/domain/internal';
-import { JOBS, NAMESPACES, VARIABLES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import {
+  JOBS,
+  NAMESPACES,
+  VARIABLES,
+  type Indexed,
+  type StateReader,
+  type StateStore,
+  type StateTransaction,
+} from '@steppe/state';
+import { uploadKey, UPLOADS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { hasCsiVolumes } from '../csi/volume-status.js';
 import { regionError } from '../errors.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
+import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { deleteUploadsOf } from '../uploads/upload-rows.js';
 import { MAX_DESCRIPTION, withBuiltIn } from './named-rows.js';
 
@@ -62,21 +72,48 @@ export class Namespaces {
   delete(name: string): Promise<Indexed<void>> {
     if (name === DEFAULT_NAMESPACE) throw refused('can not delete default namespace');
     const { region } = this.#options;
-    return this.#state.transact((tx) => {
-      if (!tx.delete(NAMESPACES, name)) throw regionError('NAMESPACE_NOT_FOUND');
-      if (jobThatUses(tx, name) !== undefined) {
+    const requireUnused = (reader: StateReader): true => {
+      if (jobThatUses(reader, name) !== undefined) {
         // Terraform's provider retries if the message contains `has non-terminal jobs`.
         throw refused(`namespace ${goQuote(name)} has non-terminal jobs in regions: [${region}]`);
       }
-      if (hasCsiVolumes(tx, name)) {
+      if (hasCsiVolumes(reader, name)) {
         throw refused(`namespace ${goQuote(name)} has volumes associated with it in regions: [${region}]`);
       }
-      for (const _ of tx.range(VARIABLES, { prefix: `${name}/` })) {
+      for (const _ of reader.range(VARIABLES, { prefix: `${name}/` })) {
         throw refused(`namespace ${goQuote(name)} has variables associated with it in regions: [${region}]`);
       }
-      deleteUploadsOf(tx, name);
-    });
+      return true;
+    };
+    return deleteManyUploads(this.#state, name, requireUnused).then(() =>
+      this.#state.transact((tx) => {
+        if (!tx.delete(NAMESPACES, name)) throw regionError('NAMESPACE_NOT_FOUND');
+        requireUnused(tx);
+        deleteUploadsOf(tx, name);
+      }),
+    );
   }
+}
+
+/**
+ * Before a namespace is deleted, deletes its uploads if they are too many to go with it.
+ * @param isUnused - runs in each transaction
+ */
+export async function deleteManyUploads(
+  state: StateStore,
+  namespace: string,
+  isUnused: (reader: StateReader) => boolean,
+): Promise<void> {
+  const keys = Array.from(state.snapshot().range(UPLOADS, { prefix: `${namespace}/` }), uploadKey);
+  if (keys.length < batchSizeOf(state)) return;
+  const write = (tx: StateTransaction, batch: readonly string[]): void => {
+    if (isUnused(tx)) for (const key of batch) tx.delete(UPLOADS, key);
+  };
+  await writeInBatches(
+    keys,
+    async (batch) => (await state.transact((tx) => write(tx, batch))).index,
+    batchSizeOf(state),
+  );
 }
 
 const refused = (reason: string) => regionError('NAMESPACE_REFUSED', reason);

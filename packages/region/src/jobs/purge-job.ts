@@ -2,6 +2,11 @@ import type { Evaluation, JobKey } from '@steppe/domain';
 import {
   DEPLOYMENTS,
   EVALUATIONS,
+  JOB_SUBMISSIONS,
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
   SCALING_EVENTS,
   type StateReader,
   type StateStore,
@@ -10,7 +15,13 @@ import {
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
-import { allocationsOfJob, deleteJob, deploymentsOfJob, readJob } from '../scheduling/job-rows.js';
+import {
+  allocationsOfJob,
+  deleteJob,
+  deploymentsOfJob,
+  MAX_VERSIONS_AT_ONCE,
+  readJob,
+} from '../scheduling/job-rows.js';
 import { scalingEventKeys } from '../scheduling/scaling-events.js';
 import { claimsOfJob, purgeClaim } from '../volumes/volume-claims.js';
 
@@ -29,6 +40,7 @@ const PARTS: readonly JobPart[] = [
   { rows: deploymentsOfJob, remove: (tx, id) => tx.delete(DEPLOYMENTS, id) },
   { rows: allocationsOfJob, remove: (tx, id) => deleteAllocations(tx, [{ id }]) },
   { rows: claimsOfJob, remove: purgeClaim },
+  { rows: earlierVersions, remove: deleteEarlierVersion },
   {
     rows: (reader, key) => scalingEventKeys(reader, key).map((id) => ({ id })),
     remove: (tx, id) => tx.delete(SCALING_EVENTS, id),
@@ -38,6 +50,20 @@ const PARTS: readonly JobPart[] = [
     remove: (tx, id, nowMs) => complete(tx, tx.get(EVALUATIONS, id), nowMs),
   },
 ];
+
+/** With tags, a job keeps any number of versions. The newest ones go with the job. */
+function earlierVersions(reader: StateReader, key: JobKey): readonly Identified[] {
+  const versions = [...reader.find(JOB_VERSIONS, 'job', jobKey(key))].slice(0, -MAX_VERSIONS_AT_ONCE);
+  return versions.map(({ version }) => ({ id: jobVersionKey(key, version) }));
+}
+
+function deleteEarlierVersion(tx: StateTransaction, id: string): void {
+  const job = tx.get(JOB_VERSIONS, id);
+  // The job may have been purged and registered again.
+  if (job === undefined || tx.get(JOBS, jobKey(job))?.version === job.version) return;
+  tx.delete(JOB_SUBMISSIONS, id);
+  tx.delete(JOB_VERSIONS, id);
+}
 
 /** Deletes a job, and completes its pending evaluations. */
 export function purgeJob(tx: StateTransaction, key: JobKey, nowMs: number): void {
@@ -58,14 +84,22 @@ export function isLargeJob(reader: StateReader, key: JobKey): boolean {
   return false;
 }
 
-/** Does most of the work of {@link purgeJob} in batches. The job must be stopped, or its allocations are replaced. */
-export async function purgeJobParts(state: StateStore, key: JobKey, nowMs: number): Promise<void> {
+/**
+ * Does most of the work of {@link purgeJob} in batches. The job must be stopped, or its allocations are replaced.
+ * @param isDoomed - runs in each transaction; default: true
+ */
+export async function purgeJobParts(
+  state: StateStore,
+  key: JobKey,
+  nowMs: number,
+  isDoomed?: (reader: StateReader) => boolean,
+): Promise<void> {
   for (const part of PARTS) {
     await writeInBatches(
       [...part.rows(state.snapshot(), key)],
       async (batch, options) => {
         const { index } = await state.transact((tx) => {
-          for (const { id } of batch) part.remove(tx, id, nowMs);
+          if (isDoomed?.(tx) !== false) for (const { id } of batch) part.remove(tx, id, nowMs);
         }, options);
         return index;
       },

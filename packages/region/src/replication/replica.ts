@@ -31,6 +31,8 @@ export interface SharedRows<Row extends RowIndexes> {
   readonly isShared: (row: Row) => boolean;
   /** Whether this region still uses the row with this key, so that it must not be deleted. */
   readonly isUsed: (reader: StateReader, key: string) => boolean;
+  /** Deletes what is too much for `onDelete`, in transactions that each check `isUnused`. */
+  readonly beforeDelete?: (state: StateStore, key: string, isUnused: (reader: StateReader) => boolean) => Promise<void>;
   /** Deletes what belongs to a row, in the same transaction. */
   readonly onDelete?: (tx: StateTransaction, key: string) => void;
 }
@@ -103,19 +105,25 @@ export class TableReplica<Row extends RowIndexes> implements Replica {
 
   /** @returns the number of deleted rows */
   async #delete(keys: readonly string[], { state, logger }: ReplicaDeps): Promise<number> {
-    const { table, isUsed, onDelete } = this.#shared;
+    const { table, isUsed, beforeDelete, onDelete } = this.#shared;
     const kept: string[] = [];
-    for (const batch of batches(keys)) {
-      const { value: used } = await state.transact((tx) => {
-        const needed = new Set(batch.filter((key) => isUsed(tx, key)));
-        for (const key of batch.filter((each) => !needed.has(each))) {
-          tx.delete(table, key);
-          onDelete?.(tx, key);
-        }
-        return needed;
-      });
-      kept.push(...used);
-    }
+    for (const key of keys) await beforeDelete?.(state, key, (reader) => !isUsed(reader, key));
+    await writeInBatches(
+      keys,
+      async (batch, options) => {
+        const { index, value: used } = await state.transact((tx) => {
+          const needed = new Set(batch.filter((key) => isUsed(tx, key)));
+          for (const key of batch.filter((each) => !needed.has(each))) {
+            tx.delete(table, key);
+            onDelete?.(tx, key);
+          }
+          return needed;
+        }, options);
+        kept.push(...used);
+        return index;
+      },
+      BATCH,
+    );
     // Rows that were kept are checked again when the list changes or the blocking query times out.
     if (kept.length > 0) logger.warn('kept rows still used in this region', { what: this.what, names: kept });
     return keys.length - kept.length;

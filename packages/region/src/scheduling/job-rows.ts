@@ -180,7 +180,10 @@ export function deletePurgedVersions(tx: StateTransaction, key: JobKey): void {
   deleteUnused(tx, key, [...tx.find(JOB_VERSIONS, 'job', jobKey(key))]);
 }
 
-/** Drops excess versions. @returns those that allocations still use, which are deleted later */
+/** The keys of this many versions and their sources fit into a commit, whatever their length. */
+export const MAX_VERSIONS_AT_ONCE = 64;
+
+/** Drops excess versions. @returns those that are deleted later, because allocations use them or they are too many */
 function dropVersions(
   tx: StateTransaction,
   key: JobKey,
@@ -196,21 +199,32 @@ function dropVersions(
     tx,
     key,
     stored.filter(({ version }) => gone.has(version)),
+    MAX_VERSIONS_AT_ONCE,
   );
 }
 
-/** Deletes the sources of versions, and those versions that no allocation uses. @returns the versions in use */
-function deleteUnused(tx: StateTransaction, key: JobKey, versions: readonly Job[]): readonly number[] {
+/** Deletes the sources of versions, and those versions that no allocation uses. @returns the versions that remain */
+function deleteUnused(
+  tx: StateTransaction,
+  key: JobKey,
+  versions: readonly Job[],
+  limit = Infinity,
+): readonly number[] {
   if (versions.length === 0) return [];
   const inUse = new Set<number>();
   for (const allocation of allocationsOfJob(tx, key)) {
     if (!isClientTerminal(allocation) || passesOnVersion(allocation)) inUse.add(allocation.jobModifyIndex);
   }
+  const remaining: number[] = [];
+  let count = 0;
   for (const { version, modifyIndex } of versions) {
-    tx.delete(JOB_SUBMISSIONS, jobVersionKey(key, version));
-    if (!inUse.has(modifyIndex)) tx.delete(JOB_VERSIONS, jobVersionKey(key, version));
+    const hasRoom = count < limit;
+    const hadSource = hasRoom && tx.delete(JOB_SUBMISSIONS, jobVersionKey(key, version));
+    const isDeleted = hasRoom && !inUse.has(modifyIndex) && tx.delete(JOB_VERSIONS, jobVersionKey(key, version));
+    if (!isDeleted) remaining.push(version);
+    if (hadSource || isDeleted) count += 1;
   }
-  return versions.flatMap(({ version, modifyIndex }) => (inUse.has(modifyIndex) ? [version] : []));
+  return remaining;
 }
 
 /** While a deployment is held, the replacement of a failed or lost allocation gets its version. */

@@ -11,6 +11,7 @@ import {
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 import { recordStep } from '../apps/app-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
@@ -81,13 +82,19 @@ export async function transactWithEvaluations(
   state: StateStore,
   change: (tx: StateTransaction) => readonly Evaluation[],
 ): Promise<Indexed<readonly Evaluation[]>> {
-  const { index, value: evaluations } = await state.transact((tx) => {
-    const created = change(tx);
-    putEvaluations(tx, created.slice(0, MAX_INLINE_EVALUATIONS));
-    return created;
+  const write = (inline: number) =>
+    state.transact((tx) => {
+      const created = change(tx);
+      putEvaluations(tx, created.slice(0, inline));
+      return { created, rest: created.slice(inline) };
+    });
+  // An evaluation can rewrite the row of its job, whose size the job's owner decides.
+  const { index, value } = await write(MAX_INLINE_EVALUATIONS).catch((error: unknown) => {
+    if (!isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
+    return write(0);
   });
-  await writeEvaluations(state, evaluations.slice(MAX_INLINE_EVALUATIONS));
-  return { index, value: evaluations };
+  await writeEvaluations(state, value.rest);
+  return { index, value: value.created };
 }
 
 /** Writes evaluations, in one transaction if the engine can. */

@@ -34,12 +34,13 @@ import {
   type StateReader,
   type StateStore,
 } from '@steppe/state';
+import { isSteppeError } from '@steppe/values';
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
-import { claimVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims.js';
+import { claimVolumes, deleteClaimsOfVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims.js';
 import { collectJobs } from './collect-jobs.js';
-import { batchSizeOf, writeInBatches } from './write-in-batches.js';
+import { batchSizeOf, writeEach, writeInBatches } from './write-in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
 import { deletePurgedVersions, jobOfAllocation, readJob } from './job-rows.js';
 import { deleteAllocations } from './allocation-deletes.js';
@@ -119,34 +120,58 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evictions = Object.values(result.nodePreemptions ?? {}).flat();
     const evaluationIds = new Map(evictions.map(({ allocationId }) => [allocationId, this.#random.uuid()]));
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
+    const commit = async (
+      steps: readonly PlanStep[],
+      options: { readonly canSplit: boolean },
+      onlyEvicting?: Pick<PlanResult, 'nodePreemptions'>,
+    ): Promise<number> => {
+      const { index, value: isWritten } = await this.#state.transact((tx) => {
+        requireReadableInputs(tx, plan);
+        const view = new SchedulingStateView(tx);
+        const part = resultOf(steps);
+        // The state may have changed since the plan was checked, by a write in this commit or between two batches.
+        const batch = { ...plan, ...part };
+        const isOutdated =
+          [volumeConflicts, latePlacements].some((find) => find(view, batch).size > 0) ||
+          steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step)) ||
+          (isSmallPlan(plan) &&
+            Object.keys(part.nodeAllocation).some((id) => nodeProblem(view, batch, id) !== undefined));
+        if (isOutdated) return false;
+        const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
+        if (onlyEvicting !== undefined) {
+          const early = preemptionWrites(view, onlyEvicting, { written: writes, nowMs, evaluationId });
+          putDesiredAllocations(tx, early.evicted);
+          putEvaluations(tx, early.evaluations);
+          return true;
+        }
+        claimVolumes(tx, writes, view);
+        const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
+        const { evicted, evaluations } = preemptionWrites(view, part, { written: writes, nowMs, evaluationId });
+        putDesiredAllocations(tx, [...writes, ...evicted], prepared);
+        putEvaluations(tx, evaluations);
+        putDeployments(tx, deployments);
+        const evaluation = tx.get(EVALUATIONS, plan.evalId);
+        if (evaluation !== undefined) tx.put(EVALUATIONS, evaluation);
+        return true;
+      }, options);
+      if (!isWritten) throw planOutdated();
+      return index;
+    };
     return writeInBatches(
       stepsOf(result),
       async (steps, options) => {
-        const { index, value: isWritten } = await this.#state.transact((tx) => {
-          requireReadableInputs(tx, plan);
-          const view = new SchedulingStateView(tx);
-          const part = resultOf(steps);
-          // The state may have changed since the plan was checked, by a write in this commit or between two batches.
-          const batch = { ...plan, ...part };
-          const isOutdated =
-            [volumeConflicts, latePlacements].some((find) => find(view, batch).size > 0) ||
-            steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step)) ||
-            (isSmallPlan(plan) &&
-              Object.keys(part.nodeAllocation).some((id) => nodeProblem(view, batch, id) !== undefined));
-          if (isOutdated) return false;
-          const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
-          claimVolumes(tx, writes, view);
-          const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
-          const { evicted, evaluations } = preemptionWrites(view, part, { written: writes, nowMs, evaluationId });
-          putDesiredAllocations(tx, [...writes, ...evicted], prepared);
-          putEvaluations(tx, evaluations);
-          putDeployments(tx, deployments);
-          const evaluation = tx.get(EVALUATIONS, plan.evalId);
-          if (evaluation !== undefined) tx.put(EVALUATIONS, evaluation);
-          return true;
-        }, options);
-        if (!isWritten) throw planOutdated();
-        return index;
+        try {
+          return await commit(steps, options);
+        } catch (error) {
+          const [step, ...others] = steps;
+          const isAlone = step !== undefined && 'placed' in step && others.length === 0;
+          if (!isAlone || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
+          // Other jobs decide how many allocations make room for this one, so those must not keep it off the node.
+          await writeInBatches(step.evictions, (stops, each) =>
+            commit(steps, each, { nodePreemptions: { [step.nodeId]: stops } }),
+          );
+          return commit(steps, options);
+        }
       },
       plan.allAtOnce ? Number.POSITIVE_INFINITY : batchSizeOf(this.#state),
     );
@@ -207,10 +232,23 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   deleteJobs(jobs: readonly JobKey[]): Promise<void> {
-    return collectJobs(this.#state, jobs);
+    return collectJobs(this.#state, jobs, this.#clock.now());
   }
 
   async deleteNodes(ids: readonly string[]): Promise<void> {
+    const losesVolumes = (reader: StateReader, id: string): boolean => {
+      const node = reader.get(NODES, id);
+      return node?.status === 'down' && node.gcVolumesOnNodeGc === true;
+    };
+    // The users of a node decide how many volumes and claims it has.
+    const snapshot = this.#state.snapshot();
+    const doomed = ids.flatMap((id) =>
+      losesVolumes(snapshot, id) ? [...snapshot.find(HOST_VOLUMES, 'node', id)] : [],
+    );
+    await deleteClaimsOfVolumes(this.#state, doomed, (reader, { nodeId }) => losesVolumes(reader, nodeId));
+    await writeEach(this.#state, doomed, (tx, { id, nodeId }) => {
+      if (losesVolumes(tx, nodeId)) deleteVolume(tx, id);
+    });
     await writeInBatches(
       ids,
       async (part) => {
@@ -218,7 +256,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           for (const id of part) {
             const node = tx.get(NODES, id);
             if (node?.status !== 'down') continue;
-            const volumes = node.gcVolumesOnNodeGc === true ? [...tx.find(HOST_VOLUMES, 'node', id)] : [];
+            const volumes = losesVolumes(tx, id) ? [...tx.find(HOST_VOLUMES, 'node', id)] : [];
             for (const volume of volumes) deleteVolume(tx, volume.id);
             removeNode(tx, node, { isPurge: false, nowMs: this.#clock.now() });
           }

@@ -1,4 +1,4 @@
-import type { StateStore } from '@steppe/state';
+import type { StateStore, StateTransaction } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';
 
 /** A transaction blocks the event loop. */
@@ -41,4 +41,18 @@ export async function writeInBatches<T>(
 function fittingShare(detail: object): number {
   const { size, limit } = detail as { readonly size?: number; readonly limit?: number };
   return size !== undefined && limit !== undefined && limit < size ? limit / size : 0.5;
+}
+
+/** Runs `write` for each item, in as many transactions as that takes. */
+export function writeEach<T>(
+  state: StateStore,
+  items: readonly T[],
+  write: (tx: StateTransaction, item: T) => void,
+): Promise<number> {
+  const writeAll = (tx: StateTransaction, batch: readonly T[]): void => batch.forEach((item) => write(tx, item));
+  return writeInBatches(
+    items,
+    async (batch, options) => (await state.transact((tx) => writeAll(tx, batch), options)).index,
+    batchSizeOf(state),
+  );
 }

@@ -1,8 +1,15 @@
-import type { NodeCredentials, NodeVolumes as NodeVolumesAnswer, VolumeReport, VolumesQuery } from '@steppe/domain';
+import type {
+  NodeCredentials,
+  NodeVolumes as NodeVolumesAnswer,
+  StoredVolume,
+  VolumeReport,
+  VolumesQuery,
+} from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { HOST_VOLUMES, type StateStore } from '@steppe/state';
+import { HOST_VOLUMES, type StateReader, type StateStore } from '@steppe/state';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
-import { deleteVolume } from './volume-claims.js';
+import { writeEach } from '../scheduling/write-in-batches.js';
+import { deleteClaimsOfVolumes, deleteVolume } from './volume-claims.js';
 import { withinLimits } from './volume-limits.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
@@ -32,15 +39,20 @@ export class NodeVolumes {
   /** @throws NODE_SECRET_MISMATCH, and what a transaction throws */
   async report(node: NodeCredentials, reports: readonly VolumeReport[]): Promise<void> {
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
-    await this.#state.transact((tx) => {
-      for (const { id, step, problem, hostPath, capacityBytes } of reports) {
-        const volume = tx.get(HOST_VOLUMES, id);
-        // The caller may have given up in the meantime.
-        if (volume?.nodeId !== node.id || volume.step !== step) continue;
-        if (problem !== '') tx.put(HOST_VOLUMES, { ...volume, problem });
-        else if (step === 'delete') deleteVolume(tx, id);
-        else tx.put(HOST_VOLUMES, { ...volume, step: 'keep', hostPath, capacityBytes });
-      }
+    // The caller may have given up in the meantime.
+    const findAwaited = (reader: StateReader, { id, step }: VolumeReport): StoredVolume | undefined => {
+      const volume = reader.get(HOST_VOLUMES, id);
+      return volume?.nodeId === node.id && volume.step === step ? volume : undefined;
+    };
+    const deleted = reports.filter(({ step, problem }) => step === 'delete' && problem === '');
+    await deleteClaimsOfVolumes(this.#state, deleted, (reader, report) => findAwaited(reader, report) !== undefined);
+    await writeEach(this.#state, reports, (tx, report) => {
+      const { id, step, problem, hostPath, capacityBytes } = report;
+      const volume = findAwaited(tx, report);
+      if (volume === undefined) return;
+      if (problem !== '') tx.put(HOST_VOLUMES, { ...volume, problem });
+      else if (step === 'delete') deleteVolume(tx, id);
+      else tx.put(HOST_VOLUMES, { ...volume, step: 'keep', hostPath, capacityBytes });
     });
   }
 

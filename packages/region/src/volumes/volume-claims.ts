@@ -6,10 +6,12 @@ import {
   jobKey,
   VOLUME_CLAIMS,
   type StateReader,
+  type StateStore,
   type StateTransaction,
 } from '@steppe/state';
 import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
+import { writeEach } from '../scheduling/write-in-batches.js';
 
 /** Claims the sticky volumes of new allocations for their groups. Existing claims are kept. */
 export function claimVolumes(tx: StateTransaction, allocations: readonly Allocation[], state: SchedulingState): void {
@@ -69,4 +71,19 @@ export function purgeClaim(tx: StateTransaction, id: string): void {
 export function deleteVolume(tx: StateTransaction, volumeId: string): void {
   tx.delete(HOST_VOLUMES, volumeId);
   for (const { id } of tx.find(VOLUME_CLAIMS, 'volume', volumeId)) tx.delete(VOLUME_CLAIMS, id);
+}
+
+/** Does in batches what can be too much for {@link deleteVolume}. @param isDoomed - runs in each transaction */
+export async function deleteClaimsOfVolumes<Volume extends { readonly id: string }>(
+  state: StateStore,
+  volumes: readonly Volume[],
+  isDoomed: (reader: StateReader, volume: Volume) => boolean,
+): Promise<void> {
+  const snapshot = state.snapshot();
+  const claims = volumes.flatMap((volume) =>
+    Array.from(snapshot.find(VOLUME_CLAIMS, 'volume', volume.id), ({ id }) => ({ id, volume })),
+  );
+  await writeEach(state, claims, (tx, { id, volume }) => {
+    if (isDoomed(tx, volume)) tx.delete(VOLUME_CLAIMS, id);
+  });
 }

@@ -1,5 +1,5 @@
 import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
-import { deleteUploadsOf, hasCsiVolumes } from '@steppe/region/internal';
+import { deleteManyUploads, deleteUploadsOf, hasCsiVolumes } from '@steppe/region/internal';
 import { NAMESPACES, NODE_POOLS } from '@steppe/state';
 import { jobThatUses, TableReplica, usersOfPool, type Replica } from '@steppe/region';
 import { encodeJson } from '@steppe/values';
@@ -21,6 +21,7 @@ export const JOB_REPLICAS: readonly Replica[] = [
     isShared: () => true,
     isUsed: (reader, name) =>
       name === DEFAULT_NAMESPACE || jobThatUses(reader, name) !== undefined || hasCsiVolumes(reader, name),
+    beforeDelete: deleteManyUploads,
     onDelete: deleteUploadsOf,
   }),
   new TableReplica({
