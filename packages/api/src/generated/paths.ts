@@ -1974,6 +1974,15 @@ export interface IngressStatus {
   HasController: boolean;
   /** Those of the requested namespaces that it serves. */
   Namespaces: readonly string[];
+  /** One for each of those namespaces. */
+  Shares?: readonly {
+    /** Up to 100 services, with how many of their domains and instances the ingress leaves out. */
+    LeftOut: readonly { Domains: number; Instances: number; Job: string; Name: string }[];
+    Limit: { Bytes: number; Domains: number; Routes: number };
+    Namespace: string;
+    /** Including what is left out, and instances that do not run yet. */
+    Use: { Bytes: number; Domains: number; Routes: number };
+  }[];
 }
 
 export interface JSONWebKey {

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 
 /** How much of the ingress a namespace may use, unless the operator sets another share. */
-export const DEFAULT_SHARE = { routes: 2_000, tagsKib: 1_024, domains: 1_000, orders: 20 } as const;
+export const DEFAULT_SHARE = { routes: 1_000, tagsKib: 1_024, domains: 1_500, orders: 20 } as const;
 export type IngressShare = Readonly<Record<keyof typeof DEFAULT_SHARE, number>>;
 
 /** What the operator can trust the tags of a namespace with, beyond the options that are harmless. */

@@ -95,7 +95,7 @@ const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(valu
 export const appPart = (name: string): RoutedPart => ({ routes: [name], hosts: [], bytes: ENTRY_BYTES + sizeOf(name) });
 
 export const domainPart = (domain: string): RoutedPart => ({
-  routes: [` ${domain}`],
+  routes: [],
   hosts: [domain],
   bytes: domain.length + 3,
 });
