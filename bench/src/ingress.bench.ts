@@ -1,4 +1,4 @@
-// Measures how long an instance gets requests after its check has failed, and what idle WebSockets cost.
+// Measures how long an instance gets requests after its check has failed, also beside full namespaces, and what idle WebSockets cost.
 import { Cluster, type BuiltAgent } from '@steppe/test/kit';
 import { eventually, freePort, MockServer, Program, programOnPath } from '@steppe/testing';
 import { once } from 'node:events';
@@ -9,10 +9,12 @@ import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
+import { addFullNamespaces } from './full-shares.js';
 import { processTree } from './process-tree.js';
 import { median, table } from './statistics.js';
 
 const ROUNDS = 5;
+const FULL_NAMESPACES = 10;
 const SOCKETS = 10_000;
 const LOCAL = { host: '127.0.0.1', rejectUnauthorized: false };
 const UPGRADE = { connection: 'Upgrade', upgrade: 'websocket' };
@@ -97,13 +99,21 @@ async function measureRound(instance: Instance, plainPort: number): Promise<read
   return paths.map((path) => lastOf(path) - failedMs);
 }
 
-function readMemory(worker: BuiltAgent): readonly string[] {
-  return ['entryPoints.websecure', 'acme.storage', 'controller'].map((mark) => {
-    const sizes = processTree(worker.pid)
-      .filter(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(mark))
-      .map(({ pid }) => Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]));
-    return `${Math.round(Math.max(...sizes) / 1_024)} MiB`;
-  });
+function readSize(worker: BuiltAgent, mark: string, field: string): string {
+  const sizes = processTree(worker.pid)
+    .filter(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(mark))
+    .map(({ pid }) => readFileSync(`/proc/${pid}/status`, 'latin1').split(`${field}:`)[1] ?? '0')
+    .map((rest) => Number.parseInt(rest, 10));
+  return `${Math.round(Math.max(...sizes) / 1_024)} MiB`;
+}
+
+const readMemory = (worker: BuiltAgent): readonly string[] =>
+  ['entryPoints.websecure', 'acme.storage', 'controller'].map((mark) => readSize(worker, mark, 'RssAnon'));
+
+/** A controller that was killed for its memory would look small. */
+async function requireNoRestart(server: BuiltAgent): Promise<void> {
+  const allocations = await server.json('/v1/job/steppe-ingress/allocations?namespace=steppe-ingress');
+  if (/"Restarts":[1-9]/.test(JSON.stringify(allocations))) throw new Error('a task of the ingress has restarted');
 }
 
 async function measureSockets(worker: BuiltAgent): Promise<string> {
@@ -167,25 +177,33 @@ export async function run(): Promise<string> {
       { runner: [] },
     );
     const rows: string[][] = [];
+    const addRow = async (name: string): Promise<void> => {
+      const rounds: (readonly number[])[] = [];
+      for (const first of instances.slice(0, 1))
+        while (rounds.length < ROUNDS) rounds.push(await measureRound(first, port));
+      const times = [0, 1].map((at) => rounds.map((each) => each[at] ?? 0));
+      rows.push([
+        name,
+        ...times.flatMap((all) => [median(all), Math.max(...all)]).map((ms) => `${ms.toFixed(0)} ms`),
+        ...['RssAnon', 'VmHWM'].map((field) => readSize(worker, 'controller', field)),
+      ]);
+    };
     for (const apps of [10, 100]) {
       while (instances.length < 2 * apps) instances.push(...(await addApp(server, `app${instances.length / 2}`)));
       await eventually(async () => {
         const waiting = instances.filter(({ lastMs }) => !lastMs.has('/health'));
         if (waiting.length > 0) throw new Error(`${waiting.length} instances have not been checked`);
       });
-      const rounds: (readonly number[])[] = [];
-      for (const first of instances.slice(0, 1))
-        while (rounds.length < ROUNDS) rounds.push(await measureRound(first, port));
-      const times = [0, 1].map((at) => rounds.map((each) => each[at] ?? 0));
-      rows.push([
-        `${apps} apps`,
-        ...times.flatMap((all) => [median(all), Math.max(...all)]).map((ms) => `${ms.toFixed(0)} ms`),
-      ]);
+      await addRow(`${apps} apps`);
     }
+    const sockets = await measureSockets(worker);
+    const filling = await addFullNamespaces(server, FULL_NAMESPACES);
+    await addRow(`100 apps and ${FULL_NAMESPACES} full namespaces`);
+    await requireNoRestart(server);
     return [
-      table(['Apps', 'ingress', 'its slowest', 'Traefik alone', 'the slowest of that'], rows),
-      await measureSockets(worker),
-      NOTE,
+      table(['Apps', 'ingress', 'its slowest', 'Traefik alone', 'the slowest of that', 'controller', 'its peak'], rows),
+      sockets,
+      `${NOTE} ${filling} The baseline does not watch them. The peak includes mapped files.`,
     ].join('\n\n');
   } finally {
     plain?.kill('SIGKILL');
