@@ -9,7 +9,7 @@ import type { Route } from './routes.js';
 export async function requireFreeDomains(client: ApiClient, route: Route, warn: (text: string) => void): Promise<void> {
   const { namespace, name, domains } = route;
   if (domains.length === 0) return route.sticky === true ? warn('"sticky" has no effect without a domain') : undefined;
-  const ingress = await readIngress(client);
+  const ingress = await readIngress(client, { namespace });
   const { Domains, Namespaces = [], isRecorded } = ingress;
   // A namespace that the ingress leaves out must not block a domain.
   const taken = Domains.filter(({ Name }) => !isRecorded && domains.includes(Name)).find(({ Namespace, App }) =>

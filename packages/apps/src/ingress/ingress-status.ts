@@ -10,13 +10,13 @@ export interface IngressView extends Omit<IngressStatus, 'Namespaces'> {
   readonly isRecorded: boolean;
 }
 
-/** The ingress and the domains of apps, in all namespaces that the token can read. */
+/** The ingress and the domains of apps, in all namespaces that the token can read, or only in the given one if the servers record them. */
 export async function readIngress(
   client: ApiClient,
-  options: { readonly signal?: AbortSignal } = {},
+  { namespace = '*', ...options }: { readonly namespace?: string; readonly signal?: AbortSignal } = {},
 ): Promise<IngressView> {
   const all = { namespace: '*', stale: true };
-  const status = await unlessMissing(client.get('/v1/steppe/ingress', all, options));
+  const status = await unlessMissing(client.get('/v1/steppe/ingress', { ...all, namespace }, options));
   if (status !== undefined) return { ...status, isRecorded: true };
   const [services, Namespaces, instances] = await Promise.all([
     unlessDenied(client.get('/v1/services', all, options)),

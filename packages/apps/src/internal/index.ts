@@ -50,6 +50,7 @@ export {
   servedBy,
 } from '../ingress/ingress-settings.js';
 export type { IngressSettings } from '../ingress/ingress-settings.js';
+export { shareProblem, shareWarnings } from '../ingress/share-problems.js';
 export { readIngress } from '../ingress/ingress-status.js';
 export type { IngressView } from '../ingress/ingress-status.js';
 export { PRIVATE_PORT, privateHost, SHARED_STORAGE } from '../ingress/layout.js';

@@ -5,6 +5,7 @@ import {
   privateHost,
   readAppStatus,
   readIngress,
+  shareWarnings,
   warnOfFaultyHelper,
   type AppStatus,
   type IngressView,
@@ -30,7 +31,10 @@ export const appStatus = defineCommand({
     const { client } = identity;
     const app = await readChosenApp(identity, io);
     const { job } = app;
-    const [own, ingress] = await Promise.all([readAppStatus(client, app), readIngress(client)]);
+    const [own, ingress] = await Promise.all([
+      readAppStatus(client, app),
+      readIngress(client, { namespace: app.namespace }),
+    ]);
     const isServed = ingress.Namespaces?.includes(app.namespace) === true;
     const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
     const status = {
@@ -48,6 +52,7 @@ export const appStatus = defineCommand({
     if (job !== undefined) warnOfFaultyHelper(job, warnTo(io));
     const warnings = [
       ...ingressWarnings(ingress, { ...app, domains: status.Domains }),
+      ...shareWarnings(ingress, app.namespace, app.name),
       ...(isServed && ingress.Address !== '' ? await readCertificateWarnings(ingress, status.Domains) : []),
     ];
     warnings.forEach(warnTo(io));
