@@ -3,6 +3,12 @@ import { DOMAIN_CHECK } from './domain-check.js';
 
 const DAY_MS = 86_400_000;
 const DOMAIN = { Name: 'a.example.com', Namespace: 'team', App: 'shop', Taken: false };
+const SHARE = {
+  Namespace: 'team',
+  Use: { Routes: 7, Bytes: 1, Domains: 1 },
+  Limit: { Routes: 5, Bytes: 1_024, Domains: 1 },
+  LeftOut: [{ Job: 'shop', Name: 'web', Instances: 2, Domains: 0 }],
+};
 const left = (days: number, of = 90, source = 'acme') => ({
   certificates: {
     'a.example.com': {
@@ -20,6 +26,7 @@ test.each([
   [left(80, 90, 'earlier'), /^warning .*earlier ACME server/],
   [left(-1), /^critical .*expired/],
   [{ HasController: false }, /^warning .*`steppe ingress enable -namespace=team`/],
+  [{ Shares: [SHARE] }, /^warning .*leaves out 2 instances of "web".* -namespace=team -max-routes=7`/],
   [{ Address: '' }, /^critical .*-node=NODE/],
   [{ Domains: [{ ...DOMAIN, Taken: true }] }, /^warning .*ingress allow -namespace=team -app=shop/],
 ])('the findings for %j', (changes, expected) => {

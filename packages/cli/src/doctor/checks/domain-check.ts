@@ -1,4 +1,11 @@
-import { allowCommand, CONTROLLER_TASK, INGRESS, ISSUER_TASK, type Validity } from '@steppe/apps/internal';
+import {
+  allowCommand,
+  CONTROLLER_TASK,
+  INGRESS,
+  ISSUER_TASK,
+  shareProblem,
+  type Validity,
+} from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { certificateProblem } from '../../ingress/presented-certificate.js';
 import type { DomainFacts } from '../facts/domain-facts.js';
@@ -29,6 +36,14 @@ function judgeIngress({
     },
   ];
 }
+
+const judgeShares = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
+  Shares.flatMap((share): readonly Outcome[] => {
+    const { excess, loss } = shareProblem(share) ?? {};
+    if (excess === undefined) return [];
+    const cause = `It exceeds its share of the ingress, which ${loss === undefined ? 'refuses jobs that add to that' : `leaves out ${loss}`}`;
+    return [{ severity: 'warning', subject: `namespace ${share.Namespace}`, cause, remedy: `The ${excess}.` }];
+  });
 
 function judgeDomain(
   { Namespaces, HasController, certificates }: DomainFacts,
@@ -80,5 +95,9 @@ export const DOMAIN_CHECK: Check = {
   judge: ({ region: { domains }, nowMs }) =>
     domains === undefined
       ? []
-      : [...judgeIngress(domains), ...domains.Domains.flatMap((each) => judgeDomain(domains, each, nowMs))],
+      : [
+          ...judgeIngress(domains),
+          ...judgeShares(domains),
+          ...domains.Domains.flatMap((each) => judgeDomain(domains, each, nowMs)),
+        ],
 };
