@@ -41,6 +41,14 @@ export const machineItems = (
     }),
   ]);
 
+export const shareItems = (excesses: readonly string[]): readonly string[] =>
+  excesses.map((excess) =>
+    item(
+      'the ingress (since 0.6.0)',
+      `Upgraded servers leave out the routes that exceed a share. The ${excess} of this version, best before the upgrade.`,
+    ),
+  );
+
 export const jobItems = ({ concerned }: JobsCheck, from: string | undefined): readonly string[] =>
   [...concerned].flatMap(([note, names]) => {
     if (names.length === 0 || !(note.needsAction ?? isDue(note, from))) return [];

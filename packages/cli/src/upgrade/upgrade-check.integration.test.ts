@@ -163,3 +163,18 @@ test('every app that must be deployed again is named', async () => {
   const cured = jobSpec('cured', { ...site, job: { Meta: { steppe_deploy_helper: '2' } } });
   expect((await check([], { jobs: [...jobs, cured] })).out).toMatch(/team\/20 \(since 0\.5\.0\)\n.*Any visitor/);
 });
+
+test('a namespace above its share of the ingress is named, unless the servers have shares already', async () => {
+  const app = (Namespace: string, length: number) => ({
+    Namespace,
+    Name: 'app',
+    Instances: [],
+    Domains: Array.from({ length }, (_, at) => `d${at}.test`),
+  });
+  const table = { Apps: [app('big', 1_000), app('big', 1_000), app('small', 1_000)], Services: [] };
+  const { out } = await check([], { script: { 'GET /v1/steppe/ingress/routes': table } });
+  expect(out).toContain('-namespace=big -max-domains=2000');
+  expect(out).not.toContain('small');
+  const upgraded = await check([], { script: { 'GET /v1/steppe/ingress/routes': { ...table, Namespaces: [] } } });
+  expect(upgraded.out).not.toContain('-max-domains');
+});

@@ -14,7 +14,8 @@ import {
 import { positiveDuration } from '../shared/duration-flag.js';
 import { checkJobs, type JobsCheck } from './check-jobs.js';
 import { checkAgent, type AgentCheck } from './check-machine.js';
-import { jobItems, machineItems, oldestOf, problemItems } from './report.js';
+import { checkShares } from './check-shares.js';
+import { jobItems, machineItems, oldestOf, problemItems, shareItems } from './report.js';
 
 const NS_PER_MS = 1e6;
 
@@ -100,7 +101,10 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
   ]);
   const from = flags.from ?? running;
   const problems = problemItems(agents);
-  const notes = [...machineItems(agents, flags.from, io), ...(typeof jobs === 'string' ? [] : jobItems(jobs, from))];
+  const notes = [
+    ...machineItems(agents, flags.from, io),
+    ...(typeof jobs === 'string' ? [] : [...shareItems(jobs.excesses), ...jobItems(jobs, from)]),
+  ];
   const scope = [
     agents.length === 0
       ? 'This machine has no agent; -dir or -config names one.'
@@ -121,7 +125,10 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
 }
 
 /** @returns the reason, if the jobs cannot be read */
-async function readJobs({ flags, io }: Context): Promise<JobsCheck | string> {
+async function readJobs({
+  flags,
+  io,
+}: Context): Promise<(JobsCheck & { readonly excesses: readonly string[] }) | string> {
   const needsToken = 'that needs a token with list-jobs and read-job.';
   try {
     const client = createCommandClient({ flags, io });
@@ -129,7 +136,7 @@ async function readJobs({ flags, io }: Context): Promise<JobsCheck | string> {
     // A list of all namespaces is empty, and no error, for a caller who may read none.
     if (jobs.checked === 0 && connectionOf({ flags, io }).token === '')
       await client.get('/v1/jobs', { namespace: 'default' });
-    return jobs;
+    return { ...jobs, excesses: await checkShares(client) };
   } catch (error) {
     return error instanceof UnexpectedResponse && error.status === 403 ? needsToken : errorMessage(error);
   }
