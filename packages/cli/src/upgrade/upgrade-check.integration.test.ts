@@ -187,3 +187,18 @@ test('jobs of served namespaces are named if the ingress will leave out their ta
   for (const changes of [{ namespaces: [] }, { terms: [{ namespace: 'team', trust: ['all'] }] }])
     expect(await outputOf(changes)).not.toContain('Traefik tags');
 });
+
+test('a namespace above its share of the ingress is named, unless the servers have shares already', async () => {
+  const app = (Namespace: string, length: number) => ({
+    Namespace,
+    Name: 'app',
+    Instances: [],
+    Domains: Array.from({ length }, (_, at) => `d${at}.test`),
+  });
+  const table = { Apps: [app('big', 1_000), app('big', 1_000), app('small', 1_000)], Services: [] };
+  const { out } = await check([], { script: { 'GET /v1/steppe/ingress/routes': table } });
+  expect(out).toContain('-namespace=big -max-domains=2000');
+  expect(out).not.toContain('small');
+  const upgraded = await check([], { script: { 'GET /v1/steppe/ingress/routes': { ...table, Namespaces: [] } } });
+  expect(upgraded.out).not.toContain('-max-domains');
+});
