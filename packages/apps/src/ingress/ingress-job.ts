@@ -106,7 +106,7 @@ export function ingressText(settings: IngressSettings, placement: IngressPlaceme
           named(
             'task',
             CONTROLLER_TASK,
-            ...programText(controller, 'run', hasIssuer ? 192 : 256),
+            ...programText(controller, 'run', hasIssuer ? 192 : 320),
             lifecycle('prestart', true),
             RESTART_FOR_EVER,
             IDENTITY,
