@@ -1,6 +1,7 @@
 // What the submitter of a job learns about the domains of others. The ingress enforces the same for running jobs.
 import type { Job } from '@steppe/domain';
 import { hostsInTags, tagsOfJob } from '@steppe/domain/internal';
+import { shellQuote } from '@steppe/runtime/internal';
 import { SERVICE_INSTANCES, type StateReader } from '@steppe/state';
 import { isAppService } from '../apps/app-jobs.js';
 import { regionError } from '../errors.js';
@@ -25,10 +26,12 @@ function domainRefusal(reader: StateReader, job: Job): string | undefined {
   const added = wanted.filter((domain) => held?.has(domain) !== true && !isGranted(owners.policy, domain, job));
   if (added.length === 0) return undefined;
   if (wanted.length > MAX_DOMAINS) return `An app can have at most ${MAX_DOMAINS} domains.`;
+  // An operator may paste the command.
+  const app = /^[\w-]+$/.test(job.id) ? job.id : shellQuote(job.id);
   for (const domain of added) {
     const holder = describeHolder(reader, owners, domain, job);
     if (holder !== undefined)
-      return `The domain ${domain} belongs to ${holder}. Remove it there first, or have an operator run \`steppe ingress allow -namespace=${job.namespace} -app=${job.id} ${domain}\`.`;
+      return `The domain ${domain} belongs to ${holder}. Remove it there first, or have an operator run \`steppe ingress allow -namespace=${job.namespace} -app=${app} ${domain}\`.`;
   }
   return undefined;
 }
