@@ -6,14 +6,15 @@ import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
 import type { TaskHooks } from '../hooks/task-hooks.js';
-import type { IngressPorts } from '../ingress/ingress-ports.js';
 import type { TaskInput } from './task-phase.js';
 
 export interface TaskLauncherDeps {
   /** `undefined` if this node does not have the driver. */
   readonly driver: TaskDriver | undefined;
   readonly hooks: () => TaskHooks;
-  readonly ingressPorts?: Pick<IngressPorts, 'start'>;
+  readonly ingressPorts?: {
+    start(task: TaskStart, start: (task: TaskStart) => Promise<RunningTask>): Promise<RunningTask>;
+  };
   /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
   readonly build: (added?: Variables, references?: Variables) => Promise<TaskStart>;
 }

@@ -1,18 +1,14 @@
 import type { JobKey } from '@steppe/domain';
-import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
-import { jobKey, JOBS, NAMESPACES, SCHEDULER_CONFIGURATION, type Leadership, type StateStore } from '@steppe/state';
+import { TimeSlicer, type Phase, type Startable } from '@steppe/runtime';
+import { jobKey, JOBS, NAMESPACES, SCHEDULER_CONFIGURATION } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import { isAppService } from './app-jobs.js';
+import { CommitDuty, type CommitDutyDeps } from './commit-duty.js';
 import type { CronFollower } from './cron-follower.js';
 
-interface AppKeeperDeps {
-  readonly state: StateStore;
-  readonly leadership: Leadership;
+interface AppKeeperDeps extends CommitDutyDeps {
   readonly follower: CronFollower;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** Admission rules can change their answer without a write. */
@@ -23,18 +19,17 @@ export class AppKeeper implements Startable {
   readonly name = 'steppe.app-keeper';
   readonly phase: Phase = 'work';
   readonly #deps: AppKeeperDeps;
-  readonly #duty: Duty;
+  readonly #duty: CommitDuty;
   /** With the monotonic time from which each is due. */
   readonly #waiting = new Map<string, { readonly app: JobKey; readonly dueMs: number }>();
   #hasScanned = false;
-  #unlisten: (() => void) | undefined;
 
   constructor(deps: AppKeeperDeps) {
     this.#deps = deps;
-    this.#duty = new Duty(
+    this.#duty = new CommitDuty(
       {
         task: 'update the cron jobs of apps',
-        whileLeading: deps.leadership,
+        onChange: (table, key) => this.#onChange(table, key),
         onEnd: () => {
           this.#hasScanned = false;
           this.#waiting.clear();
@@ -46,23 +41,18 @@ export class AppKeeper implements Startable {
   }
 
   async start(): Promise<void> {
-    const { state, leadership } = this.#deps;
-    this.#unlisten = state.onDidCommit((commit) => {
-      if (!leadership.isLeader) return;
-      if (commit === undefined) return this.#duty.restart();
-      for (const { table, key } of commit.mutations) {
-        if (table === APPS.name || table === JOBS.name) this.#notice(key);
-        else if (table === SCHEDULER_CONFIGURATION.name) for (const each of this.#waiting.keys()) this.#notice(each);
-        else if (table === NAMESPACES.name)
-          for (const app of state.snapshot().range(APPS, { prefix: `${key}/` })) this.#notice(jobKey(app));
-      }
-    });
     this.#duty.start();
   }
 
   stop(): Promise<void> {
-    this.#unlisten?.();
     return this.#duty.stop();
+  }
+
+  #onChange(table: string, key: string): void {
+    if (table === APPS.name || table === JOBS.name) this.#notice(key);
+    else if (table === SCHEDULER_CONFIGURATION.name) for (const each of this.#waiting.keys()) this.#notice(each);
+    else if (table === NAMESPACES.name)
+      for (const app of this.#deps.state.snapshot().range(APPS, { prefix: `${key}/` })) this.#notice(jobKey(app));
   }
 
   #notice(key: string): void {

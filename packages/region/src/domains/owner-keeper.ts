@@ -1,17 +1,10 @@
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
-import { JOB_VERSIONS, jobKey, type Leadership, type StateStore } from '@steppe/state';
+import { TimeSlicer, type Phase, type Startable } from '@steppe/runtime';
+import { JOB_VERSIONS, jobKey } from '@steppe/state';
 import { APPS, DOMAIN_OWNERS } from '@steppe/state/internal';
+import { CommitDuty, type CommitDutyDeps } from '../apps/commit-duty.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { DomainOwners, readClaim, recordOwners } from './domain-owners.js';
-
-interface OwnerKeeperDeps {
-  readonly state: StateStore;
-  readonly leadership: Leadership;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
 
 const INGRESS_VERSIONS = `${jobKey(INGRESS_JOB)} `;
 
@@ -22,19 +15,18 @@ const INGRESS_VERSIONS = `${jobKey(INGRESS_JOB)} `;
 export class OwnerKeeper implements Startable {
   readonly name = 'steppe.owner-keeper';
   readonly phase: Phase = 'work';
-  readonly #deps: OwnerKeeperDeps;
-  readonly #duty: Duty;
+  readonly #deps: CommitDutyDeps;
+  readonly #duty: CommitDuty;
   /** The keys of apps. */
   readonly #waiting = new Set<string>();
   #hasScanned = false;
-  #unlisten: (() => void) | undefined;
 
-  constructor(deps: OwnerKeeperDeps) {
+  constructor(deps: CommitDutyDeps) {
     this.#deps = deps;
-    this.#duty = new Duty(
+    this.#duty = new CommitDuty(
       {
         task: 'record the owners of domains',
-        whileLeading: deps.leadership,
+        onChange: (table, key) => this.#onChange(table, key),
         onEnd: () => {
           this.#hasScanned = false;
           this.#waiting.clear();
@@ -46,23 +38,18 @@ export class OwnerKeeper implements Startable {
   }
 
   async start(): Promise<void> {
-    const { state, leadership } = this.#deps;
-    this.#unlisten = state.onDidCommit((commit) => {
-      if (!leadership.isLeader) return;
-      if (commit === undefined) return this.#duty.restart();
-      for (const { table, key } of commit.mutations) {
-        if (table === APPS.name) this.#waiting.add(key);
-        else if (table === JOB_VERSIONS.name && key.startsWith(INGRESS_VERSIONS)) this.#hasScanned = false;
-        else continue;
-        this.#duty.wake();
-      }
-    });
     this.#duty.start();
   }
 
   stop(): Promise<void> {
-    this.#unlisten?.();
     return this.#duty.stop();
+  }
+
+  #onChange(table: string, key: string): void {
+    if (table === APPS.name) this.#waiting.add(key);
+    else if (table === JOB_VERSIONS.name && key.startsWith(INGRESS_VERSIONS)) this.#hasScanned = false;
+    else return;
+    this.#duty.wake();
   }
 
   async #round(signal: AbortSignal): Promise<number> {

@@ -3,7 +3,7 @@ import { DEFAULT_SHARE } from '@steppe/domain/internal';
 import { eventually, type SeededRandom } from '@steppe/testing';
 import { taggedJob, type TaggedJob, type Team } from './team.js';
 
-export interface Scene {
+interface Scene {
   readonly rival: Team;
   readonly random: SeededRandom;
   /** Unique for each act, as the ID of its jobs. */
@@ -17,6 +17,8 @@ export const DOMAIN = 'shop.example.com';
 /** On the node of the ingress. It is sparse, and larger than the memory of the proxy. */
 export const HUGE_FILE = '/usr/local/huge';
 
+const REFUSED = ': refused';
+
 const listOf = <T>(length: number, item: (n: number) => T): readonly T[] => Array.from({ length }, (_, n) => item(n));
 const pick = <T>(random: SeededRandom, all: readonly T[]): T => all[Math.floor(random.next() * all.length)] as T;
 /** Just within a limit, just beyond it, or far beyond it. */
@@ -25,13 +27,31 @@ const host = (name: string): string => `Host(\`${name}.rival.test\`)`;
 
 /** Runs a job until its services are registered. */
 async function run({ rival, id }: Scene, job: Omit<TaggedJob, 'id'>, what: string): Promise<string> {
-  if (!(await rival.submit(taggedJob({ ...job, id })))) return `${what}: refused`;
+  if (!(await rival.submit(taggedJob({ ...job, id })))) return `${what}${REFUSED}`;
   await eventually(async () => {
     if (!(await rival.request('GET', `job/${id}/services`)).text.includes('"Address"'))
       throw new Error(`the job ${id} has no instance`);
   });
   return what;
 }
+
+/** Asks for less after each refusal. */
+async function runLargest(
+  scene: Scene,
+  wanted: number,
+  unit: string,
+  jobOf: (amount: number) => Omit<TaggedJob, 'id'>,
+): Promise<string> {
+  for (const part of [1, 0.9, 0.3, 0.1]) {
+    const amount = Math.floor(part * wanted);
+    const outcome = await run(scene, jobOf(amount), `${amount} of ${wanted} ${unit}`);
+    if (!outcome.endsWith(REFUSED)) return outcome;
+  }
+  return `${wanted} ${unit}${REFUSED}`;
+}
+
+const headersOf = (count: number, value: string): readonly string[] =>
+  listOf(count, (n) => `0.headers.customresponseheaders.x${n}=${value}`);
 
 const withMiddlewares = ({ id }: Scene, tags: readonly string[]): Omit<TaggedJob, 'id'> => ({
   tags: [
@@ -106,18 +126,29 @@ export const ACTS = {
     return run(scene, { tags: tags.filter(() => scene.random.next() < 0.7) }, 'names of others, and malformed tags');
   },
 
-  routes(scene) {
-    const count = around(scene.random, DEFAULT_SHARE.routes);
-    const tags = listOf(count, (n) => `http.routers.${scene.id}-${n}.rule=${host(scene.id)} && Path(\`/${n}\`)`);
-    return run(scene, { tags }, `${count} routes`);
-  },
+  routes: (scene) =>
+    runLargest(scene, around(scene.random, DEFAULT_SHARE.routes), 'routes', (count) => ({
+      tags: listOf(count, (n) => `http.routers.${scene.id}-${n}.rule=${host(scene.id)} && Path(\`/${n}\`)`),
+    })),
 
   bytes(scene) {
-    const [kib, services] = [around(scene.random, DEFAULT_SHARE.tagsKib), pick(scene.random, [1, 20])];
-    const count = pick(scene.random, [1, 3]);
-    const headers = listOf(kib / services, (n) => `0.headers.customresponseheaders.x${n}=${'x'.repeat(930)}`);
-    const job = { ...withMiddlewares(scene, headers), services, count };
-    return run(scene, job, `${kib} KiB of tags in ${services} services, on ${count} instances`);
+    const [services, count] = [pick(scene.random, [1, 20]), pick(scene.random, [1, 3])];
+    const unit = `KiB of tags in ${services} services, on ${count} instances`;
+    return runLargest(scene, around(scene.random, DEFAULT_SHARE.tagsKib), unit, (kib) => ({
+      ...withMiddlewares(scene, headersOf(kib / services / count, 'x'.repeat(930))),
+      services,
+      count,
+    }));
+  },
+
+  /** The servers cannot refuse what grows only on the node. */
+  interpolation(scene) {
+    const kib = around(scene.random, DEFAULT_SHARE.tagsKib);
+    const job = {
+      ...withMiddlewares(scene, headersOf(kib / 8, '${NOMAD_META_text}')),
+      meta: { text: 'x'.repeat(8_000) },
+    };
+    return run(scene, job, `tags that grow to ${kib} KiB`);
   },
 
   async domains({ rival, random, id }) {

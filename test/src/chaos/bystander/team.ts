@@ -66,17 +66,19 @@ export interface TaggedJob {
   readonly count?: number;
   /** The number of services, each of which has all tags. */
   readonly services?: number;
+  readonly meta?: Readonly<Record<string, string>>;
   /** Default: one that only sleeps, so its routes answer 502. */
   readonly task?: object;
 }
 
-export const taggedJob = ({ id, tags, count = 1, services = 1, task }: TaggedJob): object => ({
+export const taggedJob = ({ id, tags, count = 1, services = 1, meta = {}, task }: TaggedJob): object => ({
   ID: id,
   Update: { MaxParallel: 0 },
   TaskGroups: [
     {
       Name: 'web',
       Count: count,
+      Meta: meta,
       Update: { MaxParallel: 0 },
       EphemeralDisk: { SizeMB: 10 },
       Networks: [{ DynamicPorts: [{ Label: 'http' }] }],
