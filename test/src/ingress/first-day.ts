@@ -19,6 +19,10 @@ export function testFirstDay(cluster: IngressCluster): void {
     ]);
   });
 
+  test('tells doctor which Traefik it runs', async () => {
+    expect(await cluster.run('steppe doctor || true')).not.toContain('the version of Traefik is unknown');
+  });
+
   test('has its own default certificate, so that Traefik generates no key at each change', async () => {
     const presented = 'openssl s_client -connect 10.0.0.21:443 </dev/null 2>/dev/null | openssl x509 -noout -subject';
     expect(await cluster.run(presented)).toContain('no-certificate.invalid');

@@ -1,4 +1,4 @@
-import { MAX_TASK_MOUNTS, sandboxMountProblem } from '@steppe/domain/internal';
+import { isIngress, MAX_TASK_MOUNTS, sandboxMountProblem } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { captureProgram, requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -16,6 +16,7 @@ import { resolveProcessUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
 import { SupervisedTasks, type TaskCommand as MainCommand } from '../supervisor/supervised-task.js';
 import { SYSTEM_PATH, TOOL_PATH } from '../../host/system-tools.js';
+import { readText } from '../../host/text-reader.js';
 import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
@@ -153,7 +154,8 @@ export abstract class SandboxDriver extends ProcessDriver {
 
   protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
     await this.requireSystem();
-    const confinement = await this.#buildConfinement(task, this.readConfig(task), this.readSystemView());
+    const usual = await this.#buildConfinement(task, this.readConfig(task), this.readSystemView());
+    const confinement = withGroup(usual, await readIngressGroup(task, pid));
     const filter = await this.seccomp.buildPrefix(confinement.capabilities);
     const shell = await waitForIsolatedShell(pid, this.#clock);
     if (shell === undefined) throw refused('the task has just ended');
@@ -214,6 +216,15 @@ export abstract class SandboxDriver extends ProcessDriver {
 }
 
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
+
+/** A command can inspect the processes of its task only with their group ID. */
+async function readIngressGroup({ surroundings }: TaskStart, pid: number): Promise<number | undefined> {
+  const { namespace = '', jobId = '' } = surroundings?.origin ?? {};
+  if (!isIngress(namespace, jobId)) return undefined;
+  const main = findMainProcess(pid);
+  const [, gid] = /^Gid:\t(\d+)/m.exec(await readText(`/proc/${main}/status`).catch(() => '')) ?? [];
+  return Number(gid) || undefined;
+}
 
 /** The user's own group stays among the supplementary ones. */
 const withGroup = (confinement: Confinement, gid: number | undefined): Confinement =>
