@@ -33,6 +33,17 @@ export function shareProblem({
 const countOf = (count: number, noun: string): readonly string[] =>
   count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'}`];
 
+/** Whether the share leaves out any domain of an app. The ingress presents no certificate for those. */
+export const leavesOutDomains = (
+  { Shares = [] }: Pick<IngressStatus, 'Shares'>,
+  namespace: string,
+  app: string,
+): boolean =>
+  Shares.some(
+    ({ Namespace, LeftOut }) =>
+      Namespace === namespace && LeftOut.some(({ Job, Domains }) => Job === app && Domains > 0),
+  );
+
 /** For the owner of an app, whose own services are named first. */
 export function shareWarnings(
   { Shares = [] }: Pick<IngressStatus, 'Shares'>,

@@ -54,7 +54,7 @@ export {
   servedBy,
 } from '../ingress/ingress-settings.js';
 export type { IngressSettings } from '../ingress/ingress-settings.js';
-export { shareProblem, shareWarnings } from '../ingress/share-problems.js';
+export { leavesOutDomains, shareProblem, shareWarnings } from '../ingress/share-problems.js';
 export { readIngress } from '../ingress/ingress-status.js';
 export type { IngressView } from '../ingress/ingress-status.js';
 export {

@@ -2,6 +2,7 @@ import type { ApiClient, Job } from '@steppe/api';
 import {
   ingressWarnings,
   PRIVATE_PORT,
+  leavesOutDomains,
   privateHost,
   readAppStatus,
   readIngress,
@@ -58,7 +59,9 @@ export const appStatus = defineCommand({
     const warnings = [
       ...ingressWarnings(ingress, { ...app, domains: status.Domains }),
       ...shareWarnings(ingress, app.namespace, app.name),
-      ...(isServed && ingress.Address !== '' ? await readCertificateWarnings(ingress, status.Domains) : []),
+      ...(isServed && ingress.Address !== ''
+        ? await readCertificateWarnings(ingress, status.Domains, leavesOutDomains(ingress, app.namespace, app.name))
+        : []),
     ];
     warnings.forEach(warnTo(io));
     return 0;
@@ -70,12 +73,16 @@ type Status = AppStatus & { readonly PrivateAddress: string; readonly NodeVersio
 async function readCertificateWarnings(
   { Address }: IngressView,
   domains: readonly string[],
+  isOverShare: boolean,
 ): Promise<readonly string[]> {
   const warnings = await mapLimit(domains, 32, async (domain) => {
     try {
-      const problem = certificateProblem(await askCertificate(Address, domain), Date.now());
+      const validity = await askCertificate(Address, domain);
+      const problem = certificateProblem(validity, Date.now());
       if (problem !== undefined && (await isOrderWaiting(Address, domain)))
         return [`the domain ${domain} ${problem}, and ${ORDER_IS_WAITING}`];
+      if (validity === null && isOverShare)
+        return [`the domain ${domain} is not served, and may be among those that are left out`];
       return problem === undefined ? [] : [`the domain ${domain} ${problem}; \`steppe doctor\` shows what to do`];
     } catch (error) {
       return [`the certificate of ${domain} could not be checked: ${errorMessage(error)}`];

@@ -3,6 +3,7 @@ import {
   CONTROLLER_TASK,
   INGRESS,
   ISSUER_TASK,
+  leavesOutDomains,
   shareProblem,
   type Validity,
 } from '@steppe/apps/internal';
@@ -45,11 +46,8 @@ const judgeShares = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
     return [{ severity: 'warning', subject: `namespace ${share.Namespace}`, cause, remedy: `The ${excess}.` }];
   });
 
-function judgeDomain(
-  { Namespaces, HasController, certificates, issuer }: DomainFacts,
-  domain: DomainFacts['Domains'][number],
-  nowMs: number,
-): readonly Outcome[] {
+function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number], nowMs: number): readonly Outcome[] {
+  const { Namespaces, HasController, certificates, issuer } = ingress;
   const { Name, Namespace, App, Taken } = domain;
   const subject = `domain ${Name}`;
   const warning = (cause: string, remedy: string): readonly Outcome[] => [
@@ -78,6 +76,12 @@ function judgeDomain(
       (source === 'earlier' ? 'still has the certificate of an earlier ACME server' : undefined);
     if (problem === undefined) return [];
     const severity = (validity?.untilMs ?? 0) > nowMs ? 'warning' : 'critical';
+    if (validity === null && error === undefined && isWaiting !== true && leavesOutDomains(ingress, Namespace, App)) {
+      const remedy = `Remove domains, or raise the share with \`${enable(Namespace)} -max-domains=COUNT\`.`;
+      return [
+        { severity, subject, cause: `It is not served, and the share leaves out domains of the app ${App}`, remedy },
+      ];
+    }
     if (source === 'own')
       return [
         { severity, subject, cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' },
