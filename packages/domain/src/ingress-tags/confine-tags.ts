@@ -20,6 +20,8 @@ const ROUTER_FIELD =
   /^(?:rule|rulesyntax|priority|middlewares|service|entrypoints|tls(?:\.(?:passthrough|options|certresolver|domains\[\d+\]\.(?:main|sans)))?)$/;
 /** A misspelling of these can only be meant to restrict access. */
 const RESTRICTING_FIELD = /^(?:middleware|parentref|entrypoint|rule|tls\.option)/;
+const ELSEWHERE = 'it is not for the entry point websecure';
+const GUARDING = /^(?:(?:basic|digest|forward)auth|ip(?:allow|white)list|chain|plugin)\./;
 /** What `steppe deploy` writes under its own names, apart from rules and services. */
 const GENERATED =
   /^traefik\.http\.(?:services\.|routers\.[^.]+\.(?:rule=|service=|middlewares=steppe_[^,]*$)|middlewares\.[^.]+\.retry\.)/;
@@ -39,6 +41,8 @@ export interface Router {
   readonly certified: readonly string[];
   /** Whether it has options that are left out, and may restrict access. */
   readonly mayRestrict: boolean;
+  /** Whether it is for another entry point, so that it only keeps broader routers from what it may guard. */
+  readonly isElsewhere: boolean;
   /** Whether its rule is left out, so that only the hosts are known. */
   readonly lacksRule: boolean;
   /** Why it may not reach its service. */
@@ -95,9 +99,15 @@ export function confineTags({ name, tags, isApp }: TaggedService, scope: TagScop
   const servicesOf = (protocol: Protocol): readonly Definition[] =>
     definitions.filter((each) => each.protocol === protocol && each.kind === 'services');
   const services = { http: servicesOf('http'), tcp: servicesOf('tcp') };
+  const guards = new Map(
+    named('http', 'middlewares').map((each) => [
+      each.name,
+      [...each.tags.keys()].some((field) => GUARDING.test(field)),
+    ]),
+  );
   const routers = blocks.flatMap((block) =>
     block.kind === 'routers'
-      ? (readRouter(block, scope, { services: services[block.protocol], host: plain, doubt, note }) ?? [])
+      ? (readRouter(block, scope, { services: services[block.protocol], host: plain, guards, doubt, note }) ?? [])
       : [],
   );
   const [service] = services.http;
@@ -152,6 +162,8 @@ interface RouterContext {
   readonly services: readonly Reference[];
   /** That of the default rule. */
   readonly host: string;
+  /** For each HTTP middleware in the same tags, whether it may refuse visitors. */
+  readonly guards: ReadonlyMap<string, boolean>;
   /** A tag that may be meant to restrict this router. */
   readonly doubt: string | undefined;
   readonly note: (text: string) => void;
@@ -165,12 +177,18 @@ function readRouter(block: Block, scope: TagScope, context: RouterContext): Rout
   const ignore = (reason: string): undefined => {
     note(`${label} has no effect, because ${reason}`);
   };
-  if (!itemsOf(get('entrypoints') ?? 'websecure').includes('websecure'))
-    return ignore('it is not for the entry point websecure');
+  const entryPoints = itemsOf(get('entrypoints') ?? 'websecure');
+  const isElsewhere = !entryPoints.includes('websecure');
+  // On plain HTTP, a middleware from elsewhere is nearly always the redirect to HTTPS.
+  const isPlain = entryPoints.every((each) => each === 'web' || each === 'http');
+  const mayGuard = itemsOf(get('middlewares') ?? '').some(
+    (name) => name !== '' && (context.guards.get(name.replace(/@nomad$/, '')) ?? !isPlain),
+  );
+  if (isElsewhere && (protocol === 'tcp' || !mayGuard)) return ignore(ELSEWHERE);
   let { doubt } = context;
-  for (const [field, { key }] of tags) {
+  for (const [field, { key, value }] of tags) {
     if (ROUTER_FIELD.test(field)) continue;
-    if (RESTRICTING_FIELD.test(field)) doubt ??= `the tag ${key} is unknown`;
+    if (RESTRICTING_FIELD.test(field) && value !== 'websecure') doubt ??= `the tag ${key} is unknown`;
     else note(`the tag ${key} has no effect`);
   }
   if ((get('tls.options') ?? 'default') !== 'default') doubt ??= 'its TLS options do not exist';
@@ -199,7 +217,7 @@ function readRouter(block: Block, scope: TagScope, context: RouterContext): Rout
   const wanted = [...listed, ...(rule.hosts === 'any' ? [] : rule.hosts)].map(
     (each) => `traefik.rule=Host(\`${each}\`)`,
   );
-  const needsCertificate = protocol === 'http' || tags.has('tls.certresolver');
+  const needsCertificate = !isElsewhere && (protocol === 'http' || tags.has('tls.certresolver'));
   return {
     protocol,
     label,
@@ -219,8 +237,10 @@ function readRouter(block: Block, scope: TagScope, context: RouterContext): Rout
       ? [...new Set([...mentioned, ...hostsInTags(wanted)])].filter((each) => /\.[a-z][^.]*$/.test(each))
       : [],
     mayRestrict: doubt !== undefined,
+    isElsewhere,
     lacksRule: problem !== undefined,
     refusal:
+      (isElsewhere ? `${ELSEWHERE}, and its rule answers 503 there` : undefined) ??
       problem ??
       doubt ??
       (objection && `it ${objection.reason}`) ??

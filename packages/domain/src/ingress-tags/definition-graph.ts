@@ -1,6 +1,7 @@
 import type { Router } from './confine-tags.js';
 import type { Definition, Reference } from './definition.js';
 import { addLoads, excessOf, NO_LOAD, type Load } from './load.js';
+import { itemsOf } from './options.js';
 
 /** What holds for something together with all that it uses. */
 interface Verdict {
@@ -80,13 +81,16 @@ export class DefinitionGraph {
   }
 }
 
+const meaningOf = ([field, value]: readonly [string, string]): string =>
+  `${field}=${/^(?:true|false)$/i.test(value) ? value.toLowerCase() : itemsOf(value).join()}`;
+
 /** Traefik drops a middleware with two definitions, but of two lists of a service's middlewares, it takes either. */
 function merged(earlier: Definition | undefined, later: Definition): Definition {
   if (earlier === undefined) return later;
   if (later.kind === 'apps')
     return { ...later, uses: earlier.uses.concat(later.uses.filter(({ id }) => id !== earlier.uses[0]?.id)) };
   const textOf = ({ fields, kind }: Definition): string =>
-    kind === 'services' ? (fields.get('middlewares') ?? '') : JSON.stringify([...fields].map(String).toSorted());
+    kind === 'services' ? (fields.get('middlewares') ?? '') : JSON.stringify(Array.from(fields, meaningOf).toSorted());
   if (earlier.refusal !== undefined) return earlier;
   if (later.refusal !== undefined || textOf(earlier) === textOf(later)) return later;
   return { ...later, mayRestrict: true, refusal: 'instances define it differently' };

@@ -129,6 +129,10 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
   }
   const given = [...tags.keys()];
   const has = (prefix: string): boolean => given.some((field) => field.startsWith(prefix));
+  // The check would have got this status only after a redirect, which it may not follow.
+  const followsRedirects = !/^(?:0|f|false)$/i.test(tags.get('loadbalancer.healthcheck.followredirects')?.value ?? '');
+  if (isBounded && followsRedirects && /^2/.test(fields.get('loadbalancer.healthcheck.status') ?? ''))
+    fields.delete('loadbalancer.healthcheck.status');
   if (isBounded && protocol === 'http')
     for (const [parent, field, value] of SAFE_DEFAULTS)
       if (has(parent) && !fields.has(parent + field)) fields.set(parent + field, value);
@@ -151,7 +155,9 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
     load: isMiddleware && refusal === undefined ? loadOfMiddleware(fields) : NO_LOAD,
     isBounded,
     mayRestrict: isMiddleware && given.some((field) => !NEVER_RESTRICTS.test(field)),
-    isPrivate: given.some((field) => /^headers\.customrequestheaders\.(?!x-forwarded-)/.test(field)),
+    isPrivate: [...tags].some(
+      ([field, { value }]) => value !== '' && /^headers\.customrequestheaders\.(?!x-forwarded-)/.test(field),
+    ),
     refusal,
   };
 }

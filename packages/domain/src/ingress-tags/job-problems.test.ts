@@ -157,3 +157,22 @@ test.each([
 test('a long chain takes linear time', () => {
   expect(inLinearTime(4_000, (size) => problemsOf(doubling(size)))).toContain('more than 32');
 });
+
+test('a health check that may not follow its redirect accepts it, unless it never meant to follow one', () => {
+  const statusOf = (...fields: readonly string[]) => {
+    const tags = tagsOf(
+      ['path=/', 'status=200', ...fields].map((each) => `http.services.s.loadbalancer.healthcheck.${each}`),
+    );
+    const { definitions } = confineTags(
+      { name: 'web', tags, isApp: false },
+      { namespace: 'a', trust: [], qualify: (_, name) => name },
+    );
+    return definitions[0].fields.get('loadbalancer.healthcheck.status');
+  };
+  expect([statusOf(), statusOf('followredirects=false')]).toEqual([undefined, '200']);
+});
+
+test('a misspelt key that asks for websecure closes nothing', () => {
+  expect(problemsOf(['http.routers.r.entrypoint=websecure'])).not.toContain('passes on no request');
+  expect(problemsOf(['http.routers.r.entrypoint=internal'])).toContain('passes on no request');
+});

@@ -21,11 +21,13 @@ const UNKNOWN = '1';
 /**
  * What the ingress will leave out of a job's tags, as far as the job alone tells.
  * @param isApp - whether `steppe deploy` has written the job
+ * @param isDefined - whether another job of the namespace defines a name such as `http.middlewares.auth`
  */
 export function ingressTagProblems(
   job: Job,
   { trust, routes }: ReturnType<typeof termsOf>,
   isApp: boolean,
+  isDefined: (name: string) => boolean = () => true,
 ): readonly string[] {
   const { namespace } = job;
   const scope = { namespace, trust, qualify: (space: string, name: string) => `${space}/${name}` };
@@ -52,6 +54,13 @@ export function ingressTagProblems(
         });
       }),
   );
+  const known = new Set(all.flatMap(({ definitions }) => definitions.map(({ id }) => id)));
+  for (const { routers, definitions, report } of all)
+    for (const { id, label } of [...routers, ...definitions].flatMap(({ uses }) => uses)) {
+      const name = id.replace(`.middlewares.${namespace}/`, '.middlewares.');
+      if (name !== id && !known.has(id) && !isDefined(name.toLowerCase()))
+        report(`no running job defines ${label}, and the routes that use it answer 503 until one does`);
+    }
   for (const isCanary of [false, true]) {
     const sets = all.filter((each) => each.isCanary === isCanary);
     const graph = new DefinitionGraph(

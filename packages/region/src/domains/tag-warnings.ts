@@ -1,6 +1,6 @@
 import type { Job } from '@steppe/domain';
-import { ingressTagProblems, isTraefikTag, tagsOfJob, termsOf } from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
+import { definitionInTag, ingressTagProblems, isTraefikTag, tagsOfJob, termsOf } from '@steppe/domain/internal';
+import { SERVICE_INSTANCES, type StateReader } from '@steppe/state';
 import { isAppService } from '../apps/app-jobs.js';
 import { readIngressPolicy } from './domain-owners.js';
 
@@ -9,5 +9,14 @@ export function tagWarnings(reader: StateReader, job: Job): readonly string[] {
   if (!tagsOfJob(job).some(isTraefikTag)) return [];
   const { namespaces, terms } = readIngressPolicy(reader);
   if (!namespaces.includes(job.namespace)) return [];
-  return ingressTagProblems(job, termsOf(terms, job.namespace), isAppService(job));
+  let names: ReadonlySet<string> | undefined;
+  const isDefined = (name: string): boolean => (names ??= readNamesOfOthers(reader, job)).has(name);
+  return ingressTagProblems(job, termsOf(terms, job.namespace), isAppService(job), isDefined);
 }
+
+const readNamesOfOthers = (reader: StateReader, { namespace, id }: Job): ReadonlySet<string> =>
+  new Set(
+    [...reader.find(SERVICE_INSTANCES, 'routed', namespace)]
+      .filter(({ jobId, isDeleted }) => jobId !== id && !isDeleted)
+      .flatMap(({ tags }) => tags.flatMap((tag) => definitionInTag(tag)?.name ?? [])),
+  );

@@ -14,6 +14,7 @@ import { catalogOf } from './catalog.js';
 import { createDefaultCertificate, proxyConfig } from './proxy-config.js';
 import type { RouteTable } from './route-table.js';
 import { writeState } from './state-file.js';
+import { StickyWatch } from './sticky-watch.js';
 
 const TRAEFIK = programOnPath('traefik');
 const EMPTY = { Apps: [], Services: [], Grants: [], NodeAddresses: [] };
@@ -169,6 +170,28 @@ skipUnless(
     expect(await visit('shop.test', 'blog.test', 'docs.test')).toBe('shop 503 503');
   });
 
+  test('a guard for another entry point closes its path, but a redirect and a twin do not', async () => {
+    const guarded = (name: string, entry: string, middleware: string) =>
+      router(
+        `${name}-${entry}`,
+        `Host(\`shop.test\`) && Path(\`/${name}\`)`,
+        `entrypoints=${entry}`,
+        `middlewares=${middleware}`,
+      );
+    const tags = [
+      'http.middlewares.local.ipallowlist.sourcerange=127.0.0.1',
+      'http.middlewares.secure.redirectscheme.scheme=https',
+      ...guarded('a', 'https', 'auth@file'),
+      ...guarded('b', 'web', 'local'),
+      ...guarded('c', 'web', 'secure'),
+      ...guarded('d', 'web', 'secure@file'),
+      ...guarded('e', 'web', 'local'),
+      ...guarded('e', 'websecure', 'local'),
+    ];
+    await publish({ Apps: [app('a', 'shop', tags)] });
+    expect(await visit(...['a', 'b', 'c', 'd', 'e'].map((path) => `shop.test/${path}`))).toBe('503 503 shop shop shop');
+  });
+
   test('a TCP router gets only the connections for its own hosts', async () => {
     const rules = ['HostSNI(`*`)', 'HostSNIRegexp(`.*`)', 'HostSNI(`shop.test`) || HostSNI(`raw.test`)'];
     const tags = rules.flatMap((rule, at) => [`tcp.routers.r${at}.rule=${rule}`, `tcp.routers.r${at}.tls=true`]);
@@ -195,12 +218,17 @@ skipUnless(
   });
 
   test('a sticky visitor stays through errors, and leaves an instance that has ended', async () => {
-    await publish({ Apps: [app('a', 'shop', [], [portOf('shop'), portOf('ending')])] });
+    const table = { ...EMPTY, Apps: [app('a', 'shop', [], [portOf('shop'), portOf('ending')])] };
+    const watch = new StickyWatch();
+    await publish(table);
     const first = [await send('shop.test'), await send('shop.test')].find(({ answer }) => answer === 'ending');
     const headers = { cookie: first?.headers['set-cookie'][0].split(';')[0] };
-    for (let count = 0; count < 5; count++) await send('shop.test/fail', { headers });
+    for (let count = 0; count < 120; count++) await send('shop.test/fail', { headers });
     expect((await send('shop.test', { headers })).answer).toBe('ending');
+    expect(await watch.probe(table)).toBe(false);
     await backends.get('ending')?.close();
+    expect(await watch.probe(table)).toBe(true);
+    await publish(watch.withoutRefusing(table));
     expect(await send('shop.test', { headers, method: 'POST' })).toMatchObject({
       answer: 'shop',
       headers: { 'set-cookie': [expect.stringContaining('steppe_instance=')] },

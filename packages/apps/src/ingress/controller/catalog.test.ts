@@ -3,6 +3,7 @@ import { routeTags } from '../routes.js';
 import { catalogOf } from './catalog.js';
 import { nextHolders } from './host-holders.js';
 import { withRechecked, type Instance, type RouteTable } from './route-table.js';
+import { StickyWatch } from './sticky-watch.js';
 
 const ROUTE = { namespace: 'a', name: 'shop', domains: ['shop.example.com'] };
 const instance = (Port: number, changes = {}) => ({
@@ -140,4 +141,53 @@ test('no change of domains or stickiness redefines a name in the tags of an app'
     ),
   );
   expect(new Set([...tags].map((tag) => tag.split('=')[0])).size).toBe(tags.size);
+});
+
+test.each([
+  [{ JobVersion: 1 }, 'new'],
+  [{ JobVersion: 1, Canary: true }, 'old'],
+])('while an instance with %j changes a middleware, the %s one serves both', (changes, value) => {
+  const [old, next] = [
+    ['old', {}],
+    ['new', { ...changes, Port: 10 }],
+  ].map(([text, more]) =>
+    service(
+      'a',
+      [
+        'http.routers.r.rule=Host(`a.test`)',
+        'http.routers.r.middlewares=m',
+        `http.middlewares.m.headers.customresponseheaders.v=${text}`,
+      ],
+      more,
+    ),
+  );
+  const table = { ...tableOf([]), Apps: [], Services: [{ ...old, Instances: [...old.Instances, ...next.Instances] }] };
+  expect(textOf(table).match(/headers\.v=\w+/g)).toEqual([`headers.v=${value}`]);
+  expect(entriesOf(table)).toHaveLength(2);
+});
+
+test('two services may spell one middleware differently', () => {
+  const Services = ['true', 'True'].map((flag, at) => ({
+    ...service('a', [
+      `http.routers.r${at}.rule=Host(\`a.test\`)`,
+      `http.routers.r${at}.middlewares=m`,
+      `http.middlewares.m.headers.framedeny=${flag}`,
+      `http.middlewares.m.headers.allowedhosts=a.test,${' '.repeat(at)}b.test`,
+    ]),
+    Name: `web${at}`,
+  }));
+  expect(entriesOf({ ...tableOf([]), Apps: [], Services })).toHaveLength(2);
+});
+
+test('each namespace has its turns at the probes of sticky apps, which spare the last instance and foreign ports', async () => {
+  const Tags = routeTags({ ...ROUTE, sticky: true });
+  const many = Array.from({ length: 40 }, (_, at) => instance(100 + at, { Tags, OwnPorts: [100 + at] }));
+  const few = [2, 3, 4].map((Port) => instance(Port, { Tags, OwnPorts: [2, 3] }));
+  const table = { ...tableOf([]), Apps: [appOf('a', 1, many), appOf('b', 1, few)] };
+  const asked: number[] = [];
+  const watch = new StickyWatch(async ({ Port }) => asked.push(Port) > 0 && Port !== 3);
+  for (let round = 0; round < 3; round += 1) await watch.probe(table);
+  expect([asked.length, new Set(asked).size]).toEqual([3 * 18, 42]);
+  const [a, b] = watch.withoutRefusing(table).Apps;
+  expect([a.Instances.length, b.Instances.map(({ Port }) => Port)]).toEqual([40, [3, 4]]);
 });

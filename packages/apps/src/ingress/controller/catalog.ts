@@ -38,20 +38,7 @@ const NOWHERE = { Address: '127.0.0.1', Port: 1 };
 const READY = routerTags('ready', { rule: hostRule(READY_HOST), entrypoints: 'private', service: 'ping@internal' });
 /** Traefik reads the names in one instance in quadratic time. */
 const NAMES_PER_ENTRY = 32;
-/**
- * All attempts of a sticky visitor go to one instance, until Traefik marks it as down. That also counts each status from 500,
- * so it takes more failures in a row than an app is likely to answer in that time. The attempts of one request reach them.
- */
-const STICKY_FAILURES = 100;
-const PASSIVE_CHECK = [
-  ['loadbalancer.passivehealthcheck.maxfailedattempts', `${STICKY_FAILURES}`],
-  ['loadbalancer.passivehealthcheck.failurewindow', '2s'],
-] as const;
-const RETRIES = [
-  `retry.retry.attempts=${ATTEMPTS}`,
-  `retry-sticky.retry.attempts=${2 * STICKY_FAILURES}`,
-  'retry-sticky.retry.timeout=15s',
-].map((tag) => `traefik.http.middlewares.${tag}`);
+const RETRY = `traefik.http.middlewares.retry.retry.attempts=${ATTEMPTS}`;
 
 export function catalogOf(
   table: RouteTable,
@@ -105,12 +92,10 @@ export function catalogOf(
     middlewares.filter((each) => each.isBounded === isBounded).map(({ id, fields }) => tagsOf(id, fields));
   return {
     entries: [
-      entryOf([...READY, ...RETRIES]),
+      entryOf([...READY, RETRY]),
       ...joined(tagsOfRouters(withGuards(routers, table, httpHosts))).map(entryOf),
       ...[...joined(tagsOfMiddlewares(true)), ...tagsOfMiddlewares(false)].map((tags) => entryOf([...READY, ...tags])),
-      ...[...used].flatMap(
-        (id) => servers.get(id)?.map((each, _, { length }) => entryOfServer(each, sticky.has(id), length)) ?? [],
-      ),
+      ...[...used].flatMap((id) => servers.get(id)?.map((each) => entryOfServer(each, sticky.has(id))) ?? []),
     ],
     hosts: [...new Set([...table.Apps.flatMap(({ Domains }) => Domains), ...[...hostsByNamespace.values()].flat()])],
     hostsByNamespace,
@@ -163,10 +148,8 @@ const joined = (all: readonly (readonly string[])[]): readonly (readonly string[
     all.slice(at * NAMES_PER_ENTRY, (at + 1) * NAMES_PER_ENTRY).flat(),
   );
 
-function entryOfServer({ Address, Port, definition, fields }: Server, isSticky: boolean, count: number): Entry {
-  const hasCheck = [...fields.keys()].some((field) => field.includes('healthcheck'));
-  const added = isSticky ? [...STICKY_FIELDS, ...(count > 1 && !hasCheck ? PASSIVE_CHECK : [])] : [];
-  const tags = tagsOf(definition.id, new Map([...fields, ...added]));
+function entryOfServer({ Address, Port, definition, fields }: Server, isSticky: boolean): Entry {
+  const tags = tagsOf(definition.id, new Map([...fields, ...(isSticky ? STICKY_FIELDS : [])]));
   return { ...entryOf(definition.protocol === 'http' ? [...READY, ...tags] : tags), Address, Port };
 }
 

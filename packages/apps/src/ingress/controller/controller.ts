@@ -15,6 +15,7 @@ import { Issuer } from './issuer.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
 import { ROUTE_TABLE, termsIn, withRechecked, type RouteTable } from './route-table.js';
 import { readState, writeState } from './state-file.js';
+import { STICKY_PAUSE_MS, StickyWatch } from './sticky-watch.js';
 
 const ROUTES_FILE = `${VOLUME_DIRECTORY}/routes.json`;
 const RECENT_FILE = `${VOLUME_DIRECTORY}/recent-orders.json`;
@@ -48,6 +49,7 @@ export class Controller {
   readonly #deps: ControllerDeps;
   readonly #store: CertificateStore;
   readonly #catalog = new CatalogServer();
+  readonly #sticky = new StickyWatch();
   readonly #challenges: ChallengeServer;
   readonly #issuer: Issuer;
   readonly #duties: Readonly<Record<'publish' | 'keep' | 'save', Duty>>;
@@ -102,6 +104,8 @@ export class Controller {
     this.#issuer.start();
     if (this.#table !== undefined) clock.setTimer(START_WAIT_MS, () => this.#arrive(...this.#awaited));
     for (const duty of Object.values(this.#duties)) duty.start();
+    const probing = { task: 'probe the instances of sticky apps', intervalMs: STICKY_PAUSE_MS };
+    new Duty({ ...probing, round: () => this.#probe() }, this.#deps).start();
     this.#follow(
       'watch the certificates',
       () => client.watch('/v1/vars', { prefix: 'certificates/' }),
@@ -144,12 +148,20 @@ export class Controller {
     this.#duties.publish.wake();
   }
 
+  async #probe(): Promise<void> {
+    if (this.#table !== undefined && (await this.#sticky.probe(this.#table))) this.#duties.publish.wake();
+  }
+
   async #publish(): Promise<void> {
     const table = this.#table;
     if (table === undefined || this.#awaited.size > 0) return;
     const problems = new Set<string>();
     const context = { holders: this.#holders, nowMs: this.#deps.clock.now(), certificates: this.#store.all };
-    const { entries, hosts, hostsByNamespace, holders } = catalogOf(table, (problem) => problems.add(problem), context);
+    const { entries, hosts, hostsByNamespace, holders } = catalogOf(
+      this.#sticky.withoutRefusing(table),
+      (problem) => problems.add(problem),
+      context,
+    );
     this.#holders = holders;
     // This comes first, so that a full disk does not freeze the routes.
     this.#catalog.publish(entries);

@@ -55,9 +55,7 @@ function addApp(
   if (refusal !== undefined) warn(`the app answers 503, because ${refusal}`);
   const isOpen = appService !== undefined && refusal === undefined && context.countServers(appService.id) > 0;
   if (isOpen) context.use(appService.id);
-  const target = isOpen
-    ? { service: qualifiedNameOf(appService), middlewares: app.isSticky ? 'retry-sticky' : 'retry' }
-    : undefined;
+  const target = isOpen ? { service: qualifiedNameOf(appService), middlewares: 'retry' } : undefined;
   // Traefik may reject a service that tags have changed.
   routers.addDomains(app.Domains, target, (context.graph.get(appService?.id ?? '')?.fields.size ?? 0) > 1);
   // It matches in any domain of the agents' DNS.
@@ -88,7 +86,12 @@ function addRouter(
   // Another router may stand in for a service that has gone.
   if (isUp && !mayRestrict && router.refusal === undefined && services.some(({ id }) => graph.get(id) === undefined))
     return;
-  const step = !isUp || (refusal === undefined && !isServed) ? 'standby' : refusal === undefined ? 'open' : 'closed';
+  const step =
+    !isUp || router.isElsewhere || (refusal === undefined && !isServed)
+      ? 'standby'
+      : refusal === undefined
+        ? 'open'
+        : 'closed';
   const cost = step === 'open' ? load.cost : 0;
   if (!router.lacksRule && routers.add(withoutSharedConnections(router, hosts, context), { step, mayRestrict, cost })) {
     if (step === 'open') for (const { id } of uses) context.use(id);

@@ -59,10 +59,26 @@ export function sourcesOfService(service: Service, context: SourceContext): read
   const enabled = service.Instances.filter(({ Tags }) => enablesTraefik(Tags));
   const healthy = enabled.filter(isHealthy);
   const groups = groupBy(healthy.length > 0 ? healthy : enabled.slice(0, 1), ({ Tags }) => JSON.stringify(Tags));
-  return Array.from(groups.values(), (same) =>
-    readSource(service, { tags: same[0]?.Tags ?? [], instances: same.filter(isHealthy), isApp: false }, context),
+  const ranked = Array.from(groups.values(), (same) => ({ same, rank: rankOf(same) })).toSorted(
+    (a, b) => b.rank - a.rank,
   );
+  // During an update, the routers and middlewares of the newest version hold for all instances.
+  const ranks = new Map<string, number>();
+  return ranked.map(({ same, rank }) => {
+    const given = { tags: same[0]?.Tags ?? [], instances: same.filter(isHealthy), isApp: false };
+    const source = readSource(service, given, context);
+    for (const { id } of [...source.routers, ...source.definitions]) if (!ranks.has(id)) ranks.set(id, rank);
+    return {
+      ...source,
+      routers: source.routers.filter(({ id }) => ranks.get(id) === rank),
+      definitions: source.definitions.filter(({ id, kind }) => kind !== 'middlewares' || ranks.get(id) === rank),
+    };
+  });
 }
+
+/** A canary decides nothing for the others before it is promoted. */
+const rankOf = (instances: readonly Instance[]): number =>
+  instances.reduce((best, { Canary, JobVersion }) => Math.max(best, Canary ? -1 : JobVersion), -1);
 
 function readSource(
   { Namespace: namespace, Name: name }: Service,
