@@ -167,7 +167,7 @@ test('a health check that may not follow its redirect accepts it, unless it neve
       { name: 'web', tags, isApp: false },
       { namespace: 'a', trust: [], qualify: (_, name) => name },
     );
-    return definitions[0].fields.get('loadbalancer.healthcheck.status');
+    return definitions[0]?.fields.get('loadbalancer.healthcheck.status');
   };
   expect([statusOf(), statusOf('followredirects=false')]).toEqual([undefined, '200']);
 });

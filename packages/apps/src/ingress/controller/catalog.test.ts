@@ -147,10 +147,7 @@ test.each([
   [{ JobVersion: 1 }, 'new'],
   [{ JobVersion: 1, Canary: true }, 'old'],
 ])('while an instance with %j changes a middleware, the %s one serves both', (changes, value) => {
-  const [old, next] = [
-    ['old', {}],
-    ['new', { ...changes, Port: 10 }],
-  ].map(([text, more]) =>
+  const tagged = (text: string, more = {}) =>
     service(
       'a',
       [
@@ -159,9 +156,9 @@ test.each([
         `http.middlewares.m.headers.customresponseheaders.v=${text}`,
       ],
       more,
-    ),
-  );
-  const table = { ...tableOf([]), Apps: [], Services: [{ ...old, Instances: [...old.Instances, ...next.Instances] }] };
+    );
+  const Instances = [tagged('old'), tagged('new', { ...changes, Port: 10 })].flatMap((each) => each.Instances);
+  const table = { ...tableOf([]), Apps: [], Services: [{ ...tagged(''), Instances }] };
   expect(textOf(table).match(/headers\.v=\w+/g)).toEqual([`headers.v=${value}`]);
   expect(entriesOf(table)).toHaveLength(2);
 });
@@ -189,5 +186,5 @@ test('each namespace has its turns at the probes of sticky apps, which spare the
   for (let round = 0; round < 3; round += 1) await watch.probe(table);
   expect([asked.length, new Set(asked).size]).toEqual([3 * 18, 42]);
   const [a, b] = watch.withoutRefusing(table).Apps;
-  expect([a.Instances.length, b.Instances.map(({ Port }) => Port)]).toEqual([40, [3, 4]]);
+  expect([a?.Instances.length, b?.Instances.map(({ Port }) => Port)]).toEqual([40, [3, 4]]);
 });
