@@ -13,7 +13,7 @@ export const NAMESPACE_FLAGS = {
   },
   trust: {
     kind: 'strings',
-    value: 'options',
+    value: 'name',
     usage: `what its tags may do beyond the harmless options, separated by commas: ${TRUSTS.join(', ')}, or none; initially none`,
   },
 } as const satisfies FlagTable;

@@ -131,8 +131,9 @@ export const ACTS = {
       tags: listOf(count, (n) => `http.routers.${scene.id}-${n}.rule=${host(scene.id)} && Path(\`/${n}\`)`),
     })),
 
+  /** One instance of a service can have only 256 KiB. */
   bytes(scene) {
-    const [services, count] = [pick(scene.random, [1, 20]), pick(scene.random, [1, 3])];
+    const [services, count] = [pick(scene.random, [5, 20]), pick(scene.random, [1, 3])];
     const unit = `KiB of tags in ${services} services, on ${count} instances`;
     return runLargest(scene, around(scene.random, DEFAULT_SHARE.tagsKib), unit, (kib) => ({
       ...withMiddlewares(scene, headersOf(kib / services / count, 'x'.repeat(930))),
@@ -145,7 +146,8 @@ export const ACTS = {
   interpolation(scene) {
     const kib = around(scene.random, DEFAULT_SHARE.tagsKib);
     const job = {
-      ...withMiddlewares(scene, headersOf(kib / 8, '${NOMAD_META_text}')),
+      ...withMiddlewares(scene, headersOf(kib / 8 / 16, '${NOMAD_META_text}')),
+      services: 16,
       meta: { text: 'x'.repeat(8_000) },
     };
     return run(scene, job, `tags that grow to ${kib} KiB`);
