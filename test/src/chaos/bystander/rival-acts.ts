@@ -142,12 +142,12 @@ export const ACTS = {
     }));
   },
 
-  /** The servers cannot refuse what grows only on the node. */
+  /** The servers cannot refuse what grows only on the node, which allows each allocation 256 KiB of that. */
   interpolation(scene) {
     const kib = around(scene.random, DEFAULT_SHARE.tagsKib);
     const job = {
-      ...withMiddlewares(scene, headersOf(kib / 8 / 16, '${NOMAD_META_text}')),
-      services: 16,
+      ...withMiddlewares(scene, headersOf(30, '${NOMAD_META_text}')),
+      count: Math.ceil(kib / 240),
       meta: { text: 'x'.repeat(8_000) },
     };
     return run(scene, job, `tags that grow to ${kib} KiB`);
