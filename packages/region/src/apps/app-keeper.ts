@@ -1,5 +1,5 @@
 import type { JobKey } from '@steppe/domain';
-import { TimeSlicer, type Phase, type Startable } from '@steppe/runtime';
+import { TimeSlicer, type Startable } from '@steppe/runtime';
 import { jobKey, JOBS, NAMESPACES, SCHEDULER_CONFIGURATION } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { jobOfRow } from '../scheduling/job-rows.js';
@@ -15,40 +15,24 @@ interface AppKeeperDeps extends CommitDutyDeps {
 const RETRY_MS = 15_000;
 
 /** On the leader, visits every app once in a term, and then those that change. */
-export class AppKeeper implements Startable {
+export class AppKeeper extends CommitDuty implements Startable {
   readonly name = 'steppe.app-keeper';
-  readonly phase: Phase = 'work';
   readonly #deps: AppKeeperDeps;
-  readonly #duty: CommitDuty;
   /** With the monotonic time from which each is due. */
   readonly #waiting = new Map<string, { readonly app: JobKey; readonly dueMs: number }>();
   #hasScanned = false;
 
   constructor(deps: AppKeeperDeps) {
+    super('update the cron jobs of apps', deps);
     this.#deps = deps;
-    this.#duty = new CommitDuty(
-      {
-        task: 'update the cron jobs of apps',
-        onChange: (table, key) => this.#onChange(table, key),
-        onEnd: () => {
-          this.#hasScanned = false;
-          this.#waiting.clear();
-        },
-        round: (signal) => this.#round(signal),
-      },
-      deps,
-    );
   }
 
-  async start(): Promise<void> {
-    this.#duty.start();
+  protected forget(): void {
+    this.#hasScanned = false;
+    this.#waiting.clear();
   }
 
-  stop(): Promise<void> {
-    return this.#duty.stop();
-  }
-
-  #onChange(table: string, key: string): void {
+  protected onChange(table: string, key: string): void {
     if (table === APPS.name || table === JOBS.name) this.#notice(key);
     else if (table === SCHEDULER_CONFIGURATION.name) for (const each of this.#waiting.keys()) this.#notice(each);
     else if (table === NAMESPACES.name)
@@ -61,10 +45,10 @@ export class AppKeeper implements Startable {
     const app = job !== undefined && isAppService(jobOfRow(snapshot, job)) ? job : snapshot.get(APPS, key);
     if (app === undefined) return;
     this.#waiting.set(key, { app, dueMs: Number.NEGATIVE_INFINITY });
-    this.#duty.wake();
+    this.duty.wake();
   }
 
-  async #round(signal: AbortSignal): Promise<number> {
+  protected async round(signal: AbortSignal): Promise<number> {
     const { state, follower, clock } = this.#deps;
     const turns = new TimeSlicer(clock);
     if (!this.#hasScanned) {

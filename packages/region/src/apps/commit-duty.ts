@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@steppe/runtime';
+import type { Clock, Logger, Phase } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 
@@ -9,43 +9,41 @@ export interface CommitDutyDeps {
   readonly logger: Logger;
 }
 
-interface CommitDutyOptions {
-  readonly task: string;
-  readonly onChange: (table: string, key: string) => void;
-  /** Called when a term ends, or a restore replaces the state. */
-  readonly onEnd: () => void;
-  readonly round: (signal: AbortSignal) => Promise<number>;
-}
-
 /** A duty of the leader that hears of each row that changes. */
-export class CommitDuty {
+export abstract class CommitDuty {
+  readonly phase: Phase = 'work';
+  protected readonly duty: Duty;
   readonly #deps: CommitDutyDeps;
-  readonly #onChange: CommitDutyOptions['onChange'];
-  readonly #duty: Duty;
   #unlisten: (() => void) | undefined;
 
-  constructor({ onChange, ...options }: CommitDutyOptions, deps: CommitDutyDeps) {
+  constructor(task: string, deps: CommitDutyDeps) {
     this.#deps = deps;
-    this.#onChange = onChange;
-    this.#duty = new Duty({ ...options, whileLeading: deps.leadership }, deps);
+    this.duty = new Duty(
+      { task, whileLeading: deps.leadership, onEnd: () => this.forget(), round: (signal) => this.round(signal) },
+      deps,
+    );
   }
 
-  start(): void {
+  async start(): Promise<void> {
     const { state, leadership } = this.#deps;
     this.#unlisten = state.onDidCommit((commit) => {
       if (!leadership.isLeader) return;
-      if (commit === undefined) return this.#duty.restart();
-      for (const { table, key } of commit.mutations) this.#onChange(table, key);
+      if (commit === undefined) return this.duty.restart();
+      for (const { table, key } of commit.mutations) this.onChange(table, key);
     });
-    this.#duty.start();
-  }
-
-  wake(): void {
-    this.#duty.wake();
+    this.duty.start();
   }
 
   stop(): Promise<void> {
     this.#unlisten?.();
-    return this.#duty.stop();
+    return this.duty.stop();
   }
+
+  protected abstract onChange(table: string, key: string): void;
+
+  /** Called when a term ends, or a restore replaces the state. */
+  protected abstract forget(): void;
+
+  /** @returns the pause until the next one, in milliseconds */
+  protected abstract round(signal: AbortSignal): Promise<number>;
 }

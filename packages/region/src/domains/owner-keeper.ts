@@ -1,5 +1,5 @@
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { TimeSlicer, type Phase, type Startable } from '@steppe/runtime';
+import { TimeSlicer, type Startable } from '@steppe/runtime';
 import { JOB_VERSIONS, jobKey } from '@steppe/state';
 import { APPS, DOMAIN_OWNERS } from '@steppe/state/internal';
 import { CommitDuty, type CommitDutyDeps } from '../apps/commit-duty.js';
@@ -12,47 +12,31 @@ const INGRESS_VERSIONS = `${jobKey(INGRESS_JOB)} `;
  * On the leader, records the owners of domains and deletes the rows that no longer count, in transactions of its own. A server of
  * 0.5.0 would do all of that in the next write of any app.
  */
-export class OwnerKeeper implements Startable {
+export class OwnerKeeper extends CommitDuty implements Startable {
   readonly name = 'steppe.owner-keeper';
-  readonly phase: Phase = 'work';
   readonly #deps: CommitDutyDeps;
-  readonly #duty: CommitDuty;
   /** The keys of apps. */
   readonly #waiting = new Set<string>();
   #hasScanned = false;
 
   constructor(deps: CommitDutyDeps) {
+    super('record the owners of domains', deps);
     this.#deps = deps;
-    this.#duty = new CommitDuty(
-      {
-        task: 'record the owners of domains',
-        onChange: (table, key) => this.#onChange(table, key),
-        onEnd: () => {
-          this.#hasScanned = false;
-          this.#waiting.clear();
-        },
-        round: (signal) => this.#round(signal),
-      },
-      deps,
-    );
   }
 
-  async start(): Promise<void> {
-    this.#duty.start();
+  protected forget(): void {
+    this.#hasScanned = false;
+    this.#waiting.clear();
   }
 
-  stop(): Promise<void> {
-    return this.#duty.stop();
-  }
-
-  #onChange(table: string, key: string): void {
+  protected onChange(table: string, key: string): void {
     if (table === APPS.name) this.#waiting.add(key);
     else if (table === JOB_VERSIONS.name && key.startsWith(INGRESS_VERSIONS)) this.#hasScanned = false;
     else return;
-    this.#duty.wake();
+    this.duty.wake();
   }
 
-  async #round(signal: AbortSignal): Promise<number> {
+  protected async round(signal: AbortSignal): Promise<number> {
     const { state, clock } = this.#deps;
     if (!this.#hasScanned) {
       this.#hasScanned = true;
