@@ -131,7 +131,7 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
   const has = (prefix: string): boolean => given.some((field) => field.startsWith(prefix));
   // The check would have got this status only after a redirect, which it may not follow.
   const followsRedirects = !/^(?:0|f|false)$/i.test(tags.get('loadbalancer.healthcheck.followredirects')?.value ?? '');
-  if (isBounded && followsRedirects && /^2/.test(fields.get('loadbalancer.healthcheck.status') ?? ''))
+  if (isBounded && followsRedirects && fields.get('loadbalancer.healthcheck.status')?.startsWith('2') === true)
     fields.delete('loadbalancer.healthcheck.status');
   if (isBounded && protocol === 'http')
     for (const [parent, field, value] of SAFE_DEFAULTS)
