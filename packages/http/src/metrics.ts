@@ -4,6 +4,10 @@ export const HTTP_METRICS = {
   httpRequest: 'http.request_seconds',
   /** Counter: connections refused because of the limit per address. */
   httpRefused: 'http.connections_refused',
+  /** Counter: requests refused because the server is overloaded; label `kind`. */
+  requestsRefused: 'http.requests_refused',
+  /** Counter: the same by who sent them; label `refused_caller`. */
+  callersRefused: 'http.requests_refused_by_caller',
   /** Gauge: open HTTP connections. */
   httpConnections: 'nomad.agent.http.connections',
 } as const;

@@ -27,6 +27,7 @@ import {
   type MountedRoutes,
   type RequestAdmission,
   type TlsSettings,
+  type WorkGate,
 } from '@steppe/http/internal';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
@@ -65,6 +66,7 @@ export interface HttpApiDeps {
   readonly errorTables: readonly ErrorTable[];
   readonly audit: AuditLog;
   readonly admission?: RequestAdmission | undefined;
+  readonly work?: WorkGate | undefined;
   readonly certificateCheck?: ((socket: TLSSocket) => void) | undefined;
   readonly mounted: MountedRoutes;
   /** Knows which extension a contribution comes from. */
@@ -150,6 +152,7 @@ export class HttpApi implements Startable, Reloadable {
         errorTables,
         audit,
         admission: deps.admission,
+        work: deps.work,
         originOf: (route) => added.originOf(route),
         clock,
         logger,

@@ -4,7 +4,7 @@ import { ClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { AclResource } from '@steppe/extension';
 import { TableErrorMapper } from '@steppe/http';
-import { AclGate, MountedRoutes, checkRouteResources } from '@steppe/http/internal';
+import { AclGate, MountedRoutes, checkRouteResources, WorkGate } from '@steppe/http/internal';
 import { ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import { Clock, many, Metrics, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
@@ -83,6 +83,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       relayHandler: RelayedRequestHandler,
       audit: AuditLog,
       admission: optional(RequestAdmission),
+      work: optional(WorkGate),
       certificateCheck: optional(ClientCertificateCheck),
       mounted: MountedRoutes,
       added: optional(AddedServices),

@@ -13,7 +13,7 @@ export function registryOptions(
     labels: disableHostname ? {} : { host: useNodeName && name !== '' ? name : hostName },
     intervalMs: inMemoryCollectionIntervalMs,
     retainedIntervals: Math.ceil(inMemoryRetentionPeriodMs / inMemoryCollectionIntervalMs),
-    transientLabels: ['job', 'node_id'],
+    transientLabels: ['job', 'node_id', 'refused_caller'],
     keeps: metricFilter(telemetry.prefixFilter, telemetry.filterDefault ?? true),
   };
 }

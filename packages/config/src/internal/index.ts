@@ -13,7 +13,7 @@ export { vaultIdentitySettings } from '../schema/vault-identity-settings.js';
 export { dnsServerSettings } from '../schema/discovery-settings.js';
 export { parseRecursor } from '../validate/dns-block.js';
 export { loadForValidation } from '../load/load-agent-config.js';
-export { DEFAULT_MAX_LOGINS } from '../schema/agent-schema.js';
+export { DEFAULT_MAX_LOGINS, DEFAULT_REQUEST_LIMITS } from '../schema/agent-schema.js';
 export { ConfigEditor } from '../load/config-editor.js';
 export { joinQueryProblem, providerEntries, unknownJoinKeys } from '../join/join-entries.js';
 export { isJoinQuery, parseJoinQuery, type JoinQuery, type JoinSettings } from '../join/join-query.js';

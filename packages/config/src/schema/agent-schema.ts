@@ -32,10 +32,12 @@ const TLS_VERSIONS = ['tls12', 'tls13'];
 /** Limits are validated at startup with their own messages; zero disables a limit. */
 const LIMIT_DURATION = { wireText: true, min: -Infinity, zeroCounts: true };
 const LIMIT_COUNT = { min: -Infinity, zeroCounts: true };
+const OVERLOAD = { wire: false, reload: true } as const;
 const PORT = { min: 1, max: 65_535 };
 const OPEN = { isOpen: true };
 const FRACTIONAL = { isFractional: true };
 export const DEFAULT_MAX_LOGINS = 1_000;
+export const DEFAULT_REQUEST_LIMITS = { active: 32, queued: 2_048, queueSeconds: 3 } as const;
 
 /** Maximum number of concurrent streams of a kind, per token and in total. */
 const streamLimits = { max_per_token: int(64, { min: 1 }), max_total: int(512, { min: 1 }) };
@@ -437,6 +439,10 @@ export const AGENT_SCHEMA = {
         wire: 'HTTPSHandshakeTimeout',
       }),
       http_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'HTTPMaxConnsPerClient' }),
+      /** Steppe only: how a server admits requests for its state. */
+      http_max_active_requests: int(DEFAULT_REQUEST_LIMITS.active, { ...OVERLOAD, zeroCounts: true }),
+      http_max_queued_requests: int(DEFAULT_REQUEST_LIMITS.queued, { ...OVERLOAD, zeroCounts: true }),
+      http_max_queue_time: duration(`${DEFAULT_REQUEST_LIMITS.queueSeconds}s`, { ...OVERLOAD, min: 100 }),
       rpc_handshake_timeout: duration('5s', { ...LIMIT_DURATION, parseError: 'error parsing rpc_handshake_timeout' }),
       rpc_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'RPCMaxConnsPerClient' }),
     },
@@ -526,11 +532,15 @@ type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>
 /** The complete configuration of an agent with every default filled in. */
 export type AgentConfig = Omit<
   Settings,
-  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'auditLog' | 'client' | 'server' | 'telemetry'
+  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'auditLog' | 'client' | 'limits' | 'server' | 'telemetry'
 > & {
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
   readonly auditLog: WithOptional<Settings['auditLog'], 'waitForDisk'>;
   readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
+  readonly limits: WithOptional<
+    Settings['limits'],
+    'httpMaxActiveRequests' | 'httpMaxQueuedRequests' | 'httpMaxQueueTimeMs'
+  >;
   readonly server: WithOptional<Omit<Settings['server'], 'defaultSchedulerConfig'>, 'uploads'> & {
     readonly defaultSchedulerConfig: WithOptional<Settings['server']['defaultSchedulerConfig'], 'safeguards'>;
   };

@@ -89,6 +89,14 @@ export class RouteAccess implements CallerAccess {
     return callerSignal(call.signal, (onEnded) => this.#gate.watch(current, call, target, onEnded));
   }
 
+  /** Repeats the checks that the caller has passed, with its current permissions. @throws PERMISSION_DENIED, TOKEN_REFUSED */
+  async recheck(): Promise<void> {
+    if (!(await this.isOutdated())) return;
+    const { rule = VALID_TOKEN, call, target } = this.#context;
+    const requires = [...rule.requires, ...this.#authorized];
+    this.#caller = await this.#gate.check({ requires, tokenErrors: rule.tokenErrors }, call, target);
+  }
+
   /** Whether the caller's token or permissions have changed since the request was authorized. */
   async isOutdated(): Promise<boolean> {
     const before = this.#caller;

@@ -81,6 +81,10 @@ export const HTTP_ERRORS = {
   CAS_INVALID: { status: 400, text: (reason: string) => `Error parsing cas value: ${reason}` },
   WEB_SOCKET_MISSING: { status: 400, text: 'this endpoint requires a WebSocket upgrade' },
   OBJECT_TYPE_UNKNOWN: { status: 404, text: 'resource not found' },
+  SERVER_BUSY: {
+    status: 429,
+    text: 'the server is overloaded, so the request was not executed: send fewer requests, and try again later',
+  },
   STREAMS_FULL: { status: 429, text: (reason: string) => reason },
   READER_STALLED: {
     status: 408,

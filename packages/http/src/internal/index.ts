@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { HTTP_ERRORS } from '../errors/api-error.js';
+export { WorkGate } from '../admission/work-gate.js';
 export { AclGate, isTokenError } from '../access/acl-gate.js';
 export {
   checkedLater,

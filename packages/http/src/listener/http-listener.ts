@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import { FairQuota } from '@steppe/runtime/internal';
+import { FairQuota, REQUEST_SLICER } from '@steppe/runtime/internal';
 import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -150,6 +150,8 @@ export class HttpListener implements Startable {
   }
 
   #accept(socket: Socket): void {
+    // Node.js accepts one connection in each turn of the event loop, and more may be waiting.
+    REQUEST_SLICER.giveWay();
     // Without an error handler, an error on a socket that is not read yet would end the process.
     socket.on('error', (error) => this.#deps.logger.trace('connection failed', { error }));
     const address = socket.remoteAddress ?? '';

@@ -2,6 +2,8 @@ import type { ResolvedCaller } from '@steppe/acl';
 import type { Clock, Logger } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
+import { Turn } from '../admission/turn.js';
+import type { WorkGate } from '../admission/work-gate.js';
 import { failureLevel, rowsByCode, type HttpErrorMapper } from '../errors/error-mapper.js';
 import { failureFields } from '../errors/failure-fields.js';
 import { BodyBudget } from '../request/body-budget.js';
@@ -56,6 +58,8 @@ export interface RequestPipelineDeps {
   readonly errorTables?: readonly ErrorTable[];
   readonly audit: RequestAuditor;
   readonly admission?: RequestAdmission | undefined;
+  /** Absent on a client agent, which leaves it to the servers. */
+  readonly work?: WorkGate | undefined;
   /** Names the extension of a route; `undefined` for a built-in one. */
   readonly originOf?: (route: AnyHttpRoute) => string | undefined;
   readonly clock: Clock;
@@ -68,6 +72,8 @@ interface Exchange {
   readonly request: ApiRequest<never>;
   readonly call: ApiCall;
   readonly access: RouteAccess;
+  readonly caller: ResolvedCaller | undefined;
+  readonly accounts: Accounts;
   /** Whether the next server is not the named agent, and must know that the route can be forwarded. */
   readonly needsPassOn?: boolean;
 }
@@ -76,6 +82,7 @@ interface Exchange {
 interface Accounts {
   readonly audited?: AuditedRequest | undefined;
   readonly bounded?: BoundedCall;
+  turn?: Turn;
 }
 
 type AgentRule = Extract<AnsweredBy, { readonly kind: 'agent' }>;
@@ -153,7 +160,8 @@ export class RequestPipeline {
     if (!isSteppeError(error)) return reply;
     const { missing } = error.detail as { readonly missing?: unknown };
     const denial = error.code === 'PERMISSION_DENIED' && typeof missing === 'string' && { [MISSING_HEADER]: missing };
-    return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial } };
+    const retry = error.code === 'SERVER_BUSY' && { 'Retry-After': '1' };
+    return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial, ...retry } };
   }
 
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
@@ -177,8 +185,9 @@ export class RequestPipeline {
     route: AnyHttpRoute,
     call: ApiCall,
     target: RequestTarget,
-    { audited, bounded }: Accounts = {},
+    accounts: Accounts = {},
   ): Exchange | Promise<Exchange> {
+    const { audited, bounded } = accounts;
     const { query } = target;
     const early = route.validateFirst === true ? route.parameters?.(query, target.path) : undefined;
     const common =
@@ -203,7 +212,7 @@ export class RequestPipeline {
         const namespace = this.#deps.targets.namespaceOfAllocation?.(route.answeredBy.id(request.parameters));
         if (namespace !== undefined) audited.noteNamespace?.(namespace);
       }
-      return { route, request, call, access };
+      return { route, request, call, access, caller, accounts };
     });
   }
 
@@ -296,6 +305,9 @@ export class RequestPipeline {
     const { route, call, request } = exchange;
     // Tokens are left to the target agent, whose policies may be newer.
     if (to.kind === 'here' || call.token === undefined) exchange.access.precheck();
+    const waited = this.#takeTurn(exchange, to);
+    // Another server may lead by then.
+    if (waited !== undefined) return waited.then(() => this.#route(exchange));
     const blocks = isBlockingQuery(route, call, request.query);
     if (to.kind === 'here')
       return blocks ? this.#runBlocking(exchange, to.agentId) : this.#runHandler(exchange, to.agentId);
@@ -306,6 +318,17 @@ export class RequestPipeline {
     if (to.kind !== 'server' || to.instead === undefined) return reply;
     const { instead } = to;
     return reply.catch(async (error: unknown) => this.#dispatch(exchange, await instead(error, call.signal)));
+  }
+
+  /** Returns a promise if the request has to wait before it is dispatched. @throws SERVER_BUSY */
+  #takeTurn({ route, request, call, access, caller, accounts }: Exchange, to: Destination): Promise<void> | undefined {
+    const { work, originOf } = this.#deps;
+    if (work === undefined || accounts.turn !== undefined || !Turn.isNeeded(work, route)) return undefined;
+    const isOwnWork = to.kind === 'here' && originOf?.(route) === undefined;
+    const turn = (accounts.turn = new Turn(work, { route, call, query: request.query, caller, isOwnWork }));
+    // Deleting a token also stops its requests that wait.
+    const take = (): Promise<void> | undefined => turn.take()?.then(() => access.recheck());
+    return turn.followsBody ? void accounts.bounded?.delayBody(take) : take();
   }
 
   async #reauthorize({ route, call, request }: Exchange, forwarded: Promise<Reply>): Promise<Reply> {
@@ -418,7 +441,8 @@ function finishDurably(accounts: Accounts, reply: Reply): Reply | Promise<Reply>
   return accounts.audited?.stored?.().then(() => reply) ?? reply;
 }
 
-function finish({ audited, bounded }: Accounts, reply: Reply): Reply {
+function finish({ audited, bounded, turn }: Accounts, reply: Reply): Reply {
+  turn?.end();
   bounded?.release();
   audited?.end('status' in reply ? reply.status : 200);
   return reply;

@@ -38,6 +38,8 @@ export class BoundedCall implements ApiCall {
   readonly #isInteractive: boolean;
   #caller: ResolvedCaller | undefined;
   #whole: Promise<Buffer> | undefined;
+  #beforeUse: (() => Promise<void> | undefined) | undefined;
+  #usable: Promise<Buffer> | undefined;
   #reserved = 0;
   #isReleased = false;
 
@@ -87,11 +89,18 @@ export class BoundedCall implements ApiCall {
     this.#caller = caller;
   }
 
+  /** Calls `wait` when the body is next asked for and has arrived, and holds the body back until it resolves. */
+  delayBody(wait: () => Promise<void> | undefined): void {
+    this.#beforeUse = wait;
+  }
+
   body({ maxBytes }: BodyLimits = DEFAULT_BODY): Promise<Buffer> {
     this.#whole ??= this.#isInteractive
       ? Promise.resolve(Buffer.alloc(0))
       : readBody(this.#read(maxBytes, maxBytes), maxBytes);
-    return this.#whole;
+    const wait = this.#beforeUse;
+    if (wait === undefined) return this.#whole;
+    return (this.#usable ??= this.#whole.then((body) => wait()?.then(() => body) ?? body));
   }
 
   bodyStream({ maxBytes }: BodyLimits): AsyncIterable<Uint8Array> {

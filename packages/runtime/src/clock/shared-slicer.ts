@@ -5,10 +5,11 @@ import { SystemClock } from './system-clock.js';
 
 /**
  * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`), event streams
- * (`live`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`). Those calls time out, and work that is
- * `late` fails if it falls further behind, so both get extra time, which also slows down whatever outruns them.
+ * (`live`), requests that have yet to start (`queued`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`).
+ * Those calls time out, and work that is `late` fails if it falls further behind, so both get extra time, which also slows
+ * down whatever outruns them.
  */
-export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc';
+export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued';
 
 export interface SliceOptions {
   /** Read only once the work has turned out to be long, so it may be a getter that creates the signal. */
@@ -27,6 +28,8 @@ const EXTRA_MS = [
   ['late', 32],
 ] as const;
 const SLICE_MS = 1;
+/** Waiting work gives way for at most this long at a time. */
+const GIVE_WAY_MS = 25;
 
 interface Queue {
   readonly waiting: (() => void)[];
@@ -47,11 +50,13 @@ export class SharedSlicer {
     live: { waiting: [], spentMs: 0 },
     rpc: { waiting: [], spentMs: 0 },
     late: { waiting: [], spentMs: 0 },
+    queued: { waiting: [], spentMs: 0 },
   };
   /** Those that had the least time in the last turn come first. */
   readonly #queues = Object.values(this.#lanes);
   /** End of the current slice; `undefined` if there was no work in this turn. */
   #endMs: number | undefined;
+  #givesWay = false;
 
   constructor(clock: Pick<Clock, 'monotonic'>, nextTurn: () => Promise<void> = () => setImmediate()) {
     this.#clock = clock;
@@ -73,6 +78,11 @@ export class SharedSlicer {
   next(lane: SliceLane): Promise<void> {
     if (this.#endMs === undefined) this.#begin(this.#clock.monotonic());
     return new Promise((resolve) => this.#lanes[lane].waiting.push(resolve));
+  }
+
+  /** Keeps this turn of the event loop short, for what Node.js does only once in each. */
+  giveWay(): void {
+    this.#givesWay = this.#endMs !== undefined;
   }
 
   /**
@@ -110,7 +120,11 @@ export class SharedSlicer {
 
   async #serve(): Promise<void> {
     do {
-      await this.#nextTurn();
+      const latestMs = this.#clock.monotonic() + GIVE_WAY_MS;
+      do {
+        this.#givesWay = false;
+        await this.#nextTurn();
+      } while (this.#givesWay && this.#clock.monotonic() < latestMs);
       await this.#serveTurn();
       // New work queues up behind the waiting work.
       this.#endMs = Number.NEGATIVE_INFINITY;

@@ -9,6 +9,7 @@ import { forwardingModule } from './forwarding-module.js';
 import { leaderSchedulingModule } from './leader-scheduling-module.js';
 import { membershipModule } from './membership-module.js';
 import { nodesModule } from './nodes-module.js';
+import { overloadModule } from './overload-module.js';
 import { replicationModule } from './replication-module.js';
 import { rpcEndpointsModule } from './rpc-endpoints-module.js';
 import { schedulerWorkersModule } from './scheduler-workers-module.js';
@@ -32,6 +33,7 @@ export const serverRoleModule = combineModules([
   leaderSchedulingModule,
   schedulerWorkersModule,
   schedulingHealthModule,
+  overloadModule,
   serverEventsModule,
   uploadTransferModule,
   csiAttachmentsModule,

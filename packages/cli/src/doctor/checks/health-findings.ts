@@ -7,14 +7,19 @@ import { explainsOutage } from './quorum.js';
 
 const LOG = 'steppe monitor -tail=100 -follow=false';
 
+const SLOW_DOWN =
+  'Slow down or stop that caller. For a token, `steppe acl token info ACCESSOR` shows whose it is, and `steppe acl token delete ACCESSOR` ends its access.';
+
 export const healthFinding = (
   { subject, flag }: Pick<AgentFacts, 'subject' | 'flag'>,
-  { isFailed, message }: CheckResult,
+  result: CheckResult,
 ): Finding => ({
-  severity: isFailed ? 'critical' : 'warning',
+  severity: result.isFailed ? 'critical' : 'warning',
   subject,
-  cause: message,
-  remedy: `Remove the cause. The agent's log has the details; read it on its machine, or with \`${LOG}${flag.replace(/^(.+?)=.*/, ' $1=AGENT')}\`.`,
+  cause: result.message,
+  remedy: hasCode(result, 'OVERLOADED')
+    ? SLOW_DOWN
+    : `Remove the cause. The agent's log has the details; read it on its machine, or with \`${LOG}${flag.replace(/^(.+?)=.*/, ' $1=AGENT')}\`.`,
   values: { AGENT: flag.replace(/^.*?=/, '') },
 });
 

@@ -13,6 +13,7 @@ export type HealthCode =
   | (typeof CODES_BY_TEXT)[number][1]
   | 'ETCD_DATA_DAMAGED'
   | 'ETCD_DATA_REPLACED'
+  | 'OVERLOADED'
   | 'SERVER_COPIED';
 
 interface Coded {

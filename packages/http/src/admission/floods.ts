@@ -1,0 +1,43 @@
+import type { Sender } from './sender.js';
+
+/** Fewer may be people who press Ctrl-C, or a probe with a short timeout. */
+const MIN_GAVE_UP = 8;
+
+/** Remembers which senders send more than the server can do. */
+export class Floods {
+  /** By account. */
+  readonly #gaveUp = new Map<string, number>();
+  readonly #untilMs = new Map<string, number>();
+
+  has(sender: Sender, nowMs: number): boolean {
+    return nowMs < (this.#untilMs.get(keyOf(sender)) ?? nowMs);
+  }
+
+  add(sender: Sender, untilMs: number): void {
+    this.#untilMs.set(keyOf(sender), untilMs);
+  }
+
+  /** Counts a caller that has left after a long wait. */
+  noteGaveUp({ account }: Sender): void {
+    this.#gaveUp.set(account, Math.min(2 * MIN_GAVE_UP, (this.#gaveUp.get(account) ?? 0) + 1));
+  }
+
+  areGivingUp({ account }: Sender): boolean {
+    return (this.#gaveUp.get(account) ?? 0) >= MIN_GAVE_UP;
+  }
+
+  /** Forgets the floods that have ended, and one caller of each account that gave up. */
+  age(nowMs: number): void {
+    for (const [key, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(key);
+    for (const [account, count] of this.#gaveUp) {
+      if (count > 1) this.#gaveUp.set(account, count - 1);
+      else this.#gaveUp.delete(account);
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.#untilMs.size + this.#gaveUp.size === 0;
+  }
+}
+
+const keyOf = ({ account, address }: Sender): string => `${account}\n${address}`;

@@ -1,0 +1,27 @@
+import { ACLS_DISABLED_TOKEN, ANONYMOUS_TOKEN, callerLabel, type ResolvedCaller } from '@steppe/acl';
+import type { ApiCall } from '../request/api-call.js';
+
+/** Whose share a request uses. */
+export interface Sender {
+  /** A token, a node, or a job with all its allocations. Callers without a token are one account. */
+  readonly account: string;
+  /** Divides the share of an account. Client agents can forge it, so it must not enlarge one. */
+  readonly address: string;
+  /** For reports, which anybody can read. */
+  readonly label: string;
+}
+
+const NOBODY: ReadonlySet<string> = new Set([ANONYMOUS_TOKEN.accessorId, ACLS_DISABLED_TOKEN.accessorId]);
+
+export function senderOf(
+  caller: ResolvedCaller | undefined,
+  call: Pick<ApiCall, 'connection' | 'forwardedFor'>,
+): Sender {
+  const address = call.connection?.remoteAddress ?? call.forwardedFor ?? '';
+  if (caller === undefined || NOBODY.has(caller.accessorId)) {
+    return { account: '', address, label: `address:${address}` };
+  }
+  const { workload } = caller;
+  const label = callerLabel(caller);
+  return { account: workload === undefined ? label : `${workload.namespace}/${workload.jobId}`, address, label };
+}

@@ -1,0 +1,43 @@
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { RefusalReport, type RefusalReportDeps } from './refusal-report.js';
+import { WorkLane, type WorkLimits } from './work-lane.js';
+
+/** While nothing waits, requests start at once for this long in each turn of the event loop. */
+const AT_ONCE_MS = 20;
+
+/** Admits the requests for a server's state by its capacity. Reads and writes wait apart, so that lists delay no write. */
+export class WorkGate {
+  limits: WorkLimits;
+  readonly reads: WorkLane;
+  readonly writes: WorkLane;
+  readonly refusals: RefusalReport;
+  readonly #clock: RefusalReportDeps['clock'];
+  /** When the first request of this turn arrived. */
+  #turnMs: number | undefined;
+
+  constructor(limits: WorkLimits, deps: RefusalReportDeps) {
+    this.limits = limits;
+    this.#clock = deps.clock;
+    this.refusals = new RefusalReport(deps);
+    const lane = (kind: 'read' | 'write'): WorkLane =>
+      new WorkLane({
+        limits: () => this.limits,
+        isTurnOver: () => this.#isTurnOver(),
+        nextSlice: () => REQUEST_SLICER.next('queued'),
+        onRefusal: ({ label }) => this.refusals.add(kind, label),
+        clock: deps.clock,
+      });
+    this.reads = lane('read');
+    this.writes = lane('write');
+  }
+
+  #isTurnOver(): boolean {
+    const nowMs = this.#clock.monotonic();
+    if (this.#turnMs === undefined) setImmediate(this.#endTurn);
+    return nowMs - (this.#turnMs ??= nowMs) > AT_ONCE_MS;
+  }
+
+  readonly #endTurn = (): void => {
+    this.#turnMs = undefined;
+  };
+}

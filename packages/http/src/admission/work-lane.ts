@@ -1,0 +1,148 @@
+import type { Clock, Timer } from '@steppe/runtime';
+import { apiError } from '../errors/api-error.js';
+import { Floods } from './floods.js';
+import type { Sender } from './sender.js';
+import { TurnQueue, type Queued } from './turn-queue.js';
+
+export interface WorkLimits {
+  /** Requests that run at once; 0 admits everything. */
+  readonly concurrent: number;
+  /** Requests that may wait for any time. */
+  readonly queued: number;
+  /** How long the requests of a sender that floods the server may wait. */
+  readonly maxWaitMs: number;
+}
+
+export interface WorkLaneDeps {
+  readonly limits: () => WorkLimits;
+  /** Whether requests have used up their time in this turn of the event loop. */
+  readonly isTurnOver: () => boolean;
+  /** Resolves when there is time to start one request. */
+  readonly nextSlice: () => Promise<void>;
+  readonly onRefusal: (sender: Sender) => void;
+  readonly clock: Clock;
+}
+
+export interface Work extends Queued {
+  readonly call: { readonly signal: AbortSignal };
+  /** Whether it counts as running until it ends. Otherwise it only waits for its start. */
+  readonly isCounted: boolean;
+  /** Ends its wait; with an error if it must not run. */
+  wake?: (refusal?: Error) => void;
+}
+
+/** A request that runs longer waits for something else than this server, such as a storage plugin. */
+const MAX_COUNTED_MS = 5_000;
+/** The part of `maxWaitMs` from which a wait is long. */
+const LONG_WAIT = 1 / 4;
+const SWEEP_MS = 250;
+
+/**
+ * Admits the reads or the writes of a server. A burst only waits, however long it takes. Requests are refused once a
+ * sender floods: it still sends while its requests wait long, and the queue is full or its callers give up.
+ */
+export class WorkLane {
+  readonly #deps: WorkLaneDeps;
+  readonly #queue = new TurnQueue<Work>();
+  readonly #floods = new Floods();
+  #sweeper: Timer | undefined;
+  #isAdmitting = false;
+
+  constructor(deps: WorkLaneDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns a promise only if the request has to wait. @throws SERVER_BUSY, also if its caller has left */
+  enter(work: Work): Promise<void> | undefined {
+    const queue = this.#queue;
+    const { limits, isTurnOver, clock } = this.#deps;
+    if (queue.waiting === 0 && queue.running.size < limits().concurrent && !isTurnOver()) return this.#start(work);
+    work.sinceMs = clock.monotonic();
+    if (this.#isTooMuch(work.sender, work.sinceMs)) throw this.#refusal(work.sender);
+    queue.wait(work);
+    this.#sweeper ??= clock.setTicker(SWEEP_MS, () => this.#sweep());
+    void this.#admitWaiting();
+    return new Promise((resolve, reject) => {
+      work.wake = (refusal) => (refusal === undefined ? resolve() : reject(refusal));
+    });
+  }
+
+  leave(work: Work): void {
+    if (!this.#queue.running.has(work)) return;
+    this.#queue.remove(work);
+    if (this.#queue.waiting > 0) void this.#admitWaiting();
+  }
+
+  #start(work: Work): undefined {
+    if (!work.isCounted) return;
+    work.sinceMs = this.#deps.clock.monotonic();
+    this.#queue.run(work);
+  }
+
+  #isTooMuch(sender: Sender, nowMs: number): boolean {
+    const { queued, maxWaitMs } = this.#deps.limits();
+    const waitedMs = nowMs - (this.#queue.oldestOf(sender)?.sinceMs ?? nowMs);
+    const isFull = waitedMs > maxWaitMs && this.#queue.waiting >= queued;
+    if (isFull || this.#floods.areGivingUp(sender)) this.#noteFlood(sender);
+    return waitedMs > maxWaitMs * LONG_WAIT && this.#floods.has(sender, nowMs);
+  }
+
+  /** For long enough that a request which arrives now can still be refused when it has waited too long. */
+  #noteFlood(sender: Sender): void {
+    this.#floods.add(sender, this.#deps.clock.monotonic() + 2 * this.#deps.limits().maxWaitMs);
+  }
+
+  #refusal(sender: Sender): Error {
+    this.#noteFlood(sender);
+    this.#deps.onRefusal(sender);
+    return apiError('SERVER_BUSY');
+  }
+
+  /** Starts one request in each slice, so that the time that it takes is counted before the next one starts. */
+  async #admitWaiting(): Promise<void> {
+    if (this.#isAdmitting) return;
+    this.#isAdmitting = true;
+    while (this.#next() !== undefined) {
+      await this.#deps.nextSlice();
+      let work = this.#next();
+      while (work !== undefined && this.#dropIfLeft(work)) work = this.#next();
+      if (work === undefined) break;
+      this.#endWait(work);
+      this.#start(work);
+      this.#queue.sendBack(work.sender);
+    }
+    this.#isAdmitting = false;
+  }
+
+  #next(): Work | undefined {
+    return this.#queue.next(this.#deps.limits().concurrent || Number.POSITIVE_INFINITY);
+  }
+
+  #endWait(work: Work, refusal?: Error): void {
+    this.#queue.remove(work);
+    work.wake?.(refusal);
+  }
+
+  #dropIfLeft(work: Work): boolean {
+    if (!work.call.signal.aborted) return false;
+    const { clock, limits } = this.#deps;
+    if (clock.monotonic() - work.sinceMs > limits().maxWaitMs * LONG_WAIT) this.#floods.noteGaveUp(work.sender);
+    this.#endWait(work, apiError('SERVER_BUSY'));
+    return true;
+  }
+
+  #sweep(): void {
+    const nowMs = this.#deps.clock.monotonic();
+    const { maxWaitMs } = this.#deps.limits();
+    this.#floods.age(nowMs);
+    for (const work of this.#queue.running) if (nowMs - work.sinceMs > MAX_COUNTED_MS) this.#queue.remove(work);
+    for (const work of this.#queue.allWaiting()) {
+      if (this.#dropIfLeft(work) || nowMs - work.sinceMs <= maxWaitMs) continue;
+      if (this.#floods.has(work.sender, nowMs)) this.#endWait(work, this.#refusal(work.sender));
+    }
+    void this.#admitWaiting();
+    if (this.#queue.waiting > 0 || !this.#floods.isEmpty) return;
+    this.#sweeper?.cancel();
+    this.#sweeper = undefined;
+  }
+}
