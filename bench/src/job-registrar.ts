@@ -1,14 +1,15 @@
 import type { BuiltAgent } from '@steppe/test/kit';
 import { eventually } from '@steppe/testing';
-import { Agent, request } from 'node:http';
+import { Agent } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
+import { call } from './http-call.js';
 import { pause } from './server-regions.js';
 
 const WITHIN_MS = 1_800_000;
 const CHECK_MS = 100;
 const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }' };
 
-const PARENT = 'parent';
+export const PARENT = 'parent';
 
 export interface JobShape {
   readonly count: number;
@@ -16,7 +17,9 @@ export interface JobShape {
   readonly type: 'batch' | 'service';
 }
 
-function jobOf(id: string, { count, memoryMb, type }: JobShape): object {
+export const SMALL_JOB: JobShape = { count: 1, memoryMb: 10, type: 'batch' };
+
+export function jobOf(id: string, { count, memoryMb, type }: JobShape): object {
   const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
   const small = { ...task, Resources: { CPU: 1, MemoryMB: memoryMb }, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } };
   const group = count === 0 ? { Tasks: [task] } : { Tasks: [small], EphemeralDisk: { SizeMB: 10 } };
@@ -33,7 +36,6 @@ function jobOf(id: string, { count, memoryMb, type }: JobShape): object {
 export class JobRegistrar {
   readonly servers: readonly BuiltAgent[];
   shape: JobShape = { count: 0, memoryMb: 10, type: 'batch' };
-  /** Costs less than `fetch`, which matters because the benchmark shares the cores with the servers. */
   readonly #agent: Agent;
   #token: string;
   #registered = 0;
@@ -49,6 +51,10 @@ export class JobRegistrar {
   /** Number of jobs whose registration has begun. */
   get registered(): number {
     return this.#registered;
+  }
+
+  get token(): string {
+    return this.#token;
   }
 
   /** Replaces the management token with one that has a policy. */
@@ -107,22 +113,10 @@ export class JobRegistrar {
     this.#agent.destroy();
   }
 
-  #ask(writer: number, path: string, body?: object, method = body === undefined ? 'GET' : 'PUT'): Promise<unknown> {
+  async #ask(writer: number, path: string, body?: object, method?: string): Promise<unknown> {
     const { url } = this.servers[writer % this.servers.length] as BuiltAgent;
-    const headers = { 'X-Nomad-Token': this.#token };
-    const options = { method, agent: this.#agent, headers };
-    return new Promise((resolve, reject) => {
-      request(url + path, options, (reply) => {
-        let text = '';
-        reply.setEncoding('utf8').on('error', reject);
-        reply.on('data', (chunk: string) => (text += chunk));
-        reply.on('end', () => {
-          if (reply.statusCode === 200) resolve(JSON.parse(text || 'null'));
-          else reject(new Error(`${path}: ${reply.statusCode} ${text}`));
-        });
-      })
-        .on('error', reject)
-        .end(body && JSON.stringify(body));
-    });
+    const { status, text } = await call(url + path, { method, body, agent: this.#agent, token: this.#token });
+    if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
+    return JSON.parse(text || 'null');
   }
 }

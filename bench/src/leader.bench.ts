@@ -10,7 +10,9 @@ const KILLS = 6;
 /** Time after which all members have been connected long enough to change again. */
 const SETTLE_MS = 6_000;
 const WRITERS = 32;
-const WRITING_MS = 5_000;
+/** New servers write several times more slowly, until V8 has compiled their code. */
+const WARM_UP_MS = 20_000;
+const WRITING_MS = 10_000;
 const MEDIAN_BUDGET_MS = 5_000;
 
 interface Result {
@@ -22,7 +24,8 @@ async function measure(product: Product): Promise<Result> {
   const cluster = createComparedCluster(product);
   const servers = await startServers(cluster, 3);
   try {
-    const writesPerSecond = await writeAll(servers);
+    await writeAll(servers, WARM_UP_MS);
+    const writesPerSecond = await writeAll(servers, WRITING_MS);
     const takeoversMs: number[] = [];
     for (let kill = 0; kill < KILLS; kill += 1) {
       const leader = await agreedLeader(servers);
@@ -30,7 +33,9 @@ async function measure(product: Product): Promise<Result> {
       await pause(SETTLE_MS + Math.random() * 1_000);
       await leader.powerOff();
       const begun = performance.now();
-      const writes = servers.filter((server) => server !== leader).map((server) => writeNamespace(server));
+      const writes = servers
+        .filter((server) => server !== leader)
+        .map((server) => writeNamespace(server, 'bench', kill));
       await Promise.race(writes);
       takeoversMs.push(performance.now() - begun);
       await Promise.all(writes);
@@ -43,14 +48,14 @@ async function measure(product: Product): Promise<Result> {
 }
 
 /** @returns the number of writes per second that all servers acknowledge together */
-async function writeAll(servers: readonly BuiltAgent[]): Promise<number> {
+async function writeAll(servers: readonly BuiltAgent[], durationMs: number): Promise<number> {
   const begun = performance.now();
   let written = 0;
   await Promise.all(
     Array.from({ length: WRITERS }, async (_, i) => {
       const server = servers[i % servers.length] as BuiltAgent;
-      while (performance.now() - begun < WRITING_MS) {
-        await writeNamespace(server, `bench-${i}`);
+      while (performance.now() - begun < durationMs) {
+        await writeNamespace(server, `bench-${i}`, written);
         written += 1;
       }
     }),
@@ -80,5 +85,8 @@ export async function run(): Promise<string> {
     ),
     row('the same, slowest', ({ takeoversMs }) => seconds(Math.max(...takeoversMs))),
   ];
-  return `${table(['three servers', 'Steppe', 'Nomad', 'budget'], rows)}${hasNomad ? '' : `\n\n${NO_NOMAD}`}`;
+  const method = `The writers keep their connections, and are counted for ${WRITING_MS / 1_000} s after a warm-up of ${WARM_UP_MS / 1_000} s.`;
+  return [method, table(['three servers', 'Steppe', 'Nomad', 'budget'], rows), ...(hasNomad ? [] : [NO_NOMAD])].join(
+    '\n\n',
+  );
 }

@@ -1,5 +1,6 @@
 import { CLUSTER_KEY, type BuiltAgent, type Cluster } from '@steppe/test/kit';
 import { ownLoopbackHost } from '@steppe/testing';
+import { call } from './http-call.js';
 
 const ASK_AGAIN_MS = 20;
 
@@ -27,13 +28,13 @@ export async function startServers(cluster: Cluster, count: number, settings = '
   return servers;
 }
 
-/** Repeats the write until it succeeds. */
-export async function writeNamespace({ url }: BuiltAgent, name = 'bench'): Promise<void> {
-  for (let refused = 0; ; refused += 1) {
-    const body = JSON.stringify({ Name: name, Description: `${refused}` });
-    const { ok } = await fetch(`${url}/v1/namespace/${name}`, { method: 'PUT', body });
-    if (ok) return;
-    await pause(ASK_AGAIN_MS);
+/** Repeats the write until it succeeds. A new `version` makes it a change. */
+export async function writeNamespace({ url }: BuiltAgent, name: string, version: number): Promise<void> {
+  const body = { Name: name, Description: `${version}` };
+  for (; ; await pause(ASK_AGAIN_MS)) {
+    const { status, text } = await call(`${url}/v1/namespace/${name}`, { body });
+    if (status === 200) return;
+    if (status === 0) throw new Error(`${url} does not answer: ${text}`);
   }
 }
 
