@@ -44,6 +44,16 @@ const SECURE_COMMAND = cost(
   'time of `node status`, with ACLs, TLS and a saved connection',
 );
 
+const overloadFigures = (title, load) => [
+  cost(`${title}: leadership lost`, 'overload', `${load}: leadership lost`),
+  rate(`${title}: accepted`, 'overload', `${load}: accepted`),
+  cost(`${title}: neither an answer nor a refusal`, 'overload', `${load}: neither answer nor refusal`),
+  rate(`${title}: an operator's writes that succeed`, 'overload', `${load}: operator's writes that succeed`),
+  rate(`${title}: health checks answered`, 'overload', `${load}: health answered`),
+  cost(`${title}: memory of the largest agent`, 'overload', `${load}: memory of the largest agent`),
+  cost(`${title}: normal again after the load`, 'overload', `${load}: normal again after the load`),
+];
+
 /** By the name in `<!-- generated: NAME -->`. A table without a `peer` shows budgets instead. */
 export const TABLES = {
   summary: {
@@ -140,6 +150,14 @@ export const TABLES = {
         '1,000 service jobs, 1,000 nodes: p99 delay, ms',
         { ...BASELINE, unit: 'ms' },
       ),
+    ],
+  },
+  overload: {
+    peer: 'Nomad',
+    figures: [
+      ...overloadFigures('Registrations', 'registrations'),
+      ...overloadFigures('Lists', 'lists'),
+      ...overloadFigures('Dispatches', 'dispatches'),
     ],
   },
   memory: {

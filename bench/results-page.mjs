@@ -86,13 +86,13 @@ function findMeasurement(result, { row, columns = ['Steppe', 'Nomad'] }) {
 function verdict(ourValue, theirValue, { isRate = false }) {
   const [ours, theirs] = [ourValue, theirValue].map(parseNumber);
   const factor = Math.max(ours, theirs) / Math.min(ours, theirs);
-  const hasFactor = ours > 0 && theirs > 0;
+  const hasFactor = ours > 0 && theirs > 0 && Number.isFinite(factor);
   if (ours === theirs || (hasFactor && factor < NOISE)) return 'about the same';
   const word = (isRate ? ours > theirs : ours < theirs) ? 'better' : 'worse';
   return hasFactor ? `${Number(factor.toPrecision(2))} × ${word}` : word;
 }
 
-const parseNumber = (cell) => Number.parseFloat(cell.replaceAll(',', ''));
+const parseNumber = (cell) => (cell.startsWith('never') ? Infinity : Number.parseFloat(cell.replaceAll(',', '')));
 
 function formatValue(cell, { unit }) {
   const grouped = cell.replaceAll(/(?<![\d.])\d{4,}/g, (digits) => Number(digits).toLocaleString('en-US'));

@@ -27,12 +27,18 @@ if (unknown !== undefined) {
 }
 const { describeNode } = await import(new URL('dist/node-build.js', import.meta.url).href);
 const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${describeNode(process.execPath)}`;
+// Agents are killed by handlers of the exit, which a signal would skip.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
 // The soak takes two hours, so it runs only when named.
 const isWanted = (name) => (wanted.length === 0 ? name !== 'soak' : wanted.includes(name));
 for (const name of names.filter(isWanted)) {
-  const { run } = await import(`./dist/${name}.bench.js`);
+  const { run, isPartial = false } = await import(`./dist/${name}.bench.js`);
   const result = withNomadVersion(await run());
   process.stdout.write(`## ${name}\n\n${result}\n\n`);
+  if (isPartial) {
+    process.stderr.write(`${name} ran only in part, so its result is not saved\n`);
+    continue;
+  }
   saveResult(root, name, result, machine);
   updatePages(root, names);
 }

@@ -32,6 +32,10 @@ export function memoryOf(pid: number): number {
   return Number(kib) * 1_024;
 }
 
+/** Resident memory of a process in bytes, which is cheap to read even for a large one. 0 if it has ended. */
+export const residentBytes = (pid: number): number =>
+  1_024 * Number.parseInt(readText(`/proc/${pid}/status`).split('\nVmRSS:')[1] ?? '0', 10);
+
 /**
  * The proportional set size that processes would have together on a machine of their own, in bytes: a mapped file counts
  * once and in full, whichever other processes use it.

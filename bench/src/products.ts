@@ -18,11 +18,15 @@ export const createSteppeCluster = ({ defaults, ...options }: ClusterOptions = {
 export interface ComparedOptions extends Omit<ClusterOptions, 'defaults'> {
   /** Whether the agents have ACLs and TLS, as `steppe init` sets them up. */
   readonly isSecure?: boolean;
+  /** Further HCL for all agents. */
+  readonly config?: string;
+  /** `main.mjs` of another build of Steppe; default: this one. */
+  readonly main?: string | undefined;
 }
 
 /** A cluster of either product with the same configuration, which looks for no services outside the benchmark. */
 export function createComparedCluster(product: Product, options: ComparedOptions = {}): Cluster {
-  const { directory = createTempDirectory() } = options;
+  const { directory = createTempDirectory(), main } = options;
   const config = `
     disable_update_check = true
     consul {
@@ -30,8 +34,12 @@ export function createComparedCluster(product: Product, options: ComparedOptions
       auto_advertise = false
       client_auto_join = false
       server_auto_join = false
-    }`;
-  const program = product === 'Steppe' ? { runner } : { executable: NOMAD ?? 'nomad', runner: [] };
+    }
+    ${options.config ?? ''}`;
+  const program =
+    product === 'Steppe'
+      ? { runner, ...(main !== undefined && { executable: main }) }
+      : { executable: NOMAD ?? 'nomad', runner: [] };
   const all = { ...options, directory, defaults: { ...program, config } };
   return options.isSecure === true ? new SecureCluster(all, { renews: product === 'Steppe' }) : new Cluster(all);
 }

@@ -93,6 +93,13 @@ test('a shorter time is better', () => {
   expect(read(PAGE)).toContain('| [2.0 s](../bench/results/leader.md) | 5.0 s | 2.5 × better |');
 });
 
+test('a time is better than one that never ends, by no factor', () => {
+  const row = '| lists: normal again after the load | 2.0 s | never: killed |';
+  saveResult(copy, 'overload', `| measurement | Steppe | Nomad |\n| --- | --- | --- |\n${row}`, MACHINE);
+  updatePages(copy, NAMES);
+  expect(read(PAGE)).toContain('| [2.0 s](../bench/results/overload.md) | never: killed | better |');
+});
+
 test('a figure that was not measured beside Nomad has no verdict', () => {
   recordLeader('–');
   expect(read(PAGE)).toContain('| Writes of namespaces on three servers, 32 writers | not measured |  |  |');
