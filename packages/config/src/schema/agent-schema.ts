@@ -37,7 +37,7 @@ const PORT = { min: 1, max: 65_535 };
 const OPEN = { isOpen: true };
 const FRACTIONAL = { isFractional: true };
 export const DEFAULT_MAX_LOGINS = 1_000;
-export const DEFAULT_REQUEST_LIMITS = { active: 32, queued: 2_048, queueSeconds: 3 } as const;
+export const DEFAULT_REQUEST_LIMITS = { active: 32, queued: 1_024, queueSeconds: 3 } as const;
 
 /** Maximum number of concurrent streams of a kind, per token and in total. */
 const streamLimits = { max_per_token: int(64, { min: 1 }), max_total: int(512, { min: 1 }) };

@@ -15,9 +15,9 @@ const NOBODY: ReadonlySet<string> = new Set([ANONYMOUS_TOKEN.accessorId, ACLS_DI
 
 export function senderOf(
   caller: ResolvedCaller | undefined,
-  call: Pick<ApiCall, 'connection' | 'forwardedFor'>,
+  call: Pick<ApiCall, 'connection' | 'forwardedFor' | 'forwardedBy'>,
 ): Sender {
-  const address = call.connection?.remoteAddress ?? call.forwardedFor ?? '';
+  const address = call.connection?.remoteAddress ?? call.forwardedFor ?? call.forwardedBy ?? '';
   if (caller === undefined || NOBODY.has(caller.accessorId)) {
     return { account: '', address, label: `address:${address}` };
   }

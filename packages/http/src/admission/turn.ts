@@ -1,6 +1,6 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import { isBlockingQuery, isRead } from '../pipeline/blocking-query.js';
-import type { ApiCall } from '../request/api-call.js';
+import type { BoundedCall } from '../request/bounded-call.js';
 import type { Query } from '../request/query.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 import { senderOf } from './sender.js';
@@ -9,10 +9,11 @@ import type { Work, WorkLane } from './work-lane.js';
 
 export interface TurnRequest {
   readonly route: AnyHttpRoute;
-  readonly call: ApiCall;
+  readonly call: BoundedCall;
   readonly query: Query;
   readonly caller: ResolvedCaller | undefined;
-  /** Whether a built-in handler of this server does the work. Other servers and extensions may wait for anything. */
+  readonly isForwarded: boolean;
+  /** Whether a built-in handler of this region does the work. Other regions and extensions may wait for anything. */
   readonly isOwnWork: boolean;
 }
 
@@ -30,11 +31,12 @@ export class Turn {
     return limits.concurrent > 0 && FOR_STATE.has(answeredBy?.kind);
   }
 
-  constructor(gate: WorkGate, { route, call, query, caller, isOwnWork }: TurnRequest) {
+  constructor(gate: WorkGate, { route, call, query, caller, isForwarded, isOwnWork }: TurnRequest) {
     const hasBody = (call.method === 'PUT' || call.method === 'POST') && route.describes?.body !== undefined;
     const blocks = isBlockingQuery(route, call, query);
-    this.followsBody = isOwnWork && hasBody;
-    this.#lane = blocks || isRead(route, call.method) ? gate.reads : gate.writes;
+    this.followsBody = isOwnWork && hasBody && !isForwarded;
+    const lanes = isForwarded ? gate.forwarded : gate.here;
+    this.#lane = blocks || isRead(route, call.method) ? lanes.read : lanes.write;
     this.#work = { sender: senderOf(caller, call), call, isCounted: isOwnWork && !blocks, sinceMs: 0 };
   }
 

@@ -2,14 +2,18 @@ import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { RefusalReport, type RefusalReportDeps } from './refusal-report.js';
 import { WorkLane, type WorkLimits } from './work-lane.js';
 
+/** Reads and writes wait apart, so that lists delay no write. */
+type Lanes = Readonly<Record<'read' | 'write', WorkLane>>;
+
 /** While nothing waits, requests start at once for this long in each turn of the event loop. */
 const AT_ONCE_MS = 20;
 
-/** Admits the requests for a server's state by its capacity. Reads and writes wait apart, so that lists delay no write. */
+/** Admits the requests for a server's state by its capacity. */
 export class WorkGate {
   limits: WorkLimits;
-  readonly reads: WorkLane;
-  readonly writes: WorkLane;
+  readonly here: Lanes;
+  /** For other servers, so that the leader does not spend its time on refusals. A leader that hangs fills only these. */
+  readonly forwarded: Lanes;
   readonly refusals: RefusalReport;
   readonly #clock: RefusalReportDeps['clock'];
   /** When the first request of this turn arrived. */
@@ -19,16 +23,17 @@ export class WorkGate {
     this.limits = limits;
     this.#clock = deps.clock;
     this.refusals = new RefusalReport(deps);
-    const lane = (kind: 'read' | 'write'): WorkLane =>
+    const lane = (kind: keyof Lanes): WorkLane =>
       new WorkLane({
         limits: () => this.limits,
-        isTurnOver: () => this.#isTurnOver(),
+        // Otherwise, callers would queue unseen, as connections that are not yet accepted.
+        isTurnOver: () => REQUEST_SLICER.isGivingWay || this.#isTurnOver(),
         nextSlice: () => REQUEST_SLICER.next('queued'),
         onRefusal: ({ label }) => this.refusals.add(kind, label),
         clock: deps.clock,
       });
-    this.reads = lane('read');
-    this.writes = lane('write');
+    this.here = { read: lane('read'), write: lane('write') };
+    this.forwarded = { read: lane('read'), write: lane('write') };
   }
 
   #isTurnOver(): boolean {

@@ -14,6 +14,13 @@ interface Sent {
   outcome?: 'ran' | 'refused' | 'dropped';
 }
 
+interface Manner {
+  readonly patienceMs?: number;
+  readonly hangsMs?: number;
+  readonly isCounted?: boolean;
+  readonly isSlow?: boolean;
+}
+
 /** A server that finishes one request every 20 ms, in the order of their start. Senders are `account/address`. */
 class Server {
   readonly clock = new SimClock();
@@ -36,8 +43,8 @@ class Server {
     });
   }
 
-  send(from: string, { count = 1, patienceMs = Infinity, hangsMs = 0, isCounted = true } = {}): void {
-    for (let left = count; left > 0; left -= 1) void this.#handle(from, patienceMs, hangsMs, isCounted);
+  send(from: string, { count = 1, ...manner }: Manner & { count?: number } = {}): void {
+    for (let left = count; left > 0; left -= 1) void this.#handle(from, manner);
   }
 
   /** Sends ten times what the server can do. */
@@ -50,7 +57,10 @@ class Server {
     return this.sent.filter((each) => each.from === from && (outcome === undefined || each.outcome === outcome));
   }
 
-  async #handle(from: string, patienceMs: number, hangsMs: number, isCounted: boolean): Promise<void> {
+  async #handle(
+    from: string,
+    { patienceMs = Infinity, hangsMs = 0, isCounted = true, isSlow = false }: Manner,
+  ): Promise<void> {
     const { clock } = this;
     const [account = '', address = ''] = from.split('/');
     const sent: Sent = { from, sentMs: clock.monotonic() };
@@ -59,7 +69,12 @@ class Server {
         return clock.monotonic() - sent.sentMs >= patienceMs;
       },
     } as AbortSignal;
-    const work = { sender: { account, address, label: from }, call: { signal }, isCounted, sinceMs: 0 };
+    const work = {
+      sender: { account, address, label: from },
+      call: { signal, isReceiving: isSlow },
+      isCounted,
+      sinceMs: 0,
+    };
     this.sent.push(sent);
     try {
       await this.lane.enter(work);
@@ -84,7 +99,14 @@ describe('a server that keeps up', () => {
   test('starts a request at once, without a promise or a timer', () => {
     const { lane, clock } = new Server();
     const sender = { account: 'a', address: '', label: 'a' };
-    expect(lane.enter({ sender, call: new AbortController(), isCounted: true, sinceMs: 0 })).toBeUndefined();
+    expect(
+      lane.enter({
+        sender,
+        call: { signal: new AbortController().signal, isReceiving: false },
+        isCounted: true,
+        sinceMs: 0,
+      }),
+    ).toBeUndefined();
     expect(clock.pending).toBe(0);
   });
 
@@ -190,7 +212,15 @@ test('requests that hang keep nobody else waiting, and their own sender for five
   server.send('b');
   server.send('a');
   await server.clock.advance(6_000);
-  expect([longestWait(server.of('b')), longestWait(server.of('a'))]).toEqual([0, 5_250]);
+  expect([longestWait(server.of('b')), longestWait(server.of('a'))]).toEqual([0, 5_000]);
+});
+
+test('a slow upload gives up its turn', async () => {
+  const server = new Server();
+  server.send('a', { count: 4, hangsMs: 60_000, isSlow: true });
+  server.send('a');
+  await server.clock.advance(1_000);
+  expect(longestWait(server.sent)).toBe(250);
 });
 
 test('requests that are not counted use no turn', async () => {

@@ -24,7 +24,7 @@ export interface WorkLaneDeps {
 }
 
 export interface Work extends Queued {
-  readonly call: { readonly signal: AbortSignal };
+  readonly call: { readonly signal: AbortSignal; readonly isReceiving: boolean };
   /** Whether it counts as running until it ends. Otherwise it only waits for its start. */
   readonly isCounted: boolean;
   /** Ends its wait; with an error if it must not run. */
@@ -135,7 +135,9 @@ export class WorkLane {
     const nowMs = this.#deps.clock.monotonic();
     const { maxWaitMs } = this.#deps.limits();
     this.#floods.age(nowMs);
-    for (const work of this.#queue.running) if (nowMs - work.sinceMs > MAX_COUNTED_MS) this.#queue.remove(work);
+    for (const work of this.#queue.running) {
+      if (nowMs - work.sinceMs >= (work.call.isReceiving ? SWEEP_MS : MAX_COUNTED_MS)) this.#queue.remove(work);
+    }
     for (const work of this.#queue.allWaiting()) {
       if (this.#dropIfLeft(work) || nowMs - work.sinceMs <= maxWaitMs) continue;
       if (this.#floods.has(work.sender, nowMs)) this.#endWait(work, this.#refusal(work.sender));

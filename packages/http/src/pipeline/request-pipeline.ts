@@ -321,14 +321,24 @@ export class RequestPipeline {
   }
 
   /** Returns a promise if the request has to wait before it is dispatched. @throws SERVER_BUSY */
-  #takeTurn({ route, request, call, access, caller, accounts }: Exchange, to: Destination): Promise<void> | undefined {
+  #takeTurn({ route, request, access, caller, accounts }: Exchange, to: Destination): Promise<void> | undefined {
     const { work, originOf } = this.#deps;
-    if (work === undefined || accounts.turn !== undefined || !Turn.isNeeded(work, route)) return undefined;
-    const isOwnWork = to.kind === 'here' && originOf?.(route) === undefined;
-    const turn = (accounts.turn = new Turn(work, { route, call, query: request.query, caller, isOwnWork }));
+    const { bounded: call } = accounts;
+    if (!work || !call || accounts.turn !== undefined || !Turn.isNeeded(work, route)) return undefined;
+    const isForwarded = to.kind !== 'here';
+    const isInRegion = to.kind !== 'server' || to.region === this.#options.region;
+    const isOwnWork = isInRegion && originOf?.(route) === undefined;
+    const turn = (accounts.turn = new Turn(work, {
+      route,
+      call,
+      query: request.query,
+      caller,
+      isForwarded,
+      isOwnWork,
+    }));
     // Deleting a token also stops its requests that wait.
     const take = (): Promise<void> | undefined => turn.take()?.then(() => access.recheck());
-    return turn.followsBody ? void accounts.bounded?.delayBody(take) : take();
+    return turn.followsBody ? void call.delayBody(take) : take();
   }
 
   async #reauthorize({ route, call, request }: Exchange, forwarded: Promise<Reply>): Promise<Reply> {

@@ -28,8 +28,8 @@ const EXTRA_MS = [
   ['late', 32],
 ] as const;
 const SLICE_MS = 1;
-/** Waiting work gives way for at most this long at a time. */
-const GIVE_WAY_MS = 25;
+/** Waiting work gives way for at most this many turns in a row. */
+const GIVE_WAY_TURNS = 32;
 
 interface Queue {
   readonly waiting: (() => void)[];
@@ -56,7 +56,8 @@ export class SharedSlicer {
   readonly #queues = Object.values(this.#lanes);
   /** End of the current slice; `undefined` if there was no work in this turn. */
   #endMs: number | undefined;
-  #givesWay = false;
+  #mustGiveWay = false;
+  #turnsGiven = 0;
 
   constructor(clock: Pick<Clock, 'monotonic'>, nextTurn: () => Promise<void> = () => setImmediate()) {
     this.#clock = clock;
@@ -80,9 +81,14 @@ export class SharedSlicer {
     return new Promise((resolve) => this.#lanes[lane].waiting.push(resolve));
   }
 
-  /** Keeps this turn of the event loop short, for what Node.js does only once in each. */
+  /** Holds waiting work back until the end of the next turn, in favour of what Node.js does only once in each. */
   giveWay(): void {
-    this.#givesWay = this.#endMs !== undefined;
+    this.#mustGiveWay = true;
+    if (this.#endMs === undefined) this.#begin(this.#clock.monotonic());
+  }
+
+  get isGivingWay(): boolean {
+    return this.#mustGiveWay || this.#turnsGiven > 0;
   }
 
   /**
@@ -120,11 +126,14 @@ export class SharedSlicer {
 
   async #serve(): Promise<void> {
     do {
-      const latestMs = this.#clock.monotonic() + GIVE_WAY_MS;
-      do {
-        this.#givesWay = false;
+      await this.#nextTurn();
+      while (this.#mustGiveWay && this.#turnsGiven < GIVE_WAY_TURNS) {
+        this.#mustGiveWay = false;
+        this.#turnsGiven += 1;
         await this.#nextTurn();
-      } while (this.#givesWay && this.#clock.monotonic() < latestMs);
+      }
+      this.#mustGiveWay = false;
+      this.#turnsGiven = 0;
       await this.#serveTurn();
       // New work queues up behind the waiting work.
       this.#endMs = Number.NEGATIVE_INFINITY;
