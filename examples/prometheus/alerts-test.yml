@@ -66,3 +66,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: a has saved no snapshot for 3h 0m 0s. }
+
+  - name: overload is reported while refusals go on
+    interval: 15s
+    input_series:
+      - { series: 'nomad_http_requests_refused{instance="a",kind="write"}', values: 0+100x20 2000x20 }
+    alert_rule_test:
+      - { alertname: SteppeOverloaded, eval_time: 1m }
+      - alertname: SteppeOverloaded
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: a refuses requests. Its /v1/agent/health says whose. }
+      - { alertname: SteppeOverloaded, eval_time: 8m }

@@ -56,6 +56,13 @@ groups:
         annotations:
           summary: A heap of {{ $labels.instance }} is more than 70% full.
 
+      - alert: SteppeOverloaded
+        expr: sum by (instance) (rate(nomad_http_requests_refused[1m])) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} refuses requests. Its /v1/agent/health says whose.'
+
       - alert: SteppeFileDescriptorsLow
         expr: nomad_runtime_open_fds > 0.8 * nomad_runtime_max_fds
         for: 5m

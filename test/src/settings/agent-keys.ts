@@ -213,6 +213,16 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   ),
   network('limits', 'https_handshake_timeout rpc_handshake_timeout', '%s ends a silent connection'),
   network('limits', 'http_max_conns_per_client rpc_max_conns_per_client', '%s closes the connections above it'),
+  api('overload.integration')(
+    'limits',
+    'http_max_active_requests',
+    'is served again when a reload sets http_max_active_requests to 0',
+  ),
+  api('overload.integration')(
+    'limits',
+    'http_max_queued_requests http_max_queue_time',
+    'is refused before any effect, is named, and does not hinder an operator',
+  ),
   network('rpc', 'dial_timeout', 'dial_timeout ends a connection to a server that says nothing'),
   network(
     'rpc',

@@ -1,20 +1,25 @@
+import { LRUCache } from '@steppe/values/internal';
 import type { Sender } from './sender.js';
 
 /** Fewer may be people who press Ctrl-C, or a probe with a short timeout. */
 const MIN_GAVE_UP = 8;
+const MAX_SENDERS = 10_000;
 
 /** Remembers which senders send more than the server can do. */
 export class Floods {
   /** By account. */
   readonly #gaveUp = new Map<string, number>();
-  readonly #untilMs = new Map<string, number>();
+  readonly #untilMs = new LRUCache<string, number>({ max: MAX_SENDERS });
+  /** Spares the look-up while nobody floods. */
+  #latestMs = Number.NEGATIVE_INFINITY;
 
   has(sender: Sender, nowMs: number): boolean {
-    return nowMs < (this.#untilMs.get(keyOf(sender)) ?? nowMs);
+    return nowMs < this.#latestMs && nowMs < (this.#untilMs.get(keyOf(sender)) ?? nowMs);
   }
 
   add(sender: Sender, untilMs: number): void {
     this.#untilMs.set(keyOf(sender), untilMs);
+    this.#latestMs = untilMs;
   }
 
   /** Counts a caller that has left after a long wait. */
@@ -26,17 +31,16 @@ export class Floods {
     return (this.#gaveUp.get(account) ?? 0) >= MIN_GAVE_UP;
   }
 
-  /** Forgets the floods that have ended, and one caller of each account that gave up. */
-  age(nowMs: number): void {
-    for (const [key, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(key);
+  /** Forgets one caller of each account that gave up. */
+  age(): void {
     for (const [account, count] of this.#gaveUp) {
       if (count > 1) this.#gaveUp.set(account, count - 1);
       else this.#gaveUp.delete(account);
     }
   }
 
-  get isEmpty(): boolean {
-    return this.#untilMs.size + this.#gaveUp.size === 0;
+  forgetGaveUp(): void {
+    this.#gaveUp.clear();
   }
 }
 

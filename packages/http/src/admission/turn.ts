@@ -1,6 +1,6 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import { isBlockingQuery, isRead } from '../pipeline/blocking-query.js';
-import type { BoundedCall } from '../request/bounded-call.js';
+import type { ApiCall } from '../request/api-call.js';
 import type { Query } from '../request/query.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 import { senderOf } from './sender.js';
@@ -9,12 +9,11 @@ import type { Work, WorkLane } from './work-lane.js';
 
 export interface TurnRequest {
   readonly route: AnyHttpRoute;
-  readonly call: BoundedCall;
+  readonly call: ApiCall;
   readonly query: Query;
   readonly caller: ResolvedCaller | undefined;
   readonly isForwarded: boolean;
-  /** Whether a built-in handler of this region does the work. Other regions and extensions may wait for anything. */
-  readonly isOwnWork: boolean;
+  readonly isBuiltIn: boolean;
 }
 
 /** Routes about agents, the status of the region and its events never wait. */
@@ -31,13 +30,16 @@ export class Turn {
     return limits.concurrent > 0 && FOR_STATE.has(answeredBy?.kind);
   }
 
-  constructor(gate: WorkGate, { route, call, query, caller, isForwarded, isOwnWork }: TurnRequest) {
+  constructor(gate: WorkGate, { route, call, query, caller, isForwarded, isBuiltIn }: TurnRequest) {
     const hasBody = (call.method === 'PUT' || call.method === 'POST') && route.describes?.body !== undefined;
     const blocks = isBlockingQuery(route, call, query);
-    this.followsBody = isOwnWork && hasBody && !isForwarded;
-    const lanes = isForwarded ? gate.forwarded : gate.here;
-    this.#lane = blocks || isRead(route, call.method) ? lanes.read : lanes.write;
-    this.#work = { sender: senderOf(caller, call), call, isCounted: isOwnWork && !blocks, sinceMs: 0 };
+    const sender = senderOf(caller, call);
+    // The handler of an extension may act before it reads the body.
+    this.followsBody = hasBody && isBuiltIn && !isForwarded;
+    this.#lane = blocks || isRead(route, call.method) ? gate.reads : gate.writes;
+    // A flood is held back where it arrives, so that the leader does not spend its time on refusals.
+    const isCounted = !blocks && (!isForwarded || this.#lane.isFlooding(sender));
+    this.#work = { sender, call, isCounted, isForwarded, sinceMs: 0 };
   }
 
   /** Returns a promise only if the request has to wait. @throws SERVER_BUSY */
@@ -45,7 +47,9 @@ export class Turn {
     return this.#lane.enter(this.#work);
   }
 
-  end(): void {
+  /** @param isRefused - whether the reply is `SERVER_BUSY`, of this server or another */
+  end(isRefused: boolean): void {
     this.#lane.leave(this.#work);
+    if (isRefused) this.#lane.noteFlood(this.#work.sender);
   }
 }

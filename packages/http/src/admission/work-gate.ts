@@ -1,19 +1,16 @@
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { performance } from 'node:perf_hooks';
 import { RefusalReport, type RefusalReportDeps } from './refusal-report.js';
 import { WorkLane, type WorkLimits } from './work-lane.js';
-
-/** Reads and writes wait apart, so that lists delay no write. */
-type Lanes = Readonly<Record<'read' | 'write', WorkLane>>;
 
 /** While nothing waits, requests start at once for this long in each turn of the event loop. */
 const AT_ONCE_MS = 20;
 
-/** Admits the requests for a server's state by its capacity. */
+/** Admits the requests for a server's state by its capacity. Reads and writes wait apart, so that lists delay no write. */
 export class WorkGate {
   limits: WorkLimits;
-  readonly here: Lanes;
-  /** For other servers, so that the leader does not spend its time on refusals. A leader that hangs fills only these. */
-  readonly forwarded: Lanes;
+  readonly reads: WorkLane;
+  readonly writes: WorkLane;
   readonly refusals: RefusalReport;
   readonly #clock: RefusalReportDeps['clock'];
   /** When the first request of this turn arrived. */
@@ -23,17 +20,18 @@ export class WorkGate {
     this.limits = limits;
     this.#clock = deps.clock;
     this.refusals = new RefusalReport(deps);
-    const lane = (kind: keyof Lanes): WorkLane =>
+    const lane = (kind: 'read' | 'write'): WorkLane =>
       new WorkLane({
         limits: () => this.limits,
         // Otherwise, callers would queue unseen, as connections that are not yet accepted.
         isTurnOver: () => REQUEST_SLICER.isGivingWay || this.#isTurnOver(),
         nextSlice: () => REQUEST_SLICER.next('queued'),
+        measureLoad,
         onRefusal: ({ label }) => this.refusals.add(kind, label),
         clock: deps.clock,
       });
-    this.here = { read: lane('read'), write: lane('write') };
-    this.forwarded = { read: lane('read'), write: lane('write') };
+    this.reads = lane('read');
+    this.writes = lane('write');
   }
 
   #isTurnOver(): boolean {
@@ -45,4 +43,9 @@ export class WorkGate {
   readonly #endTurn = (): void => {
     this.#turnMs = undefined;
   };
+}
+
+function measureLoad(): () => number {
+  const before = performance.eventLoopUtilization();
+  return () => performance.eventLoopUtilization(before).utilization;
 }

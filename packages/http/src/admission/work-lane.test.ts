@@ -18,7 +18,7 @@ interface Manner {
   readonly patienceMs?: number;
   readonly hangsMs?: number;
   readonly isCounted?: boolean;
-  readonly isSlow?: boolean;
+  readonly isForwarded?: boolean;
 }
 
 /** A server that finishes one request every 20 ms, in the order of their start. Senders are `account/address`. */
@@ -28,6 +28,7 @@ class Server {
   readonly reported: string[] = [];
   readonly lane: WorkLane;
   limits: WorkLimits;
+  load = 1;
   running = 0;
   mostRunning = 0;
   #freeMs = 0;
@@ -38,6 +39,7 @@ class Server {
       limits: () => this.limits,
       isTurnOver: () => false,
       nextSlice: () => Promise.resolve(),
+      measureLoad: () => () => this.load,
       onRefusal: ({ label }) => this.reported.push(label),
       clock: this.clock,
     });
@@ -59,7 +61,7 @@ class Server {
 
   async #handle(
     from: string,
-    { patienceMs = Infinity, hangsMs = 0, isCounted = true, isSlow = false }: Manner,
+    { patienceMs = Infinity, hangsMs = 0, isCounted = true, isForwarded = false }: Manner,
   ): Promise<void> {
     const { clock } = this;
     const [account = '', address = ''] = from.split('/');
@@ -71,7 +73,8 @@ class Server {
     } as AbortSignal;
     const work = {
       sender: { account, address, label: from },
-      call: { signal, isReceiving: isSlow },
+      call: { signal },
+      isForwarded,
       isCounted,
       sinceMs: 0,
     };
@@ -102,7 +105,8 @@ describe('a server that keeps up', () => {
     expect(
       lane.enter({
         sender,
-        call: { signal: new AbortController().signal, isReceiving: false },
+        call: new AbortController(),
+        isForwarded: false,
         isCounted: true,
         sinceMs: 0,
       }),
@@ -215,12 +219,15 @@ test('requests that hang keep nobody else waiting, and their own sender for five
   expect([longestWait(server.of('b')), longestWait(server.of('a'))]).toEqual([0, 5_000]);
 });
 
-test('a slow upload gives up its turn', async () => {
+test.each([
+  ['for a plugin', false, 250],
+  ['for the leader', true, 5_000],
+])('on an idle server, requests that wait %s (forwarded: %s) keep their turn for %i ms', async (_, isForwarded, ms) => {
   const server = new Server();
-  server.send('a', { count: 4, hangsMs: 60_000, isSlow: true });
-  server.send('a');
-  await server.clock.advance(1_000);
-  expect(longestWait(server.sent)).toBe(250);
+  server.load = 0.1;
+  server.send('a', { count: 5, hangsMs: 60_000, isForwarded });
+  await server.clock.advance(6_000);
+  expect(longestWait(server.sent)).toBe(ms);
 });
 
 test('requests that are not counted use no turn', async () => {

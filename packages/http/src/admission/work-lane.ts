@@ -19,12 +19,15 @@ export interface WorkLaneDeps {
   readonly isTurnOver: () => boolean;
   /** Resolves when there is time to start one request. */
   readonly nextSlice: () => Promise<void>;
+  /** Returns a function that tells which part of the time since then the event loop has been busy. */
+  readonly measureLoad: () => () => number;
   readonly onRefusal: (sender: Sender) => void;
   readonly clock: Clock;
 }
 
 export interface Work extends Queued {
-  readonly call: { readonly signal: AbortSignal; readonly isReceiving: boolean };
+  readonly call: { readonly signal: AbortSignal };
+  readonly isForwarded: boolean;
   /** Whether it counts as running until it ends. Otherwise it only waits for its start. */
   readonly isCounted: boolean;
   /** Ends its wait; with an error if it must not run. */
@@ -33,6 +36,8 @@ export interface Work extends Queued {
 
 /** A request that runs longer waits for something else than this server, such as a storage plugin. */
 const MAX_COUNTED_MS = 5_000;
+/** Below this load, the same is assumed after one sweep. */
+const BUSY = 0.5;
 /** The part of `maxWaitMs` from which a wait is long. */
 const LONG_WAIT = 1 / 4;
 const SWEEP_MS = 250;
@@ -46,6 +51,7 @@ export class WorkLane {
   readonly #queue = new TurnQueue<Work>();
   readonly #floods = new Floods();
   #sweeper: Timer | undefined;
+  #load: () => number = () => 1;
   #isAdmitting = false;
 
   constructor(deps: WorkLaneDeps) {
@@ -60,7 +66,7 @@ export class WorkLane {
     work.sinceMs = clock.monotonic();
     if (this.#isTooMuch(work.sender, work.sinceMs)) throw this.#refusal(work.sender);
     queue.wait(work);
-    this.#sweeper ??= clock.setTicker(SWEEP_MS, () => this.#sweep());
+    this.#startSweeps();
     void this.#admitWaiting();
     return new Promise((resolve, reject) => {
       work.wake = (refusal) => (refusal === undefined ? resolve() : reject(refusal));
@@ -73,6 +79,15 @@ export class WorkLane {
     if (this.#queue.waiting > 0) void this.#admitWaiting();
   }
 
+  isFlooding(sender: Sender): boolean {
+    return this.#floods.has(sender, this.#deps.clock.monotonic());
+  }
+
+  /** For long enough that a request which arrives now can still be refused when it has waited too long. */
+  noteFlood(sender: Sender): void {
+    this.#floods.add(sender, this.#deps.clock.monotonic() + 2 * this.#deps.limits().maxWaitMs);
+  }
+
   #start(work: Work): undefined {
     if (!work.isCounted) return;
     work.sinceMs = this.#deps.clock.monotonic();
@@ -83,17 +98,12 @@ export class WorkLane {
     const { queued, maxWaitMs } = this.#deps.limits();
     const waitedMs = nowMs - (this.#queue.oldestOf(sender)?.sinceMs ?? nowMs);
     const isFull = waitedMs > maxWaitMs && this.#queue.waiting >= queued;
-    if (isFull || this.#floods.areGivingUp(sender)) this.#noteFlood(sender);
-    return waitedMs > maxWaitMs * LONG_WAIT && this.#floods.has(sender, nowMs);
-  }
-
-  /** For long enough that a request which arrives now can still be refused when it has waited too long. */
-  #noteFlood(sender: Sender): void {
-    this.#floods.add(sender, this.#deps.clock.monotonic() + 2 * this.#deps.limits().maxWaitMs);
+    if (isFull || this.#floods.areGivingUp(sender)) this.noteFlood(sender);
+    return waitedMs > maxWaitMs * LONG_WAIT && this.isFlooding(sender);
   }
 
   #refusal(sender: Sender): Error {
-    this.#noteFlood(sender);
+    this.noteFlood(sender);
     this.#deps.onRefusal(sender);
     return apiError('SERVER_BUSY');
   }
@@ -121,6 +131,10 @@ export class WorkLane {
   #endWait(work: Work, refusal?: Error): void {
     this.#queue.remove(work);
     work.wake?.(refusal);
+    if (this.#queue.waiting > 0) return;
+    this.#floods.forgetGaveUp();
+    this.#sweeper?.cancel();
+    this.#sweeper = undefined;
   }
 
   #dropIfLeft(work: Work): boolean {
@@ -131,20 +145,25 @@ export class WorkLane {
     return true;
   }
 
+  #startSweeps(): void {
+    if (this.#sweeper !== undefined) return;
+    this.#load = this.#deps.measureLoad();
+    this.#sweeper = this.#deps.clock.setTicker(SWEEP_MS, () => this.#sweep());
+  }
+
   #sweep(): void {
     const nowMs = this.#deps.clock.monotonic();
     const { maxWaitMs } = this.#deps.limits();
-    this.#floods.age(nowMs);
+    this.#floods.age();
+    const isIdle = this.#load() < BUSY;
+    this.#load = this.#deps.measureLoad();
     for (const work of this.#queue.running) {
-      if (nowMs - work.sinceMs >= (work.call.isReceiving ? SWEEP_MS : MAX_COUNTED_MS)) this.#queue.remove(work);
+      if (nowMs - work.sinceMs >= (isIdle && !work.isForwarded ? SWEEP_MS : MAX_COUNTED_MS)) this.#queue.remove(work);
     }
     for (const work of this.#queue.allWaiting()) {
       if (this.#dropIfLeft(work) || nowMs - work.sinceMs <= maxWaitMs) continue;
-      if (this.#floods.has(work.sender, nowMs)) this.#endWait(work, this.#refusal(work.sender));
+      if (this.isFlooding(work.sender)) this.#endWait(work, this.#refusal(work.sender));
     }
     void this.#admitWaiting();
-    if (this.#queue.waiting > 0 || !this.#floods.isEmpty) return;
-    this.#sweeper?.cancel();
-    this.#sweeper = undefined;
   }
 }

@@ -321,24 +321,21 @@ export class RequestPipeline {
   }
 
   /** Returns a promise if the request has to wait before it is dispatched. @throws SERVER_BUSY */
-  #takeTurn({ route, request, access, caller, accounts }: Exchange, to: Destination): Promise<void> | undefined {
+  #takeTurn({ route, request, call, access, caller, accounts }: Exchange, to: Destination): Promise<void> | undefined {
     const { work, originOf } = this.#deps;
-    const { bounded: call } = accounts;
-    if (!work || !call || accounts.turn !== undefined || !Turn.isNeeded(work, route)) return undefined;
-    const isForwarded = to.kind !== 'here';
-    const isInRegion = to.kind !== 'server' || to.region === this.#options.region;
-    const isOwnWork = isInRegion && originOf?.(route) === undefined;
+    if (work === undefined || accounts.turn !== undefined || !Turn.isNeeded(work, route)) return undefined;
+    const [isForwarded, isBuiltIn] = [to.kind !== 'here', originOf?.(route) === undefined];
     const turn = (accounts.turn = new Turn(work, {
       route,
       call,
       query: request.query,
       caller,
       isForwarded,
-      isOwnWork,
+      isBuiltIn,
     }));
     // Deleting a token also stops its requests that wait.
     const take = (): Promise<void> | undefined => turn.take()?.then(() => access.recheck());
-    return turn.followsBody ? void call.delayBody(take) : take();
+    return turn.followsBody ? void accounts.bounded?.delayBody(take) : take();
   }
 
   async #reauthorize({ route, call, request }: Exchange, forwarded: Promise<Reply>): Promise<Reply> {
@@ -452,7 +449,7 @@ function finishDurably(accounts: Accounts, reply: Reply): Reply | Promise<Reply>
 }
 
 function finish({ audited, bounded, turn }: Accounts, reply: Reply): Reply {
-  turn?.end();
+  turn?.end(reply.headers?.[ERROR_HEADER] === 'SERVER_BUSY' && bounded?.signal.aborted === false);
   bounded?.release();
   audited?.end('status' in reply ? reply.status : 200);
   return reply;

@@ -42,7 +42,6 @@ export class BoundedCall implements ApiCall {
   #usable: Promise<Buffer> | undefined;
   #reserved = 0;
   #isReleased = false;
-  #isReceiving = false;
 
   /** @param isInteractive - whether the body is the input of a session, which may pause for any time */
   constructor(received: ReceivedCall, isInteractive: boolean, deps: BoundedCallDeps) {
@@ -70,11 +69,6 @@ export class BoundedCall implements ApiCall {
 
   get signal(): AbortSignal {
     return this.#received.signal;
-  }
-
-  /** Whether a part of the body is still awaited. */
-  get isReceiving(): boolean {
-    return this.#isReceiving;
   }
 
   header(name: ForwardedHeader): string {
@@ -127,7 +121,6 @@ export class BoundedCall implements ApiCall {
     const chunks = this.#received.chunks()[Symbol.asyncIterator]();
     let size = 0;
     let lagMs = 0;
-    this.#isReceiving = true;
     try {
       for (;;) {
         const askedAtMs = clock.monotonic();
@@ -142,7 +135,6 @@ export class BoundedCall implements ApiCall {
         yield next.value;
       }
     } finally {
-      this.#isReceiving = false;
       // The source is not awaited, because after a timeout it still waits for the sender.
       chunks.return?.().catch(() => undefined);
     }
