@@ -1,6 +1,6 @@
 import { whenReady } from '@steppe/http/internal';
 import { collectByKey, type Clock } from '@steppe/runtime';
-import { abortable, AbortScope } from '@steppe/runtime/internal';
+import { abortable, AbortScope, peerTimers } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { HEALTHY, type HealthCheck, type HealthCheckOptions, type HealthResult } from './health-check.js';
 
@@ -86,7 +86,7 @@ class Deadline {
   }
 
   get signal(): AbortSignal {
-    this.#scope ??= new AbortScope({ clock: this.#clock, timeoutMs: HEALTH_DEADLINE_MS });
+    this.#scope ??= new AbortScope({ clock: peerTimers(this.#clock), timeoutMs: HEALTH_DEADLINE_MS });
     return this.#scope.signal;
   }
 

@@ -1,6 +1,6 @@
 import type { Predecessor } from '@steppe/domain/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
-import { AbortScope, FairSemaphore } from '@steppe/runtime/internal';
+import { AbortScope, FairSemaphore, peerTimers } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
@@ -97,7 +97,7 @@ export class DiskMigration {
     const source = servers.read(query, call.signal)[Symbol.asyncIterator]();
     const reason = (): Error => new Error(`its node sent nothing for ${IDLE_TIMEOUT_MS / 1_000} seconds`);
     const next = async (): Promise<IteratorResult<Uint8Array>> => {
-      call.setDeadline({ clock, timeoutMs: IDLE_TIMEOUT_MS, reason });
+      call.setDeadline({ clock: peerTimers(clock), timeoutMs: IDLE_TIMEOUT_MS, reason });
       try {
         return await source.next();
       } finally {

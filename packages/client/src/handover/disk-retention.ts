@@ -1,6 +1,6 @@
 import { hasStickyDisk, type DiskDemand } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { CoalescingRunner, withDeadline } from '@steppe/runtime/internal';
+import { CoalescingRunner, peerTimers, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
 import type { LocalAllocation } from './local-allocation.js';
@@ -107,8 +107,9 @@ export class DiskRetention {
     const reason = (): Error => new Error('the servers did not respond');
     const ids = asked.map(([id]) => id);
     try {
-      return await withDeadline({ clock, timeoutMs: ANSWER_MS, reason, signals: [this.#stopping.signal] }, (signal) =>
-        servers.demands(ids, signal),
+      return await withDeadline(
+        { clock: peerTimers(clock), timeoutMs: ANSWER_MS, reason, signals: [this.#stopping.signal] },
+        (signal) => servers.demands(ids, signal),
       );
     } catch (error) {
       if (isUnsupported(error)) return {};

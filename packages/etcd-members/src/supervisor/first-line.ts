@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import type { Socket } from 'node:net';
 
 const LINE_END = 10;
@@ -32,7 +33,9 @@ export function readFirstLine(socket: Socket, timeoutMs: number, clock: Clock): 
         resolve(read.toString('utf8', 0, end));
       });
     };
-    const timer = clock.setTimer(timeoutMs, () => onError(new Error(`no response within ${Math.round(timeoutMs)} ms`)));
+    const timer = peerTimers(clock).setTimer(timeoutMs, () =>
+      onError(new Error(`no response within ${Math.round(timeoutMs)} ms`)),
+    );
     socket.on('data', onData).once('error', onError).once('close', onClose);
   });
 }

@@ -1,5 +1,5 @@
 import { jsonLine, jsonLines, type Clock } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Duplex } from 'node:stream';
 
@@ -105,7 +105,9 @@ export class JsonCalls {
         this.#waiting.set(id, { resolve, reject });
         this.#send({ id, call, body });
       });
-    return raceDeadline({ clock: this.#clock, timeoutMs, reason }, send).finally(() => this.#waiting.delete(id));
+    return raceDeadline({ clock: peerTimers(this.#clock), timeoutMs, reason }, send).finally(() =>
+      this.#waiting.delete(id),
+    );
   }
 
   async #take({ id, call, body, error }: Message): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Clock } from '@steppe/runtime';
-import { FairQuota } from '@steppe/runtime/internal';
+import { FairQuota, peerTimers } from '@steppe/runtime/internal';
 import type { Socket } from 'node:net';
 
 /** A server opens about ten tunnels to each of the others. */
@@ -27,7 +27,9 @@ export class PendingHandshakes {
       socket.destroy();
     };
     const share = this.#quota.open(remoteAddress, (limit) => refuse(`${limit} handshakes are open`));
-    const timer = this.#clock.setTimer(TIMEOUT_MS, () => refuse(`the handshake took longer than ${TIMEOUT_MS} ms`));
+    const timer = peerTimers(this.#clock).setTimer(TIMEOUT_MS, () =>
+      refuse(`the handshake took longer than ${TIMEOUT_MS} ms`),
+    );
     const release = (): void => {
       timer.cancel();
       share.release();

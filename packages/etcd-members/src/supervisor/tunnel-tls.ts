@@ -1,5 +1,6 @@
 import { checkCertificateNames } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import { trustAnchors } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import {
@@ -72,7 +73,9 @@ export function dialSupervisor(
       socket.setNoDelay(true).setKeepAlive(true, 10_000);
       resolve(socket);
     });
-    const timer = clock.setTimer(timeoutMs, () => socket.destroy(new Error(`timed out connecting to ${address}`)));
+    const timer = peerTimers(clock).setTimer(timeoutMs, () =>
+      socket.destroy(new Error(`timed out connecting to ${address}`)),
+    );
     // Never removed: an `error` event without a listener would crash the process.
     socket.on('error', (error) => {
       timer.cancel();

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress } from '../transport/transport.js';
 import type { IndirectPingMessage, PingMessage, PingSource } from '../wire/memberlist-message.js';
@@ -87,7 +88,7 @@ export class PingResponder {
         packets.send({ type: 'ack', seqNo, payload: NOTHING }, replyTo, options);
       },
     });
-    const timer = clock.setTimer(this.#options.probeTimeoutMs, () => {
+    const timer = peerTimers(clock).setTimer(this.#options.probeTimeoutMs, () => {
       end();
       if (nack) packets.send({ type: 'nack', seqNo }, replyTo, options);
     });

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress } from '../transport/transport.js';
 import type { PingMessage, PingSource, SuspectMessage } from '../wire/memberlist-message.js';
@@ -135,7 +136,7 @@ export class Prober {
     probe.timer.cancel();
     const { clock, packets, table, local, pingOverStream } = this.#deps;
     const leftMs = Math.max(0, probe.deadlineMs - (clock.monotonic() - probe.startedMs));
-    probe.timer = clock.setTimer(leftMs, () => this.#handleExpired(probe));
+    probe.timer = peerTimers(clock).setTimer(leftMs, () => this.#handleExpired(probe));
     const { name, address, port, versions } = probe.node;
     const helpers = table.pick(
       this.#options.indirectChecks,

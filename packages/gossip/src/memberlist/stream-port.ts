@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
-import { FairQuota } from '@steppe/runtime/internal';
+import { FairQuota, peerTimers } from '@steppe/runtime/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
@@ -79,7 +79,7 @@ export class StreamPort {
     const onOpen = (opened: GossipStream): void => {
       stream = opened;
       metrics.incrCounter(GOSSIP_METRICS.tcpConnect);
-      timer = clock.setTimer(timeoutMs, () => fail('i/o timeout'));
+      timer = peerTimers(clock).setTimer(timeoutMs, () => fail('i/o timeout'));
       const reader = codec.reader('reply', (result) => {
         if (result.type === 'rejected') fail(`bad reply (${result.reason})`, undefined, adviceFor(result.reason));
         else if (result.type === 'error') fail(`remote error: ${result.error}`, undefined, adviceFor(result.error));
@@ -124,11 +124,11 @@ export class StreamPort {
       logger.warn('closing a stream: the buffers for streams are full', { from: stream.remote.host, limit });
       destroy();
     });
-    let timer = clock.setTimer(this.#options.tcpTimeoutMs, destroy);
+    let timer = peerTimers(clock).setTimer(this.#options.tcpTimeoutMs, destroy);
     const send = (message: StreamMessage): void => {
       replied = true;
       timer.cancel();
-      timer = clock.setTimer(this.#options.tcpTimeoutMs, destroy);
+      timer = peerTimers(clock).setTimer(this.#options.tcpTimeoutMs, destroy);
       const bytes = this.#encode(message, 'reply');
       stream.write(bytes);
       stream.end();

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 
 /** Determines how long a suspicion lasts. */
 export interface SuspicionBounds {
@@ -80,7 +81,7 @@ export class Suspicion {
     this.#since = clock.now();
     this.#onTimeout = onTimeout;
     this.#accusers = [{ name: claim.from, at: this.#since }];
-    this.#timer = clock.setTimer(suspicionTimeoutMs(bounds, 0), onTimeout);
+    this.#timer = peerTimers(clock).setTimer(suspicionTimeoutMs(bounds, 0), onTimeout);
   }
 
   /** Number of confirmations, without the first accuser. */
@@ -102,7 +103,7 @@ export class Suspicion {
     this.#accusers = [...this.#accusers, { name: from, at: this.#clock.now() }];
     const elapsedMs = this.#clock.monotonic() - this.#startedMs;
     this.#timer.cancel();
-    this.#timer = this.#clock.setTimer(
+    this.#timer = peerTimers(this.#clock).setTimer(
       Math.max(0, suspicionTimeoutMs(this.#bounds, this.confirmed) - elapsedMs),
       this.#onTimeout,
     );

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import { gossipError } from '../errors.js';
 import type { GossipNode } from '../memberlist/delegate.js';
 import { GOSSIP_METRICS } from '../metrics.js';
@@ -88,7 +89,7 @@ export class Queries {
     const { lTime, id, ackRequested } = message;
     const key = keyOf(message);
     const close = (): void => query.close();
-    const timer = clock.setTimer(timeoutMs, close);
+    const timer = peerTimers(clock).setTimer(timeoutMs, close);
     const onClose = (): void => {
       timer.cancel();
       options.signal?.removeEventListener('abort', close);

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import type { Socket } from 'node:net';
 import { streamFailure } from './network-error.js';
 import type { GossipAddress, GossipStream } from './transport.js';
@@ -26,7 +27,7 @@ export class NetStream implements GossipStream {
     this.#clock = clock;
     this.#idleMs = idleMs;
     this.#lastMoveMs = clock.monotonic();
-    this.#timer = clock.setTimer(idleMs, this.#onTimer);
+    this.#timer = peerTimers(clock).setTimer(idleMs, this.#onTimer);
     socket.on('data', (chunk: Uint8Array) => {
       this.#moved();
       this.onData(chunk);
@@ -58,7 +59,7 @@ export class NetStream implements GossipStream {
   readonly #onTimer = (): void => {
     const leftMs = this.#lastMoveMs + this.#idleMs - this.#clock.monotonic();
     if (leftMs > 0) {
-      this.#timer = this.#clock.setTimer(leftMs, this.#onTimer);
+      this.#timer = peerTimers(this.#clock).setTimer(leftMs, this.#onTimer);
       return;
     }
     this.#error ??= streamFailure(this.remote, new Error('i/o timeout'));

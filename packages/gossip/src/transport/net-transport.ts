@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { rateLimitedLogger } from '@steppe/runtime/internal';
+import { peerTimers, rateLimitedLogger } from '@steppe/runtime/internal';
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { connect, createServer, isIP, type AddressInfo, type Server, type Socket } from 'node:net';
 import { GOSSIP_METRICS } from '../metrics.js';
@@ -139,7 +139,7 @@ export class NetTransport implements Transport {
       socket?.destroy();
       callbacks.onError(dialFailure(to, cause));
     };
-    const timer = clock.setTimer(timeoutMs, () => fail(new Error('i/o timeout')));
+    const timer = peerTimers(clock).setTimer(timeoutMs, () => fail(new Error('i/o timeout')));
     try {
       // Resolving a host name would not respect the timeout, and a peer could choose the name.
       if (isIP(to.host) === 0) throw new Error('not an IP address');

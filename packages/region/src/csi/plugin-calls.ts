@@ -11,7 +11,7 @@ import {
 } from '@steppe/domain/csi/internal';
 import { fields, request, truncatedText } from '@steppe/domain/schema/internal';
 import type { Clock } from '@steppe/runtime';
-import { FairSemaphore, raceDeadline } from '@steppe/runtime/internal';
+import { FairSemaphore, peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { ALLOCATIONS, NODES, type StateReader, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
@@ -108,7 +108,7 @@ export class CsiPluginCalls {
     const usualMs = call.method === 'ConfirmRelease' ? RELEASE_TIMEOUT_MS : CALL_TIMEOUT_MS;
     const timeoutMs = isNodeLost(state.snapshot(), nodeId) ? LOST_NODE_TIMEOUT_MS : usualMs;
     try {
-      const answer = await raceDeadline({ clock, timeoutMs, signals: [signal] }, (signal) =>
+      const answer = await raceDeadline({ clock: peerTimers(clock), timeoutMs, signals: [signal] }, (signal) =>
         send(nodeId, call as CsiCall, { signal, timeoutMs }),
       );
       const result = v.safeParse(request(v.union([FAILURE, fields({ reply: CSI_REPLIES[call.method] })])), answer);

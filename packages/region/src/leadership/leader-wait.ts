@@ -1,5 +1,5 @@
 import { Deferred, type Clock } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import type { Leader, Leadership } from '@steppe/state';
 import { regionError } from '../errors.js';
 
@@ -19,7 +19,7 @@ export async function awaitLeader(
     if (leader !== undefined) elected.resolve(leader);
   });
   try {
-    return await raceDeadline({ clock, timeoutMs, signals: [signal] }, () => elected.promise);
+    return await raceDeadline({ clock: peerTimers(clock), timeoutMs, signals: [signal] }, () => elected.promise);
   } catch {
     throw regionError('NO_LEADER');
   } finally {

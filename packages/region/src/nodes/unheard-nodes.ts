@@ -1,5 +1,6 @@
 import { isUnheard, UNHEARD_DESCRIPTION } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import { NODES, type StateReader, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { putNode } from './node-events.js';
@@ -43,7 +44,7 @@ export class UnheardNodes {
   /** Marks the nodes that remain after the delay. */
   markAfter(delayMs: number): void {
     this.#timer?.cancel();
-    if (this.#ids.size > 0) this.#timer = this.#deps.clock.setTimer(delayMs, () => void this.#mark());
+    if (this.#ids.size > 0) this.#timer = peerTimers(this.#deps.clock).setTimer(delayMs, () => void this.#mark());
   }
 
   async #mark(): Promise<void> {

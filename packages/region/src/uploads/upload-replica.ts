@@ -1,5 +1,13 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
-import { abortable, Duty, FairSemaphore, rateLimitedLogger, retry, withDeadline } from '@steppe/runtime/internal';
+import {
+  abortable,
+  Duty,
+  FairSemaphore,
+  peerTimers,
+  rateLimitedLogger,
+  retry,
+  withDeadline,
+} from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
@@ -123,7 +131,7 @@ export class UploadReplica implements Startable, MetricSource {
     const { files, clock } = this.#deps;
     return this.#locks.run([content.digest], async () => {
       if (files.has(content.digest)) return;
-      const deadline = { clock, timeoutMs: COPY_TIMEOUT_MS, signals: [this.#stopping.signal] };
+      const deadline = { clock: peerTimers(clock), timeoutMs: COPY_TIMEOUT_MS, signals: [this.#stopping.signal] };
       // A peer removes the copy that it finds corrupt, so the next attempt gets another.
       const attempts = {
         clock,

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { sharedLookup } from '@steppe/runtime/internal';
+import { peerTimers, sharedLookup } from '@steppe/runtime/internal';
 import { expiredOn } from '@steppe/runtime/tls/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, type Socket } from 'node:net';
@@ -76,7 +76,7 @@ export class Dialler {
       socket.setNoDelay(true);
       const opened = socket;
       const expire = (): unknown => opened.destroy(Object.assign(new Error('i/o timeout'), { code: 'ETIMEDOUT' }));
-      timer = clock.setTimer(this.#options.dialTimeoutMs, expire);
+      timer = peerTimers(clock).setTimer(this.#options.dialTimeoutMs, expire);
       await waitUntilConnected(socket, now.tls === undefined ? 'connect' : 'secureConnect');
       const proof = nodeSecret === undefined ? {} : { nodeSecret };
       const handshake = { self, direction, security: now, region: expected, canStandBy, ...proof };

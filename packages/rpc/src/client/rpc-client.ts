@@ -7,7 +7,7 @@ import {
   type Random,
   type Startable,
 } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { X509Certificate } from 'node:crypto';
 import { rpcError, type RpcError } from '../errors.js';
 import type { RpcIdentity } from '../handshake/peer-identity.js';
@@ -198,7 +198,7 @@ export class Http2RpcClient implements RpcClient, Startable {
         { code: 'RPC_DEADLINE_EXCEEDED', method },
         `rpc: ${method} at ${address} took longer than ${Math.round(timeoutMs)} ms`,
       );
-    return raceDeadline({ clock: this.#deps.clock, timeoutMs, reason, signals: [signal] }, () => dialling);
+    return raceDeadline({ clock: peerTimers(this.#deps.clock), timeoutMs, reason, signals: [signal] }, () => dialling);
   }
 
   async #open(target: Target, address: string, region: string | undefined): Promise<CallSession> {

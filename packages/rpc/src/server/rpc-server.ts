@@ -1,5 +1,12 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import { FairQuota, rateLimitedLogger, TokenBucket, type QuotaLimits, type QuotaShare } from '@steppe/runtime/internal';
+import {
+  FairQuota,
+  peerTimers,
+  rateLimitedLogger,
+  TokenBucket,
+  type QuotaLimits,
+  type QuotaShare,
+} from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { createServer as createTcpServer, type AddressInfo, type Server as TcpServer, type Socket } from 'node:net';
@@ -242,7 +249,7 @@ export class RpcServer implements Startable {
   #startHandshakeTimer(socket: Socket, address: string): Timer | undefined {
     const { handshakeTimeoutMs = 5_000 } = this.#options;
     if (handshakeTimeoutMs <= 0) return undefined;
-    return this.#deps.clock.setTimer(handshakeTimeoutMs, () => {
+    return peerTimers(this.#deps.clock).setTimer(handshakeTimeoutMs, () => {
       this.#handleRefused(address, new Refusal('timeout', `the handshake took longer than ${handshakeTimeoutMs} ms`));
       socket.destroy();
     });

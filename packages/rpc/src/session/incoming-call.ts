@@ -1,5 +1,5 @@
 import { Gate, type Clock, type Timer } from '@steppe/runtime';
-import { REQUEST_SLICER, type QuotaShare } from '@steppe/runtime/internal';
+import { peerTimers, REQUEST_SLICER, type QuotaShare } from '@steppe/runtime/internal';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import { rpcError, type RpcError } from '../errors.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
@@ -97,7 +97,7 @@ export class IncomingCall implements RpcCallContext {
     const { timeoutMs } = this;
     if (timeoutMs !== undefined) this.#deadline = this.#deps.clock.setTimer(timeoutMs, this.#onDeadline);
     if (timeoutMs === undefined || timeoutMs > REQUEST_TIMEOUT_MS) {
-      this.#requestDeadline = this.#deps.clock.setTimer(REQUEST_TIMEOUT_MS, () => this.#failUnfinished());
+      this.#requestDeadline = peerTimers(this.#deps.clock).setTimer(REQUEST_TIMEOUT_MS, () => this.#failUnfinished());
     }
     stream.on('data', this.#onData);
     // The caller ends the request to signal that it wants no more.

@@ -1,5 +1,5 @@
 import { Gate, type Clock, type Timer } from '@steppe/runtime';
-import { onAbort, type QuotaShare } from '@steppe/runtime/internal';
+import { onAbort, peerTimers, type QuotaShare } from '@steppe/runtime/internal';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import { rpcError, type RpcError } from '../errors.js';
 import { corkForTurn, encodeFrameHeader, FrameDecoder, FrameKind, writeBytes } from '../wire/frame.js';
@@ -70,7 +70,7 @@ export class OutgoingCall {
   start(body?: AsyncIterable<Uint8Array>): void {
     this.#body = body?.[Symbol.asyncIterator]();
     const { timeoutMs, signal } = this.#options;
-    if (timeoutMs !== undefined) this.#deadline = this.#deps.clock.setTimer(timeoutMs, this.#onDeadline);
+    if (timeoutMs !== undefined) this.#deadline = peerTimers(this.#deps.clock).setTimer(timeoutMs, this.#onDeadline);
     this.#unsubscribe = onAbort(signal, (reason) => this.stop(reason));
   }
 

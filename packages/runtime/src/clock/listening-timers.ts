@@ -1,6 +1,7 @@
 import { onBeat } from './beat.js';
 import type { Clock, Timer } from './clock.js';
 import { ListeningTime } from './listening-time.js';
+import { peerTimers } from './peer-timers.js';
 
 const TICK_MS = 250;
 /** A peer that backs off exponentially waits up to twice as long as it has been failing. */
@@ -14,9 +15,13 @@ export interface ListeningTimersOptions {
   readonly maxRecoveryMs?: number;
 }
 
-/** Timers that run on {@link ListeningTime}, so that a stall of this process is not blamed on a peer. */
+/**
+ * {@link peerTimers} that run on {@link ListeningTime}, so that no stall of this process is blamed on a peer, however long
+ * before the deadline it was. They need a ticker, so they are for deadlines that declare a peer dead, and not for calls.
+ */
 export class ListeningTimers {
   readonly #clock: Clock;
+  readonly #waits: Pick<Clock, 'setTimer'>;
   readonly #maxRecoveryMs: number;
   readonly #time: ListeningTime;
   readonly #pending = new Set<Timer>();
@@ -27,6 +32,7 @@ export class ListeningTimers {
 
   constructor(clock: Clock, { maxRecoveryMs = 0 }: ListeningTimersOptions = {}) {
     this.#clock = clock;
+    this.#waits = peerTimers(clock, 0);
     this.#maxRecoveryMs = maxRecoveryMs;
     this.#time = new ListeningTime(clock, TICK_MS);
   }
@@ -49,13 +55,13 @@ export class ListeningTimers {
       const leftMs = Math.max(missedMs, recoveryMs);
       ({ stalledMs } = this.#time);
       if (leftMs >= 1) {
-        wait = this.#clock.setTimer(leftMs, check);
+        wait = this.#waits.setTimer(leftMs, check);
         return;
       }
       timer.cancel();
       callback();
     };
-    let wait = this.#clock.setTimer(ms, check);
+    let wait = this.#waits.setTimer(ms, check);
     const timer: Timer = {
       cancel: () => {
         wait.cancel();

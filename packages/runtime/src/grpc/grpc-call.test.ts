@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import { constants, type ClientHttp2Stream } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -18,14 +18,24 @@ class FakeStream extends EventEmitter {
   }
 }
 
-function calling() {
+function calling(clock = new SimClock()) {
   const stream = new FakeStream();
   const errors: (GrpcError | undefined)[] = [];
   const handlers = { onMessage: () => undefined, onEnd: (error: GrpcError | undefined) => void errors.push(error) };
-  const deps = { clock: new SimClock(), handlers };
+  const deps = { clock, handlers };
   const call = new GrpcCall(stream as unknown as ClientHttp2Stream, { idleTimeoutMs: 1_000 }, deps);
   return { call, stream, errors };
 }
+
+test('a call whose timeout passes while the process is busy still gets the reply that has arrived', async () => {
+  const clock = new SimClock();
+  const { call, stream, errors } = calling(clock);
+  call.setIdleTimeout(500);
+  jest.spyOn(clock, 'monotonic').mockReturnValue(550);
+  await clock.advance(500);
+  stream.emit('trailers', { 'grpc-status': '0' });
+  expect(errors).toEqual([undefined]);
+});
 
 describe('a call that the server has ended', () => {
   test("does not reset its stream while the server's data is being received", async () => {

@@ -1,5 +1,6 @@
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import type { Clock, Timer } from '../clock/clock.js';
+import { peerTimers } from '../clock/peer-timers.js';
 import { GrpcError, GrpcStatus, unavailable } from './grpc-error.js';
 import { frame, FrameReader } from './message-frames.js';
 
@@ -88,7 +89,7 @@ export class GrpcCall {
     if (this.#isOver) return;
     this.#idleTimer?.cancel();
     const idleTimeoutMs = this.#idleTimeoutMs;
-    this.#idleTimer = this.#clock.setTimer(idleTimeoutMs + extraMs, () =>
+    this.#idleTimer = peerTimers(this.#clock).setTimer(idleTimeoutMs + extraMs, () =>
       this.#finish(new GrpcError(GrpcStatus.deadlineExceeded, `no progress for ${Math.round(idleTimeoutMs)} ms`)),
     );
   }

@@ -22,6 +22,7 @@ export { LoopLag } from '../clock/loop-lag.js';
 export { SkewWarning } from '../clock/skew-warning.js';
 export { ListeningTime } from '../clock/listening-time.js';
 export { ListeningTimers } from '../clock/listening-timers.js';
+export { peerTimers } from '../clock/peer-timers.js';
 export { taskProcessTitle } from '../program/process-title.js';
 export { withoutServiceVariables } from '../program/service-variables.js';
 export { titledShell, titledShellPrefix } from '../program/titled-shell.js';

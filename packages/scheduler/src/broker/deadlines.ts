@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
-import { ListeningTime } from '@steppe/runtime/internal';
+import { ListeningTime, peerTimers } from '@steppe/runtime/internal';
 
 export interface DeadlinesDeps {
   readonly clock: Clock;
@@ -47,7 +47,7 @@ export class Deadlines {
   }
 
   #arm(ms: number): void {
-    this.#timer ??= this.#deps.clock.setTimer(Math.min(ms, MAX_TIMER_MS), () => this.#fire());
+    this.#timer ??= peerTimers(this.#deps.clock, 0).setTimer(Math.min(ms, MAX_TIMER_MS), () => this.#fire());
   }
 
   #fire(): void {

@@ -1,5 +1,5 @@
 import { Deferred, sleep, type Clock } from '@steppe/runtime';
-import { backoffMs, raceDeadline } from '@steppe/runtime/internal';
+import { backoffMs, peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { stateBehind } from '../errors.js';
 
 export interface AwaitIndexOptions {
@@ -33,7 +33,9 @@ export async function awaitIndex(
     if (current() >= index) reached.resolve();
   });
   const reason = (): Error => stateBehind(index, timeoutMs);
-  await raceDeadline({ clock, timeoutMs, reason, signals: [signal] }, () => reached.promise).finally(unlisten);
+  await raceDeadline({ clock: peerTimers(clock), timeoutMs, reason, signals: [signal] }, () => reached.promise).finally(
+    unlisten,
+  );
 }
 
 async function poll(

@@ -1,6 +1,6 @@
 import { HEALTHY, type HealthResult } from '@steppe/agent-core';
 import type { Clock } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 
 interface LeaderContactDeps {
@@ -56,6 +56,6 @@ export class LeaderContact {
       () => end(),
       (error: unknown) => end(errorMessage(error)),
     ));
-    return raceDeadline({ clock, timeoutMs: WAIT_MS }, () => pending).then(judge, judge);
+    return raceDeadline({ clock: peerTimers(clock), timeoutMs: WAIT_MS }, () => pending).then(judge, judge);
   }
 }

@@ -7,7 +7,7 @@ import type { UploadReplica } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import { newerMethod } from '@steppe/rpc/internal';
 import { sleep, type Clock } from '@steppe/runtime';
-import { raceDeadline } from '@steppe/runtime/internal';
+import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import type { Leadership, ServerState, StateStore } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
@@ -112,7 +112,7 @@ export class ServerDeparture implements Departure, RpcContribution {
   #listServers(): Promise<readonly RegionServer[]> {
     const { servers, state, clock } = this.#deps;
     const reason = (): Error => new Error('it reaches no quorum');
-    return raceDeadline({ clock, timeoutMs: CHECK_TIMEOUT_MS, reason }, async () => {
+    return raceDeadline({ clock: peerTimers(clock), timeoutMs: CHECK_TIMEOUT_MS, reason }, async () => {
       await state.catchUp().catch(() => Promise.reject(reason()));
       return servers.list();
     });

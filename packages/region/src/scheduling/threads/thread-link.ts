@@ -1,5 +1,6 @@
 import type { Allocation, Evaluation } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import type { Planner } from '@steppe/scheduler';
 import { ALLOCATIONS, type Commit, type StateStore } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
@@ -172,7 +173,7 @@ export class ThreadLink {
     this.#watchdog?.cancel();
     this.#watchdog = undefined;
     if (rules === undefined || this.#computing.size === 0) return;
-    this.#watchdog = clock.setTimer(STUCK_MS, () => {
+    this.#watchdog = peerTimers(clock).setTimer(STUCK_MS, () => {
       logger.error('terminating a scheduler thread that does not answer', { rules: rules.names.join(', ') });
       void this.end('the scheduler thread did not answer; a placement rule may hang');
     });

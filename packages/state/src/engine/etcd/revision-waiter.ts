@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { peerTimers } from '@steppe/runtime/internal';
 import { stateError } from '../../errors.js';
 
 /** Idle timeout of a wait, in milliseconds. */
@@ -44,7 +45,7 @@ export class RevisionWaiter {
         timer.cancel();
         reject(stateError({ code: 'STATE_ENGINE_UNAVAILABLE' }, 'timed out catching up with etcd'));
       };
-      let timer = this.#clock.setTimer(IDLE_TIMEOUT_MS, fail);
+      let timer = peerTimers(this.#clock).setTimer(IDLE_TIMEOUT_MS, fail);
       const waiter = {
         fail,
         check: () => {
@@ -55,7 +56,7 @@ export class RevisionWaiter {
         },
         prolong: () => {
           timer.cancel();
-          timer = this.#clock.setTimer(IDLE_TIMEOUT_MS, fail);
+          timer = peerTimers(this.#clock).setTimer(IDLE_TIMEOUT_MS, fail);
         },
       };
       this.#waiters.add(waiter);

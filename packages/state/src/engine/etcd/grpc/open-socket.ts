@@ -1,7 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { GrpcError, GrpcStatus, unavailable } from '@steppe/runtime/grpc/internal';
 import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
-import { raceDeadline, sharedLookup, withDeadline } from '@steppe/runtime/internal';
+import { peerTimers, raceDeadline, sharedLookup, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -69,7 +69,7 @@ const contextOf = ({ ca, certificate, key }: ClientTls) => ({
 
 function step(socket: Socket, event: 'connect' | 'secureConnect', stepMs: number, clock: Clock): Promise<void> {
   return raceDeadline(
-    { clock, timeoutMs: stepMs, reason: () => silent(stepMs) },
+    { clock: peerTimers(clock), timeoutMs: stepMs, reason: () => silent(stepMs) },
     () =>
       new Promise<void>((resolve, reject) => {
         socket.once(event, resolve);
@@ -91,7 +91,7 @@ async function connectThroughProxy(proxy: URL, address: string, stepMs: number, 
     path: address,
     headers: { host: address, ...credentials },
   };
-  const deadline = { clock, timeoutMs: stepMs, reason: () => silent(stepMs) };
+  const deadline = { clock: peerTimers(clock), timeoutMs: stepMs, reason: () => silent(stepMs) };
   try {
     const { statusCode, socket } = await withDeadline(deadline, (signal) => openHttpRequest({ ...request, signal }));
     if (statusCode === 200) return socket.on('error', () => undefined);
