@@ -56,7 +56,7 @@ suite('leadership of a region whose state is in etcd', () => {
       now: () => system.now(),
       monotonic: () => system.monotonic(),
       setTimer: (ms, callback) => system.setTimer(ms, () => void (isPaused || callback())),
-      setTicker: (ms, callback) => system.setTicker(ms, callback),
+      setTicker: (ms, callback) => system.setTicker(ms, () => void (isPaused || callback())),
     };
     const first = await new Server('a', '/paused', { clock }).start();
     await until(() => first.leadership.isLeader);

@@ -1,5 +1,5 @@
 import { Backoff, type Clock, type Logger, type Metrics, type Phase, type Startable } from '@steppe/runtime';
-import { abortable, EARLY_MS, untilBeatMs, WakeableSleep } from '@steppe/runtime/internal';
+import { abortable, peerTimers, untilBeatMs, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import { NEWEST_FORMAT } from '../engine/etcd/etcd-format.js';
@@ -10,7 +10,7 @@ import { STATE_METRICS } from '../metrics.js';
 import { stateError } from '../errors.js';
 import { ClusterWatch, parseRecord } from './cluster-watch.js';
 import type { Leader, Leadership } from './leadership.js';
-import { ServerLease, type Lease } from './server-lease.js';
+import { RENEWALS_PER_TTL, ServerLease, type Lease } from './server-lease.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
 
 export interface EtcdLeadershipOptions {
@@ -79,6 +79,7 @@ export class EtcdLeadership implements Leadership, Startable {
         this.#lose(this.#stopping.signal.aborted ? 'this server is stopping' : 'the lease was not renewed in time');
         this.#setKnown(undefined, this.#knownAt);
       },
+      onRenewed: () => void this.#failBack(),
     });
     this.#transfer = new LeadershipTransfer(options.serverId, deps);
     this.#cluster = new ClusterWatch({
@@ -131,7 +132,7 @@ export class EtcdLeadership implements Leadership, Startable {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('leadership is stopping'));
     this.#pause.wake();
-    // Before anything else, because a renewal may wait for etcd as long as the lease is valid.
+    // Before anything else, because the election may be waiting for etcd.
     await this.#lease.giveUp();
     await this.#running;
     this.#cluster.stop();
@@ -195,6 +196,7 @@ export class EtcdLeadership implements Leadership, Startable {
       try {
         await this.#runSession();
       } catch (error) {
+        this.#lease.stopRenewing();
         if (signal.aborted) return;
         waitMs = this.#backoff.next();
         logger.warn('failed to take part in leader election', { error: errorMessage(error), retry_ms: waitMs });
@@ -207,28 +209,28 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Obtains a lease, registers this server, and keeps campaigning until something fails. */
   async #runSession(): Promise<void> {
     const { clock, isStateRead } = this.#deps;
-    if (!this.#lease.isValid) await this.#lease.obtain();
+    if (!this.#lease.isValid) {
+      await this.#lease.obtain();
+      this.#lease.startRenewing();
+    }
     await this.#register();
     await this.#observe();
-    for (let renewAt = clock.monotonic(); !this.#stopping.signal.aborted; ) {
+    // After a failure, the lease is renewed only from here on, so that a leader that cannot read loses it.
+    this.#lease.startRenewing();
+    this.#backoff.reset();
+    while (!this.#stopping.signal.aborted) {
       const lease = this.#lease.current;
       if (lease === undefined) return;
-      if (clock.monotonic() >= renewAt - EARLY_MS) {
-        await this.#lease.renew(lease);
-        this.#backoff.reset();
-        renewAt = clock.monotonic() + untilBeatMs(clock, lease.ttlMs / 4);
-        void this.#failBack();
-      }
-      if (!this.#cluster.isFollowed) {
-        // A read can take seconds after a lost connection, which must not cost the lease.
-        const renewals = clock.setTicker(lease.ttlMs / 4, () => void this.#lease.renew(lease).catch(() => undefined));
-        await this.#observe().finally(() => renewals.cancel());
-      }
+      if (!this.#cluster.isFollowed) await this.#observe();
+      if (this.#lease.current !== lease) return;
       if (!this.#isTransferring) {
-        if (this.#known === undefined && isStateRead() && this.#transfer.isOpen) await this.#campaign(lease);
-        else if (this.#known?.lease === lease.id && this.#fence === undefined) await this.#lead(lease);
+        if (this.#known === undefined && isStateRead() && this.#transfer.isOpen) {
+          await this.#lease.limit(() => this.#campaign(lease));
+        } else if (this.#known?.lease === lease.id && this.#fence === undefined) {
+          await this.#lease.limit(() => this.#lead(lease));
+        }
       }
-      await this.#pause.wait(Math.max(0, renewAt - clock.monotonic()));
+      await this.#pause.wait(untilBeatMs(clock, lease.ttlMs / RENEWALS_PER_TTL));
     }
   }
 
@@ -351,7 +353,7 @@ export class EtcdLeadership implements Leadership, Startable {
         resolve(this.leader());
       };
       const check = (): void => void (this.leader() === undefined || finish());
-      const timer = this.#deps.clock.setTimer(NEXT_LEADER_MS, finish);
+      const timer = peerTimers(this.#deps.clock).setTimer(NEXT_LEADER_MS, finish);
       const unlisten = this.onDidChange(check);
       check();
     });

@@ -14,7 +14,7 @@ afterAll(() => engines.stop());
 suite('the lease of a server', () => {
   test('takes everything with it before the next one begins, although etcd would keep it for an hour', async () => {
     const client = engines.newClient();
-    const lease = new ServerLease(3_600, { ...runtime, client, onEnd: () => undefined });
+    const lease = new ServerLease(3_600, { ...runtime, client, onEnd: () => undefined, onRenewed: () => undefined });
     await lease.obtain();
     const { id = 0n } = lease.current ?? {};
     await client.txn({ compare: [], success: [{ put: { key: 'leader', value: 'x', lease: id } }], failure: [] });

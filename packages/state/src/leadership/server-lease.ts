@@ -1,5 +1,6 @@
-import type { Clock, Timer } from '@steppe/runtime';
-import { isSteppeError } from '@steppe/values';
+import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { onBeat, peerTimers } from '@steppe/runtime/internal';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 
 /** A lease of this server, and how long it is guaranteed to be valid. */
@@ -15,12 +16,15 @@ export interface Lease {
 export interface ServerLeaseDeps {
   readonly client: EtcdClient;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** Called when this server must assume that its lease no longer exists. */
   onEnd(): void;
+  onRenewed(): void;
 }
 
 /** Fraction of the TTL that is reserved for clock drift. */
 const SAFETY = 0.1;
+export const RENEWALS_PER_TTL = 4;
 
 /** The lease under which a server is registered in etcd. It expires by the local clock before it does in etcd. */
 export class ServerLease {
@@ -30,8 +34,7 @@ export class ServerLease {
   /** The previous lease, as long as etcd may still have it. */
   #former: Lease | undefined;
   #expiry: Timer | undefined;
-  /** Aborts a pending renewal. */
-  #abandon: () => void = () => undefined;
+  #renewals: Timer | undefined;
 
   constructor(seconds: number, deps: ServerLeaseDeps) {
     this.#seconds = seconds;
@@ -58,29 +61,41 @@ export class ServerLease {
     this.#armExpiry();
   }
 
-  /** @throws an `Error` if the lease has expired, or ends here before etcd responds */
-  async renew(lease: Lease): Promise<void> {
-    const { client, clock } = this.#deps;
-    const askedAt = clock.monotonic();
-    const timeoutMs = Math.max(1, lease.validUntilMs - askedAt);
-    const ended = new Promise<never>((_, reject) => {
-      this.#abandon = () => reject(new Error('the lease was released'));
+  /**
+   * Renews the lease now, and four times in each TTL until it ends. No renewal waits for an earlier one, because a busy
+   * server reads replies late.
+   */
+  startRenewing(): void {
+    const lease = this.#current;
+    if (lease === undefined || this.#renewals !== undefined) return;
+    // oxlint-disable-next-line steppe/duty -- A duty never overlaps itself, and renewals must.
+    this.#renewals = onBeat(this.#deps.clock, lease.ttlMs / RENEWALS_PER_TTL, () => void this.#renew(lease));
+    void this.#renew(lease);
+  }
+
+  stopRenewing(): void {
+    this.#renewals?.cancel();
+    this.#renewals = undefined;
+  }
+
+  /**
+   * Gives up the lease if `work` takes as long as the lease lasts without renewals. Otherwise, renewals would let a server
+   * that is stuck in that work keep the leader key.
+   */
+  async limit(work: () => Promise<void>): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const timer = peerTimers(clock).setTimer((this.#current?.ttlMs ?? 0) * (1 - SAFETY), () => {
+      logger.warn('giving up the lease, because this server takes too long to become the leader');
+      void this.giveUp();
     });
-    const { ttl } = await Promise.race([client.keepLeaseAlive(lease.id, { timeoutMs }), ended]);
-    if (ttl === 0) {
-      if (this.#current === lease) this.end();
-      throw new Error('the lease has expired');
-    }
-    if (this.#current !== lease) return;
-    lease.validUntilMs = askedAt + ttl * 1_000 * (1 - SAFETY);
-    this.#armExpiry();
+    await work().finally(() => timer.cancel());
   }
 
   end(): void {
+    this.stopRenewing();
     this.#expiry?.cancel();
     this.#former = this.#current ?? this.#former;
     this.#current = undefined;
-    this.#abandon();
     this.#deps.onEnd();
   }
 
@@ -88,6 +103,29 @@ export class ServerLease {
   async giveUp(): Promise<void> {
     this.end();
     await this.#revoke().catch(() => undefined);
+  }
+
+  /** Never rejects. It gives up when the lease would end without it, which bounds the number of pending renewals. */
+  async #renew(lease: Lease): Promise<void> {
+    const { client, clock, logger } = this.#deps;
+    const askedAt = clock.monotonic();
+    const timeoutMs = lease.validUntilMs - askedAt;
+    // After a pause, this can run before the expiry, and would keep the other servers waiting for another TTL.
+    if (timeoutMs <= 0) return;
+    try {
+      const { ttl } = await client.keepLeaseAlive(lease.id, { timeoutMs });
+      if (this.#current !== lease) return;
+      if (ttl === 0) {
+        this.end();
+        return;
+      }
+      // Replies can overtake each other.
+      lease.validUntilMs = Math.max(lease.validUntilMs, askedAt + ttl * 1_000 * (1 - SAFETY));
+      this.#armExpiry();
+      this.#deps.onRenewed();
+    } catch (error) {
+      if (this.#current === lease) logger.warn('failed to renew the lease', { error: errorMessage(error) });
+    }
   }
 
   /** @throws an `Error` if etcd does not respond */
