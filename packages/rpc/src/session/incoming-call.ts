@@ -1,4 +1,4 @@
-import { Gate, type Clock, type Timer } from '@steppe/runtime';
+import type { Clock, Timer } from '@steppe/runtime';
 import { peerTimers, REQUEST_SLICER, type QuotaShare } from '@steppe/runtime/internal';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import { rpcError, type RpcError } from '../errors.js';
@@ -10,17 +10,18 @@ import type { RpcCallContext, RpcEndpoint, RpcStreamEndpoint } from '../method/r
 import { encodeFailure, parseJson } from '../wire/failure.js';
 import {
   corkForTurn,
+  encodeByteFrames,
   encodeFrameHeader,
   encodeTextFrame,
   FrameDecoder,
   FrameKind,
   MAX_MESSAGE_BYTES,
-  writeBytes,
   type FrameProblem,
 } from '../wire/frame.js';
 import type { CallMeter, MeteredCall } from './call-meter.js';
 import { ItemQueue } from './item-queue.js';
 import { NO_BODY } from './no-body.js';
+import { StreamWriter } from './stream-writer.js';
 
 export interface IncomingCallOptions {
   readonly endpoint: RpcEndpoint;
@@ -59,6 +60,7 @@ export class IncomingCall implements RpcCallContext {
   readonly #stream: ServerHttp2Stream;
   readonly #endpoint: RpcEndpoint;
   readonly #deps: IncomingCallDeps;
+  readonly #writer: StreamWriter;
   readonly #decoder: FrameDecoder;
   readonly #metered: MeteredCall;
   /** The body for the handler; `undefined` for a method without one. */
@@ -70,8 +72,6 @@ export class IncomingCall implements RpcCallContext {
   #abort: AbortController | undefined;
   /** Why the call ended before its reply was complete. */
   #stopped: { readonly reason: unknown } | undefined;
-  /** Blocks the producer while the stream applies backpressure. */
-  readonly #gate = new Gate();
   /** Closes the iterator that produces the items. */
   #closeItems: (() => void) | undefined;
   #isRequested = false;
@@ -80,6 +80,7 @@ export class IncomingCall implements RpcCallContext {
 
   constructor(stream: ServerHttp2Stream, { endpoint, peer, timeoutMs }: IncomingCallOptions, deps: IncomingCallDeps) {
     this.#stream = stream;
+    this.#writer = new StreamWriter(stream, this.#account);
     this.#endpoint = endpoint;
     this.peer = peer;
     this.#deps = deps;
@@ -118,6 +119,10 @@ export class IncomingCall implements RpcCallContext {
     return this.#body ?? NO_BODY;
   }
 
+  get unsentBytes(): number {
+    return this.#writer.bufferedBytes;
+  }
+
   #createBodyQueue(): ItemQueue<Uint8Array> {
     const stream = this.#stream;
     const dropTheRest = (): void => void stream.resume();
@@ -144,7 +149,7 @@ export class IncomingCall implements RpcCallContext {
 
   readonly #account = (): void => {
     const received = this.#decoder.bufferedBytes + this.#requestBytes + (this.#body?.bufferedBytes ?? 0);
-    this.#deps.share?.resize(received + this.#stream.writableLength);
+    this.#deps.share?.resize(received + this.#writer.bufferedBytes);
   };
 
   readonly #onData = (chunk: Buffer): void => {
@@ -156,10 +161,12 @@ export class IncomingCall implements RpcCallContext {
   };
 
   readonly #onStopped = (): void => {
-    if (this.#isAnswered) return;
-    this.#stop(new CallerStopped());
-    this.#handleAnswered(false);
-    this.#end();
+    if (!this.#isAnswered) {
+      this.#stop(new CallerStopped());
+      this.#handleAnswered(false);
+      this.#respond();
+    }
+    this.#writer.cutOff();
   };
 
   readonly #onDeadline = (): void => {
@@ -277,18 +284,9 @@ export class IncomingCall implements RpcCallContext {
       this.#handleAnswered(false);
       return false;
     }
-    const hasRoom = isBytes
-      ? writeBytes(this.#stream, value as Uint8Array, this.#account)
-      : this.#stream.write(this.#encode(value), this.#account);
+    const hasRoom = this.#writer.write(isBytes ? encodeByteFrames(value as Uint8Array) : [this.#encode(value)]);
     this.#account();
-    return hasRoom ? !this.#isStopped() : this.#waitForRoom().then(() => !this.#isStopped());
-  }
-
-  /** Resolves when the stream can accept more data, or never will. */
-  #waitForRoom(): Promise<void> {
-    this.#gate.shut();
-    this.#stream.once('drain', () => this.#gate.open());
-    return this.#gate.passed();
+    return hasRoom ? !this.#isStopped() : this.#writer.waitForRoom().then(() => !this.#isStopped());
   }
 
   /** @throws RPC_MESSAGE_TOO_LARGE */
@@ -315,11 +313,10 @@ export class IncomingCall implements RpcCallContext {
     if (!this.#stream.headersSent && isOpen(this.#stream)) this.#stream.respond({ ':status': 200 });
   }
 
-  #end(frame?: Buffer): void {
+  #end(frame: Buffer): void {
     if (!isOpen(this.#stream)) return;
     this.#respond();
-    if (frame === undefined) this.#stream.end();
-    else this.#stream.end(frame);
+    this.#writer.end(frame);
   }
 
   #stop(reason: unknown): void {
@@ -329,7 +326,6 @@ export class IncomingCall implements RpcCallContext {
     this.#abort?.abort(reason);
     this.#closeItems?.();
     this.#body?.close(reason);
-    this.#gate.close();
   }
 
   #isStopped(): boolean {

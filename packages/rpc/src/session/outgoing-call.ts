@@ -1,10 +1,11 @@
-import { Gate, type Clock, type Timer } from '@steppe/runtime';
+import type { Clock, Timer } from '@steppe/runtime';
 import { onAbort, peerTimers, type QuotaShare } from '@steppe/runtime/internal';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import { rpcError, type RpcError } from '../errors.js';
-import { corkForTurn, encodeFrameHeader, FrameDecoder, FrameKind, writeBytes } from '../wire/frame.js';
+import { corkForTurn, encodeByteFrames, encodeFrameHeader, FrameDecoder, FrameKind } from '../wire/frame.js';
 import { decodeFailure } from '../wire/failure.js';
 import type { CallMeter, MeteredCall } from './call-meter.js';
+import { StreamWriter } from './stream-writer.js';
 
 export interface OutgoingCallOptions {
   readonly method: string;
@@ -39,6 +40,7 @@ export interface OutgoingCallDeps {
 export class OutgoingCall {
   /** `undefined` while the call waits for its link to wake. */
   #stream: ClientHttp2Stream | undefined;
+  #writer: StreamWriter | undefined;
   readonly #options: OutgoingCallOptions;
   readonly #deps: OutgoingCallDeps;
   readonly #decoder: FrameDecoder;
@@ -48,8 +50,6 @@ export class OutgoingCall {
   #share: QuotaShare | undefined;
   #unsubscribe: (() => void) | undefined;
   #isOver = false;
-  /** Blocks the producer of the body while the stream applies backpressure. */
-  readonly #gate = new Gate();
   /** Produces the body; `undefined` once it has ended. */
   #body: AsyncIterator<Uint8Array> | undefined;
 
@@ -77,6 +77,7 @@ export class OutgoingCall {
   /** Sends the request of a call that has started and not ended. Can be called once. */
   send(stream: ClientHttp2Stream, request: Buffer): void {
     this.#stream = stream;
+    const writer = (this.#writer = new StreamWriter(stream, this.account));
     stream.once('response', this.#onResponse);
     stream.on('data', this.#onData);
     stream.once('end', () => this.#handleLost(undefined));
@@ -88,10 +89,10 @@ export class OutgoingCall {
       this.#share?.release();
     });
     if (this.#body !== undefined) corkForTurn(stream);
-    stream.write(request, this.account);
+    writer.write([request]);
     this.#share = this.#deps.openShare((error) => this.stop(error));
     this.account();
-    if (this.#body !== undefined) void this.#sendBody(stream, this.#body);
+    if (this.#body !== undefined) void this.#sendBody(stream, writer, this.#body);
   }
 
   /** Ends the call early. Nothing more is delivered. */
@@ -102,7 +103,7 @@ export class OutgoingCall {
   /** Tells the quota how many bytes the call buffers. */
   readonly account = (): void => {
     const received = this.#decoder.bufferedBytes + (this.#deps.queue?.bufferedBytes ?? 0);
-    this.#share?.resize(received + (this.#stream?.writableLength ?? 0));
+    this.#share?.resize(received + (this.#writer?.bufferedBytes ?? 0));
   };
 
   pause(): void {
@@ -114,31 +115,24 @@ export class OutgoingCall {
   }
 
   /** Sends the body as fast as the peer accepts it, until the call ends. Never rejects. */
-  async #sendBody(stream: ClientHttp2Stream, chunks: AsyncIterator<Uint8Array>): Promise<void> {
+  async #sendBody(stream: ClientHttp2Stream, writer: StreamWriter, chunks: AsyncIterator<Uint8Array>): Promise<void> {
     try {
       for (;;) {
         const { done, value } = await chunks.next();
         if (this.#isEnded()) return;
         if (done === true) break;
-        const hasRoom = writeBytes(stream, value, this.account);
+        const hasRoom = writer.write(encodeByteFrames(value));
         this.account();
-        if (!hasRoom) await this.#waitForRoom(stream);
+        if (!hasRoom) await writer.waitForRoom();
         if (this.#isEnded()) return;
       }
-      stream.write(encodeFrameHeader(FrameKind.end, 0));
+      writer.write([encodeFrameHeader(FrameKind.end, 0)]);
       stream.uncork();
       this.#body = undefined;
     } catch (error) {
       this.#body = undefined;
       this.stop(error);
     }
-  }
-
-  /** Resolves when the stream can accept more data, or never will. */
-  #waitForRoom(stream: ClientHttp2Stream): Promise<void> {
-    this.#gate.shut();
-    stream.once('drain', () => this.#gate.open());
-    return this.#gate.passed();
   }
 
   #isEnded(): boolean {
@@ -213,12 +207,11 @@ export class OutgoingCall {
     this.#decoder.close();
     this.#unsubscribe?.();
     this.#metered.end(error !== undefined);
-    this.#gate.close();
+    this.#writer?.cutOff();
     if (this.#body !== undefined) closeBody(this.#body);
     const stream = this.#stream;
     if (stream === undefined) this.#deadline?.cancel();
     else if (!stream.destroyed) {
-      stream.end();
       // The remaining data must be read; otherwise the stream would never end.
       stream.resume();
       this.#giveGrace(isEarly);

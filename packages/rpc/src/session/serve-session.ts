@@ -126,12 +126,17 @@ export class ServeSession {
     if ((stream.id ?? 0) > this.#options.limits.lastStreamId) this.#deps.onExhausted?.();
     const called = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
     const name = BUILT_IN_HEADER in headers && endpoints.has(reservedName(called)) ? reservedName(called) : called;
-    /** Set until the handler has returned. */
     let call: IncomingCall | undefined;
-    const share = quotas?.open(peer, name, (error) => this.#evict(stream, call, error));
+    let isRunning = false;
+    const share = quotas?.open(peer, name, (error) => {
+      // Only a reset frees a reply that the caller does not read.
+      if ((call?.unsentBytes ?? stream.writableLength) > 0) abandon(stream);
+      if (isRunning) call?.fail(error);
+      this.#watch(stream);
+    });
     stream.once('close', () => {
       this.#forget(stream);
-      if (call === undefined) share?.release();
+      if (!isRunning) share?.release();
     });
     const timeoutMs = parseTimeout(headers[TIMEOUT_HEADER]);
     const endpoint = endpoints.get(name);
@@ -141,6 +146,7 @@ export class ServeSession {
       return;
     }
     this.#running += 1;
+    isRunning = true;
     call = new IncomingCall(
       stream,
       { endpoint, peer, timeoutMs: timeoutMs as number | undefined },
@@ -152,19 +158,12 @@ export class ServeSession {
         onFailed: (error) => logger.debug('rpc call failed', { method: name, peer, error: errorMessage(error) }),
         onDone: () => {
           this.#running -= 1;
-          call = undefined;
+          isRunning = false;
           if (stream.destroyed) share?.release();
         },
       },
     );
     call.receive();
-  }
-
-  #evict(stream: ServerHttp2Stream, call: IncomingCall | undefined, error: RpcError): void {
-    // Only a reset frees a reply that the caller does not read.
-    if (stream.writableLength > 0) abandon(stream);
-    call?.fail(error);
-    this.#watch(stream);
   }
 
   #refusal(name: string, timeoutMs: number | undefined | 'malformed'): Refused | undefined {

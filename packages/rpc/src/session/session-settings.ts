@@ -10,14 +10,22 @@ import type { Socket } from 'node:net';
 
 /** Flow-control window of one stream in bytes, which limits the memory that a stalled reader can use. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
-/** Window of a whole session. Node.js grants more when data arrives, so a stalled stream does not block others. */
-const SESSION_WINDOW_BYTES = 8 * STREAM_WINDOW_BYTES;
+/** Window for all replies of a session. Node.js grants more when data arrives, so a stalled stream blocks no others. */
+const REPLY_WINDOW_BYTES = 8 * STREAM_WINDOW_BYTES;
+/**
+ * Window for all requests of a session. Node.js does not read while it waits to write, so two sides that both fill the
+ * buffers of TCP would wait for each other for ever. This much fits into these buffers, so the caller always reads.
+ */
+const REQUEST_WINDOW_BYTES = 256 * 1024;
 /** Larger DATA frames than the default of 16 KiB make bulk streams faster, and hardly affect interleaving. */
 const MAX_FRAME_BYTES = 64 * 1024;
 /** A call has five short headers. */
 const MAX_HEADER_BYTES = 4_096;
-/** In megabytes. Node.js refuses new streams if a session uses more. */
-const SESSION_MEMORY_MB = 64;
+/**
+ * In megabytes, and out of reach. Beyond it, Node.js refuses every new stream. It counts our own unsent data, and that
+ * of a reset stream for ever. What a peer can make us hold is bounded by the windows, and the limits on calls.
+ */
+const SESSION_MEMORY_MB = 2 ** 32 - 1;
 
 /**
  * On every HTTP/2 connection, one side is the server, which answers, and the other is the client, which calls. Two
@@ -25,13 +33,13 @@ const SESSION_MEMORY_MB = 64;
  */
 export function openCallingSession(socket: Socket): ClientHttp2Session {
   const session = connect('http://peer', { createConnection: () => socket, ...sessionOptions({ enablePush: false }) });
-  widenWindow(session);
+  widenWindow(session, REPLY_WINDOW_BYTES);
   return session;
 }
 
 export function openServingSession(socket: Socket, maxConcurrentStreams: number): ServerHttp2Session {
   const session = performServerHandshake(socket, sessionOptions({ maxConcurrentStreams }));
-  widenWindow(session);
+  widenWindow(session, REQUEST_WINDOW_BYTES);
   return session;
 }
 
@@ -45,8 +53,8 @@ const sessionOptions = (settings: Settings): SessionOptions => ({
   },
 });
 
-function widenWindow(session: ClientHttp2Session | ServerHttp2Session): void {
-  const widen = (): void => session.setLocalWindowSize(SESSION_WINDOW_BYTES);
+function widenWindow(session: ClientHttp2Session | ServerHttp2Session, bytes: number): void {
+  const widen = (): void => session.setLocalWindowSize(bytes);
   if (session.connecting) session.once('connect', widen);
   else widen();
 }

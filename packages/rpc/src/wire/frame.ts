@@ -39,17 +39,14 @@ export function encodeFrameHeader(kind: FrameKind, length: number): Buffer {
   return header;
 }
 
-/** Writes bytes as one or more frames of the allowed size. @returns whether the stream can accept more data */
-export function writeBytes(stream: Writable, bytes: Uint8Array, onWritten?: () => void): boolean {
-  let hasRoom = !stream.writableNeedDrain;
+/** @returns the headers and payloads of as many frames as these bytes need */
+export function encodeByteFrames(bytes: Uint8Array): readonly Uint8Array[] {
+  const parts: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += MAX_MESSAGE_BYTES) {
     const piece = bytes.subarray(at, at + MAX_MESSAGE_BYTES);
-    stream.cork();
-    stream.write(encodeFrameHeader(FrameKind.bytes, piece.length));
-    hasRoom = stream.write(piece, onWritten);
-    stream.uncork();
+    parts.push(encodeFrameHeader(FrameKind.bytes, piece.length), piece);
   }
-  return hasRoom;
+  return parts;
 }
 
 /**
