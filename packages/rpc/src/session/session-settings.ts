@@ -14,7 +14,7 @@ export const STREAM_WINDOW_BYTES = 1024 * 1024;
 const REPLY_WINDOW_BYTES = 8 * STREAM_WINDOW_BYTES;
 /**
  * Window for all requests of a session. Node.js does not read while it waits to write, so two sides that both fill the
- * buffers of TCP would wait for each other for ever. This much fits into these buffers, so the caller always reads.
+ * buffers of TCP would wait for each other for ever. This much fits into the default buffers, so the caller reads.
  */
 const REQUEST_WINDOW_BYTES = 256 * 1024;
 /** Larger DATA frames than the default of 16 KiB make bulk streams faster, and hardly affect interleaving. */
