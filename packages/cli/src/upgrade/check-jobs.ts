@@ -1,8 +1,9 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
-import { ingressSettingsOf } from '@steppe/apps/internal';
-import { isIngress } from '@steppe/domain/internal';
+import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { ingressSettingsOf, type IngressSettings } from '@steppe/apps/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
 import { JOB_NOTES } from './notes.js';
 
 const PARALLEL_REQUESTS = 8;
@@ -13,6 +14,8 @@ export interface JobsCheck {
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
+  /** Why the job of the ingress could not be read, whose settings decide on the tags of all others. */
+  readonly ingressProblem: string | undefined;
   /** The versions of Steppe that the servers and nodes run, as far as the token may know. */
   readonly versions: readonly string[];
 }
@@ -21,26 +24,38 @@ export interface JobsCheck {
 export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
   const stubs = (await client.get('/v1/jobs', { namespace: '*' })).filter(({ Stop, ParentID }) => !Stop && !ParentID);
   const concerned = new Map<(typeof JOB_NOTES)[number], string[]>(JOB_NOTES.map((note) => [note, []]));
-  const stub = stubs.find(({ Namespace, ID }) => isIngress(Namespace, ID));
-  const ingress = ingressSettingsOf(
-    stub && (await client.get('/v1/job/{id}', { id: stub.ID, namespace: stub.Namespace }).catch(() => undefined)),
-  );
+  const { ingress, ingressProblem } = await readIngress(client);
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
     const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace })).catch((error: unknown) => {
-      if (!(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
+      if (!isDenied(error)) throw error;
       denied += 1;
       return undefined;
     });
     for (const [note, names] of concerned)
       if (job !== undefined && note.applies(job, ingress)) names.push(`${namespace}/${id}`);
   });
-  return { concerned, checked: stubs.length - denied, denied, versions: await readVersions(client) };
+  return { concerned, checked: stubs.length - denied, denied, ingressProblem, versions: await readVersions(client) };
+}
+
+const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;
+
+/** Asks for the job itself, because a list omits the namespaces that the token may not read. */
+async function readIngress(
+  client: ApiClient,
+): Promise<{ readonly ingress?: IngressSettings | undefined; readonly ingressProblem?: string }> {
+  try {
+    const job = await unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB));
+    return job?.Stop === true ? {} : { ingress: ingressSettingsOf(job) };
+  } catch (error) {
+    const needsToken = `that needs a token with read-job in the namespace ${INGRESS_JOB.namespace}.`;
+    return { ingressProblem: isDenied(error) ? needsToken : errorMessage(error) };
+  }
 }
 
 async function readVersions(client: ApiClient): Promise<readonly string[]> {
   const members = (await client.get('/v1/agent/members', {}).catch(() => undefined))?.Members ?? [];
-  const nodes = await client.get('/v1/nodes', {}).catch(() => []);
+  const nodes = (await unlessDenied(unlessMissing(client.get('/v1/nodes', {})))) ?? [];
   const builds = [
     ...members.filter(({ Status }) => Status === 'alive').map(({ Tags }) => Tags?.['build'] ?? ''),
     ...nodes.filter(({ Status }) => Status !== 'down').map(({ Version }) => Version),

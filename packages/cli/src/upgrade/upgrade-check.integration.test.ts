@@ -148,6 +148,7 @@ test.each([
 test.each<[Script, string]>([
   [{ 'GET /v1/jobs': ({ query }) => (query['namespace'] === '*' ? { body: [] } : denied()) }, 'needs a token'],
   [{ 'GET /v1/job/a': () => ({ status: 400, body: 'broken' }) }, 'broken'],
+  [{ 'GET /v1/nodes': () => ({ status: 400, body: 'broken' }) }, 'broken'],
 ])('jobs that cannot be read do not pass for checked (%#)', async (script, reason) => {
   expect((await check([], { jobs: [jobSpec('a')], script })).out).toMatch(new RegExp(`were not checked: .*${reason}`));
 });
@@ -186,6 +187,16 @@ test('jobs of served namespaces are named if the ingress will leave out their ta
   expect(await outputOf({})).toMatch(/does not replace the ingress[^]*\* job team\/yes \(since .*\n.*Traefik tags/);
   for (const changes of [{ namespaces: [] }, { terms: [{ namespace: 'team', trust: ['all'] }] }])
     expect(await outputOf(changes)).not.toContain('Traefik tags');
+});
+
+test.each<[string, Script[string], unknown]>([
+  ['is denied', denied, expect.stringContaining('read-job in the namespace steppe-ingress')],
+  ['fails', () => ({ status: 400, body: 'broken' }), expect.stringContaining('broken')],
+  ['is missing', () => ({ status: 404, body: 'job not found' }), undefined],
+])('the check says whether it has tested the tags, if the job of the ingress %s', async (_, reply, reason) => {
+  const { out } = await check([], { jobs: [jobSpec('a')], script: { 'GET /v1/job/steppe-ingress': reply } });
+  expect(out).toContain('Jobs checked: 1.');
+  expect(out.split('\n').find((line) => line.startsWith('Their tags were not checked'))).toEqual(reason);
 });
 
 test('a namespace above its share of the ingress is named, unless the servers have shares already', async () => {

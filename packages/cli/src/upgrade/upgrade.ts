@@ -112,6 +112,9 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
     typeof jobs === 'string'
       ? `The jobs were not checked: ${jobs}`
       : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
+    ...(typeof jobs === 'string' || jobs.ingressProblem === undefined
+      ? []
+      : [`Their tags were not checked against the settings of the ingress: ${jobs.ingressProblem}`]),
   ];
   const isUnchecked = typeof jobs === 'string' && agents.every(({ config }) => config === undefined);
   const verdict = isUnchecked ? 'Nothing was checked, so any upgrade note may apply.' : 'No upgrade note applies.';
