@@ -14,6 +14,8 @@ const WRITE_TIMEOUT_MS = 3_000;
  */
 export class JobWriter {
   acknowledged = 0;
+  /** Writes that were refused, or not answered in time. */
+  failed = 0;
   /** Longest time without an acknowledged write, in milliseconds. */
   longestGapMs = 0;
   #highest = new Map<string, number>();
@@ -85,6 +87,7 @@ export class JobWriter {
       const urls = this.#urls();
       const url = urls[number % urls.length];
       if (url !== undefined && (await this.#write(url, id, number))) this.#note(id, number);
+      else this.failed += 1;
       await pause(this.#pauseMs);
     }
   }

@@ -31,6 +31,11 @@ export class LeaderWatch {
     return this.#last?.server;
   }
 
+  /** The most recent term of a leader. */
+  get term(): string | undefined {
+    return this.#last?.term;
+  }
+
   /**
    * Time from a moment until another server led than before, in milliseconds; `undefined` if there was none, or if the former
    * leader was the first to lead again.

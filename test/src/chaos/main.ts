@@ -1,7 +1,7 @@
 // `npm run chaos`, whose flags CONTRIBUTING.md describes: injects faults into a region with three workers, drains its nodes,
-// updates a job with a migrating disk, and restores snapshots. Exits with 1 if a write, task, file or launch was lost, a task
-// duplicated, a drain caused an outage, an agent crashed, the region did not recover, or if it takes too long until the next
-// server leads. With `--bystander`, it exits with 1 if one team has harmed another.
+// updates a job with a migrating disk, restores snapshots, and floods the servers. Exits with 1 if a write, task, file or launch
+// was lost, a task duplicated, a drain caused an outage, a flood did harm, an agent crashed, the region did not recover, or if it
+// takes too long until the next server leads. With `--bystander`, it exits with 1 if one team has harmed another.
 import { HAS_ETCD } from '@steppe/state/testing';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -35,16 +35,20 @@ if (values.bystander) await watchBystander();
 if (values.lmdb && values['external-etcd']) refuse('Choose either --lmdb or --external-etcd.');
 if (!HAS_ETCD && !values.lmdb) refuse('This takes the program etcd, or --lmdb.');
 const storage = values.lmdb ? 'lmdb' : values['external-etcd'] ? 'external-etcd' : 'etcd';
-const only = values.fault?.flatMap(findFaults) ?? (values.once ? MACHINE_FAULTS : undefined);
+const only = chooseOnly(values.fault) ?? (values.once ? MACHINE_FAULTS : undefined);
 const report = await runChaos({ minutes, seed, storage, ...(only && { only }), ...(values.once && ONCE) }, tell);
 const { lostWrites, duplicateTasks, crashes, rivalLeaders, lastingDamage, counterRegressions, outages, logs } = report;
 const { drain, update, restore, rebuild } = report.operations;
+const floodHarms = report.floods.flatMap(({ harms }) => harms.map((harm) => `flood: ${harm}`));
+const sumOfFloods = (key: 'served' | 'refused' | 'abandoned'): number =>
+  report.floods.reduce((sum, each) => sum + each[key], 0);
 const ascending = (times: readonly number[]): readonly number[] => times.toSorted((a, b) => a - b);
 const [successions, recoveries] = [ascending(report.successionsMs), ascending(report.recoveriesMs)];
 const medianMs = successions[successions.length >> 1] ?? 0;
 console.log(`
 faults               ${report.faults}${report.filledDisks ? '' : ' (no full or stalled disks: they take a root who may mount)'}
 operations           ${drain} drains, ${update} updates, ${restore + rebuild} restores (${rebuild} into empty servers)
+floods               ${report.floods.length}, with ${sumOfFloods('served')} requests served, ${sumOfFloods('refused')} refused and ${sumOfFloods('abandoned')} abandoned
 counter went back    ${counterRegressions.length} times in ${report.diskHandovers} handovers of its disk
 outages in drains    ${outages.length} in ${report.probes} probes
 acknowledged writes  ${report.acknowledgedWrites}
@@ -57,7 +61,7 @@ next leader          median ${seconds(medianMs)}, longest ${seconds(successions.
 recovery             median ${seconds(recoveries[recoveries.length >> 1])}, longest ${seconds(recoveries.at(-1))}
 longest without a write ${seconds(report.longestGapMs)}`);
 const problems = [...lostWrites, ...duplicateTasks, ...crashes, ...rivalLeaders, ...lastingDamage];
-problems.push(...counterRegressions, ...outages, ...report.harms);
+problems.push(...counterRegressions, ...outages, ...report.harms, ...floodHarms);
 if (medianMs > SUCCESSION_MS) problems.push(`the next leader takes longer than ${seconds(SUCCESSION_MS)}`);
 for (const problem of problems) console.error(problem);
 if (problems.length > 0 || values.logs !== undefined) {
@@ -86,9 +90,16 @@ function tell(line: string): void {
   console.log(`${new Date().toISOString().slice(11, 19)}  ${line}`);
 }
 
+function chooseOnly(names: readonly string[] | undefined): 'flood' | readonly MachineFault[] | undefined {
+  if (names?.includes('flood') !== true) return names?.flatMap(findFaults);
+  return names.length === 1 ? 'flood' : refuse('--fault flood cannot be combined with other faults.');
+}
+
 function findFaults(name: string): readonly MachineFault[] {
   const found = MACHINE_FAULTS.filter((fault) => fault === name || fault.startsWith(`${name}:`));
-  return found.length > 0 ? found : refuse(`There is no fault "${name}". Choose from ${MACHINE_FAULTS.join(', ')}.`);
+  return found.length > 0
+    ? found
+    : refuse(`There is no fault "${name}". Choose from ${MACHINE_FAULTS.join(', ')}, flood.`);
 }
 
 function refuse(reason: string): never {

@@ -1,5 +1,11 @@
-import { eventually, type SeededRandom } from '@steppe/testing';
+import { eventually, ownLoopbackHost, type SeededRandom } from '@steppe/testing';
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { setTimeout as pause } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { request } from '../kit/requests.js';
 import { DiskCounter } from './disk-counter.js';
+import { flood, type FloodReport } from './flood.js';
 import type { JobWriter } from './job-writer.js';
 import type { LeaderWatch } from './leader-watch.js';
 import { ProbedService } from './probed-service.js';
@@ -7,7 +13,7 @@ import { RegionApi } from './region-api.js';
 import type { ChaosRegion } from './region.js';
 import type { ShortTasks } from './short-tasks.js';
 
-export const OPERATIONS = ['drain', 'update', 'restore', 'rebuild'] as const;
+export const OPERATIONS = ['drain', 'update', 'restore', 'rebuild', 'flood'] as const;
 export type Operation = (typeof OPERATIONS)[number];
 
 /** Observers whose expectations a restore takes back. */
@@ -18,12 +24,16 @@ export interface Observers {
 }
 
 const DRAIN_DEADLINE_NS = 3_600e9;
+const FLOODING_ADDRESSES = 3;
+const HEALTH_WITHIN_MS = 5_000;
+const HEALTH_PAUSE_MS = 250;
 
-/** Routine work of an operator: drains, updates of a job with a migrating disk, and restores. */
+/** What operators and users do: drains, updates of a job with a migrating disk, restores, and floods of requests. */
 export class Operations {
   readonly counter: DiskCounter;
   readonly service: ProbedService;
-  readonly done: Record<Operation, number> = { drain: 0, update: 0, restore: 0, rebuild: 0 };
+  readonly done: Record<Operation, number> = { drain: 0, update: 0, restore: 0, rebuild: 0, flood: 0 };
+  readonly floods: FloodReport[] = [];
   readonly #region: ChaosRegion;
   readonly #random: SeededRandom;
   readonly #api: RegionApi;
@@ -45,6 +55,7 @@ export class Operations {
   async perform(operation: Operation, observers: Observers): Promise<void> {
     if (operation === 'drain') await this.#drain();
     else if (operation === 'update') await this.#update(1 + Math.floor(this.#random.next() * 3));
+    else if (operation === 'flood') this.floods.push(await this.#flood(observers));
     else await this.#restore(observers, operation === 'rebuild');
     await this.settled();
     this.done[operation] += 1;
@@ -90,6 +101,36 @@ export class Operations {
   /** Submits versions without waiting, so that some never start. */
   async #update(versions: number): Promise<void> {
     for (let n = 0; n < versions; n += 1) await this.#api.put('/v1/jobs', { Job: this.counter.nextJob() });
+  }
+
+  /** Registers and lists through the followers. Without ACLs, only its addresses tell the flood from the writer. */
+  async #flood({ writer, watch }: Observers): Promise<FloodReport> {
+    const [{ servers, urls }, random] = [this.#region, this.#random];
+    await eventually(() => assert.ok(watch.term, 'no server leads'));
+    const [{ term, leader }, { failed }] = [watch, writer];
+    const followers = servers.flatMap(({ name, agent }) => (name === leader ? [] : (agent?.url ?? [])));
+    const requireHealth = async (url: string): Promise<void> => {
+      const { status, text } = await request(`${url}/v1/agent/health`, { withinMs: HEALTH_WITHIN_MS });
+      assert.equal(status, 200, `the health of ${url} is ${text}`);
+    };
+    const report = await flood(
+      {
+        id: `flood-${this.done.flood}`,
+        random,
+        urls: followers.length > 0 ? followers : urls,
+        addresses: [...new Set(Array.from({ length: FLOODING_ADDRESSES }, () => ownLoopbackHost()))],
+        writeShare: 0.25 + random.next() / 2,
+        lastsMs: 5_000 + random.next() * 10_000,
+      },
+      {
+        runModule: async (file) => (await promisify(execFile)(process.execPath, [file])).stdout,
+        probe: async () => void (await Promise.all([...urls.map(requireHealth), pause(HEALTH_PAUSE_MS)])),
+      },
+    );
+    const harms = [...report.harms];
+    if (watch.term !== term) harms.push(`${leader} lost its leadership`);
+    if (writer.failed > failed) harms.push(`${writer.failed - failed} writes from another address failed`);
+    return { ...report, harms };
   }
 
   /** Goes back to a snapshot from before an update of the counter. @param isRebuilt - into empty servers */

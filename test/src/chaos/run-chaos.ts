@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { getJson } from '../kit/requests.js';
 import { ExternalEtcd } from './external-etcd.js';
 import { crashAgent, inflict, type Fault } from './faults.js';
+import type { FloodReport } from './flood.js';
 import { JobWriter } from './job-writer.js';
 import { LeaderWatch } from './leader-watch.js';
 import { inflictOnMachine, isWaiting, MACHINE_FAULTS, type MachineFault } from './machine-faults.js';
@@ -22,9 +23,9 @@ export interface ChaosSettings {
   readonly storage?: keyof typeof STORAGES;
   /**
    * Leaves out the rest. `faults` are those of processes and networks. `operations` performs each once, and ignores
-   * `minutes`. Faults of machines are each injected once, and then in turn until the time is over.
+   * `minutes`. The flood and faults of machines each come once, and then in turn until the time is over.
    */
-  readonly only?: 'faults' | 'operations' | readonly MachineFault[];
+  readonly only?: 'faults' | 'operations' | 'flood' | readonly MachineFault[];
   /** Time between the writes of each writer; by default, the region gets as many as it can take. */
   readonly pauseMs?: number;
 }
@@ -32,6 +33,7 @@ export interface ChaosSettings {
 export interface ChaosReport {
   readonly faults: number;
   readonly operations: Readonly<Record<Operation, number>>;
+  readonly floods: readonly FloodReport[];
   /** How often the migrating disk has passed to another allocation. */
   readonly diskHandovers: number;
   /** Times at which the counter in that disk went back. */
@@ -145,6 +147,11 @@ class ChaosRun {
     }
     const end = performance.now() + minutes * 60_000;
     const isOver = (): boolean => performance.now() >= end || this.#lastingDamage.length > 0;
+    if (only === 'flood') {
+      do await this.#operate('flood', { withCrash: false });
+      while (!isOver());
+      return this.#report();
+    }
     if (typeof only === 'object') {
       for (let n = 0; n < only.length ? this.#lastingDamage.length === 0 : !isOver(); n += 1)
         await this.#hitMachine(only[n % only.length] as MachineFault);
@@ -153,8 +160,9 @@ class ChaosRun {
     for (let round = 0; !isOver(); round += 1) {
       for (let n = 0; n < FAULTS_PER_OPERATION && !isOver(); n += 1) await this.#injectFaults();
       const operation = possible[round % possible.length] as Operation;
-      // Rebuilding restarts the servers itself.
-      if (!isOver() && only !== 'faults') await this.#operate(operation, { withCrash: operation !== 'rebuild' });
+      // Rebuilding restarts the servers itself, and a flood must not cost the leader.
+      const withCrash = operation !== 'rebuild' && operation !== 'flood';
+      if (!isOver() && only !== 'faults') await this.#operate(operation, { withCrash });
       if (!isOver() && this.#region.hasMachines)
         await this.#hitMachine(MACHINE_FAULTS[round % MACHINE_FAULTS.length] as MachineFault);
     }
@@ -268,10 +276,11 @@ class ChaosRun {
       await eventually(() => expectNoneLeft(region)).catch((error: unknown) => twice.add(String(error)));
     }
     await watch.stop();
-    const { counter, service, done } = this.#operations;
+    const { counter, service, done, floods } = this.#operations;
     return {
       faults: this.#faults,
       operations: done,
+      floods,
       diskHandovers: counter.handovers,
       counterRegressions: counter.regressions(),
       probes: service.probes,

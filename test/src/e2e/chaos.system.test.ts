@@ -25,11 +25,11 @@ withEtcd(
 );
 
 onRequest(
-  'keeps a migrating disk and a service through a drain, an update, and restores into the same and into new servers',
+  'keeps a migrating disk and a service through a drain, an update, restores into the same and into new servers, and a flood',
   async () => {
     const report = await runChaos({ minutes: 0, seed: 7, only: 'operations', pauseMs: 1_000 }, () => undefined);
-    expect(report).toMatchObject({ ...NOTHING, counterRegressions: [], outages: [] });
-    expect(report.operations).toEqual({ drain: 1, update: 1, restore: 1, rebuild: 1 });
+    expect(report).toMatchObject({ ...NOTHING, counterRegressions: [], outages: [], floods: [{ harms: [] }] });
+    expect(report.operations).toEqual({ drain: 1, update: 1, restore: 1, rebuild: 1, flood: 1 });
     expect(report.diskHandovers).toBeGreaterThanOrEqual(4);
   },
   900_000,

@@ -1,10 +1,12 @@
 // What the other team does. Its token allows all of it, so the servers may refuse an act, but must not fail.
 import { DEFAULT_SHARE } from '@steppe/domain/internal';
 import { eventually, type SeededRandom } from '@steppe/testing';
+import assert from 'node:assert/strict';
 import { taggedJob, type TaggedJob, type Team } from './team.js';
 
 interface Scene {
   readonly rival: Team;
+  readonly bystander: Team;
   readonly random: SeededRandom;
   /** Unique for each act, as the ID of its jobs. */
   readonly id: string;
@@ -18,6 +20,7 @@ export const DOMAIN = 'shop.example.com';
 export const HUGE_FILE = '/usr/local/huge';
 
 const REFUSED = ': refused';
+const FLOOD_MS = 3_000;
 
 const listOf = <T>(length: number, item: (n: number) => T): readonly T[] => Array.from({ length }, (_, n) => item(n));
 const pick = <T>(random: SeededRandom, all: readonly T[]): T => all[Math.floor(random.next() * all.length)] as T;
@@ -70,6 +73,22 @@ const appWithDomains = (id: string, count: number): object => ({
   }),
   Meta: { steppe_deploy: 'true' },
 });
+
+/** Meanwhile, each read and write of the bystander must succeed at the first attempt. */
+async function floodServer({ rival, bystander, random, id }: Scene, writeShare: number): Promise<string> {
+  let rounds = 0;
+  const { served, refused, abandoned, harms } = await rival.flood(
+    { id, random, writeShare, lastsMs: FLOOD_MS },
+    async () => {
+      const job = taggedJob({ id: 'probe', tags: [], count: 0, meta: { round: `${id}-${(rounds += 1)}` } });
+      const [isAccepted, { status }] = await Promise.all([bystander.submit(job), bystander.request('GET', 'jobs')]);
+      assert.ok(isAccepted, 'a job of the bystander was refused');
+      assert.equal(status, 200, `a list of the bystander got the status ${status}`);
+    },
+  );
+  if (harms.length > 0) throw new Error(harms.join('; '));
+  return `${served} requests served, ${refused} refused and ${abandoned} abandoned, beside ${2 * rounds} of the bystander`;
+}
 
 export const ACTS = {
   file(scene) {
@@ -168,6 +187,11 @@ export const ACTS = {
     }
     return 'apps with new domains that come and go';
   },
+
+  // A few writers give the lists something to show.
+  reads: (scene) => floodServer(scene, 0.1),
+
+  writes: (scene) => floodServer(scene, 1),
 
   async purge({ rival }) {
     await rival.purgeJobs();

@@ -75,7 +75,12 @@ class BystanderRun {
     const outcomes = await cluster.during('shop', async () => {
       for (const [n, name] of (chosen ?? drawActs(random, ACTS_PER_SEED)).entries())
         await this.#step(`seed ${seed}: ${name}`, async () => {
-          const what = await ACTS[name]({ rival: this.#rival, random, id: `${name}-${seed}-${n}` });
+          const what = await ACTS[name]({
+            rival: this.#rival,
+            bystander: this.#shop,
+            random,
+            id: `${name}-${seed}-${n}`,
+          });
           return `${what}; the next change was routed after ${seconds(await this.#changeRoute())}`;
         });
       await this.#step(`seed ${seed}: deploy with a new domain`, async () => {

@@ -3,6 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { IngressCluster } from '../../ingress/ingress-cluster.js';
 import { ADDRESSES } from '../../docs/page-reader.js';
+import { flood, type FloodDeps, type FloodReport, type FloodSettings } from '../flood.js';
+
+const SERVER = `https://${ADDRESSES['server-1']}:4646`;
+const CA = '/run/shared/ca.pem';
+/** Further addresses of the workstation, since a server limits the connections of each. */
+const ALIASES = ['10.0.0.3', '10.0.0.4'];
 
 export interface Reply {
   readonly status: number;
@@ -26,6 +32,11 @@ export class Team {
     return `STEPPE_CONNECTION="$(cat /run/shared/${this.name}.json)" steppe`;
   }
 
+  get #token(): string {
+    const credential = readFileSync(join(this.#cluster.hosts.shared, `${this.name}.json`), 'utf8');
+    return (JSON.parse(credential) as { readonly token: string }).token;
+  }
+
   async create(): Promise<void> {
     const { name } = this;
     await this.#cluster.steppe(`namespace apply -max-priority=50 -static-ports=none ${name}`);
@@ -34,14 +45,12 @@ export class Team {
 
   /** The test has no route to the hosts, so the workstation sends the request. */
   async request(method: string, path: string, body: object = {}): Promise<Reply> {
-    const credential = readFileSync(join(this.#cluster.hosts.shared, `${this.name}.json`), 'utf8');
-    const { token } = JSON.parse(credential) as { readonly token: string };
     const file = `${(this.#requests += 1)}.json`;
     writeFiles(this.#directory, { [file]: JSON.stringify(body) });
-    const url = `https://${ADDRESSES['server-1']}:4646/v1/${path}${path.includes('?') ? '&' : '?'}namespace=${this.name}`;
+    const url = `${SERVER}/v1/${path}${path.includes('?') ? '&' : '?'}namespace=${this.name}`;
     const data = method === 'PUT' ? `-d @${join(this.#directory, file)}` : '';
     const output = await this.#cluster.run(
-      `env curl -sS -m 100 --cacert /run/shared/ca.pem -H 'X-Nomad-Token: ${token}' -X ${method} ${data} -w '%{http_code}' '${url}'`,
+      `env curl -sS -m 100 --cacert ${CA} -H 'X-Nomad-Token: ${this.#token}' -X ${method} ${data} -w '%{http_code}' '${url}'`,
     );
     return { status: Number(output.slice(-3)), text: output.slice(0, -3) };
   }
@@ -51,6 +60,19 @@ export class Team {
     const { status, text } = await this.request('PUT', 'jobs', { Job: { ...job, Namespace: this.name } });
     if (status >= 500) throw new Error(`a job of ${this.name} got the status ${status}: ${text.slice(0, 300)}`);
     return status === 200;
+  }
+
+  /** It also comes from the address that all teams use, so only their tokens tell them apart. */
+  async flood(
+    settings: Pick<FloodSettings, 'id' | 'random' | 'writeShare' | 'lastsMs'>,
+    probe: FloodDeps['probe'],
+  ): Promise<FloodReport> {
+    await this.#cluster.run(ALIASES.map((alias) => `ip address replace ${alias}/24 dev eth0`).join('\n'));
+    const addresses = [ADDRESSES.workstation, ...ALIASES];
+    return flood(
+      { ...settings, urls: [SERVER], addresses, namespace: this.name, token: this.#token, ca: CA },
+      { runModule: (file) => this.#cluster.run(`env node ${file}`), probe },
+    );
   }
 
   async purgeJobs(): Promise<void> {
