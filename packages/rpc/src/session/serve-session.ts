@@ -126,17 +126,17 @@ export class ServeSession {
     if ((stream.id ?? 0) > this.#options.limits.lastStreamId) this.#deps.onExhausted?.();
     const called = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
     const name = BUILT_IN_HEADER in headers && endpoints.has(reservedName(called)) ? reservedName(called) : called;
-    let call: IncomingCall | undefined;
-    let isRunning = false;
+    /** A refused stream has no call. A call may still have unsent data when its handler no longer runs. */
+    const held: { call?: IncomingCall; isRunning: boolean } = { isRunning: false };
     const share = quotas?.open(peer, name, (error) => {
       // Only a reset frees a reply that the caller does not read.
-      if ((call?.unsentBytes ?? stream.writableLength) > 0) abandon(stream);
-      if (isRunning) call?.fail(error);
+      if ((held.call?.unsentBytes ?? stream.writableLength) > 0) abandon(stream);
+      if (held.isRunning) held.call?.fail(error);
       this.#watch(stream);
     });
     stream.once('close', () => {
       this.#forget(stream);
-      if (!isRunning) share?.release();
+      if (!held.isRunning) share?.release();
     });
     const timeoutMs = parseTimeout(headers[TIMEOUT_HEADER]);
     const endpoint = endpoints.get(name);
@@ -146,8 +146,8 @@ export class ServeSession {
       return;
     }
     this.#running += 1;
-    isRunning = true;
-    call = new IncomingCall(
+    held.isRunning = true;
+    held.call = new IncomingCall(
       stream,
       { endpoint, peer, timeoutMs: timeoutMs as number | undefined },
       {
@@ -158,12 +158,12 @@ export class ServeSession {
         onFailed: (error) => logger.debug('rpc call failed', { method: name, peer, error: errorMessage(error) }),
         onDone: () => {
           this.#running -= 1;
-          isRunning = false;
+          held.isRunning = false;
           if (stream.destroyed) share?.release();
         },
       },
     );
-    call.receive();
+    held.call.receive();
   }
 
   #refusal(name: string, timeoutMs: number | undefined | 'malformed'): Refused | undefined {
