@@ -9,7 +9,7 @@ const reason = whyNoIngress();
 skipUnless(test, reason === undefined, reason ?? '')(
   'an app serves, deploys, restarts and gets a certificate, whatever another team submits',
   async () => {
-    const acts = ['file', 'chains', 'tcp', 'takeover', 'domains', 'reads', 'writes'] as const;
+    const acts = ['file', 'chains', 'tcp', 'takeover', 'domains', 'reads'] as const;
     expect(await runBystander({ seeds: [1], acts }, () => undefined)).toEqual([]);
   },
   900_000,

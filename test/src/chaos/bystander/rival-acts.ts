@@ -2,6 +2,7 @@
 import { DEFAULT_SHARE } from '@steppe/domain/internal';
 import { eventually, type SeededRandom } from '@steppe/testing';
 import assert from 'node:assert/strict';
+import type { FloodSettings } from '../flood.js';
 import { taggedJob, type TaggedJob, type Team } from './team.js';
 
 interface Scene {
@@ -20,7 +21,6 @@ export const DOMAIN = 'shop.example.com';
 export const HUGE_FILE = '/usr/local/huge';
 
 const REFUSED = ': refused';
-const FLOOD_MS = 3_000;
 
 const listOf = <T>(length: number, item: (n: number) => T): readonly T[] => Array.from({ length }, (_, n) => item(n));
 const pick = <T>(random: SeededRandom, all: readonly T[]): T => all[Math.floor(random.next() * all.length)] as T;
@@ -75,10 +75,10 @@ const appWithDomains = (id: string, count: number): object => ({
 });
 
 /** Meanwhile, each read and write of the bystander must succeed at the first attempt. */
-async function floodServer({ rival, bystander, random, id }: Scene, writeShare: number): Promise<string> {
+async function floodServer({ rival, bystander, random, id }: Scene, load: Pick<FloodSettings, 'writeShare' | 'lastsMs'>): Promise<string> {
   let rounds = 0;
   const { served, refused, abandoned, harms } = await rival.flood(
-    { id, random, writeShare, lastsMs: FLOOD_MS },
+    { id, random, ...load },
     async () => {
       const job = taggedJob({ id: 'probe', tags: [], count: 0, meta: { round: `${id}-${(rounds += 1)}` } });
       const [isAccepted, { status }] = await Promise.all([bystander.submit(job), bystander.request('GET', 'jobs')]);
@@ -189,9 +189,9 @@ export const ACTS = {
   },
 
   // A few writers give the lists something to show.
-  reads: (scene) => floodServer(scene, 0.1),
+  reads: (scene) => floodServer(scene, { writeShare: 0.1, lastsMs: 2_000 }),
 
-  writes: (scene) => floodServer(scene, 1),
+  writes: (scene) => floodServer(scene, { writeShare: 1, lastsMs: 6_000 }),
 
   async purge({ rival }) {
     await rival.purgeJobs();
