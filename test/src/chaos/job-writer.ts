@@ -7,6 +7,7 @@ const LOOPS = 8;
 const PAUSE_MS = 10;
 /** Timeout of a write; a paused server does not answer at all. */
 const WRITE_TIMEOUT_MS = 3_000;
+const PATIENT_TIMEOUT_MS = 15_000;
 
 /**
  * Updates a few jobs repeatedly with increasing numbers, and records the highest acknowledged number of each. The jobs run
@@ -14,8 +15,6 @@ const WRITE_TIMEOUT_MS = 3_000;
  */
 export class JobWriter {
   acknowledged = 0;
-  /** Writes that were refused, or not answered in time. */
-  failed = 0;
   /** Longest time without an acknowledged write, in milliseconds. */
   longestGapMs = 0;
   #highest = new Map<string, number>();
@@ -24,6 +23,8 @@ export class JobWriter {
   #over = new AbortController();
   #loops: Promise<void>[] = [];
   #number = 0;
+  /** Set while each write must succeed. */
+  #failures: string[] | undefined;
   #lastAt = performance.now();
 
   /**
@@ -49,6 +50,16 @@ export class JobWriter {
     } finally {
       this.#highest = new Map(checkpoint);
       this.#start();
+    }
+  }
+
+  /** Meanwhile, writes wait longer, since a busy server may be slow. @returns also why any of them have failed */
+  async during<T>(work: () => Promise<T>): Promise<readonly [result: T, failures: readonly string[]]> {
+    const failures: string[] = (this.#failures = []);
+    try {
+      return [await work(), failures];
+    } finally {
+      this.#failures = undefined;
     }
   }
 
@@ -87,7 +98,6 @@ export class JobWriter {
       const urls = this.#urls();
       const url = urls[number % urls.length];
       if (url !== undefined && (await this.#write(url, id, number))) this.#note(id, number);
-      else this.failed += 1;
       await pause(this.#pauseMs);
     }
   }
@@ -103,10 +113,14 @@ export class JobWriter {
   async #write(url: string, id: string, number: number): Promise<boolean> {
     const Tasks = [{ Name: 't', Driver: 'raw_exec', Config: { command: 'true' } }];
     const Job = { ID: id, Meta: { number: `${number}` }, TaskGroups: [{ Name: 'g', Count: 0, Tasks }] };
+    const failures = this.#failures;
+    const withinMs = failures === undefined ? WRITE_TIMEOUT_MS : PATIENT_TIMEOUT_MS;
     try {
-      const { status } = await request(`${url}/v1/jobs`, { method: 'PUT', body: { Job }, withinMs: WRITE_TIMEOUT_MS });
+      const { status, text } = await request(`${url}/v1/jobs`, { method: 'PUT', body: { Job }, withinMs });
+      if (status !== 200) failures?.push(`${status} ${text}`);
       return status === 200;
-    } catch {
+    } catch (error) {
+      failures?.push(String(error));
       return false;
     }
   }

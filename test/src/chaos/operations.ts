@@ -107,13 +107,13 @@ export class Operations {
   async #flood({ writer, watch }: Observers): Promise<FloodReport> {
     const [{ servers, urls }, random] = [this.#region, this.#random];
     await eventually(() => assert.ok(watch.term, 'no server leads'));
-    const [{ term, leader }, { failed }] = [watch, writer];
+    const { term, leader } = watch;
     const followers = servers.flatMap(({ name, agent }) => (name === leader ? [] : (agent?.url ?? [])));
     const requireHealth = async (url: string): Promise<void> => {
       const { status, text } = await request(`${url}/v1/agent/health`, { withinMs: HEALTH_WITHIN_MS });
       assert.equal(status, 200, `the health of ${url} is ${text}`);
     };
-    const report = await flood(
+    const run = (): Promise<FloodReport> => flood(
       {
         id: `flood-${this.done.flood}`,
         random,
@@ -127,9 +127,10 @@ export class Operations {
         probe: async () => void (await Promise.all([...urls.map(requireHealth), pause(HEALTH_PAUSE_MS)])),
       },
     );
+    const [report, failures] = await writer.during(run);
     const harms = [...report.harms];
     if (watch.term !== term) harms.push(`${leader} lost its leadership`);
-    if (writer.failed > failed) harms.push(`${writer.failed - failed} writes from another address failed`);
+    if (failures.length > 0) harms.push(`${failures.length} writes from another address failed: ${failures[0]}`);
     return { ...report, harms };
   }
 

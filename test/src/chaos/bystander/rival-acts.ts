@@ -75,17 +75,17 @@ const appWithDomains = (id: string, count: number): object => ({
 });
 
 /** Meanwhile, each read and write of the bystander must succeed at the first attempt. */
-async function floodServer({ rival, bystander, random, id }: Scene, load: Pick<FloodSettings, 'writeShare' | 'lastsMs'>): Promise<string> {
+async function floodServer(
+  { rival, bystander, random, id }: Scene,
+  load: Pick<FloodSettings, 'writeShare' | 'lastsMs'>,
+): Promise<string> {
   let rounds = 0;
-  const { served, refused, abandoned, harms } = await rival.flood(
-    { id, random, ...load },
-    async () => {
-      const job = taggedJob({ id: 'probe', tags: [], count: 0, meta: { round: `${id}-${(rounds += 1)}` } });
-      const [isAccepted, { status }] = await Promise.all([bystander.submit(job), bystander.request('GET', 'jobs')]);
-      assert.ok(isAccepted, 'a job of the bystander was refused');
-      assert.equal(status, 200, `a list of the bystander got the status ${status}`);
-    },
-  );
+  const { served, refused, abandoned, harms } = await rival.flood({ id, random, ...load }, async () => {
+    const job = taggedJob({ id: 'probe', tags: [], count: 0, meta: { round: `${id}-${(rounds += 1)}` } });
+    const [isAccepted, { status }] = await Promise.all([bystander.submit(job), bystander.request('GET', 'jobs')]);
+    assert.ok(isAccepted, 'a job of the bystander was refused');
+    assert.equal(status, 200, `a list of the bystander got the status ${status}`);
+  });
   if (harms.length > 0) throw new Error(harms.join('; '));
   return `${served} requests served, ${refused} refused and ${abandoned} abandoned, beside ${2 * rounds} of the bystander`;
 }
