@@ -113,20 +113,21 @@ export class Operations {
       const { status, text } = await request(`${url}/v1/agent/health`, { withinMs: HEALTH_WITHIN_MS });
       assert.equal(status, 200, `the health of ${url} is ${text}`);
     };
-    const run = (): Promise<FloodReport> => flood(
-      {
-        id: `flood-${this.done.flood}`,
-        random,
-        urls: followers.length > 0 ? followers : urls,
-        addresses: [...new Set(Array.from({ length: FLOODING_ADDRESSES }, () => ownLoopbackHost()))],
-        writeShare: 0.25 + random.next() / 2,
-        lastsMs: 5_000 + random.next() * 10_000,
-      },
-      {
-        runModule: async (file) => (await promisify(execFile)(process.execPath, [file])).stdout,
-        probe: async () => void (await Promise.all([...urls.map(requireHealth), pause(HEALTH_PAUSE_MS)])),
-      },
-    );
+    const run = (): Promise<FloodReport> =>
+      flood(
+        {
+          id: `flood-${this.done.flood}`,
+          random,
+          urls: followers.length > 0 ? followers : urls,
+          addresses: [...new Set(Array.from({ length: FLOODING_ADDRESSES }, () => ownLoopbackHost()))],
+          writeShare: 0.25 + random.next() / 2,
+          lastsMs: 5_000 + random.next() * 10_000,
+        },
+        {
+          runModule: async (file) => (await promisify(execFile)(process.execPath, [file])).stdout,
+          probe: async () => void (await Promise.all([...urls.map(requireHealth), pause(HEALTH_PAUSE_MS)])),
+        },
+      );
     const [report, failures] = await writer.during(run);
     const harms = [...report.harms];
     if (watch.term !== term) harms.push(`${leader} lost its leadership`);
