@@ -23,8 +23,7 @@ export class WorkGate {
     const lane = (kind: 'read' | 'write'): WorkLane =>
       new WorkLane({
         limits: () => this.limits,
-        // Otherwise, callers would queue unseen, as connections that are not yet accepted.
-        isTurnOver: () => REQUEST_SLICER.isGivingWay || this.#isTurnOver(),
+        isTurnOver: () => this.#isTurnOver(),
         nextSlice: () => REQUEST_SLICER.next('queued'),
         measureLoad,
         onRefusal: ({ label }) => this.refusals.add(kind, label),

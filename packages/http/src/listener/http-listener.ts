@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import { FairQuota, REQUEST_SLICER } from '@steppe/runtime/internal';
+import { FairQuota } from '@steppe/runtime/internal';
 import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -21,6 +21,7 @@ import { declineUpgrade } from '../socket/decline-upgrade.js';
 import { ConnectionGuard, MAX_HEAD_BYTES } from './connection-guard.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { ConnectionMistakes } from './connection-mistakes.js';
+import { PortCopies } from './port-copies.js';
 import { rawResponse } from './raw-reply.js';
 import { rawSocket } from './raw-socket.js';
 import { loadTlsOptions, type TlsSettings } from './tls-settings.js';
@@ -78,6 +79,7 @@ export class HttpListener implements Startable {
   readonly #total: FairQuota;
   readonly #mistakes: ConnectionMistakes;
   readonly #listeners: TcpServer[] = [];
+  readonly #copies: PortCopies[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #guard: ConnectionGuard;
   readonly #handshakes = new Map<Socket, Timer>();
@@ -121,6 +123,7 @@ export class HttpListener implements Startable {
 
   async stop(): Promise<void> {
     const closed = this.#listeners.map((listener) => new Promise<void>((resolve) => listener.close(() => resolve())));
+    for (const copies of this.#copies) copies.close();
     this.#deps.onStop();
     const drain = this.#deps.clock.setTimer(DRAIN_MS, () => this.#destroySockets());
     // Idle connections are closed immediately.
@@ -137,8 +140,14 @@ export class HttpListener implements Startable {
 
   #listen(host: string): Promise<TcpServer> {
     const { port } = this.#options;
-    const listener = createTcpServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS });
-    listener.on('connection', (socket) => this.#accept(socket));
+    const createServer = (): TcpServer =>
+      createTcpServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS }, (socket) => {
+        copies.noteAccepted();
+        this.#accept(socket);
+      });
+    const listener = createServer();
+    const copies: PortCopies = new PortCopies(listener, { ...this.#deps, createServer });
+    this.#copies.push(copies);
     return new Promise((resolve, reject) => {
       listener.once('error', (error: NodeJS.ErrnoException) => {
         const address = joinHostPort(host, port);
@@ -150,8 +159,6 @@ export class HttpListener implements Startable {
   }
 
   #accept(socket: Socket): void {
-    // Node.js accepts one connection in each turn of the event loop, and more may be waiting.
-    REQUEST_SLICER.giveWay();
     // Without an error handler, an error on a socket that is not read yet would end the process.
     socket.on('error', (error) => this.#deps.logger.trace('connection failed', { error }));
     const address = socket.remoteAddress ?? '';

@@ -28,8 +28,6 @@ const EXTRA_MS = [
   ['late', 32],
 ] as const;
 const SLICE_MS = 1;
-/** Waiting work gives way for at most this many turns in a row. */
-const GIVE_WAY_TURNS = 32;
 
 interface Queue {
   readonly waiting: (() => void)[];
@@ -56,8 +54,6 @@ export class SharedSlicer {
   readonly #queues = Object.values(this.#lanes);
   /** End of the current slice; `undefined` if there was no work in this turn. */
   #endMs: number | undefined;
-  #mustGiveWay = false;
-  #turnsGiven = 0;
 
   constructor(clock: Pick<Clock, 'monotonic'>, nextTurn: () => Promise<void> = () => setImmediate()) {
     this.#clock = clock;
@@ -79,16 +75,6 @@ export class SharedSlicer {
   next(lane: SliceLane): Promise<void> {
     if (this.#endMs === undefined) this.#begin(this.#clock.monotonic());
     return new Promise((resolve) => this.#lanes[lane].waiting.push(resolve));
-  }
-
-  /** Holds waiting work back until the end of the next turn, in favour of what Node.js does only once in each. */
-  giveWay(): void {
-    this.#mustGiveWay = true;
-    if (this.#endMs === undefined) this.#begin(this.#clock.monotonic());
-  }
-
-  get isGivingWay(): boolean {
-    return this.#mustGiveWay || this.#turnsGiven > 0;
   }
 
   /**
@@ -127,13 +113,6 @@ export class SharedSlicer {
   async #serve(): Promise<void> {
     do {
       await this.#nextTurn();
-      while (this.#mustGiveWay && this.#turnsGiven < GIVE_WAY_TURNS) {
-        this.#mustGiveWay = false;
-        this.#turnsGiven += 1;
-        await this.#nextTurn();
-      }
-      this.#mustGiveWay = false;
-      this.#turnsGiven = 0;
       await this.#serveTurn();
       // New work queues up behind the waiting work.
       this.#endMs = Number.NEGATIVE_INFINITY;

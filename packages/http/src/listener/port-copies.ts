@@ -1,0 +1,96 @@
+import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { startProgram } from '@steppe/runtime/internal';
+import type { ChildProcess } from 'node:child_process';
+import type { Server } from 'node:net';
+
+export interface PortCopiesDeps {
+  /** Returns a server that is not listening yet, and treats its connections like those of the original. */
+  readonly createServer: () => Server;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Connections are taken to be waiting if one was accepted in each of this many turns, and for this long. */
+const BACKLOG = { turns: 8, ms: 100 };
+const COPIES = 31;
+/** Each copy makes a single connection cost one more system call, so they are closed when the backlog has gone. */
+const KEEP_MS = 60_000;
+/** Node.js has no `dup`, but a descriptor that another process sends is a new one. */
+const ECHO = `process.on('message', (count, handle) => {
+  for (let left = count; left > 0; left -= 1) process.send(left, handle);
+  process.disconnect();
+})`;
+
+/**
+ * Listens on copies of a port's descriptor while connections wait. Node.js accepts only one connection for each
+ * descriptor and turn of the event loop, so under load, a health probe would wait behind all other callers.
+ */
+export class PortCopies {
+  readonly #original: Server;
+  readonly #deps: PortCopiesDeps;
+  #copies: Server[] = [];
+  #copier: ChildProcess | undefined;
+  /** Set from the first attempt to copy, so that a failed one is not repeated during the same flood. */
+  #expiry: Timer | undefined;
+  #streak: { readonly sinceMs: number; turns: number; goesOn: boolean } | undefined;
+
+  constructor(original: Server, deps: PortCopiesDeps) {
+    this.#original = original;
+    this.#deps = deps;
+  }
+
+  noteAccepted(): void {
+    if (this.#streak === undefined) setImmediate(this.#endTurn);
+    (this.#streak ??= { sinceMs: this.#deps.clock.monotonic(), turns: 0, goesOn: true }).goesOn = true;
+  }
+
+  /** Closes the copies. Their connections stay open. */
+  readonly close = (): void => {
+    this.#expiry?.cancel();
+    this.#copier?.kill('SIGKILL');
+    for (const copy of this.#copies) copy.close();
+    [this.#expiry, this.#copier, this.#copies] = [undefined, undefined, []];
+  };
+
+  readonly #endTurn = (): void => {
+    const { clock } = this.#deps;
+    const streak = this.#streak;
+    if (streak?.goesOn !== true || !this.#original.listening) {
+      this.#streak = undefined;
+      return;
+    }
+    streak.goesOn = false;
+    streak.turns += 1;
+    setImmediate(this.#endTurn);
+    if (streak.turns < BACKLOG.turns || clock.monotonic() - streak.sinceMs < BACKLOG.ms) return;
+    if (this.#expiry === undefined) this.#copy();
+    this.#expiry?.cancel();
+    this.#expiry = clock.setTimer(KEEP_MS, this.close);
+  };
+
+  #copy(): void {
+    const { createServer, logger } = this.#deps;
+    // A child that got the server itself would accept connections. Without this private field, there are no copies.
+    const { _handle: handle } = this.#original as { readonly _handle?: Server };
+    if (handle === undefined || process.platform === 'win32') return;
+    const warn = (error: unknown): void => logger.warn('failed to accept waiting connections faster', { error });
+    try {
+      const copier: ChildProcess = startProgram(process.execPath, ['-e', ECHO], {
+        argv0: 'steppe-port-copier',
+        env: {},
+        cwd: '/',
+        stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+      });
+      this.#copier = copier.on('error', warn).on('message', (_, received) => {
+        // Without a free descriptor, the message arrives alone.
+        if (received === undefined) return;
+        const copy = createServer().on('error', warn).listen(received);
+        if (this.#copier === copier) this.#copies.push(copy);
+        else copy.close();
+      });
+      copier.send(COPIES, handle);
+    } catch (error) {
+      warn(error);
+    }
+  }
+}
