@@ -1,5 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
+import { ERROR_HEADER } from '../errors/api-error.js';
 import { isBlockingQuery, isRead } from '../pipeline/blocking-query.js';
+import type { Reply } from '../reply/reply.js';
 import type { ApiCall } from '../request/api-call.js';
 import type { Query } from '../request/query.js';
 import type { AnyHttpRoute } from '../routing/route.js';
@@ -18,6 +20,8 @@ export interface TurnRequest {
 
 /** Routes about agents, the status of the region and its events never wait. */
 const FOR_STATE: ReadonlySet<unknown> = new Set(['leader', 'only-leader', 'authoritative', 'chosen', 'server']);
+/** Sending such a reply may cost more than making it. */
+const LARGE_BYTES = 256 * 1_024;
 
 /** The place of one request at the gate. */
 export class Turn {
@@ -47,9 +51,11 @@ export class Turn {
     return this.#lane.enter(this.#work);
   }
 
-  /** @param isRefused - whether the reply is `SERVER_BUSY`, of this server or another */
-  end(isRefused: boolean): void {
-    this.#lane.leave(this.#work);
-    if (isRefused) this.#lane.noteFlood(this.#work.sender);
+  end(reply: Reply): void {
+    const isLarge = reply.kind === 'chunks' || (reply.kind === 'bytes' && reply.body.length > LARGE_BYTES);
+    if (isLarge) this.#lane.leaveWhenSent(this.#work);
+    else this.#lane.leave(this.#work);
+    const isRefused = this.#work.isForwarded && reply.headers?.[ERROR_HEADER] === 'SERVER_BUSY';
+    if (isRefused && !this.#work.call.signal.aborted) this.#lane.noteFlood(this.#work.sender);
   }
 }

@@ -230,6 +230,30 @@ test.each([
   expect(longestWait(server.sent)).toBe(ms);
 });
 
+test.each([
+  ['a busy server keep their turns until they are sent', 1, 1_000],
+  ['an idle server give up their turns at the first sweep', 0.1, 250],
+])('large replies of %s', async (_, load, waitedMs) => {
+  const server = new Server();
+  const { lane, clock } = server;
+  const call = new AbortController();
+  server.load = load;
+  for (let count = 0; count < (load < 1 ? 100 : 4); count += 1) {
+    const work = {
+      sender: { account: 'a', address: '', label: 'a' },
+      call,
+      isCounted: true,
+      isForwarded: false,
+      sinceMs: 0,
+    };
+    void Promise.resolve(lane.enter(work)).then(() => lane.leaveWhenSent(work));
+  }
+  server.send('a');
+  clock.setTimer(1_000, () => call.abort());
+  await clock.advance(2_000);
+  expect(longestWait(server.sent)).toBe(waitedMs);
+});
+
 test('requests that are not counted use no turn', async () => {
   const server = new Server();
   server.send('a', { count: 1_000, hangsMs: 60_000, isCounted: false });

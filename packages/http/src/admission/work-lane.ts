@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { onAbort } from '@steppe/runtime/internal';
 import { apiError } from '../errors/api-error.js';
 import { Floods } from './floods.js';
 import type { Sender } from './sender.js';
@@ -26,10 +27,12 @@ export interface WorkLaneDeps {
 }
 
 export interface Work extends Queued {
+  /** Its signal aborts when the caller has left, or has got the reply. */
   readonly call: { readonly signal: AbortSignal };
   readonly isForwarded: boolean;
   /** Whether it counts as running until it ends. Otherwise it only waits for its start. */
   readonly isCounted: boolean;
+  isSending?: boolean;
   /** Ends its wait; with an error if it must not run. */
   wake?: (refusal?: Error) => void;
 }
@@ -52,6 +55,8 @@ export class WorkLane {
   readonly #floods = new Floods();
   #sweeper: Timer | undefined;
   #load: () => number = () => 1;
+  /** During the last sweep, while requests wait. */
+  #isIdle = false;
   #isAdmitting = false;
 
   constructor(deps: WorkLaneDeps) {
@@ -77,6 +82,13 @@ export class WorkLane {
     if (!this.#queue.running.has(work)) return;
     this.#queue.remove(work);
     if (this.#queue.waiting > 0) void this.#admitWaiting();
+  }
+
+  /** Keeps the turn while a large reply is sent, unless the server is idle, and so only waits for slow readers. */
+  leaveWhenSent(work: Work): void {
+    work.isSending = true;
+    if (this.#isIdle || work.call.signal.aborted) this.leave(work);
+    else if (this.#queue.running.has(work)) onAbort(work.call.signal, () => this.leave(work));
   }
 
   isFlooding(sender: Sender): boolean {
@@ -133,6 +145,7 @@ export class WorkLane {
     work.wake?.(refusal);
     if (this.#queue.waiting > 0) return;
     this.#floods.forgetGaveUp();
+    this.#isIdle = false;
     this.#sweeper?.cancel();
     this.#sweeper = undefined;
   }
@@ -145,6 +158,12 @@ export class WorkLane {
     return true;
   }
 
+  /** How long a running request keeps its turn. */
+  #countedMs({ isSending, isForwarded }: Work): number {
+    if (this.#isIdle && isSending === true) return 0;
+    return this.#isIdle && !isForwarded ? SWEEP_MS : MAX_COUNTED_MS;
+  }
+
   #startSweeps(): void {
     if (this.#sweeper !== undefined) return;
     this.#load = this.#deps.measureLoad();
@@ -155,10 +174,10 @@ export class WorkLane {
     const nowMs = this.#deps.clock.monotonic();
     const { maxWaitMs } = this.#deps.limits();
     this.#floods.age();
-    const isIdle = this.#load() < BUSY;
+    this.#isIdle = this.#load() < BUSY;
     this.#load = this.#deps.measureLoad();
     for (const work of this.#queue.running) {
-      if (nowMs - work.sinceMs >= (isIdle && !work.isForwarded ? SWEEP_MS : MAX_COUNTED_MS)) this.#queue.remove(work);
+      if (nowMs - work.sinceMs >= this.#countedMs(work)) this.#queue.remove(work);
     }
     for (const work of this.#queue.allWaiting()) {
       if (this.#dropIfLeft(work) || nowMs - work.sinceMs <= maxWaitMs) continue;

@@ -93,3 +93,6 @@ export const HTTP_ERRORS = {
 } as const satisfies ErrorTable;
 
 export const apiError = errorFactory(HTTP_ERRORS);
+
+/** Carries the machine-readable error code, such as `JOB_NOT_FOUND`. */
+export const ERROR_HEADER = 'X-Steppe-Error';

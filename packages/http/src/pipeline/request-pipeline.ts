@@ -14,7 +14,7 @@ import type { AclGate } from '../access/acl-gate.js';
 import { namespaceOf, type AclRule, type RequestTarget } from '../access/acl-rule.js';
 import { THIS_AGENT, type AgentName, type AnsweredBy, type AnsweredByRole } from '../routing/answered-by.js';
 import type { ErrorRow, ErrorTable, StatusError } from '../errors/error-table.js';
-import { apiError } from '../errors/api-error.js';
+import { apiError, ERROR_HEADER } from '../errors/api-error.js';
 import {
   callTo,
   checkName,
@@ -87,8 +87,6 @@ interface Accounts {
 
 type AgentRule = Extract<AnsweredBy, { readonly kind: 'agent' }>;
 
-/** Carries the machine-readable error code, such as `JOB_NOT_FOUND`. */
-const ERROR_HEADER = 'X-Steppe-Error';
 /** Says what a denied caller lacks. */
 const MISSING_HEADER = 'X-Steppe-Missing-Permission';
 const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Query.EMPTY));
@@ -449,7 +447,7 @@ function finishDurably(accounts: Accounts, reply: Reply): Reply | Promise<Reply>
 }
 
 function finish({ audited, bounded, turn }: Accounts, reply: Reply): Reply {
-  turn?.end(reply.headers?.[ERROR_HEADER] === 'SERVER_BUSY' && bounded?.signal.aborted === false);
+  turn?.end(reply);
   bounded?.release();
   audited?.end('status' in reply ? reply.status : 200);
   return reply;
