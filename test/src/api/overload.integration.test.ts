@@ -69,7 +69,9 @@ describe('a token that floods a server', () => {
     const health = await agent.request('/v1/agent/health');
     const message = expect.stringMatching(`has refused \\d+ requests .* came from token:${TEAM}$`);
     expect([health.status, health.json()]).toEqual([200, { server: { ok: true, code: 'OVERLOADED', message } }]);
-    expect(JSON.stringify(agent.metrics?.cumulative())).toMatch(new RegExp(`requests_refused_by_caller.*token:${TEAM}`));
+    expect(JSON.stringify(agent.metrics?.cumulative())).toMatch(
+      new RegExp(`requests_refused_by_caller.*token:${TEAM}`),
+    );
     const doctor = await finished(steppe('doctor', `-address=${agent.url}`, `-token=${secretOf('root')}`));
     expect(doctor.text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`token:${TEAM}.*Slow down or stop that caller`));
 

@@ -333,7 +333,9 @@ export class RequestPipeline {
     }));
     // Deleting a token also stops its requests that wait.
     const take = (): Promise<void> | undefined => turn.take()?.then(() => access.recheck());
-    return turn.followsBody ? void accounts.bounded?.delayBody(take) : take();
+    if (!turn.followsBody) return take();
+    accounts.bounded?.delayBody(take);
+    return undefined;
   }
 
   async #reauthorize({ route, call, request }: Exchange, forwarded: Promise<Reply>): Promise<Reply> {

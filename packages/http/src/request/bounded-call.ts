@@ -100,7 +100,7 @@ export class BoundedCall implements ApiCall {
       : readBody(this.#read(maxBytes, maxBytes), maxBytes);
     const wait = this.#beforeUse;
     if (wait === undefined) return this.#whole;
-    return (this.#usable ??= this.#whole.then((body) => wait()?.then(() => body) ?? body));
+    return (this.#usable ??= holdBack(this.#whole, wait));
   }
 
   bodyStream({ maxBytes }: BodyLimits): AsyncIterable<Uint8Array> {
@@ -155,6 +155,11 @@ export class BoundedCall implements ApiCall {
     this.#deps.budget.reserve(authenticatedLabel(this.#caller), heldBytes - this.#reserved);
     this.#reserved = heldBytes;
   }
+}
+
+async function holdBack(whole: Promise<Buffer>, wait: () => Promise<void> | undefined): Promise<Buffer> {
+  const body = await whole;
+  return wait()?.then(() => body) ?? body;
 }
 
 async function* replay(whole: Promise<Buffer>, maxBytes: number): AsyncGenerator<Uint8Array> {
