@@ -15,12 +15,20 @@ const TEAM = secretOf('accessor of team');
 let agent: TestAgent;
 let hold: { released: Promise<void>; release: () => void };
 let admitted: string[];
+let busy: NodeJS.Immediate | undefined;
 afterEach(async () => {
+  clearImmediate(busy);
   hold.release();
   await agent.stop();
 });
 
-/** Starts a server on which the registrations of jobs named `held-…` wait until `hold` is released. */
+/** An idle server would let all requests start. */
+function keepBusy(): void {
+  const turn = (): void => void (busy = setImmediate(turn));
+  turn();
+}
+
+/** Starts a busy server on which the registrations of jobs named `held-…` wait until `hold` is released. */
 async function start(settings: Layer, tokens?: typeof TOKENS): Promise<void> {
   let release = (): void => undefined;
   hold = { released: new Promise((resolve) => (release = resolve)), release };
@@ -38,12 +46,13 @@ async function start(settings: Layer, tokens?: typeof TOKENS): Promise<void> {
   });
   const readConfig = async () => withSettings(agent.config, { limits: { httpMaxActiveRequests: 0 } });
   agent = await startServerAgent({ settings, modules: [holding], readConfig, ...(tokens && { tokens }) });
+  keepBusy();
 }
 
 const register = (id: string, init: RequestInit & { token?: string } = {}) =>
   agent.request('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: jobSpec(id) }), ...init });
 
-/** Sends registrations, faster than an idle server gives up their turns, until one is refused. */
+/** Sends registrations until one is refused. */
 async function flood(init: { token?: string } = {}) {
   const replies = new Map<string, ReturnType<typeof register>>();
   const refusals: Awaited<ReturnType<typeof register>>[] = [];
@@ -72,6 +81,7 @@ describe('a token that floods a server', () => {
     expect(JSON.stringify(agent.metrics?.cumulative())).toMatch(
       new RegExp(`requests_refused_by_caller.*token:${TEAM}`),
     );
+    clearImmediate(busy);
     const doctor = await finished(steppe('doctor', `-address=${agent.url}`, `-token=${secretOf('root')}`));
     expect(doctor.text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`token:${TEAM}.*Slow down or stop that caller`));
 
@@ -102,10 +112,10 @@ test('without ACLs, a flood is named by its address', async () => {
   await Promise.all(replies.values());
 });
 
-test('a burst below http_max_queued_requests waits beyond http_max_queue_time, and its token can be deleted', async () => {
+test('a burst waits, and deleting its token ends it', async () => {
   await start({ limits: { httpMaxActiveRequests: 1, httpMaxQueueTimeMs: 100 } }, TOKENS);
   const replies = Array.from({ length: 40 }, (_, index) => register(`held-${index}`, { token: 'team' }));
-  await eventually(() => expect(admitted.length).toBeGreaterThan(2));
+  await eventually(() => expect(admitted.length).toBeGreaterThan(0));
   replies.push(register('held-late', { token: 'team' }));
   expect((await agent.request(`/v1/acl/token/${TEAM}`, { method: 'DELETE', token: 'root' })).status).toBe(200);
   hold.release();
@@ -114,17 +124,25 @@ test('a burst below http_max_queued_requests waits beyond http_max_queue_time, a
 });
 
 test('the request of a caller that has left is not executed', async () => {
-  await start({ limits: { httpMaxActiveRequests: 1 } });
+  await start({ logLevel: 'DEBUG', limits: { httpMaxActiveRequests: 1 } });
   const replies = Array.from({ length: 40 }, (_, index) => register(`held-${index}`));
-  await eventually(() => expect(admitted.length).toBeGreaterThan(1));
-  const leaving = request(`${agent.url}/v1/jobs`, { method: 'PUT', agent: false }).on('error', () => undefined);
+  await eventually(() => expect(admitted.length).toBeGreaterThan(0));
+  const leaving = request(`${agent.url}/v1/jobs?left=1`, { method: 'PUT', agent: false }).on('error', () => undefined);
   await once(leaving.end(JSON.stringify({ Job: jobSpec('left') })), 'finish');
   leaving.destroy();
-  const before = admitted.length;
-  await eventually(() => expect(admitted.length).toBeGreaterThan(before + 1));
+  await eventually(() => expect(JSON.stringify(agent.log)).toContain('left=1'));
   hold.release();
   await Promise.all([...replies, register('last')]);
   expect(admitted).not.toContain('left');
+});
+
+test('an idle server starts all requests, however long they take', async () => {
+  await start({ limits: { httpMaxActiveRequests: 1 } });
+  clearImmediate(busy);
+  const replies = Array.from({ length: 40 }, (_, index) => register(`held-${index}`));
+  await eventually(() => expect(admitted).toHaveLength(40));
+  hold.release();
+  await Promise.all(replies);
 });
 
 test('slow uploads and blocking queries use no turn', async () => {

@@ -36,7 +36,9 @@ type Settings = Readonly<Record<string, unknown>>;
 
 /** A configuration that was built in code may lack an optional block, or some of its settings. */
 const filled = (settings: unknown, { block, isOptional }: BlockField): Settings =>
-  isOptional === true ? { ...defaultsOf(block), ...(settings as Settings | undefined) } : (settings as Settings);
+  isOptional === true || settings === undefined
+    ? { ...defaultsOf(block), ...(settings as Settings | undefined) }
+    : (settings as Settings);
 
 function changedFields(
   before: Settings,

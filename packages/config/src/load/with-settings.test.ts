@@ -3,6 +3,7 @@ import { Secret } from '@steppe/values';
 import type { AgentSettings } from '../schema/agent-settings.js';
 import type { Layer } from '../schema/layer.js';
 import { checkSettings } from '../validate/check-settings.js';
+import { reloadedConfig } from './diff.js';
 import { devAgentConfig } from './dev-agent-config.js';
 import { defaultAgentConfig } from './load-agent-config.js';
 import { withSettings } from './with-settings.js';
@@ -102,4 +103,17 @@ test('a configuration that was written before the safeguards is valid', () => {
   const config = defaultAgentConfig();
   const { safeguards: _added, ...defaultSchedulerConfig } = config.server.defaultSchedulerConfig;
   expect(() => checkSettings({ ...config, server: { ...config.server, defaultSchedulerConfig } })).not.toThrow();
+});
+
+test.each([
+  ['acl', ['maxLoginsPerSubject']],
+  ['auditLog', ['waitForDisk']],
+  ['client', ['diskPressure', 'taskPidsLimit', 'totalPidsLimit']],
+  ['limits', ['httpMaxActiveRequests', 'httpMaxQueuedRequests', 'httpMaxQueueTimeMs']],
+  ['server', ['uploads']],
+  ['telemetry', ['requireAcl']],
+] as const)('a configuration whose %s lacks the newer settings is valid, and can be reloaded', (block, newer) => {
+  const kept = Object.entries(defaults[block]).filter(([name]) => !newer.some((each) => each === name));
+  const config = { ...defaults, [block]: Object.fromEntries(kept) };
+  expect(() => [checkSettings(config), reloadedConfig(config, config)]).not.toThrow();
 });

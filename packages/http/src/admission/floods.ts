@@ -7,7 +7,7 @@ const MAX_SENDERS = 10_000;
 
 /** Remembers which senders send more than the server can do. */
 export class Floods {
-  /** By account. */
+  /** By token, or else by address. */
   readonly #gaveUp = new Map<string, number>();
   readonly #untilMs = new LRUCache<string, number>({ max: MAX_SENDERS });
   /** Spares the look-up while nobody floods. */
@@ -23,19 +23,19 @@ export class Floods {
   }
 
   /** Counts a caller that has left after a long wait. */
-  noteGaveUp({ account }: Sender): void {
-    this.#gaveUp.set(account, Math.min(2 * MIN_GAVE_UP, (this.#gaveUp.get(account) ?? 0) + 1));
+  noteGaveUp({ label }: Sender): void {
+    this.#gaveUp.set(label, Math.min(2 * MIN_GAVE_UP, (this.#gaveUp.get(label) ?? 0) + 1));
   }
 
-  areGivingUp({ account }: Sender): boolean {
-    return (this.#gaveUp.get(account) ?? 0) >= MIN_GAVE_UP;
+  areGivingUp({ label }: Sender): boolean {
+    return (this.#gaveUp.get(label) ?? 0) >= MIN_GAVE_UP;
   }
 
-  /** Forgets one caller of each account that gave up. */
+  /** Forgets one caller that gave up for each sender. */
   age(): void {
-    for (const [account, count] of this.#gaveUp) {
-      if (count > 1) this.#gaveUp.set(account, count - 1);
-      else this.#gaveUp.delete(account);
+    for (const [label, count] of this.#gaveUp) {
+      if (count > 1) this.#gaveUp.set(label, count - 1);
+      else this.#gaveUp.delete(label);
     }
   }
 

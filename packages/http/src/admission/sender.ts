@@ -7,7 +7,7 @@ export interface Sender {
   readonly account: string;
   /** Divides the share of an account. Client agents can forge it, so it must not enlarge one. */
   readonly address: string;
-  /** For reports, which anybody can read. */
+  /** The token, or else the address. Anybody can read it in reports. */
   readonly label: string;
 }
 
@@ -17,9 +17,11 @@ export function senderOf(
   caller: ResolvedCaller | undefined,
   call: Pick<ApiCall, 'connection' | 'forwardedFor' | 'forwardedBy'>,
 ): Sender {
-  const address = call.connection?.remoteAddress ?? call.forwardedFor ?? call.forwardedBy ?? '';
+  const given = call.connection?.remoteAddress ?? call.forwardedFor;
+  // The requests of an agent itself, such as those for templates, must not share the fate of a flood from its machine.
+  const address = given === undefined ? `agent:${call.forwardedBy ?? ''}` : `address:${given}`;
   if (caller === undefined || NOBODY.has(caller.accessorId)) {
-    return { account: '', address, label: `address:${address}` };
+    return { account: '', address, label: address };
   }
   const { workload } = caller;
   const label = callerLabel(caller);

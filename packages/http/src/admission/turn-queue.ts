@@ -37,6 +37,10 @@ export class TurnQueue<Item extends Queued> {
     return this.#running;
   }
 
+  waitingOf({ account }: Sender): number {
+    return this.#accounts.get(account)?.waiting ?? 0;
+  }
+
   /** The request of this sender that has waited longest. */
   oldestOf({ account, address }: Sender): Item | undefined {
     const [oldest] = this.#accounts.get(account)?.lines.get(address)?.waiting ?? [];

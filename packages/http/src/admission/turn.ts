@@ -15,6 +15,7 @@ export interface TurnRequest {
   readonly query: Query;
   readonly caller: ResolvedCaller | undefined;
   readonly isForwarded: boolean;
+  /** The handler of an extension may wait for anything, and act before it reads the body. */
   readonly isBuiltIn: boolean;
 }
 
@@ -38,11 +39,10 @@ export class Turn {
     const hasBody = (call.method === 'PUT' || call.method === 'POST') && route.describes?.body !== undefined;
     const blocks = isBlockingQuery(route, call, query);
     const sender = senderOf(caller, call);
-    // The handler of an extension may act before it reads the body.
     this.followsBody = hasBody && isBuiltIn && !isForwarded;
     this.#lane = blocks || isRead(route, call.method) ? gate.reads : gate.writes;
     // A flood is held back where it arrives, so that the leader does not spend its time on refusals.
-    const isCounted = !blocks && (!isForwarded || this.#lane.isFlooding(sender));
+    const isCounted = isBuiltIn && !blocks && (!isForwarded || this.#lane.isFlooding(sender));
     this.#work = { sender, call, isCounted, isForwarded, sinceMs: 0 };
   }
 

@@ -1,3 +1,4 @@
+import { SystemClock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { performance } from 'node:perf_hooks';
 import { RefusalReport, type RefusalReportDeps } from './refusal-report.js';
@@ -12,13 +13,13 @@ export class WorkGate {
   readonly reads: WorkLane;
   readonly writes: WorkLane;
   readonly refusals: RefusalReport;
-  readonly #clock: RefusalReportDeps['clock'];
+  /** Load is real, also for an agent whose clock is simulated. */
+  readonly #clock = new SystemClock();
   /** When the first request of this turn arrived. */
   #turnMs: number | undefined;
 
   constructor(limits: WorkLimits, deps: RefusalReportDeps) {
     this.limits = limits;
-    this.#clock = deps.clock;
     this.refusals = new RefusalReport(deps);
     const lane = (kind: 'read' | 'write'): WorkLane =>
       new WorkLane({
@@ -27,7 +28,7 @@ export class WorkGate {
         nextSlice: () => REQUEST_SLICER.next('queued'),
         measureLoad,
         onRefusal: ({ label }) => this.refusals.add(kind, label),
-        clock: deps.clock,
+        clock: this.#clock,
       });
     this.reads = lane('read');
     this.writes = lane('write');

@@ -72,7 +72,7 @@ class Server {
       },
     } as AbortSignal;
     const work = {
-      sender: { account, address, label: from },
+      sender: { account, address, label: account || address },
       call: { signal },
       isForwarded,
       isCounted,
@@ -167,10 +167,10 @@ describe('a flood', () => {
     expect(server.of('a', 'refused').length).toBeGreaterThan(8_000);
   });
 
-  test('is also refused if each request comes from another address', async () => {
+  test('of a token is also refused if each request comes from another address', async () => {
     const server = new Server();
     let address = 0;
-    server.clock.setTicker(COST_MS / 2, () => server.send(`/${(address += 1)}`, { patienceMs: 5_000 }));
+    server.clock.setTicker(COST_MS / 2, () => server.send(`a/${(address += 1)}`, { patienceMs: 5_000 }));
     await server.clock.advance(40_000);
     const outcomes = server.sent.map(({ outcome }) => outcome);
     expect(outcomes.filter((each) => each === 'refused').length).toBeGreaterThan(800);
@@ -189,6 +189,15 @@ describe('a flood', () => {
     server.send(other, { count: 300 });
     await server.clock.advance(13_000);
     expect(server.of(other, 'ran')).toHaveLength(301);
+  });
+
+  test('of impatient callers without a token gets no other address refused', async () => {
+    const server = new Server({ queued: 100_000 });
+    server.flood('/1', 20, 1_000);
+    await server.clock.advance(2_000);
+    server.send('/2', { count: 400 });
+    await server.clock.advance(20_000);
+    expect(server.of('/2', 'ran')).toHaveLength(400);
   });
 
   test('gains at most a second share from many addresses', async () => {
@@ -222,17 +231,20 @@ test('requests that hang keep nobody else waiting, and their own sender for five
 test.each([
   ['for a plugin', false, 250],
   ['for the leader', true, 5_000],
-])('on an idle server, requests that wait %s (forwarded: %s) keep their turn for %i ms', async (_, isForwarded, ms) => {
-  const server = new Server();
-  server.load = 0.1;
-  server.send('a', { count: 5, hangsMs: 60_000, isForwarded });
-  await server.clock.advance(6_000);
-  expect(longestWait(server.sent)).toBe(ms);
-});
+])(
+  'on an idle server, requests that wait %s (forwarded: %s) delay all others for %i ms',
+  async (_, isForwarded, ms) => {
+    const server = new Server();
+    server.load = 0.1;
+    server.send('a', { count: isForwarded ? 5 : 500, hangsMs: 60_000, isForwarded });
+    await server.clock.advance(6_000);
+    expect(longestWait(server.sent)).toBe(ms);
+  },
+);
 
 test.each([
   ['a busy server keep their turns until they are sent', 1, 1_000],
-  ['an idle server give up their turns at the first sweep', 0.1, 250],
+  ['an idle server delay others only until the first sweep', 0.1, 250],
 ])('large replies of %s', async (_, load, waitedMs) => {
   const server = new Server();
   const { lane, clock } = server;

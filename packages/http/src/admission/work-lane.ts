@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { apiError } from '../errors/api-error.js';
+import { AGENT_STOPPING } from '../request/request-signals.js';
 import { Floods } from './floods.js';
 import type { Sender } from './sender.js';
 import { TurnQueue, type Queued } from './turn-queue.js';
@@ -8,7 +9,7 @@ import { TurnQueue, type Queued } from './turn-queue.js';
 export interface WorkLimits {
   /** Requests that run at once; 0 admits everything. */
   readonly concurrent: number;
-  /** Requests that may wait for any time. */
+  /** Requests of one account that may wait for any time. */
   readonly queued: number;
   /** How long the requests of a sender that floods the server may wait. */
   readonly maxWaitMs: number;
@@ -32,14 +33,13 @@ export interface Work extends Queued {
   readonly isForwarded: boolean;
   /** Whether it counts as running until it ends. Otherwise it only waits for its start. */
   readonly isCounted: boolean;
-  isSending?: boolean;
   /** Ends its wait; with an error if it must not run. */
   wake?: (refusal?: Error) => void;
 }
 
 /** A request that runs longer waits for something else than this server, such as a storage plugin. */
 const MAX_COUNTED_MS = 5_000;
-/** Below this load, the same is assumed after one sweep. */
+/** Below this load, the same is assumed of all, and no request has to wait for them. */
 const BUSY = 0.5;
 /** The part of `maxWaitMs` from which a wait is long. */
 const LONG_WAIT = 1 / 4;
@@ -84,10 +84,9 @@ export class WorkLane {
     if (this.#queue.waiting > 0) void this.#admitWaiting();
   }
 
-  /** Keeps the turn while a large reply is sent, unless the server is idle, and so only waits for slow readers. */
+  /** Keeps the turn while a large reply is sent. */
   leaveWhenSent(work: Work): void {
-    work.isSending = true;
-    if (this.#isIdle || work.call.signal.aborted) this.leave(work);
+    if (work.call.signal.aborted) this.leave(work);
     else if (this.#queue.running.has(work)) onAbort(work.call.signal, () => this.leave(work));
   }
 
@@ -109,7 +108,7 @@ export class WorkLane {
   #isTooMuch(sender: Sender, nowMs: number): boolean {
     const { queued, maxWaitMs } = this.#deps.limits();
     const waitedMs = nowMs - (this.#queue.oldestOf(sender)?.sinceMs ?? nowMs);
-    const isFull = waitedMs > maxWaitMs && this.#queue.waiting >= queued;
+    const isFull = waitedMs > maxWaitMs && this.#queue.waitingOf(sender) >= queued;
     if (isFull || this.#floods.areGivingUp(sender)) this.noteFlood(sender);
     return waitedMs > maxWaitMs * LONG_WAIT && this.isFlooding(sender);
   }
@@ -137,7 +136,8 @@ export class WorkLane {
   }
 
   #next(): Work | undefined {
-    return this.#queue.next(this.#deps.limits().concurrent || Number.POSITIVE_INFINITY);
+    const limit = this.#isIdle ? 0 : this.#deps.limits().concurrent;
+    return this.#queue.next(limit || Number.POSITIVE_INFINITY);
   }
 
   #endWait(work: Work, refusal?: Error): void {
@@ -151,17 +151,12 @@ export class WorkLane {
   }
 
   #dropIfLeft(work: Work): boolean {
-    if (!work.call.signal.aborted) return false;
+    const { signal } = work.call;
+    if (!signal.aborted || signal.reason === AGENT_STOPPING) return false;
     const { clock, limits } = this.#deps;
     if (clock.monotonic() - work.sinceMs > limits().maxWaitMs * LONG_WAIT) this.#floods.noteGaveUp(work.sender);
     this.#endWait(work, apiError('SERVER_BUSY'));
     return true;
-  }
-
-  /** How long a running request keeps its turn. */
-  #countedMs({ isSending, isForwarded }: Work): number {
-    if (this.#isIdle && isSending === true) return 0;
-    return this.#isIdle && !isForwarded ? SWEEP_MS : MAX_COUNTED_MS;
   }
 
   #startSweeps(): void {
@@ -174,10 +169,11 @@ export class WorkLane {
     const nowMs = this.#deps.clock.monotonic();
     const { maxWaitMs } = this.#deps.limits();
     this.#floods.age();
-    this.#isIdle = this.#load() < BUSY;
+    // A follower that holds a flood back is idle because the leader is not.
+    this.#isIdle = this.#load() < BUSY && ![...this.#queue.running].some(({ isForwarded }) => isForwarded);
     this.#load = this.#deps.measureLoad();
     for (const work of this.#queue.running) {
-      if (nowMs - work.sinceMs >= this.#countedMs(work)) this.#queue.remove(work);
+      if (nowMs - work.sinceMs >= MAX_COUNTED_MS) this.#queue.remove(work);
     }
     for (const work of this.#queue.allWaiting()) {
       if (this.#dropIfLeft(work) || nowMs - work.sinceMs <= maxWaitMs) continue;

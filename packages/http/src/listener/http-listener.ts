@@ -123,7 +123,9 @@ export class HttpListener implements Startable {
 
   async stop(): Promise<void> {
     const closed = this.#listeners.map((listener) => new Promise<void>((resolve) => listener.close(() => resolve())));
-    for (const copies of this.#copies) copies.close();
+    closed.push(...this.#copies.map((copies) => copies.close()));
+    // A listener waits only for the connections that it has accepted itself.
+    for (const socket of this.#sockets) closed.push(new Promise((resolve) => socket.once('close', () => resolve())));
     this.#deps.onStop();
     const drain = this.#deps.clock.setTimer(DRAIN_MS, () => this.#destroySockets());
     // Idle connections are closed immediately.

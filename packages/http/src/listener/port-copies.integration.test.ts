@@ -51,7 +51,7 @@ test('the port becomes free if it is closed while it is being copied', async () 
   await burst();
   expect(clock.pending).toBe(1);
   original.close();
-  copies.close();
-  await eventually(() => expect(call()).rejects.toThrow('ECONNREFUSED'));
+  await copies.close();
+  await expect(call()).rejects.toThrow('ECONNREFUSED');
   expect([listening(), clock.pending]).toEqual([0, 0]);
 });

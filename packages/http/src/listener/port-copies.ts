@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { startProgram } from '@steppe/runtime/internal';
 import type { ChildProcess } from 'node:child_process';
+import cluster from 'node:cluster';
 import type { Server } from 'node:net';
 
 export interface PortCopiesDeps {
@@ -30,6 +31,8 @@ export class PortCopies {
   readonly #deps: PortCopiesDeps;
   #copies: Server[] = [];
   #copier: ChildProcess | undefined;
+  /** Resolves when the copier no longer holds the port, and its last copy has arrived. */
+  #copied: Promise<unknown> | undefined;
   /** Set from the first attempt to copy, so that a failed one is not repeated during the same flood. */
   #expiry: Timer | undefined;
   #streak: { readonly sinceMs: number; turns: number; goesOn: boolean } | undefined;
@@ -45,12 +48,13 @@ export class PortCopies {
   }
 
   /** Closes the copies. Their connections stay open. */
-  readonly close = (): void => {
+  async close(): Promise<void> {
     this.#expiry?.cancel();
     this.#copier?.kill('SIGKILL');
     for (const copy of this.#copies) copy.close();
     [this.#expiry, this.#copier, this.#copies] = [undefined, undefined, []];
-  };
+    await this.#copied;
+  }
 
   readonly #endTurn = (): void => {
     const { clock } = this.#deps;
@@ -65,14 +69,14 @@ export class PortCopies {
     if (streak.turns < BACKLOG.turns || clock.monotonic() - streak.sinceMs < BACKLOG.ms) return;
     if (this.#expiry === undefined) this.#copy();
     this.#expiry?.cancel();
-    this.#expiry = clock.setTimer(KEEP_MS, this.close);
+    this.#expiry = clock.setTimer(KEEP_MS, () => void this.close());
   };
 
   #copy(): void {
     const { createServer, logger } = this.#deps;
     // A child that got the server itself would accept connections. Without this private field, there are no copies.
     const { _handle: handle } = this.#original as { readonly _handle?: Server };
-    if (handle === undefined || process.platform === 'win32') return;
+    if (handle === undefined || cluster.isWorker || process.platform === 'win32') return;
     const warn = (error: unknown): void => logger.warn('failed to accept waiting connections faster', { error });
     try {
       const copier: ChildProcess = startProgram(process.execPath, ['-e', ECHO], {
@@ -88,6 +92,7 @@ export class PortCopies {
         if (this.#copier === copier) this.#copies.push(copy);
         else copy.close();
       });
+      this.#copied = new Promise((resolve) => copier.once('close', resolve).once('error', resolve));
       copier.send(COPIES, handle);
     } catch (error) {
       warn(error);

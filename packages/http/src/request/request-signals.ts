@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http';
 
 /** Shared, because creating an error takes longer than everything else that happens when a request ends. */
 const CALLER_GONE = new Error('the caller disconnected');
+export const AGENT_STOPPING = new Error('the agent is stopping');
 
 /**
  * Provides an abort signal per response, created on first use. It aborts when the caller disconnects or the agent
@@ -19,7 +20,7 @@ export class RequestSignals {
     const controller = new AbortController();
     this.#controllers.set(res, controller);
     this.#open.add(controller);
-    if (this.#stopped) controller.abort(new Error('the agent is stopping'));
+    if (this.#stopped) controller.abort(AGENT_STOPPING);
     const { socket } = res;
     const onGone = (): void => {
       this.#open.delete(controller);
@@ -36,6 +37,6 @@ export class RequestSignals {
 
   stop(): void {
     this.#stopped = true;
-    for (const controller of this.#open) controller.abort(new Error('the agent is stopping'));
+    for (const controller of this.#open) controller.abort(AGENT_STOPPING);
   }
 }

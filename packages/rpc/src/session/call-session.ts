@@ -210,7 +210,7 @@ export class CallSession implements RpcCaller {
     // Callers are notified by their own streams, which all fail with the session.
     session.on('error', () => undefined);
     session.once('close', () => this.#handleClosed());
-    keepAlive(session, this.#options.limits, this.#deps.clock, () => this.#handleLost());
+    keepAlive(session, this.#options.limits, this.#deps.clock, { onLost: () => this.#handleLost() });
     return session;
   }
 

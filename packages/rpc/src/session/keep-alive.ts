@@ -5,21 +5,26 @@ import type { ResolvedSessionOptions } from '../options.js';
 
 /**
  * Pings a session until it closes. If a ping is not answered in time, the peer is considered gone, regardless of the
- * state of the TCP connection.
- * @param onLost - called once; must destroy the session
+ * state of the TCP connection. Then `onLost` is called once, and must destroy the session.
  */
 export function keepAlive(
   session: Http2Session,
   limits: ResolvedSessionOptions,
   clock: Clock,
-  onLost: () => void,
+  { onLost, onRoundTrip }: { readonly onLost: () => void; readonly onRoundTrip?: (ms: number) => void },
 ): void {
+  const openedMs = clock.monotonic();
+  // The peer acknowledges the settings at once.
+  if (onRoundTrip !== undefined) session.once('localSettings', () => onRoundTrip(clock.monotonic() - openedMs));
   const ping = (onPong: () => void): void => {
     if (session.destroyed) return;
+    const sentMs = clock.monotonic();
     session.ping((error) => {
       // After an error, the session either closes by itself or hangs, as in Node.js after bytes that are not HTTP/2.
       // The timeout handles both cases.
-      if (error === null) onPong();
+      if (error !== null) return;
+      onRoundTrip?.(clock.monotonic() - sentMs);
+      onPong();
     });
   };
   const pinging = startPinging(ping, limits, clock, () => {

@@ -14,7 +14,7 @@ import { TIMEOUT_HEADER } from './call-session.js';
 import type { ClientQuotas } from './client-quotas.js';
 import { abandon, IncomingCall, isOpen } from './incoming-call.js';
 import { keepAlive } from './keep-alive.js';
-import { openServingSession } from './session-settings.js';
+import { fitRequestWindow, openServingSession } from './session-settings.js';
 import { Standby } from './standby.js';
 
 export interface ServeSessionOptions {
@@ -101,7 +101,10 @@ export class ServeSession {
     session.on('stream', (stream, headers) => this.#serve(stream, headers));
     session.on('error', (error) => this.#deps.logger.debug('rpc session failed', { peer: this.peer, error }));
     session.on('close', () => this.#handleClosed());
-    keepAlive(session, limits, this.#deps.clock, () => this.#handleLost());
+    keepAlive(session, limits, this.#deps.clock, {
+      onLost: () => this.#handleLost(),
+      onRoundTrip: fitRequestWindow(session),
+    });
     return session;
   }
 

@@ -17,6 +17,8 @@ const REPLY_WINDOW_BYTES = 8 * STREAM_WINDOW_BYTES;
  * buffers of TCP would wait for each other for ever. This much fits into the default buffers, so the caller reads.
  */
 const REQUEST_WINDOW_BYTES = 256 * 1024;
+/** On a long link the window grows to carry this much, and so do the buffers of TCP. */
+const REQUEST_BYTES_PER_MS = 25_000;
 /** Larger DATA frames than the default of 16 KiB make bulk streams faster, and hardly affect interleaving. */
 const MAX_FRAME_BYTES = 64 * 1024;
 /** A call has five short headers. */
@@ -41,6 +43,17 @@ export function openServingSession(socket: Socket, maxConcurrentStreams: number)
   const session = performServerHandshake(socket, sessionOptions({ maxConcurrentStreams }));
   widenWindow(session, REQUEST_WINDOW_BYTES);
   return session;
+}
+
+/** Returns a function that takes the round trips of a serving session. The shortest counts, because load lengthens the others. */
+export function fitRequestWindow(session: ServerHttp2Session): (roundTripMs: number) => void {
+  let shortestMs = Number.POSITIVE_INFINITY;
+  return (roundTripMs) => {
+    if (roundTripMs >= shortestMs || session.destroyed) return;
+    shortestMs = roundTripMs;
+    const bytes = Math.round(roundTripMs * REQUEST_BYTES_PER_MS);
+    session.setLocalWindowSize(Math.min(REPLY_WINDOW_BYTES, Math.max(REQUEST_WINDOW_BYTES, bytes)));
+  };
 }
 
 const sessionOptions = (settings: Settings): SessionOptions => ({

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { SimClock } from '../simulation/sim-clock.js';
 import type { Clock } from './clock.js';
 import { ListeningTimers } from './listening-timers.js';
@@ -10,6 +10,10 @@ class Loop implements Clock {
   #nowMs = 0;
   readonly now = (): number => this.#nowMs;
   readonly monotonic = this.now;
+
+  constructor({ isReal = true } = {}) {
+    if (isReal) jest.spyOn(performance, 'now').mockImplementation(this.now);
+  }
 
   /** Fires only once, which is enough for `onBeat`. */
   setTicker(ms: number, callback: () => void) {
@@ -32,6 +36,8 @@ class Loop implements Clock {
   }
 }
 
+afterEach(() => void jest.restoreAllMocks());
+
 function setOn(clock: Clock, timers = peerTimers(clock)) {
   const fired: number[] = [];
   return { fired, timer: timers.setTimer(500, () => fired.push(clock.monotonic())) };
@@ -42,6 +48,14 @@ test('a process that is not busy notices a silent peer on time, and leaves nothi
   const { fired } = setOn(clock);
   await clock.advance(500);
   expect([fired, clock.pending]).toEqual([[500], 0]);
+});
+
+test("a test's clock that jumps past the deadline fires the timer at once", () => {
+  const loop = new Loop({ isReal: false });
+  const fired: string[] = [];
+  peerTimers(loop).setTimer(3_600_000, () => fired.push('fired'));
+  loop.turn(4_000_000);
+  expect(fired).toEqual(['fired']);
 });
 
 test('a reply that is read after the timer was due still cancels it', () => {

@@ -32,7 +32,8 @@ test('a call whose timeout passes while the process is busy still gets the reply
   const { call, stream, errors } = calling(clock);
   call.setIdleTimeout(500);
   jest.spyOn(clock, 'monotonic').mockReturnValue(550);
-  await clock.advance(500);
+  const realTime = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 550);
+  await clock.advance(500).finally(() => realTime.mockRestore());
   stream.emit('trailers', { 'grpc-status': '0' });
   expect(errors).toEqual([undefined]);
 });
