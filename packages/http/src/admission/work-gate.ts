@@ -25,7 +25,7 @@ export class WorkGate {
       new WorkLane({
         limits: () => this.limits,
         isTurnOver: () => this.#isTurnOver(),
-        nextSlice: () => REQUEST_SLICER.next('queued'),
+        nextSlice: (name) => REQUEST_SLICER.next(name),
         measureLoad,
         onRefusal: ({ label }) => this.refusals.add(kind, label),
         clock: this.#clock,

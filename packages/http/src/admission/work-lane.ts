@@ -19,8 +19,8 @@ export interface WorkLaneDeps {
   readonly limits: () => WorkLimits;
   /** Whether requests have used up their time in this turn of the event loop. */
   readonly isTurnOver: () => boolean;
-  /** Resolves when there is time to start one request. */
-  readonly nextSlice: () => Promise<void>;
+  /** Resolves when there is time to start or refuse one request. */
+  readonly nextSlice: (lane: 'queued' | 'long') => Promise<void>;
   /** Returns a function that tells which part of the time since then the event loop has been busy. */
   readonly measureLoad: () => () => number;
   readonly onRefusal: (sender: Sender) => void;
@@ -124,7 +124,7 @@ export class WorkLane {
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
     while (this.#next() !== undefined) {
-      await this.#deps.nextSlice();
+      await this.#deps.nextSlice('queued');
       let work = this.#next();
       while (work !== undefined && this.#dropIfLeft(work)) work = this.#next();
       if (work === undefined) break;
@@ -142,7 +142,9 @@ export class WorkLane {
 
   #endWait(work: Work, refusal?: Error): void {
     this.#queue.remove(work);
-    work.wake?.(refusal);
+    // A thousand refusals in one turn could cost this server, or the follower that passes them on, its lease.
+    if (refusal === undefined) work.wake?.();
+    else void this.#deps.nextSlice('long').then(() => work.wake?.(refusal));
     if (this.#queue.waiting > 0) return;
     this.#floods.forgetGaveUp();
     this.#isIdle = false;
