@@ -26,6 +26,8 @@ export class TurnQueue<Item extends Queued> {
   /** The one that was served last comes last. */
   readonly #accounts = new Map<string, Account<Item>>();
   readonly #running = new Set<Item>();
+  /** Running requests that no account has counted yet, which is needless until one has to wait. */
+  readonly #unfiled = new Set<Item>();
   #waiting = 0;
 
   get waiting(): number {
@@ -64,6 +66,8 @@ export class TurnQueue<Item extends Queued> {
   }
 
   wait(item: Item): void {
+    for (const running of this.#unfiled) this.#file(running);
+    this.#unfiled.clear();
     this.#change(item, (account, line) => {
       line.waiting.add(item);
       account.waiting += 1;
@@ -72,15 +76,17 @@ export class TurnQueue<Item extends Queued> {
   }
 
   run(item: Item): void {
-    this.#change(item, (account, line) => {
-      account.running += 1;
-      line.running += 1;
-      this.#running.add(item);
-    });
+    this.#running.add(item);
+    if (this.#waiting === 0) this.#unfiled.add(item);
+    else this.#file(item);
   }
 
   /** Removes a request, whether it waits, runs or has been removed before. */
   remove(item: Item): void {
+    if (this.#unfiled.delete(item)) {
+      this.#running.delete(item);
+      return;
+    }
     this.#change(item, (account, line) => {
       if (this.#running.delete(item)) {
         account.running -= 1;
@@ -102,6 +108,13 @@ export class TurnQueue<Item extends Queued> {
   #hasRoom(limit: number, ofAccount: number, ofLine: number): boolean {
     const share = Math.ceil(limit / this.#accounts.size);
     return this.#running.size < limit || ofAccount < (ofLine === 0 ? 2 * share : share);
+  }
+
+  #file(running: Item): void {
+    this.#change(running, (account, line) => {
+      account.running += 1;
+      line.running += 1;
+    });
   }
 
   #change({ sender }: Item, change: (account: Account<Item>, line: Line<Item>) => void): void {
