@@ -26,15 +26,23 @@ export class TurnQueue<Item extends Queued> {
   /** The one that was served last comes last. */
   readonly #accounts = new Map<string, Account<Item>>();
   readonly #running = new Set<Item>();
-  /** Running requests that no account has counted yet, which is needless until one has to wait. */
-  readonly #unfiled = new Set<Item>();
+  /** Running requests that are filed only once one has to wait, because sets and maps would make small requests dearer. */
+  readonly #unfiled: Item[] = [];
   #waiting = 0;
 
   get waiting(): number {
     return this.#waiting;
   }
 
-  /** Oldest first. */
+  get runningCount(): number {
+    return this.#running.size + this.#unfiled.length;
+  }
+
+  isRunning(item: Item): boolean {
+    return this.#unfiled.includes(item) || this.#running.has(item);
+  }
+
+  /** Complete only while a request waits. */
   get running(): ReadonlySet<Item> {
     return this.#running;
   }
@@ -66,8 +74,7 @@ export class TurnQueue<Item extends Queued> {
   }
 
   wait(item: Item): void {
-    for (const running of this.#unfiled) this.#file(running);
-    this.#unfiled.clear();
+    for (const running of this.#unfiled.splice(0)) this.#file(running);
     this.#change(item, (account, line) => {
       line.waiting.add(item);
       account.waiting += 1;
@@ -76,15 +83,16 @@ export class TurnQueue<Item extends Queued> {
   }
 
   run(item: Item): void {
-    this.#running.add(item);
-    if (this.#waiting === 0) this.#unfiled.add(item);
+    if (this.#waiting === 0) this.#unfiled.push(item);
     else this.#file(item);
   }
 
   /** Removes a request, whether it waits, runs or has been removed before. */
   remove(item: Item): void {
-    if (this.#unfiled.delete(item)) {
-      this.#running.delete(item);
+    const at = this.#unfiled.indexOf(item);
+    if (at !== -1) {
+      this.#unfiled[at] = this.#unfiled.at(-1) ?? item;
+      this.#unfiled.pop();
       return;
     }
     this.#change(item, (account, line) => {
@@ -114,6 +122,7 @@ export class TurnQueue<Item extends Queued> {
     this.#change(running, (account, line) => {
       account.running += 1;
       line.running += 1;
+      this.#running.add(running);
     });
   }
 

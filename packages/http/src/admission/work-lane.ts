@@ -67,7 +67,7 @@ export class WorkLane {
   enter(work: Work): Promise<void> | undefined {
     const queue = this.#queue;
     const { limits, isTurnOver, clock } = this.#deps;
-    if (queue.waiting === 0 && queue.running.size < limits().concurrent && !isTurnOver()) return this.#start(work);
+    if (queue.waiting === 0 && queue.runningCount < limits().concurrent && !isTurnOver()) return this.#start(work);
     work.sinceMs = clock.monotonic();
     if (this.#isTooMuch(work.sender, work.sinceMs)) throw this.#refusal(work.sender);
     queue.wait(work);
@@ -79,7 +79,7 @@ export class WorkLane {
   }
 
   leave(work: Work): void {
-    if (!this.#queue.running.has(work)) return;
+    if (!this.#queue.isRunning(work)) return;
     this.#queue.remove(work);
     if (this.#queue.waiting > 0) void this.#admitWaiting();
   }
@@ -87,7 +87,7 @@ export class WorkLane {
   /** Keeps the turn while a large reply is sent. */
   leaveWhenSent(work: Work): void {
     if (work.call.signal.aborted) this.leave(work);
-    else if (this.#queue.running.has(work)) onAbort(work.call.signal, () => this.leave(work));
+    else if (this.#queue.isRunning(work)) onAbort(work.call.signal, () => this.leave(work));
   }
 
   isFlooding(sender: Sender): boolean {
