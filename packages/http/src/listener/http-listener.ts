@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
-import { FairQuota } from '@steppe/runtime/internal';
+import { FairQuota, peerTimers, REQUEST_SLICER } from '@steppe/runtime/internal';
 import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
@@ -192,12 +192,8 @@ export class HttpListener implements Startable {
   }
 
   #acceptTls(socket: Socket): void {
-    const { handshakeTimeoutMs } = this.#options;
-    if (handshakeTimeoutMs > 0) {
-      const timer = this.#deps.clock.setTimer(handshakeTimeoutMs, () => socket.destroy());
-      this.#handshakes.set(socket, timer);
-      socket.once('close', () => this.#endHandshake(socket));
-    }
+    this.#limitHandshake(socket);
+    socket.once('close', () => this.#endHandshake(socket));
     socket.once('readable', () => {
       const first = socket.read(1) as Buffer | null;
       if (first === null) return;
@@ -208,8 +204,27 @@ export class HttpListener implements Startable {
         return;
       }
       socket.unshift(first);
-      this.#protocol?.emit('connection', socket);
+      if (REQUEST_SLICER.isOver) void this.#shakeHandsLater(socket);
+      else this.#protocol?.emit('connection', socket);
     });
+  }
+
+  /** A handshake takes milliseconds, and hundreds may be due at once. The wait is not the caller's fault. */
+  async #shakeHandsLater(socket: Socket): Promise<void> {
+    // A reload may turn TLS off meanwhile.
+    const protocol = this.#protocol;
+    this.#endHandshake(socket);
+    await REQUEST_SLICER.next('handshake');
+    if (socket.destroyed) return;
+    this.#limitHandshake(socket);
+    protocol?.emit('connection', socket);
+  }
+
+  #limitHandshake(socket: Socket): void {
+    const { handshakeTimeoutMs } = this.#options;
+    if (handshakeTimeoutMs <= 0) return;
+    const timer = peerTimers(this.#deps.clock).setTimer(handshakeTimeoutMs, () => socket.destroy());
+    this.#handshakes.set(socket, timer);
   }
 
   #endHandshake(socket: Socket): void {

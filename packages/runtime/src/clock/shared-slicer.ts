@@ -7,9 +7,9 @@ import { SystemClock } from './system-clock.js';
  * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`), event streams
  * (`live`), requests that have yet to start (`queued`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`).
  * Those calls time out, and work that is `late` fails if it falls further behind, so both get extra time, which also slows
- * down whatever outruns them.
+ * down whatever outruns them. So does a `handshake` of TLS, which may be that of a health probe.
  */
-export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued';
+export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued' | 'handshake';
 
 export interface SliceOptions {
   /** Read only once the work has turned out to be long, so it may be a getter that creates the signal. */
@@ -26,6 +26,7 @@ const TURN_MS = 8;
 const EXTRA_MS = [
   ['rpc', 24],
   ['late', 32],
+  ['handshake', 24],
 ] as const;
 const SLICE_MS = 1;
 
@@ -49,6 +50,7 @@ export class SharedSlicer {
     rpc: { waiting: [], spentMs: 0 },
     late: { waiting: [], spentMs: 0 },
     queued: { waiting: [], spentMs: 0 },
+    handshake: { waiting: [], spentMs: 0 },
   };
   /** Those that had the least time in the last turn come first. */
   readonly #queues = Object.values(this.#lanes);
