@@ -643,6 +643,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@steppe/workstation':
+        specifier: workspace:*
+        version: link:../workstation
       '@types/semver':
         specifier: 7.8.0
         version: 7.8.0
@@ -804,6 +807,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@steppe/workstation':
+        specifier: workspace:*
+        version: link:../workstation
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
@@ -1732,6 +1738,43 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+
+  packages/workstation:
+    dependencies:
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../api
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
+      modern-tar:
+        specifier: 0.8.7
+        version: 0.8.7
+      semver:
+        specifier: 7.8.6
+        version: 7.8.6
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/semver':
+        specifier: 7.8.0
+        version: 7.8.0
 
   test:
     dependencies:

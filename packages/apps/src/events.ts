@@ -31,8 +31,3 @@ export interface Session {
   readonly report: Report;
   readonly signal?: AbortSignal | undefined;
 }
-
-export const messagesTo =
-  (report: Report, type: 'detail' | 'notice' | 'warning') =>
-  (message: string): void =>
-    report({ type, message });

@@ -2,15 +2,15 @@
 import type { ApiClient, App } from '@steppe/api';
 import { checkOptions } from '@steppe/values/internal';
 import { resolve } from 'node:path';
+import { messagesTo, readPackage } from '#workstation';
 import { applyAppPlan } from './apply/apply-plan.js';
 import type { Outcome } from './apply/outcome.js';
 import { appError } from './errors.js';
-import { messagesTo, type AppEvent, type Session } from './events.js';
+import type { AppEvent, Session } from './events.js';
 import { planAppChange } from './plan/plan-change.js';
 import type { ChangeOf, FullPlan, Plan } from './plan/plan.js';
 import { buildProject } from './project/build-project.js';
 import { readPackageSettings } from './project/package-settings.js';
-import { readPackage } from './project/packages.js';
 import type { ProjectBuild } from './project/project-build.js';
 import { checkTarget, requireTarget } from './project/target-places.js';
 import type { AppState } from './record/app-state.js';

@@ -1,15 +1,15 @@
 import type { ApiClient, Job, JobRegisterResponse } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { isDeepStrictEqual } from 'node:util';
+import { messagesTo, sendUploads } from '#workstation';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 import { requireFreeDomains } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
 import { planAppChange } from '../plan/plan-change.js';
 import type { FullPlan, ReleaseAction } from '../plan/plan.js';
 import type { AppState } from '../record/app-state.js';
 import { sendHelper } from '../uploads/helper-files.js';
-import { sendUploads } from '../uploads/send-uploads.js';
 import { ensureVolumes } from '../volumes/app-volumes.js';
 import { awaitEnd, awaitRollout } from './await-rollout.js';
 import { compileModules } from './compile-modules.js';

@@ -1,9 +1,9 @@
 import type { AllocationListStub } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { withSignals } from '@steppe/runtime/internal';
-import { keepWatching } from '../cluster/keep-watching.js';
+import { keepWatching, messagesTo } from '#workstation';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 
 export const hasEnded = ({ ClientStatus }: AllocationListStub): boolean =>
   ['complete', 'failed', 'lost'].includes(ClientStatus);

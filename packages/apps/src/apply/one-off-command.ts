@@ -1,8 +1,9 @@
 import type { AllocationListStub, ApiClient, JobDispatchResponse } from '@steppe/api';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
+import { messagesTo } from '#workstation';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
 import { oneOffJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { Runtime } from '../record/app-spec.js';

@@ -3,7 +3,7 @@ import { isRefusal, unlessMissing } from '@steppe/api/internal';
 import { parseJobFile, readJobDocument, type JobDocument } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
-import { placementFailures } from '../cluster/placement-failure.js';
+import { placementFailures } from '#workstation';
 import { appError } from '../errors.js';
 import type { BatchJob } from '../jobs/batch-jobs.js';
 import { META } from '../record/deployed-job.js';

@@ -1,9 +1,9 @@
 import { programFile } from '@steppe/runtime';
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findPackage, readInstallation, readPackage } from '../project/packages.js';
+import { listTree, readPackage, relativeName, type FileTree } from '#workstation';
+import { findPackage, readInstallation } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
-import { listTree, relativeName, type FileTree } from '../uploads/file-tree.js';
 
 /** The program of the controller, and its entry point relative to the root. @throws an `Error` if a bundle lacks it */
 export function listController(): FileTree & { readonly module: string } {

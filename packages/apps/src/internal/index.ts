@@ -9,14 +9,7 @@ export { exportRelease } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
 export type { Outcome } from '../apply/outcome.js';
 export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
-export { keepWatching, watchUntil } from '../cluster/keep-watching.js';
-export { placementFailures, placementReasons } from '../cluster/placement-failure.js';
-export type { PlacementFailures } from '../cluster/placement-failure.js';
-export { readArchive } from '../downloads/archive-files.js';
-export { fetchNodeArchive, resolveNodeVersion } from '../downloads/node-archive.js';
-export { packageFetcher } from '../downloads/package-archive.js';
 export type { AppEvent, Report } from '../events.js';
-export { execIn } from '../cluster/exec-in.js';
 export {
   accountPath,
   authorityOf,
@@ -83,8 +76,6 @@ export {
   withoutOwnData,
 } from '../project/package-settings.js';
 export type { PackageSettings } from '../project/package-settings.js';
-export { readPackage } from '../project/packages.js';
-export type { Package } from '../project/packages.js';
 export type { BuildRequest } from '../project/project-build.js';
 export { PORT_IGNORED } from '../project/release-notices.js';
 export { checkTarget, placeOf, requireTarget } from '../project/target-places.js';
@@ -114,15 +105,7 @@ export { listApps } from '../status/app-list.js';
 export { readAppStatus } from '../status/app-status.js';
 export type { AppStatus } from '../status/app-status.js';
 export { COMMAND_TERMS } from '../terms.js';
-export { isPrivateName, listTree, refuseOutsideLinks } from '../uploads/file-tree.js';
-export type { FileTree } from '../uploads/file-tree.js';
-export { findCredentials } from '../uploads/find-credentials.js';
-export { listingText } from '../uploads/listing-text.js';
-export { sendUploads } from '../uploads/send-uploads.js';
-export { hashFile, hashTree, uploadSource } from '../uploads/upload.js';
-export type { Upload } from '../uploads/upload.js';
 export { createVolume } from '../volumes/app-volumes.js';
-export { untilReady } from '../volumes/host-volumes.js';
 export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';
 export { volumePrefix } from '../volumes/volume-names.js';
 export { whyNoSandbox } from '../project/target-nodes.js';

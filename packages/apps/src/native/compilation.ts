@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isInstalled, readInstallation, type Package } from '../project/packages.js';
+import { linkText, listTree, readEntry, relativeName, type FileTree, type Package, type TreeEntry } from '#workstation';
+import { isInstalled, readInstallation } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
-import { linkText, listTree, readEntry, relativeName, type FileTree, type TreeEntry } from '../uploads/file-tree.js';
 import { loadsOn, readBinary, type NativeModule } from './native-modules.js';
 import { libcFamily, libcMinor, type NodeSystem } from './node-systems.js';
 import { namesPlatform } from './platform-names.js';

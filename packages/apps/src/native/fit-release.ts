@@ -1,6 +1,5 @@
 import type { Environment } from '@steppe/runtime/internal';
-import { downloadCache } from '../downloads/download.js';
-import { packageFetcher } from '../downloads/package-archive.js';
+import { downloadCache, packageFetcher, type FileTree } from '#workstation';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import type { Installation } from '../project/packages.js';
@@ -8,7 +7,6 @@ import type { Release } from '../project/release.js';
 import type { Targets } from '../project/target-nodes.js';
 import type { Runtime, Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import type { FileTree } from '../uploads/file-tree.js';
 import { findCompilable, needsCompiling, planCompilation, systemsLike, type Compilation } from './compilation.js';
 import { judgeModules } from './judge-modules.js';
 import { findNativeModules, runsOn } from './native-modules.js';

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
+import { ancestorsOf, readEntry, type TreeEntry } from '#workstation';
 import { isFile } from '../project/node-command.js';
-import { ancestorsOf } from '../project/packages.js';
-import { readEntry, type TreeEntry } from '../uploads/file-tree.js';
 import { attributeName, libcFamily, libcMinor, type NodeSystem } from './node-systems.js';
 import { familyOf, namesPlatform } from './platform-names.js';
 import { isPackageDirectory, type ReleaseFiles } from './release-files.js';

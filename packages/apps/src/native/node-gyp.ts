@@ -2,10 +2,7 @@ import type { Environment } from '@steppe/runtime/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import satisfies from 'semver/functions/satisfies.js';
-import { readArchive } from '../downloads/archive-files.js';
-import type { FetchPackage } from '../downloads/package-archive.js';
-import { readPackage } from '../project/packages.js';
-import { listTree, type FileTree } from '../uploads/file-tree.js';
+import { listTree, readArchive, readPackage, type FetchPackage, type FileTree } from '#workstation';
 
 /** Its node-gyp runs on every Node.js that an app can have. */
 const PORTABLE_NPM = '10.9.3';

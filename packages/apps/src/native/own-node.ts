@@ -8,18 +8,25 @@ import satisfies from 'semver/functions/satisfies.js';
 import intersects from 'semver/ranges/intersects.js';
 import subset from 'semver/ranges/subset.js';
 import validRange from 'semver/ranges/valid.js';
-import { readArchive } from '../downloads/archive-files.js';
-import { fetchNodeArchive, resolveNodeVersion } from '../downloads/node-archive.js';
+import {
+  ancestorsOf,
+  fetchNodeArchive,
+  hashTree,
+  isWorkspaceRoot,
+  messagesTo,
+  readArchive,
+  readEntry,
+  resolveNodeVersion,
+  type FileTree,
+  type Package,
+} from '#workstation';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 import { isFile } from '../project/node-command.js';
-import { ancestorsOf, isWorkspaceRoot, type Package } from '../project/packages.js';
 import type { Targets } from '../project/target-nodes.js';
 import type { AppState } from '../record/app-state.js';
 import type { Trust } from '../record/trusted-releases.js';
 import { findUpload, hasSameFiles } from '../uploads/earlier-upload.js';
-import { readEntry, type FileTree } from '../uploads/file-tree.js';
-import { hashTree } from '../uploads/upload.js';
 import { abiOfVersion, assumedSystem, libcFamily, libcMinor, readSystems, type NodeSystem } from './node-systems.js';
 
 export interface OwnNode {

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
-import { packTar } from 'modern-tar';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { packTar } from 'modern-tar';
+import { readEntry, readPackage, relativeName } from '#workstation';
 import { appError } from '../errors.js';
-import { readInstallation, readPackage } from '../project/packages.js';
+import { readInstallation } from '../project/packages.js';
 import { listRelease } from '../project/release.js';
-import { readEntry, relativeName } from '../uploads/file-tree.js';
 import { judgeModules } from './judge-modules.js';
 import { findNativeModules } from './native-modules.js';
 import { assumedSystem } from './node-systems.js';

@@ -1,7 +1,7 @@
 // Packages such as bcrypt contain a binary for each platform, and choose one when they are loaded.
 import { dirname, join, relative } from 'node:path';
-import { findDeclared, readInstallation, type Installation, type Package } from '../project/packages.js';
-import { listTree, readEntry, relativeName } from '../uploads/file-tree.js';
+import { listTree, readEntry, relativeName, type Package } from '#workstation';
+import { findDeclared, readInstallation, type Installation } from '../project/packages.js';
 import { findNativeModules, isFor, loadsOn, readBinary } from './native-modules.js';
 import type { NodeSystem } from './node-systems.js';
 import type { ReleaseFiles } from './release-files.js';

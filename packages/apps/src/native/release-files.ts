@@ -1,7 +1,6 @@
 import { basename, dirname, join, relative, sep } from 'node:path';
-import { ancestorsOf, decodeManifest, type Package } from '../project/packages.js';
+import { ancestorsOf, decodeManifest, readEntry, type Package, type TreeEntry } from '#workstation';
 import type { Release } from '../project/release.js';
-import { readEntry, type TreeEntry } from '../uploads/file-tree.js';
 
 /** Nitro keeps the versions of a package in `.nitro`. */
 const PACKAGE_DIRECTORY = /[\\/]node_modules[\\/](?:\.n(?:itro|f3)[\\/])?(?:@[^\\/]+[\\/])?[^\\/@.][^\\/]*$/;

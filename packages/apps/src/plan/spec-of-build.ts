@@ -1,4 +1,5 @@
 import { join, posix } from 'node:path';
+import { relativeName } from '#workstation';
 import { APP_DIRECTORY, HELPER_DIRECTORY, inTask, NODE_DIRECTORY } from '../jobs/app-runtime.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import {
@@ -14,7 +15,6 @@ import {
 import { needsHelper } from '../project/ship-files.js';
 import { processNamed, type AppSpec, type Process, type Strings } from '../record/app-spec.js';
 import { IDLE_GROUP } from '../record/deployed-job.js';
-import { relativeName } from '../uploads/file-tree.js';
 
 /** @param storedKeys - for each value, the key of its item */
 export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { readPackage } from '#workstation';
 import { readCommands } from './app-commands.js';
 import { readPackageSettings } from './package-settings.js';
-import { readPackage } from './packages.js';
 
 const project = (manifest: object, files: Record<string, string> = {}) =>
   readPackage(writeFiles(createTempDirectory(), { 'package.json': JSON.stringify(manifest), ...files }));

@@ -1,5 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { posix } from 'node:path';
+import type { Package } from '#workstation';
 import { appError } from '../errors.js';
 import {
   BUILD_RULES,
@@ -13,7 +14,6 @@ import { judgeCommand } from './development-servers.js';
 import { findMain, isForDevelopment, readStart, type Start } from './entry-point.js';
 import { findFramework, type Framework } from './frameworks.js';
 import type { CronTask, PackageSettings } from './package-settings.js';
-import type { Package } from './packages.js';
 import { readProcfile } from './procfile.js';
 import { findSiteBuilder } from './site-builders.js';
 import { isOfBuildScript, readLine, writesFiles, type Step } from './start-script.js';

@@ -1,9 +1,9 @@
 // Older apps keep laxer rules, and whoever may submit a job can make it look old. So those need evidence that no token can write.
+import type { Package } from '#workstation';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { specOfJob } from '../record/spec-of-job.js';
 import { BUILD_RULES, EARLIER_RULES, LEGACY_RULES, rulesAfter, STRICT_RULES } from './build-choice.js';
-import type { Package } from './packages.js';
 import type { BuildRequest } from './project-build.js';
 import { readStaging, type Staging } from './release.js';
 

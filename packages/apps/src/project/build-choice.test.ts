@@ -2,11 +2,11 @@ import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { utimesSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { readPackage } from '#workstation';
 import { readCommands } from './app-commands.js';
 import { BUILD_RULES } from './build-choice.js';
 import { findEntryPoint } from './entry-point.js';
 import { readPackageSettings } from './package-settings.js';
-import { readPackage } from './packages.js';
 
 const COMMANDS: Record<string, string> = { '@angular/cli': 'ng', '@11ty/eleventy': 'eleventy' };
 

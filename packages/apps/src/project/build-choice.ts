@@ -1,5 +1,5 @@
+import type { Package } from '#workstation';
 import type { AppSpec } from '../record/app-spec.js';
-import type { Package } from './packages.js';
 import { readLine, readScript, type Step } from './start-script.js';
 
 /** A script of `package.json`, or a line for the shell. */

@@ -1,7 +1,8 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { forgetDigests, messagesTo, type Package } from '#workstation';
 import { appError } from '../errors.js';
-import { messagesTo, type Report, type Session } from '../events.js';
+import type { Report, Session } from '../events.js';
 import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
@@ -11,7 +12,6 @@ import { checkSettings, settingsOf, type Settings } from '../record/settings.js'
 import { currentKeys, valuesAt } from '../record/stored-values.js';
 import { readTrust } from '../record/trusted-releases.js';
 import { findUpload } from '../uploads/earlier-upload.js';
-import { forgetDigests } from '../uploads/known-digests.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands } from './app-commands.js';
 import { findRules, type AppRules } from './app-rules.js';
@@ -24,7 +24,7 @@ import { ensureIgnored } from './ignore-file.js';
 import { keptSettings } from './kept-settings.js';
 import { isFile } from './node-command.js';
 import { packageApp, type PackagedApp } from './package-app.js';
-import { readInstallation, type Installation, type Package } from './packages.js';
+import { readInstallation, type Installation } from './packages.js';
 import type { BuildRequest, ProjectBuild } from './project-build.js';
 import { describeRelease } from './release-notices.js';
 import { hashFiles, stageFiles } from './ship-files.js';

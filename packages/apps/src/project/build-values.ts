@@ -1,5 +1,6 @@
 import type { Environment } from '@steppe/runtime/internal';
-import { messagesTo, type Report } from '../events.js';
+import { messagesTo } from '#workstation';
+import type { Report } from '../events.js';
 import type { AppRules } from './app-rules.js';
 import { STRICT_RULES } from './build-choice.js';
 import type { Framework } from './frameworks.js';

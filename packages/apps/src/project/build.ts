@@ -3,11 +3,12 @@ import { errorMessage } from '@steppe/values';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { ancestorsOf, findPackageManager, messagesTo } from '#workstation';
 import { appError } from '../errors.js';
-import { messagesTo, type Session } from '../events.js';
+import type { Session } from '../events.js';
 import type { AppCommands } from './app-commands.js';
 import { chooseBuildValues, type AllowedValues } from './build-values.js';
-import { ancestorsOf, findPackageManager, type Installation } from './packages.js';
+import type { Installation } from './packages.js';
 
 interface BuildOptions extends Session {
   /** The values of the deployment. */

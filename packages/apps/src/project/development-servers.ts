@@ -1,4 +1,5 @@
-import { commandsOf, findDeclared, isWorkspaceRoot, readPackage, type Package } from './packages.js';
+import { isWorkspaceRoot, readPackage, type Package } from '#workstation';
+import { commandsOf, findDeclared } from './packages.js';
 import { programOf, type Step } from './start-script.js';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));

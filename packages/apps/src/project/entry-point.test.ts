@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { relative } from 'node:path';
+import { readPackage } from '#workstation';
 import { findEntryPoint } from './entry-point.js';
-import { readPackage } from './packages.js';
 
 const directory = writeFiles(createTempDirectory(), {
   'server.js': '',

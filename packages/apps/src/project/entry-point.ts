@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { isWorkspaceRoot, type Package } from '#workstation';
 import { appError } from '../errors.js';
 import { IN_WORKSPACE, judgeCommand } from './development-servers.js';
 import { findFramework, findOutput, isLauncher, type Framework } from './frameworks.js';
@@ -12,7 +13,7 @@ import {
   requireFile,
   type NodeCommand,
 } from './node-command.js';
-import { findPackage, isWorkspaceRoot, type Package } from './packages.js';
+import { findPackage } from './packages.js';
 import { readLine, readScript, type Step } from './start-script.js';
 
 /** What answers the requests of an app. */

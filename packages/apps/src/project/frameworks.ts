@@ -2,9 +2,8 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
-import { relativeName } from '../uploads/file-tree.js';
+import { ancestorsOf, relativeName, type Package } from '#workstation';
 import type { BuildCommand } from './build-choice.js';
-import { ancestorsOf, type Package } from './packages.js';
 import type { Step } from './start-script.js';
 
 /** What `steppe deploy` knows about a framework. Paths are relative to the project. */

@@ -1,10 +1,10 @@
 import { replaceFileSync } from '@steppe/runtime/internal';
 import { decodeText } from '@steppe/values';
-import ignore from 'ignore';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
+import ignore from 'ignore';
+import { isPrivateName, isWithin, relativeName } from '#workstation';
 import { appError } from '../errors.js';
-import { isPrivateName, isWithin, relativeName } from '../uploads/file-tree.js';
 import { findPackage } from './packages.js';
 
 const IGNORE_FILE = '.steppeignore';

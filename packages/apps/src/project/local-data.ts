@@ -1,7 +1,6 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TreeEntry } from '../uploads/file-tree.js';
-import { holdsCredentials } from '../uploads/find-credentials.js';
+import { holdsCredentials, type TreeEntry } from '#workstation';
 import { isInstalled } from './packages.js';
 
 /** A file or directory that belongs to the developer's machine, and not to a release. */

@@ -2,8 +2,9 @@ import { realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import satisfies from 'semver/functions/satisfies.js';
+import { readPackage, type Package } from '#workstation';
 import { appError } from '../errors.js';
-import { commandsOf, findDeclared, findPackage, readPackage, type Package } from './packages.js';
+import { commandsOf, findDeclared, findPackage } from './packages.js';
 import { programOf, type Step } from './start-script.js';
 
 /** How to start a module without a shell or a package manager. */

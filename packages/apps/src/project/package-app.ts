@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isWithin, relativeName, type Listing } from '../uploads/file-tree.js';
+import { isWithin, relativeName, type Listing, type Package } from '#workstation';
 import type { AppCommands, Worker } from './app-commands.js';
 import { commandDirectory, findEntryPoint, type EntryPoint } from './entry-point.js';
 import { findTools, type NodeCommand } from './node-command.js';
-import type { Installation, Package } from './packages.js';
+import type { Installation } from './packages.js';
 import { readWorker } from './release-tasks.js';
 import { listRelease, type Release } from './release.js';
 import { readLine, type Step } from './start-script.js';

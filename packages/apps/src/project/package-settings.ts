@@ -3,8 +3,8 @@ import { similarWord } from '@steppe/values';
 import { isObject } from '@steppe/values/internal';
 import { join } from 'node:path';
 import * as v from 'valibot';
+import type { Package } from '#workstation';
 import { appError } from '../errors.js';
-import type { Package } from './packages.js';
 
 const integer = (least: number, most = Number.MAX_SAFE_INTEGER) => {
   const message = `must be a whole number ${most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`}`;

@@ -1,39 +1,7 @@
-import { decodeValue, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { parseJsonFile } from '@steppe/domain/internal';
-import { decodeText } from '@steppe/values';
-import { fileProblem } from '@steppe/values/internal';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
-import * as v from 'valibot';
+import { ancestorsOf, findPackageManager, isWorkspaceRoot, readPackage, type Package } from '#workstation';
 import { appError } from '../errors.js';
-
-const STRINGS = lenient.map(lenient.text);
-const MANIFEST = v.object({
-  name: lenient.text,
-  version: lenient.text,
-  engines: STRINGS,
-  packageManager: lenient.text,
-  workspaces: v.optional(v.unknown()),
-  type: lenient.text,
-  main: lenient.text,
-  bin: lenient.optional(v.union([v.string(), STRINGS])),
-  scripts: STRINGS,
-  dependencies: STRINGS,
-  devDependencies: STRINGS,
-  optionalDependencies: STRINGS,
-  peerDependencies: STRINGS,
-  os: lenient.list(v.string()),
-  cpu: lenient.list(v.string()),
-  libc: lenient.list(v.string()),
-  gypfile: v.optional(v.unknown()),
-  steppe: v.optional(v.unknown()),
-});
-
-export interface Package {
-  /** A real path. */
-  readonly directory: string;
-  readonly manifest: v.InferOutput<typeof MANIFEST>;
-}
 
 /** A project and its production dependencies, as they are installed. */
 export interface Installation {
@@ -44,45 +12,6 @@ export interface Installation {
   readonly installed: readonly Package[];
   /** The symlinks through which Node.js finds packages, with their real targets. */
   readonly links: ReadonlyMap<string, string>;
-}
-
-export function readPackage(directory: string): Package {
-  const file = join(directory, 'package.json');
-  try {
-    const manifest = decodeValue(MANIFEST, parseJsonFile(decodeText(readFileSync(file))));
-    return { directory: realpathSync(directory), manifest };
-  } catch (error) {
-    throw appError('APP_PROJECT_INVALID', `Error reading ${file}: ${fileProblem(file, error)}`, { cause: error });
-  }
-}
-
-export const decodeManifest = (bytes: Buffer): Package['manifest'] | undefined =>
-  tryDecodeJson(MANIFEST, bytes.toString().trimStart());
-
-/** A directory and its parents, innermost first. */
-export const ancestorsOf = (directory: string): readonly string[] =>
-  dirname(directory) === directory ? [directory] : [directory, ...ancestorsOf(dirname(directory))];
-
-const LOCKFILES: Readonly<Record<string, string>> = {
-  'pnpm-lock.yaml': 'pnpm',
-  'npm-shrinkwrap.json': 'npm',
-  'package-lock.json': 'npm',
-  'yarn.lock': 'yarn',
-  'bun.lock': 'bun',
-  'bun.lockb': 'bun',
-};
-
-/** The one with the nearest lockfile. */
-export const findPackageManager = (project: Package): string =>
-  LOCKFILES[basename(findLockfile(project) ?? '')] ?? 'npm';
-
-export function findLockfile({ directory, manifest }: Package): string | undefined {
-  for (const each of ancestorsOf(directory)) {
-    const found = Object.entries(LOCKFILES).filter(([name]) => existsSync(join(each, name)));
-    const [file] = found.find(([, name]) => manifest.packageManager.startsWith(`${name}@`)) ?? found[0] ?? [];
-    if (file !== undefined) return join(each, file);
-  }
-  return undefined;
 }
 
 function installAdvice(project: Package): string {
@@ -167,15 +96,4 @@ export function findDeclared({ directory }: Package): ReadonlyMap<string, string
       return path === undefined ? [] : [[name, path]];
     }),
   );
-}
-
-export function isWorkspaceRoot(directory: string): boolean {
-  try {
-    return (
-      readPackage(directory).manifest.workspaces !== undefined || existsSync(join(directory, 'pnpm-workspace.yaml'))
-    );
-  } catch {
-    // A directory above the project may hold anything.
-    return false;
-  }
 }

@@ -1,4 +1,5 @@
 import type { Environment } from '@steppe/runtime/internal';
+import type { Package, Upload } from '#workstation';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import type { Compiling, Placement } from '../native/fit-release.js';
 import type { OwnNode } from '../native/own-node.js';
@@ -7,13 +8,11 @@ import type { AppState } from '../record/app-state.js';
 import type { Settings } from '../record/settings.js';
 import type { Values } from '../record/stored-values.js';
 import type { Terms } from '../terms.js';
-import type { Upload } from '../uploads/upload.js';
 import type { VolumePlan } from '../volumes/app-volumes.js';
 import type { AppCommands } from './app-commands.js';
 import type { Framework } from './frameworks.js';
 import type { PackagedApp } from './package-app.js';
 import type { PackageSettings } from './package-settings.js';
-import type { Package } from './packages.js';
 
 export interface BuildRequest {
   /** Those of `package.json`, with what overrides them. */

@@ -1,9 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isPrivateName, isWithin, listTree, type Listing } from '../uploads/file-tree.js';
+import { isPrivateName, isWithin, listTree, readPackage, type Listing } from '#workstation';
 import { readIgnoreFile, readWanted } from './ignore-file.js';
 import { belongsTo, findLocalData, type LocalData } from './local-data.js';
-import { readPackage } from './packages.js';
 
 export const STAGING = '.steppe-release';
 /** `steppe profile` saves these in the current directory. */

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
-import { messagesTo, type Report } from '../events.js';
-import { relativeName } from '../uploads/file-tree.js';
-import { listingText } from '../uploads/listing-text.js';
+import { listingText, messagesTo, relativeName } from '#workstation';
+import type { Report } from '../events.js';
 import type { LocalData } from './local-data.js';
 import type { ProjectBuild } from './project-build.js';
 

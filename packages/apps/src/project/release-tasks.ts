@@ -1,14 +1,13 @@
 // Turns the commands of a project into the tasks of a release.
 import { dirname, join, posix } from 'node:path';
+import { relativeName, type Package } from '#workstation';
 import { APP_DIRECTORY, inTask } from '../jobs/app-runtime.js';
 import { shellArgs } from '../jobs/batch-jobs.js';
 import type { Strings, TaskCommand } from '../record/app-spec.js';
-import { relativeName } from '../uploads/file-tree.js';
 import type { Worker } from './app-commands.js';
 import { inDirectory, type EntryPoint } from './entry-point.js';
 import type { Framework } from './frameworks.js';
 import { optionWord, readNodeCommand, type NodeCommand } from './node-command.js';
-import type { Package } from './packages.js';
 import { readLine } from './start-script.js';
 
 /** Where things are on this machine and in a task. */

@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join, relative } from 'node:path';
+import { readPackage } from '#workstation';
 import { findNativeModules, runsOn } from '../native/native-modules.js';
 import { ReleaseFiles } from '../native/release-files.js';
-import { readInstallation, readPackage } from './packages.js';
+import { readInstallation } from './packages.js';
 import { listRelease } from './release.js';
 
 const MANIFEST = { dependencies: { a: '1' }, optionalDependencies: { absent: '1' }, devDependencies: { tool: '1' } };

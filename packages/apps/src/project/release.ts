@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { appError } from '../errors.js';
 import {
+  ancestorsOf,
   isWithin,
   linkText,
   listTree,
@@ -20,11 +20,12 @@ import {
   type FileTree,
   type Listing,
   type TreeEntry,
-} from '../uploads/file-tree.js';
+} from '#workstation';
+import { appError } from '../errors.js';
 import { EARLIER_RULES, LEGACY_RULES } from './build-choice.js';
 import { readAdditions } from './ignore-file.js';
 import type { LocalData } from './local-data.js';
-import { ancestorsOf, commandsOf, findPackage, isInstalled, readInstallation, type Installation } from './packages.js';
+import { commandsOf, findPackage, isInstalled, readInstallation, type Installation } from './packages.js';
 import { listOwnFiles, STAGING, type OwnFiles } from './project-files.js';
 import { findExtended, TYPESCRIPT_LOADERS } from './typescript-configs.js';
 

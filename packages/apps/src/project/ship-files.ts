@@ -1,10 +1,8 @@
+import { hashTree, hashUnchangedTree, relativeName, uploadSource, type FileTree } from '#workstation';
 import { PREVIOUS_DIRECTORY } from '../jobs/app-runtime.js';
 import { NO_HELPER } from '../jobs/batch-jobs.js';
 import type { Artifact } from '../record/app-spec.js';
-import { relativeName, type FileTree } from '../uploads/file-tree.js';
 import { listHelper } from '../uploads/helper-files.js';
-import { hashUnchangedTree } from '../uploads/known-digests.js';
-import { hashTree, uploadSource } from '../uploads/upload.js';
 import { withAssetsPart } from './package-app.js';
 import type { BuildRequest, ProjectBuild, ShippedFiles } from './project-build.js';
 import { stageRelease, type Staging } from './release.js';

@@ -4,9 +4,9 @@ import { decodeText } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import * as v from 'valibot';
+import type { Package } from '#workstation';
 import { dependsOn, findFramework, isLauncher, type Framework } from './frameworks.js';
 import { isFile } from './node-command.js';
-import type { Package } from './packages.js';
 import { readScript, type Step } from './start-script.js';
 
 interface SiteBuilder extends Framework {

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { isWithin, relativeName } from '../uploads/file-tree.js';
+import { isWithin, relativeName } from '#workstation';
 import type { ProjectBuild } from './project-build.js';
 
 const MAX_NAMES = 10;

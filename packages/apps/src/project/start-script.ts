@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Package } from './packages.js';
+import type { Package } from '#workstation';
 import { splitCommands, splitWords } from './shell-words.js';
 
 /** One command of a script, after calls of other scripts have been replaced by their commands. */

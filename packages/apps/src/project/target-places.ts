@@ -1,10 +1,10 @@
 // Keeps the settings of a target away from the other deployments of its project.
+import type { Package } from '#workstation';
 import { appError } from '../errors.js';
 import type { AppSpec } from '../record/app-spec.js';
 import { serviceName } from '../record/settings.js';
 import type { Terms } from '../terms.js';
 import { readPackageSettings, targetsOf } from './package-settings.js';
-import type { Package } from './packages.js';
 
 /** Where a deployment of a project is. */
 interface Place {

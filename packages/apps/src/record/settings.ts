@@ -1,8 +1,8 @@
 import { goQuote, isSteppeError, parseGoDuration } from '@steppe/values';
 import { basename } from 'node:path';
+import type { Package } from '#workstation';
 import { appError } from '../errors.js';
 import type { PackageSettings } from '../project/package-settings.js';
-import type { Package } from '../project/packages.js';
 import type { Terms } from '../terms.js';
 import { processNamed, type AppSpec, type Runtime, type ServiceSettings } from './app-spec.js';
 

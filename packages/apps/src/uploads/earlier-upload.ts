@@ -5,11 +5,11 @@ import { isObject } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { uploadSource, type Upload } from '#workstation';
 import type { Session } from '../events.js';
 import { releaseAt, type AppState } from '../record/app-state.js';
 import { rightsOf } from '../record/job-rights.js';
 import type { Trust } from '../record/trusted-releases.js';
-import { uploadSource, type Upload } from './upload.js';
 
 /** The source of a tree with this name that a trusted release of the app has. Edits of the job do not count, because a deployment undoes them. */
 export async function findUpload(

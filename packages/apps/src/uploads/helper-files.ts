@@ -2,12 +2,10 @@ import type { ApiClient } from '@steppe/api';
 import { programFile } from '@steppe/runtime';
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { hashTree, listTree, readPackage, relativeName, sendUploads, uploadSource, type FileTree } from '#workstation';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
-import { findPackage, readInstallation, readPackage } from '../project/packages.js';
+import { findPackage, readInstallation } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
-import { listTree, relativeName, type FileTree } from './file-tree.js';
-import { sendUploads } from './send-uploads.js';
-import { hashTree, uploadSource } from './upload.js';
 
 /** The program in `helper`, which runs beside an app. */
 interface Helper extends FileTree {

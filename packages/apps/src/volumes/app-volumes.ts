@@ -3,12 +3,12 @@ import { statusOf } from '@steppe/api/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { untilReady } from '#workstation';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { attributes, block, constraint } from '../jobs/hcl-text.js';
 import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { untilReady } from './host-volumes.js';
 import { problemText, volumeProblem } from './own-volumes.js';
 import { chooseSource, keyOf, randomSource, volumePrefix, volumesNamed } from './volume-names.js';
 

@@ -1,8 +1,8 @@
 import { abortable } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
+import { execIn } from '#workstation';
 import { hasEnded } from '../apply/batch-allocation.js';
 import { withOneOff, type OneOff } from '../apply/one-off-command.js';
-import { execIn } from '../cluster/exec-in.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import type { VolumeMount } from '../record/app-spec.js';

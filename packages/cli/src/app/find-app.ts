@@ -2,19 +2,18 @@ import {
   COMMAND_TERMS,
   placeOf,
   readAppState,
-  readPackage,
+  readPackageSettings,
   requireDeployed,
   requireNoOtherJob,
   requireTarget,
-  readPackageSettings,
   targetsOf,
   withoutOwnData,
   type AppState,
   type DeployedApp,
-  type Package,
 } from '@steppe/apps/internal';
 import type { FlagValues } from '@steppe/values';
 import { existsSync } from 'node:fs';
+import { readPackage, type Package } from '#workstation';
 import { APP_FLAGS, checkOwnData, identifyApp, type AppIdentity } from '../deploy/app-identity.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';

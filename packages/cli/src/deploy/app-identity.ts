@@ -8,11 +8,11 @@ import {
   requireOneNamespace,
   settingsProblem,
   withoutOwnData,
-  type Package,
   type PackageSettings,
   type Strings,
 } from '@steppe/apps/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
+import type { Package } from '#workstation';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, UsageError, type CLIENT_FLAGS } from '../shared/command.js';

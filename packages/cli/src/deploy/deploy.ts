@@ -12,7 +12,6 @@ import {
   planAppChange,
   PORT_IGNORED,
   readAppState,
-  readPackage,
   requireTarget,
   variablePath,
   type BuildRequest,
@@ -21,6 +20,7 @@ import {
 import type { FlagTable } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { resolve } from 'node:path';
+import { readPackage } from '#workstation';
 import { warnAboutOtherPolicies } from '../app/app-policy.js';
 import { warnTo } from '../app/event-printer.js';
 import { CHANGE_FLAGS, runPlan } from '../app/run-plan.js';

@@ -1,5 +1,5 @@
 import type { ApiClient, Deployment, Evaluation, Job } from '@steppe/api';
-import { placementFailures, type PlacementFailures } from '@steppe/apps/internal';
+import { placementFailures, type PlacementFailures } from '#workstation';
 import { section } from '../format/section.js';
 
 const hasFailures = ({ FailedTGAllocs }: Evaluation): boolean => Object.keys(FailedTGAllocs ?? {}).length > 0;

@@ -1,8 +1,8 @@
 import type { AllocationListStub, ApiClient, Evaluation } from '@steppe/api';
-import { placementFailures } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { setTimeout as wait } from 'node:timers/promises';
+import { placementFailures } from '#workstation';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
 import { displayId } from '../format/cells.js';
 import { formatSpan, formatTime, timeMs } from '../format/time.js';

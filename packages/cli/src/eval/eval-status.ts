@@ -1,7 +1,7 @@
 import type { AllocationListStub, DesiredUpdates, Evaluation } from '@steppe/api';
-import { placementFailures } from '@steppe/apps/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
+import { placementFailures } from '#workstation';
 import { allocTable } from '../alloc/alloc-table.js';
 import { displayId, orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';

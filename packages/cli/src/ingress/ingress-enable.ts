@@ -2,21 +2,19 @@ import type { ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import {
   DEFAULT_MEMORY,
-  hashTree,
   hasIssuerTask,
   INGRESS,
   INGRESS_JOB,
   ingressText,
   listController,
   registerJob,
-  sendUploads,
-  uploadSource,
   versionIn,
   type IngressSettings,
 } from '@steppe/apps/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { BlockList, isIPv6 } from 'node:net';
+import { hashTree, sendUploads, uploadSource } from '#workstation';
 import { warnTo } from '../app/event-printer.js';
 import { defineCommand } from '../shared/command.js';
 import { openIngress, proxyMemoryOf, runIngress } from './change-ingress.js';

@@ -5,7 +5,6 @@ import {
   authorityOf,
   CERTIFICATES,
   createVolume,
-  execIn,
   INGRESS,
   INGRESS_JOB,
   issuerStorage,
@@ -22,6 +21,7 @@ import { retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { randomUUID } from 'node:crypto';
+import { execIn } from '#workstation';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { readBody } from '../shared/read-body.js';
 import type { Place } from './stored-ingress.js';

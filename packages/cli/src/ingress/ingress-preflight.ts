@@ -11,11 +11,11 @@ import {
   registerJob,
   TRIAL_JOB,
   trialText,
-  watchUntil,
   type IngressPlacement,
   type IngressSettings,
 } from '@steppe/apps/internal';
 import { oneLine } from '@steppe/values/internal';
+import { watchUntil } from '#workstation';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { readBody } from '../shared/read-body.js';

@@ -1,5 +1,6 @@
 import type { ApiClient } from '@steppe/api';
-import { execIn, PROXY_TASK } from '@steppe/apps/internal';
+import { PROXY_TASK } from '@steppe/apps/internal';
+import { execIn } from '#workstation';
 import { readBody } from '../shared/read-body.js';
 
 export const MAX_VERSION_BYTES = 64 * 1_024;

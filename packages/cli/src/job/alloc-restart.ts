@@ -1,6 +1,6 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
-import { placementReasons } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
+import { placementReasons } from '#workstation';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { displayId } from '../format/cells.js';
 import { inNamespace } from '../shared/in-namespace.js';

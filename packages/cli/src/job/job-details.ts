@@ -1,5 +1,5 @@
 import type { AllocationListStub, Deployment, Evaluation, Job, JobSummary } from '@steppe/api';
-import { placementFailures, type PlacementFailures } from '@steppe/apps/internal';
+import { placementFailures, type PlacementFailures } from '#workstation';
 import { allocTable } from '../alloc/alloc-table.js';
 import { deploymentDetails } from '../deployment/deployment-table.js';
 import { systemFailures } from '../eval/current-failures.js';

@@ -1,8 +1,8 @@
 import type { DesiredUpdates, JobPlanResponse } from '@steppe/api';
-import { placementFailures } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { placementFailures } from '#workstation';
 import { formatUpcoming, timeMs } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';

@@ -1,7 +1,7 @@
-import { uploadSource, type Upload } from '@steppe/apps/internal';
 import type { DocumentBlock, JobDocument } from '@steppe/domain';
 import { blockIn, blocksIn, isLocalSource, textIn, withEach } from '@steppe/domain/internal';
 import { dirname } from 'node:path';
+import { uploadSource, type Upload } from '#workstation';
 import type { CliIo } from '../shared/cli-io.js';
 import type { LocalSource } from '../upload/pack-source.js';
 import type { JobSource } from './job-input.js';

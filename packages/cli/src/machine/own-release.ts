@@ -1,4 +1,9 @@
 import { BUILD } from '@steppe/agent-core';
+import { compareVersionTexts } from '@steppe/domain/internal';
+import { existsSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import {
   fetchNodeArchive,
   hashFile,
@@ -10,12 +15,7 @@ import {
   resolveNodeVersion,
   type FileTree,
   type Upload,
-} from '@steppe/apps/internal';
-import { compareVersionTexts } from '@steppe/domain/internal';
-import { existsSync, realpathSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+} from '#workstation';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 

@@ -1,6 +1,6 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
-import { keepWatching } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
+import { keepWatching } from '#workstation';
 import { findAlloc } from '../alloc/alloc-lookup.js';
 import { isClientTerminal } from '../alloc/alloc-state.js';
 import { selectGroups } from '../job/job-groups.js';

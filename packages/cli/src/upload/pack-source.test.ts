@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import type { Upload } from '@steppe/apps/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
-import { unpackTar } from 'modern-tar';
 import { chmodSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
+import { unpackTar } from 'modern-tar';
+import type { Upload } from '#workstation';
 import { packSource } from './pack-source.js';
 
 const create = (files: Record<string, string>): string => writeFiles(createTempDirectory(), files);

@@ -1,3 +1,7 @@
+import { goQuote } from '@steppe/values';
+import { fileProblem, oneLine } from '@steppe/values/internal';
+import { realpathSync, statSync } from 'node:fs';
+import { basename, dirname, resolve, sep } from 'node:path';
 import {
   findCredentials,
   hashFile,
@@ -7,11 +11,7 @@ import {
   listTree,
   refuseOutsideLinks,
   type Upload,
-} from '@steppe/apps/internal';
-import { goQuote } from '@steppe/values';
-import { fileProblem, oneLine } from '@steppe/values/internal';
-import { realpathSync, statSync } from 'node:fs';
-import { basename, dirname, resolve, sep } from 'node:path';
+} from '#workstation';
 import type { CliIo } from '../shared/cli-io.js';
 
 /** The settings of an artifact that affect how its source is packed. */

@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { sendUploads, type Upload } from '@steppe/apps/internal';
+import { sendUploads, type Upload } from '#workstation';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 

@@ -1,8 +1,8 @@
 import type { ApiClient } from '@steppe/api';
-import { untilReady } from '@steppe/apps/internal';
 import { CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { untilReady } from '#workstation';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError, type Command } from '../shared/command.js';
 import { inNamespace } from '../shared/in-namespace.js';

@@ -144,6 +144,7 @@ export { compareVersionTexts } from '../values/version.js';
 export { EXTENSION_CHECK } from '../member/extension-check.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
+export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';
 export { parseAppVolume } from '../volume/app-volume-name.js';

@@ -1,9 +1,9 @@
 import type { ApiClient } from '@steppe/api';
-import { keepWatching } from '@steppe/apps/internal';
 import { SystemClock } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
+import { keepWatching } from '#workstation';
 import { TAIL_FLAGS, type StartPosition } from '../../alloc/frame-copy.js';
 import { wantsColour } from '../../format/level-colours.js';
 import type { CliIo } from '../../shared/cli-io.js';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
-import { readPackage } from '../project/packages.js';
+import { readPackage } from '../manifest.js';
 import { readLockfile } from './lockfile.js';
 
 const integrity = `sha512-${'A'.repeat(86)}==`;

@@ -10,8 +10,8 @@ import valid from 'semver/functions/valid.js';
 import maxSatisfying from 'semver/ranges/max-satisfying.js';
 import validRange from 'semver/ranges/valid.js';
 import * as v from 'valibot';
-import { appError } from '../errors.js';
-import type { Report } from '../events.js';
+import { workstationError } from '../errors.js';
+import type { Report } from '../progress.js';
 import { hashFile } from '../uploads/upload.js';
 import { download, downloadCache, storeInCache, type DownloadOptions } from './download.js';
 
@@ -59,7 +59,10 @@ export async function resolveNodeVersion(
   const exact = valid(name);
   if (exact !== null) return exact;
   if (!NEWEST.has(name) && name !== 'lts' && !name.startsWith('lts/') && validRange(name) === null)
-    throw appError('APP_SETTING_INVALID', `"${wanted}" is not a version of Node.js, such as 24, ^22.12 or lts/*.`);
+    throw workstationError(
+      'APP_SETTING_INVALID',
+      `"${wanted}" is not a version of Node.js, such as 24, ^22.12 or lts/*.`,
+    );
   const mirror = mirrorOf(options.environment);
   const releases = mirror.only === undefined ? await readIndex(mirror, platforms, options) : [mirror.only];
   const version = choose(name, releases, platforms);
@@ -188,4 +191,4 @@ const readText = async (url: URL, options: NodeOptions): Promise<string> =>
 /** Leaves out the password of a mirror. */
 const shown = (url: URL): string => (url.protocol === 'file:' ? fileURLToPath(url) : url.origin + url.pathname);
 
-const unavailable = (problem: string): Error => appError('APP_DOWNLOAD_FAILED', `${problem}. ${REMEDY}`);
+const unavailable = (problem: string): Error => workstationError('APP_DOWNLOAD_FAILED', `${problem}. ${REMEDY}`);

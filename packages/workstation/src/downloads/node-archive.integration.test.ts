@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, MockServer, serveNodeMirror, writeNodeMirror } from '@steppe/testing';
-import { appendFileSync, existsSync, readdirSync, readFileSync, truncateSync, utimesSync } from 'node:fs';
 import { randomUUID } from 'node:crypto';
+import { appendFileSync, existsSync, readdirSync, readFileSync, truncateSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AppEvent } from '../events.js';
+import type { Progress } from '../progress.js';
 import { fetchNodeArchive, resolveNodeVersion } from './node-archive.js';
 
 const X64 = 'linux-x64';
@@ -16,9 +16,9 @@ const mirror = writeNodeMirror([
 const archiveOf = (version: string) => join(mirror, `v${version}/node-v${version}-${X64}.tar.gz`);
 
 function using(source: string, variables = {}) {
-  const events: AppEvent[] = [];
+  const events: Progress[] = [];
   const environment = { STEPPE_NODE_MIRROR: source, XDG_CACHE_HOME: createTempDirectory(), ...variables };
-  return { environment, events, report: (event: AppEvent) => void events.push(event) };
+  return { environment, events, report: (event: Progress) => void events.push(event) };
 }
 
 test.each([

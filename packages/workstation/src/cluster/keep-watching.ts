@@ -2,7 +2,7 @@ import { statusOf } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { retry, withSignals } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { messagesTo, type Session } from '../events.js';
+import { messagesTo, type Session } from '../progress.js';
 
 /**
  * Passes on the values of a watch through outages of any length, for commands that run until they are interrupted.

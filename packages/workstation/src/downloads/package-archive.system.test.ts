@@ -3,7 +3,7 @@ import { closedPort, createTempDirectory, PackageRegistry, writeFiles } from '@s
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readPackage } from '../project/packages.js';
+import { readPackage } from '../manifest.js';
 import { packageFetcher, type FetchPackage } from './package-archive.js';
 
 function fetcherOf(files: Readonly<Record<string, string>>, HOME = createTempDirectory()): FetchPackage {

@@ -2,7 +2,7 @@ import { lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import * as v from 'valibot';
-import { findLockfile, type Package } from '../project/packages.js';
+import { findLockfile, type Package } from '../manifest.js';
 
 export interface Locked {
   readonly name: string;

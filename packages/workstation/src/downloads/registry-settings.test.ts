@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
-import { readPackage } from '../project/packages.js';
+import { readPackage } from '../manifest.js';
 import { readRegistrySettings } from './registry-settings.js';
 
 function read(files: Readonly<Record<string, string>>) {

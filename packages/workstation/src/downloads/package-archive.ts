@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import satisfies from 'semver/functions/satisfies.js';
 import validRange from 'semver/ranges/valid.js';
 import * as v from 'valibot';
-import { appError } from '../errors.js';
-import type { Report } from '../events.js';
-import type { Package } from '../project/packages.js';
+import { workstationError } from '../errors.js';
+import type { Package } from '../manifest.js';
+import type { Report } from '../progress.js';
 import { downloadCache, storeInCache, type DownloadOptions } from './download.js';
 import { readLockfile, type Locked } from './lockfile.js';
 
@@ -64,7 +64,7 @@ export function packageFetcher(project: Package, options: FetchOptions): FetchPa
     } catch (cause) {
       report({ type: 'download', label, state: 'failed', share: 0 });
       signal?.throwIfAborted();
-      throw appError('APP_DOWNLOAD_FAILED', `cannot get ${label}: ${errorMessage(cause)}`, { cause });
+      throw workstationError('APP_DOWNLOAD_FAILED', `cannot get ${label}: ${errorMessage(cause)}`, { cause });
     }
   };
 }

@@ -1,4 +1,4 @@
-import { messagesTo, type Session } from '../events.js';
+import { messagesTo, type Session } from '../progress.js';
 
 /** Proxies close idle connections. */
 const HEARTBEAT_MS = 10_000;

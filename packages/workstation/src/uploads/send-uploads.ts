@@ -4,7 +4,7 @@ import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { formatBytes, oneLine } from '@steppe/values/internal';
-import type { Session } from '../events.js';
+import type { Session } from '../progress.js';
 import type { Upload } from './upload.js';
 
 /** Long enough for the election of a leader. */

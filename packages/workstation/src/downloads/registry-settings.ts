@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
-import { ancestorsOf, findPackageManager, isWorkspaceRoot, type Package } from '../project/packages.js';
+import { ancestorsOf, findPackageManager, isWorkspaceRoot, type Package } from '../manifest.js';
 
 type Settings = readonly (readonly [key: string, value: unknown])[];
 type Table = Readonly<Record<string, unknown>>;

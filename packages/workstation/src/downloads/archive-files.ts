@@ -2,7 +2,7 @@ import { unpackTar, type TarHeader } from 'modern-tar';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { appError } from '../errors.js';
+import { workstationError } from '../errors.js';
 import { isWithin, type TreeEntry } from '../uploads/file-tree.js';
 
 /** A small archive can unpack to any size. Node.js has about 200 MiB. */
@@ -38,7 +38,8 @@ async function* bounded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   let size = 0;
   for await (const chunk of chunks) {
     size += chunk.length;
-    if (size > MAX_BYTES) throw appError('APP_DOWNLOAD_FAILED', 'A downloaded archive unpacks to more than 1 GiB.');
+    if (size > MAX_BYTES)
+      throw workstationError('APP_DOWNLOAD_FAILED', 'A downloaded archive unpacks to more than 1 GiB.');
     yield chunk;
   }
 }
