@@ -2,21 +2,20 @@
 import type { ApiClient, App } from '@steppe/api';
 import { checkOptions } from '@steppe/values/internal';
 import { resolve } from 'node:path';
-import { messagesTo, readPackage } from '#workstation';
+import { readPackage } from '#workstation';
 import { applyAppPlan } from './apply/apply-plan.js';
 import type { Outcome } from './apply/outcome.js';
+import { requireName, requireOneNamespace } from './choice/app-name.js';
+import { chooseApp } from './choice/choose-app.js';
 import { appError } from './errors.js';
 import type { AppEvent, Session } from './events.js';
 import { planAppChange } from './plan/plan-change.js';
 import type { ChangeOf, FullPlan, Plan } from './plan/plan.js';
 import { buildProject } from './project/build-project.js';
-import { readPackageSettings } from './project/package-settings.js';
 import type { ProjectBuild } from './project/project-build.js';
-import { checkTarget, requireTarget } from './project/target-places.js';
 import type { AppState } from './record/app-state.js';
 import { readAppState } from './record/read-app.js';
-import { requireName, requireOneNamespace } from './record/settings.js';
-import { LIBRARY_TERMS } from './terms.js';
+import { TERMS } from './terms.js';
 
 /** An app as the region had it at one moment. It may not have been deployed yet. */
 export interface AppSnapshot {
@@ -61,8 +60,8 @@ const SESSION_OPTIONS = { onEvent: 'function', signal: 'object' } as const;
 
 /** Reads an app of the client's namespace. */
 export const readApp = async (client: ApiClient, name: string): Promise<AppSnapshot> => {
-  requireOneNamespace(client.namespace, LIBRARY_TERMS);
-  return readAppState(client, requireName(name, LIBRARY_TERMS));
+  requireOneNamespace(client.namespace, TERMS.program);
+  return readAppState(client, { name: requireName(name, TERMS.program), caller: 'program' });
 };
 
 /** Runs the build scripts of a project, and lists its files. It writes nothing to the region. */
@@ -75,31 +74,28 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
     skipBuild: 'boolean',
     ...SESSION_OPTIONS,
   });
-  const { directory, target, values, force = false, skipBuild = false } = options;
+  const { directory, target, values, force, skipBuild } = options;
   const state = own<AppState>(app, 'versions', 'readApp');
   const project = readPackage(resolve(directory));
-  const settings = readPackageSettings(project, target);
-  const { namespace = app.namespace } = settings;
-  if (namespace !== app.namespace)
-    throw appError(
-      'APP_SETTING_INVALID',
-      `package.json names the namespace "${namespace}", but the client has "${app.namespace}"`,
-    );
   const session = sessionOf(client, app, options);
-  const { name } = app;
-  // A client has the default namespace without anybody choosing it.
-  const place = { target, name, namespace: namespace === 'default' ? settings.namespace : namespace };
-  const claimedTarget = checkTarget(project, place, LIBRARY_TERMS, messagesTo(session.report, 'warning'));
-  if (state.spec !== undefined && !force) requireTarget({ name, claimedTarget }, state.spec, LIBRARY_TERMS);
-  return buildProject(session, state, project, {
-    settings,
-    scope: { namespace },
+  const { name, namespace } = state;
+  const request = {
+    caller: 'program',
+    project,
+    name,
+    target,
+    usual: { region: '', namespace },
+    overrides: {},
+  } as const;
+  return buildProject(session, state, {
+    // A client has the default namespace without anybody choosing it.
+    ...chooseApp({ ...request, namespace: namespace === 'default' ? undefined : namespace }, session.report),
+    project,
     values: values && new Map(Object.entries(values)),
-    target: claimedTarget ?? state.spec?.target,
     environment: process.env,
     skipsBuild: skipBuild,
-    terms: LIBRARY_TERMS,
-    replacesJob: force,
+    force,
+    keepsTarget: true,
   });
 }
 

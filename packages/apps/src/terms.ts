@@ -1,31 +1,67 @@
-/** How the refusals that concern the choice of an app name the settings of their caller. */
+// Messages name a setting as their reader can change it: a command has flags, and a program has options and `package.json`.
+import type { PackageSettings } from './project/package-settings.js';
+
+export type Caller = 'command' | 'program';
+
 export interface Terms {
+  /** One of those under `steppe` in `package.json`, with the value to give it. */
+  readonly setting: (key: keyof PackageSettings, value?: string | boolean) => string;
   readonly name: string;
   readonly otherName: string;
   readonly namespace: string;
   readonly force: string;
+  readonly values: string;
+  readonly skipBuild: string;
+  readonly newVolumes: string;
+  /** A deployment with that setting. */
+  readonly deployAnew: string;
+  readonly givenEntry: string;
+  readonly staticPort: string;
   readonly useOwnName: (name: string) => string;
   readonly useOwnNamespace: string;
   readonly separateOrAdopt: string;
 }
 
-export const COMMAND_TERMS: Terms = {
-  name: '-name',
-  otherName: 'another -name',
-  namespace: '-namespace',
-  force: '-force',
-  useOwnName: () => 'leave out -name',
-  useOwnNamespace: 'leave out -namespace',
-  separateOrAdopt: 'Leave out -name or -target. If it does belong there, deploy it once with both and -force.',
-};
+function flagOf(key: string, value: string | boolean = true): string {
+  const name = key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return value === true ? `-${name}` : `-${name}=${value === '' ? '""' : value}`;
+}
 
-export const LIBRARY_TERMS: Terms = {
-  name: 'readApp',
-  otherName: 'another name for readApp',
-  namespace: 'the option "namespace" of the client',
-  force: 'the option "force"',
-  useOwnName: (name) => `pass "${name}" to readApp`,
-  useOwnNamespace: 'give the client another namespace',
-  separateOrAdopt:
-    'Pass another name to readApp, or leave out the option "target". If it does belong there, deploy it once with the option "force".',
+const keyInManifest: Terms['setting'] = (key, value) =>
+  `"${key}"${value === undefined ? '' : `: ${JSON.stringify(value)}`} under "steppe" in package.json`;
+
+export const TERMS: Readonly<Record<Caller, Terms>> = {
+  command: {
+    setting: flagOf,
+    name: '-name',
+    otherName: 'another -name',
+    namespace: '-namespace',
+    force: '-force',
+    values: '-env-file',
+    skipBuild: '-skip-build',
+    newVolumes: '-new-volumes',
+    deployAnew: '`steppe deploy -new-volumes`',
+    givenEntry: '-entry, which lasts until -entry= resets it,',
+    staticPort: '`steppe deploy -port`',
+    useOwnName: () => 'leave out -name',
+    useOwnNamespace: 'leave out -namespace',
+    separateOrAdopt: 'Leave out -name or -target. If it does belong there, deploy it once with both and -force.',
+  },
+  program: {
+    setting: keyInManifest,
+    name: 'readApp',
+    otherName: 'another name for readApp',
+    namespace: 'the option "namespace" of the client',
+    force: 'the option "force"',
+    values: 'the option "values"',
+    skipBuild: 'the option "skipBuild"',
+    newVolumes: '"newVolumes"',
+    deployAnew: 'a change of code with "newVolumes"',
+    givenEntry: `${keyInManifest('entry')}, which lasts until an empty one resets it,`,
+    staticPort: keyInManifest('port'),
+    useOwnName: (name) => `pass "${name}" to readApp`,
+    useOwnNamespace: 'give the client another namespace',
+    separateOrAdopt:
+      'Pass another name to readApp, or leave out the option "target". If it does belong there, deploy it once with the option "force".',
+  },
 };

@@ -1,4 +1,4 @@
-import type { ApiClient, Job, JobRegisterResponse } from '@steppe/api';
+import type { ApiClient, Job, JobInput, JobRegisterResponse } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messagesTo, sendUploads } from '#workstation';
@@ -6,16 +6,19 @@ import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { requireFreeDomains } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
-import { planAppChange } from '../plan/plan-change.js';
+import { withSource } from '../jobs/job-source.js';
 import type { FullPlan, ReleaseAction } from '../plan/plan.js';
+import { releaseOf } from '../plan/spec-of-build.js';
+import type { ProjectBuild } from '../project/project-build.js';
 import type { AppState } from '../record/app-state.js';
+import { serversOf } from '../servers/app-servers.js';
+import { TERMS } from '../terms.js';
 import { sendHelper } from '../uploads/helper-files.js';
 import { ensureVolumes } from '../volumes/app-volumes.js';
-import { awaitEnd, awaitRollout } from './await-rollout.js';
+import { awaitEnd, awaitRollout, type Rollout } from './await-rollout.js';
 import { compileModules } from './compile-modules.js';
-import { settleCronTasks, syncCronTasks } from './cron-tasks.js';
 import type { Outcome } from './outcome.js';
-import { jobContent, planJob, registerJob, requireRoom, submitting } from './register-job.js';
+import { planJob, registerJob, requireRoom } from './register-job.js';
 import { runReleaseStep, stepJobsOf } from './release-step.js';
 import { storeInitialValues, storeValues } from './stored-env.js';
 
@@ -25,101 +28,103 @@ interface Applying extends Session {
   readonly author?: string | undefined;
 }
 
-/** One request submits the change. Nothing before it affects what serves, and the servers do all that follows it. */
+/**
+ * Applies a plan, and follows its rollout. One request submits the change: nothing before it affects what serves, and the servers do
+ * all that follows it.
+ */
 export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<Outcome> {
   const { app, action } = plan;
   session.signal?.throwIfAborted();
   await checkPlan(session, plan);
-  if (action.type !== 'release' || action.build === undefined) return applyAction(plan, session);
-  let build = await compileModules(session, action.build, action.spec.runtime);
-  // The jobs name the compiled files by their digests. The first plan has judged the volumes.
-  const replan = (): FullPlan =>
-    build === action.build ? plan : planAppChange(app, { kind: 'code', build, newVolumes: true });
-  let final = replan();
-  if (final.action.type === 'release') {
-    const { spec } = final.action;
-    // The servers may refuse one, which should happen before anything has changed.
-    for (const { text } of [...stepJobsOf(final.action), ...cronJobsOf(spec, build.helper)])
-      await planJob(session.client, text);
-    const mounts = await ensureVolumes(session, app, spec.runtime);
-    if (!isDeepStrictEqual(mounts, build.volumes.mounts)) {
-      build = { ...build, volumes: { ...build.volumes, mounts } };
-      final = replan();
-    }
-  }
-  const outcome = await applyAction(final, session);
-  return build.caveats.length === 0 ? outcome : { ...outcome, warnings: [...new Set(build.caveats)] };
+  if (action.type !== 'release') return applyAction(plan, session);
+  const completed = await completeRelease(session, app, action);
+  const outcome = await applyAction({ ...plan, action: completed }, session);
+  const caveats = completed.build?.caveats ?? [];
+  return caveats.length === 0 ? outcome : { ...outcome, warnings: [...new Set(caveats)] };
+}
+
+/** The checks that need nothing to be written first. @throws APP_NO_ROOM, APP_REFUSED */
+export async function checkPlan({ client, report }: Session, { app, action }: FullPlan): Promise<void> {
+  if (action.type === 'version' && action.needsRoom) await requireRoomFor(client, app, action.job);
+  if (action.type !== 'release') return;
+  const { domains, settings } = action.spec;
+  await serversOf(app).checkDomains(client, app, action);
+  if (action.build !== undefined || !isDeepStrictEqual(domains, app.spec?.domains))
+    await requireFreeDomains(client, { ...app, domains, sticky: settings.sticky }, messagesTo(report, 'warning'));
+}
+
+const requireRoomFor = (client: ApiClient, { caller }: AppState, job: JobInput): Promise<void> =>
+  requireRoom(client, job, TERMS[caller].setting('canary', false));
+
+/** Fills in the two things that a plan cannot know: the digests of what a node compiles, and the names that new volumes get. */
+async function completeRelease(session: Session, app: AppState, action: ReleaseAction): Promise<ReleaseAction> {
+  if (action.build === undefined) return action;
+  const { runtime } = action.spec;
+  const withBuild = (build: ProjectBuild): ReleaseAction => ({
+    ...action,
+    build,
+    ...releaseOf(build, runtime.storedKeys),
+  });
+  const build = await compileModules(session, action.build, runtime);
+  const compiled = withBuild(build);
+  // The servers may refuse one, which should happen before anything has changed.
+  for (const { job } of [...stepJobsOf(compiled), ...cronJobsOf(compiled.spec, build.helper)])
+    await planJob(session.client, job);
+  const mounts = await ensureVolumes(session, app, compiled.spec.runtime);
+  return withBuild({ ...build, volumes: { ...build.volumes, mounts } });
 }
 
 async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> {
   const { app, action, remark = '' } = plan;
-  const { client, report, signal } = session;
-  const { name } = app;
+  const { client, report, signal, author = '' } = session;
+  const servers = serversOf(app);
+  const settle = async (rollout: Rollout): Promise<Outcome> => {
+    await servers.settleCronTasks(session, plan, rollout);
+    return rollout.outcome;
+  };
   let written: JobRegisterResponse;
   switch (action.type) {
     case 'none':
-      if (!app.isRecorded) await syncCronTasks(session, name);
-      return { status: 'stored', message: remark };
+      return settle({ outcome: { status: 'stored', message: remark } });
     case 'initial-values':
       await storeInitialValues(client, app, action);
       return { status: 'stored', message: remark };
     case 'start':
     case 'stop':
-      written = await client.put(`/v1/steppe/app/{name}/${action.type}`, { name });
+      written = await client.put(`/v1/steppe/app/{name}/${action.type}`, { name: app.name });
       break;
     case 'version':
-      written = await registerJob(client, action.job, app.job?.JobModifyIndex ?? 0);
+      written = await registerJob(client, { Job: action.job }, app.job?.JobModifyIndex ?? 0);
       break;
     case 'release': {
       const cronJobs = await prepareRelease(session, app, action);
       const failure = await runReleaseStep(session, app, action);
       if (failure !== undefined) return failure;
       signal?.throwIfAborted();
-      written = await submitRelease(session, app, action, cronJobs);
+      const content = action.build === undefined ? { Job: action.job } : withSource(action.job);
+      written = await servers.submitRelease(client, app, { action, content, cronJobs, author });
     }
   }
   report({ type: 'submitted', evaluationId: written.EvalID, warnings: written.Warnings });
-  const job = await readVersion(client, name, written);
-  let outcome: Outcome = { status: 'pending', version: job.Version, message: `Version ${job.Version} is submitted.` };
-  if (job.Stop) {
-    if (action.type === 'stop' && session.detach !== true) await awaitEnd(session, name);
-    const subject = action.type === 'release' && action.kind === 'values' ? 'values' : 'change';
-    const message =
-      action.type === 'stop' ? '`steppe app start` starts it again.' : `It gets the ${subject} when it starts again.`;
-    outcome = { ...outcome, status: 'stored', message: `The app is stopped. ${message}` };
-  } else if (session.detach !== true) outcome = await awaitRollout(session, job, written.EvalID);
-  // The number of this version is that of no release.
-  if (outcome.status === 'deployed' && action.type !== 'release')
-    outcome = { ...outcome, message: 'The change is rolled out.' };
-  await settleCronTasks(session, plan, outcome);
-  return outcome;
+  return settle(await follow(session, plan, written));
 }
 
-/** Scaling in must work on a full cluster. */
-const needsRoom = (job: Job, before: Job | undefined): boolean =>
-  !job.Stop &&
-  (job.Meta !== before?.Meta ||
-    (job.TaskGroups ?? []).some(({ Count }, at) => (Count ?? 0) > (before?.TaskGroups?.[at]?.Count ?? 0)));
-
-/** The checks that need nothing to be written first. @throws APP_NO_ROOM, APP_REFUSED */
-export async function checkPlan({ client, report }: Session, { app, action }: FullPlan): Promise<void> {
-  if (action.type === 'version' && needsRoom(action.job, app.job)) await requireRoom(client, action.job);
-  // Servers with records refuse the domain of another app. A plan writes nothing.
-  if (
-    app.isRecorded &&
-    action.type === 'release' &&
-    action.spec.domains.some((domain) => app.spec?.domains.includes(domain) !== true)
-  )
-    await planJob(client, action.job);
-  if (
-    action.type === 'release' &&
-    (action.build !== undefined || !isDeepStrictEqual(action.spec.domains, app.spec?.domains))
-  )
-    await requireFreeDomains(
-      client,
-      { ...app, domains: action.spec.domains, sticky: action.spec.settings.sticky },
-      messagesTo(report, 'warning'),
-    );
+async function follow(session: Applying, { app, action }: FullPlan, written: JobRegisterResponse): Promise<Rollout> {
+  const job = await readVersion(session.client, app.name, written);
+  const { Version: version } = job;
+  if (job.Stop) {
+    if (action.type === 'stop' && session.detach !== true) await awaitEnd(session, app.name);
+    const subject = action.type === 'release' && action.kind === 'values' ? 'values' : 'change';
+    const next =
+      action.type === 'stop' ? '`steppe app start` starts it again.' : `It gets the ${subject} when it starts again.`;
+    return { outcome: { status: 'stored', version, message: `The app is stopped. ${next}` } };
+  }
+  if (session.detach === true)
+    return { outcome: { status: 'pending', version, message: `Version ${version} is submitted.` } };
+  const rollout = await awaitRollout(session, app, job, written.EvalID);
+  // The number of this version is that of no release.
+  if (rollout.outcome.status !== 'deployed' || action.type === 'release') return rollout;
+  return { outcome: { ...rollout.outcome, message: 'The change is rolled out.' } };
 }
 
 /** Sends what the jobs of a release need. @returns its cron jobs */
@@ -128,48 +133,17 @@ async function prepareRelease(session: Session, app: AppState, action: ReleaseAc
   const { spec, job, build } = action;
   const helper = build?.helper ?? (Object.keys(spec.cron).length === 0 ? NO_HELPER : await sendHelper(client));
   const cronJobs = cronJobsOf(spec, helper);
-  const batch = [...stepJobsOf(action), ...cronJobs];
   if (build !== undefined) {
-    if (!app.record.KeepStopped) await requireRoom(client, job);
+    if (!app.record.KeepStopped) await requireRoomFor(client, app, job);
     await sendUploads(session, build.uploads).catch(async (error: unknown) => {
       await build.forgetDigests();
       throw error;
     });
   }
   // The record lets `app destroy` find the values of a first deployment that gets no further.
-  if (app.isRecorded && app.job === undefined) await client.put('/v1/steppe/app/{name}', { name: app.name }, {});
-  await storeValues(client, app, action, batch);
+  if (app.job === undefined) await serversOf(app).updateRecord(client, app, {});
+  await storeValues(client, app, action, [...stepJobsOf(action), ...cronJobs]);
   return cronJobs;
-}
-
-function submitRelease(
-  { client, author = '' }: Applying,
-  app: AppState,
-  action: ReleaseAction,
-  cronJobs: readonly BatchJob[],
-): Promise<JobRegisterResponse> {
-  const { name } = app;
-  const { job, spec, kind, revertOf, build } = action;
-  const JobModifyIndex = app.job?.JobModifyIndex ?? 0;
-  if (app.isRecorded) {
-    const CronJobs = cronJobs.map(({ text }) => jobContent(text).Job);
-    const facts = {
-      Kind: kind,
-      Author: author,
-      Commit: build?.commit ?? '',
-      ...(revertOf !== undefined && { RevertOf: revertOf }),
-    };
-    return submitting(
-      client.put(
-        '/v1/steppe/app/{name}/releases',
-        { name },
-        { ...jobContent(job), ...facts, JobModifyIndex, CronJobs, Spec: spec },
-      ),
-    );
-  }
-  if (revertOf === undefined || revertOf === app.job?.Version) return registerJob(client, job, JobModifyIndex);
-  const request = { JobID: name, JobVersion: revertOf, EnforcePriorVersion: app.job?.Version ?? 0 };
-  return submitting(client.put('/v1/job/{id}/revert', { id: name }, request));
 }
 
 async function readVersion(client: ApiClient, id: string, written: JobRegisterResponse): Promise<Job> {

@@ -1,12 +1,16 @@
 import type { ApiClient, Deployment, Evaluation, Job, TaskGroup } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { domainsInTags, parseRollback } from '@steppe/domain/internal';
+import { domainsInTags } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { messagesTo, placementFailures, watchUntil } from '#workstation';
 import type { Session } from '../events.js';
+import type { AppState } from '../record/app-state.js';
+import { isSameReleaseJob, readJob } from '../record/deployed-job.js';
 import { warnOfFaultyHelper } from '../record/helper-version.js';
+import { serversOf } from '../servers/app-servers.js';
+import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 
@@ -14,56 +18,87 @@ const UNDER_WAY = new Set(['initializing', 'pending', 'running']);
 /** An instance that takes longer to end is only finishing its requests, or is cut off. */
 const REPLACED_WAIT_MS = 10_000;
 
+export interface Rollout {
+  readonly outcome: Outcome;
+  /** Whether it has failed, and the servers have gone back to an earlier version. */
+  readonly isReverted?: boolean;
+}
+
 /** Follows a version of an app's service, and the revert that its failure causes. */
-export async function awaitRollout(session: Session, job: Job, evaluationId: string): Promise<Outcome> {
-  const { client, report } = session;
+export async function awaitRollout(session: Session, app: AppState, job: Job, evaluationId: string): Promise<Rollout> {
   const { ID: name, Version: version } = job;
-  const warn = messagesTo(report, 'warning');
+  const warn = messagesTo(session.report, 'warning');
   const evaluation = evaluationId === '' ? undefined : await awaitEvaluation(session, evaluationId);
   const problem = evaluation && placementProblem(evaluation);
-  if (problem !== undefined) {
-    if (!evaluation?.DeploymentID)
-      return { status: 'unplaced', version, message: `Version ${version} is not fully placed:\n${problem}` };
-    warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
-  }
+  if (problem !== undefined && !evaluation?.DeploymentID)
+    return { outcome: { status: 'unplaced', version, message: `Version ${version} is not fully placed:\n${problem}` } };
+  if (problem !== undefined) warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
   const own = await awaitDeployment(session, name, version);
-  const stable = own?.Status === 'failed' ? parseRollback(own.StatusDescription)?.version : undefined;
-  if (stable !== undefined) {
-    report({ type: 'notice', message: `Version ${version} has failed; waiting for the revert` });
-    await watchUntil(
-      session,
-      (options) => client.watch('/v1/job/{id}/evaluations', { id: name }, options),
-      (all) => !all.some(({ Status, TriggeredBy }) => Status === 'pending' && TriggeredBy === 'deployment-watcher'),
-    );
-  }
-  const next = stable === undefined ? undefined : await awaitDeployment(session, name, version + 1);
+  const revert = own?.Status === 'failed' ? await awaitRevert(session, app, own) : undefined;
   warnOfFaultyHelper(job, warn);
-  const web = webOf(job);
-  const instances = web === undefined ? {} : { addresses: await listAddresses(client, name) };
-  if (own !== undefined && own.Status !== 'successful') {
-    const status = own.Status === 'failed' || own.Status === 'cancelled' ? own.Status : 'pending';
-    const outcome = {
-      status,
-      version,
-      message: oneLine(failureText(own, next)),
-      ...instances,
-      deployment: own,
-    } as const;
-    if (next?.Status !== 'successful' || !instances.addresses?.length) return outcome;
-    const reverted = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
-    return { ...outcome, addresses: [...domainUrlsOf(reverted), ...instances.addresses] };
+  if (own !== undefined && own.Status !== 'successful')
+    return { outcome: await readFailure(session.client, job, own, revert), isReverted: revert !== undefined };
+  // The scheduler skips a version that another has replaced before its turn.
+  if (own === undefined && (await readJob(session.client, name))?.Version !== version)
+    return { outcome: { status: 'cancelled', version, message: `Another change has replaced version ${version}.` } };
+  return { outcome: await readSuccess(session, app, job) };
+}
+
+interface Revert {
+  /** The version that it repeats. */
+  readonly to: number;
+  readonly status: Deployment['Status'];
+}
+
+/** The servers write a revert together with the failure, as the next version, which repeats the last stable one. */
+async function awaitRevert(
+  session: Session,
+  app: AppState,
+  { JobID: id, JobVersion }: Deployment,
+): Promise<Revert | undefined> {
+  const { client, report } = session;
+  const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', { id })))?.Versions ?? [];
+  const next = versions.find(({ Version }) => Version === JobVersion + 1);
+  const stable = versions.find(({ Version, Stable, Stop }) => Version < JobVersion && Stable && !Stop);
+  if (next === undefined || stable === undefined) return undefined;
+  if (!isSameReleaseJob(next, stable)) {
+    // Admission rules can change it.
+    const record = await serversOf(app).readRecord(client, app);
+    if (!record?.Releases.some(({ Version, Automatic }) => Version === next.Version && Automatic)) return undefined;
   }
-  if (own === undefined) {
-    // The scheduler skips a version that another has replaced before its turn.
-    const current = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
-    if (current?.Version !== version)
-      return { status: 'cancelled', version, message: `Another change has replaced version ${version}.` };
-  }
+  report({ type: 'notice', message: `Version ${JobVersion} has failed; waiting for the revert` });
+  await watchUntil(
+    session,
+    (options) => client.watch('/v1/job/{id}/evaluations', { id }, options),
+    (all) => !all.some(({ Status, TriggeredBy }) => Status === 'pending' && TriggeredBy === 'deployment-watcher'),
+  );
+  return { to: stable.Version, status: (await awaitDeployment(session, id, next.Version))?.Status ?? 'pending' };
+}
+
+async function readFailure(
+  client: ApiClient,
+  job: Job,
+  deployment: Deployment,
+  revert: Revert | undefined,
+): Promise<Outcome> {
+  const status = deployment.Status === 'failed' || deployment.Status === 'cancelled' ? deployment.Status : 'pending';
+  const outcome = { status, version: job.Version, message: oneLine(failureText(deployment, revert)) } as const;
+  if (webOf(job) === undefined) return { ...outcome, deployment };
+  const instances = await listAddresses(client, job.ID);
+  const serving = revert?.status === 'successful' && instances.length > 0 ? await readJob(client, job.ID) : undefined;
+  return { ...outcome, addresses: [...domainUrlsOf(serving), ...instances], deployment };
+}
+
+async function readSuccess(session: Session, { name, caller }: AppState, job: Job): Promise<Outcome> {
+  const [web, version] = [webOf(job), job.Version];
   const deployed = { status: 'deployed', version, message: `Version ${version} is deployed.` } as const;
-  if (web?.Count === 0)
-    return { ...deployed, message: `Version ${version} is registered, but ${name} is scaled to 0. -count starts it.` };
-  if (instances.addresses === undefined) return deployed;
-  if (instances.addresses.length === 0)
+  if (web === undefined) return deployed;
+  if (web.Count === 0) {
+    const remedy = `${TERMS[caller].setting('count')} starts it.`;
+    return { ...deployed, message: `Version ${version} is registered, but ${name} is scaled to 0. ${remedy}` };
+  }
+  const instances = await listAddresses(session.client, name);
+  if (instances.length === 0)
     return {
       status: 'failed',
       version,
@@ -71,7 +106,7 @@ export async function awaitRollout(session: Session, job: Job, evaluationId: str
     };
   const domains = domainUrlsOf(job);
   if (domains.length > 0) await awaitReplaced(session, name);
-  return { ...deployed, addresses: [...domains, ...instances.addresses] };
+  return { ...deployed, addresses: [...domains, ...instances] };
 }
 
 const webOf = (job: Job | undefined): TaskGroup | undefined => job?.TaskGroups?.find(({ Name }) => Name === 'web');
@@ -144,12 +179,11 @@ export async function listAddresses(client: ApiClient, name: string): Promise<re
     .map(({ Address, Port }) => `http://${joinHostPort(Address, Port)}`);
 }
 
-function failureText({ JobVersion, Status, StatusDescription }: Deployment, next: Deployment | undefined): string {
+function failureText({ JobVersion, Status, StatusDescription }: Deployment, revert: Revert | undefined): string {
   const subject = `The deployment of version ${JobVersion}`;
   if (Status === 'cancelled') return `${subject} was cancelled: ${StatusDescription}.`;
   if (Status !== 'failed') return `${subject} is still ${Status} on the servers.`;
-  const stable = parseRollback(StatusDescription)?.version;
-  if (stable === undefined) return `${subject} failed, and was not reverted: ${StatusDescription}.`;
-  if (next?.Status === 'successful') return `${subject} failed. The job was reverted to version ${stable}.`;
-  return `${subject} failed. The revert to version ${stable} has the status "${next?.Status ?? 'pending'}".`;
+  if (revert === undefined) return `${subject} failed, and was not reverted: ${StatusDescription}.`;
+  if (revert.status === 'successful') return `${subject} failed. The job was reverted to version ${revert.to}.`;
+  return `${subject} failed. The revert to version ${revert.to} has the status "${revert.status}".`;
 }

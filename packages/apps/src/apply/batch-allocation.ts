@@ -4,16 +4,17 @@ import { withSignals } from '@steppe/runtime/internal';
 import { keepWatching, messagesTo } from '#workstation';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import { APP_TASK } from '../jobs/app-runtime.js';
 
 export const hasEnded = ({ ClientStatus }: AllocationListStub): boolean =>
   ['complete', 'failed', 'lost'].includes(ClientStatus);
 
 export const hasStarted = ({ TaskStates }: AllocationListStub): boolean =>
-  TaskStates?.['app']?.Events?.some(({ Type }) => Type === 'Started') === true;
+  TaskStates?.[APP_TASK]?.Events?.some(({ Type }) => Type === 'Started') === true;
 
 /** An allocation that somebody has stopped is complete too. */
 export const hasSucceeded = (alloc: AllocationListStub): boolean => {
-  const events = alloc.TaskStates?.['app']?.Events ?? [];
+  const events = alloc.TaskStates?.[APP_TASK]?.Events ?? [];
   return alloc.ClientStatus === 'complete' && hasStarted(alloc) && !events.some(({ Type }) => Type === 'Killing');
 };
 

@@ -1,4 +1,5 @@
 import { ConnectionFailed, UnexpectedResponse, type AllocationListStub, type Job } from '@steppe/api';
+import { APP_META, partId } from '@steppe/domain/apps/internal';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { readBody } from '@steppe/runtime/http/internal';
@@ -12,8 +13,8 @@ import * as v from 'valibot';
 import { hashTree, isWithin, relativeName, sendUploads, storeInCache, uploadSource, type FileTree } from '#workstation';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
-import { NODE_DIRECTORY } from '../jobs/app-runtime.js';
-import { COMPILE_OUTPUT_MB, compileJob } from '../jobs/batch-jobs.js';
+import { APP_TASK, NODE_DIRECTORY } from '../jobs/app-runtime.js';
+import { COMPILE_OUTPUT_MB, compileJob, type BatchJob } from '../jobs/batch-jobs.js';
 import { isResultFor, type Compilation } from '../native/compilation.js';
 import type { Compiling } from '../native/fit-release.js';
 import { judgeModules } from '../native/judge-modules.js';
@@ -21,11 +22,10 @@ import { loadsOn, readBinary } from '../native/native-modules.js';
 import { withCompiled } from '../native/with-compiled.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { Runtime } from '../record/app-spec.js';
-import { partId } from '../record/deployed-job.js';
 import { findUpload, hasSameFiles } from '../uploads/earlier-upload.js';
 import { sendHelper } from '../uploads/helper-files.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
-import { readPart, registerJob, requireRoom } from './register-job.js';
+import { readPart, registerAttempt, requireRoom } from './register-job.js';
 
 const RESULT = v.array(v.object({ name: v.string(), isExecutable: v.boolean(), base64: v.string() }));
 /** The compiler gets the most for which a node has room. */
@@ -49,7 +49,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
   for (const compilation of compiling.compilations) {
     const { name, module } = compilation;
     const id = partId(runtime.name, name);
-    const earlier = await readPart(client, runtime.name, id);
+    const earlier = await readPart(client, id);
     const work = { ...compiling, ...compilation, build, runtime, id };
     report({ type: 'notice', message: `Compiling ${module.name} on a node, which can take minutes` });
     try {
@@ -78,7 +78,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
       await client.delete('/v1/job/{id}', { id, purge: true }).catch(() => undefined);
       const problem = `${module.name} could not be compiled on a node: ${errorMessage(error)}`;
       const current = planned.app.spec?.runtime.artifacts ?? [];
-      if (current.some(({ source }) => isResultFor(module, source) && !planned.sources.includes(source)))
+      if (current.some(({ source }) => isResultFor(module, source) && !planned.compiled.includes(source)))
         throw appError('APP_REFUSED', `Nothing was deployed, because ${problem}`);
       const warnings = [problem, ...judgeModules([module], [compiling.system], runtime.isolation).warnings];
       for (const message of warnings) report({ type: 'warning', message });
@@ -99,7 +99,7 @@ const noteOf = ({ cache }: Work, { ID, JobModifyIndex, Meta }: Job): string =>
   join(
     cache,
     createHash('sha256')
-      .update(JSON.stringify([ID, JobModifyIndex, Meta?.['steppe_deploy_attempt']]))
+      .update(JSON.stringify([ID, JobModifyIndex, Meta?.[APP_META.attempt]]))
       .digest('hex'),
   );
 
@@ -118,14 +118,14 @@ async function startJob(session: Session, work: Work): Promise<Job> {
   const helper = await sendHelper(client);
   const task = { part: name, directory: relativeName(sources.root, module.original.directory), attempt: randomUUID() };
   for (const memory of MEMORY_MB) {
-    const { text } = compileJob({ ...runtime, ...placement, artifacts, env, memory }, helper, task);
+    const attempt = compileJob({ ...runtime, ...placement, artifacts, env, memory }, helper, task);
     try {
-      await requireRoom(client, text);
+      await requireRoom(client, attempt.job);
       await sendUploads(session, [
         ...inputs.values(),
         ...build.uploads.filter((each) => uploadSource(each) === build.nodeSource),
       ]);
-      return await registerInTurn(session, work, text);
+      return await registerInTurn(session, work, attempt);
     } catch (error) {
       if (!isSteppeError(error, 'APP_NO_ROOM')) throw error;
     }
@@ -134,23 +134,15 @@ async function startJob(session: Session, work: Work): Promise<Job> {
 }
 
 /** Lets the job of another deployment end first. */
-async function registerInTurn({ client, report, signal }: Session, work: Work, text: string): Promise<Job> {
-  const { runtime, id } = work;
+async function registerInTurn({ client, report, signal }: Session, work: Work, job: BatchJob): Promise<Job> {
+  const { id } = work;
   for (let hasWaited = false; ; hasWaited = true) {
-    const other = await readPart(client, runtime.name, id);
-    if (other === undefined || other.Status === 'dead') {
-      try {
-        const { JobModifyIndex } = await registerJob(client, text, other?.JobModifyIndex ?? 0);
-        const { Versions } = await client.get('/v1/job/{id}/versions', { id });
-        const own = Versions?.find((each) => each.JobModifyIndex === JobModifyIndex);
-        if (own !== undefined) {
-          // Without the note, an interrupted deployment compiles again.
-          await storeInCache(noteOf(work, own), '').catch(() => undefined);
-          return { ...own, Status: 'pending' };
-        }
-      } catch (error) {
-        if (!isSteppeError(error, 'APP_CHANGED')) throw error;
-      }
+    const other = await readPart(client, id);
+    const own = other === undefined || other.Status === 'dead' ? await registerAttempt(client, job, other) : undefined;
+    if (own !== undefined) {
+      // Without the note, an interrupted deployment compiles again.
+      await storeInCache(noteOf(work, own), '').catch(() => undefined);
+      return { ...own, Status: 'pending' };
     }
     const message = `Waiting for the compilation of another deployment. \`steppe job stop ${id}\` ends it.`;
     if (!hasWaited) report({ type: 'notice', message });
@@ -174,7 +166,7 @@ async function awaitResult(session: Session, work: Work, { Version, Status, Crea
       : await awaitAllocation(session, id, find);
   if (alloc !== undefined && hasSucceeded(alloc)) return decodeResult(await readLog(session, alloc, 'stdout'), work);
   if (alloc?.ClientStatus !== 'failed') throw new Error('its job was stopped, or has lost its node. Deploy again');
-  const events = alloc.TaskStates?.['app']?.Events ?? [];
+  const events = alloc.TaskStates?.[APP_TASK]?.Events ?? [];
   const cause = oneLine(events.findLast(({ Type }) => /Terminated|Fail/.test(Type))?.DisplayMessage ?? '');
   if (!hasStarted(alloc)) throw new Error(`its task could not start (${cause})`);
   const output = (await readLog(session, alloc, 'stderr')).toString().replaceAll(GYP_NOISE, '');
@@ -192,7 +184,7 @@ function readLog(
   type: 'stdout' | 'stderr',
 ): Promise<Buffer> {
   async function* read(): AsyncIterable<Buffer> {
-    const query = { id, task: 'app', type, origin: 'start', offset: 0, follow: false } as const;
+    const query = { id, task: APP_TASK, type, origin: 'start', offset: 0, follow: false } as const;
     for await (const { Data } of client.stream('/v1/client/fs/logs/{id}', query, { signal }))
       yield Buffer.from(Data ?? '', 'base64');
   }

@@ -1,38 +1,65 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, HostVolumeStub } from '@steppe/api';
 import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { COMMAND_PART, CRON_PREFIX, STEP_PART } from '@steppe/domain/apps/internal';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
+import { readChosenApp, type AppChoice } from '../choice/choose-app.js';
+import { requireTarget } from '../choice/target-places.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import { APP_TASK } from '../jobs/app-runtime.js';
 import { listParts, type Part } from '../record/app-parts.js';
-import type { AppState } from '../record/app-state.js';
+import { noSuchApp, type AppState } from '../record/app-state.js';
+import { TERMS } from '../terms.js';
 
 /** Longer than an instance can take to stop. */
 const WHILE_IN_USE = { backoff: { baseMs: 250, maxMs: 1_000 }, maxAttempts: 60 };
+const OWN_VARIABLE = new RegExp(`^(?:${STEP_PART}|${COMMAND_PART}|${CRON_PREFIX}[\\w-]+|[\\w-]+/${APP_TASK})$`);
 
 /** What destroying an app removes. */
-export interface Remains {
+export interface Destruction {
+  readonly app: AppState;
   /** Whether it has a job, or a record of values or a failed first deployment. */
   readonly exists: boolean;
   readonly parts: readonly Part[];
   readonly variables: readonly string[];
+  /** The volumes to delete. */
+  readonly doomed: readonly HostVolumeStub[];
 }
 
-/** @throws APP_REFUSED */
-export async function findRemains(client: ApiClient, { name, job, record }: AppState): Promise<Remains> {
-  const parts = await listParts(client, name);
-  const exists = job !== undefined || parts.length > 0 || record.ModifyIndex > 0;
+/** It writes nothing. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
+export async function planDestruction(
+  session: Session,
+  choice: AppChoice,
+  { deletesVolumes }: { readonly deletesVolumes: boolean },
+): Promise<Destruction> {
+  const { client } = session;
+  if (choice.ignoredNamespace !== undefined)
+    throw appError(
+      'APP_SETTING_INVALID',
+      `Name the namespace of the app to destroy with ${TERMS[choice.caller].namespace}`,
+    );
+  const app = await readChosenApp(session, choice);
+  const doomed = deletesVolumes ? app.volumes : [];
+  if (doomed === undefined) throw appError('APP_REFUSED', 'Error listing the volumes: Permission denied');
+  const parts = await listParts(client, app.name);
+  const exists = app.job !== undefined || parts.length > 0 || app.record.ModifyIndex > 0;
   await requireAllLaunches(client, parts);
+  if (!exists && doomed.length === 0) throw noSuchApp(app);
+  // Also for what an app has left, which cannot show its target.
+  requireTarget(choice, app.spec);
+  if (doomed.length > 0 && !(await mayDeleteVolumes(client, app.namespace)))
+    throw appError(
+      'APP_REFUSED',
+      'Deleting volumes needs the capability "host-volume-delete". Nothing was destroyed; leave out -volumes, or use another token.',
+    );
   // Otherwise these could belong to a job that somebody is about to register.
-  return { exists, parts, variables: exists ? await listVariables(client, name) : [] };
+  return { app, exists, parts, variables: exists ? await listVariables(client, app.name) : [], doomed };
 }
 
 /** Leaves the volumes. */
-export async function destroyApp(
-  { client, report }: Session,
-  { name, job, record }: AppState,
-  { parts, variables }: Remains,
-): Promise<void> {
+export async function destroyApp({ client, report }: Session, { app, parts, variables }: Destruction): Promise<void> {
+  const { name, job, record } = app;
   // A job that has not been purged yet can launch another.
   for (let left = parts; left.length > 0; left = await listParts(client, name))
     for (const { ID: id } of left) await unlessMissing(client.delete('/v1/job/{id}', { id, purge: true }));
@@ -72,5 +99,16 @@ export function deleteAppVolume(client: ApiClient, id: string): Promise<unknown>
 async function listVariables(client: ApiClient, app: string): Promise<readonly string[]> {
   const prefix = `nomad/jobs/${app}/`;
   const paths = ((await unlessDenied(client.get('/v1/vars', { prefix }))) ?? []).map(({ Path }) => Path);
-  return paths.filter((path) => /^(?:release|run|cron-[\w-]+|[\w-]+\/app)$/.test(path.slice(prefix.length)));
+  return paths.filter((path) => OWN_VARIABLE.test(path.slice(prefix.length)));
+}
+
+/** True if the servers do not tell, as without ACLs. */
+async function mayDeleteVolumes(client: ApiClient, namespace: string): Promise<boolean> {
+  try {
+    const { AccessorID: Token } = await client.get('/v1/acl/token/self');
+    const question = { Token, Check: 'NsOpAnyOf', Args: [namespace, 'host-volume-delete'] };
+    return (await client.put('/v1/acl/explain', {}, question)).Allowed;
+  } catch {
+    return true;
+  }
 }

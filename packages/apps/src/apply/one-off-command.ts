@@ -1,4 +1,5 @@
 import type { AllocationListStub, ApiClient, JobDispatchResponse } from '@steppe/api';
+import { APP_META } from '@steppe/domain/apps/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { posix } from 'node:path';
 import { messagesTo } from '#workstation';
@@ -8,7 +9,6 @@ import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
 import { oneOffJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { Runtime } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
-import { META } from '../record/deployed-job.js';
 import { requireDerivable } from '../record/job-rights.js';
 import { sendHelper } from '../uploads/helper-files.js';
 import { requireVolumes } from '../volumes/own-volumes.js';
@@ -63,14 +63,14 @@ export async function withOneOff<T>(
 }
 
 /** All commands of an app share one parent, which another of them may change just before the dispatch. */
-async function dispatch(client: ApiClient, { name, memory }: Runtime, parent: BatchJob): Promise<JobDispatchResponse> {
+async function dispatch(client: ApiClient, { memory }: Runtime, parent: BatchJob): Promise<JobDispatchResponse> {
   for (;;) {
-    await registerPart(client, name, parent);
+    await registerPart(client, parent);
     const reply = await withErrorPrefix('Error starting the command: ', () =>
       client.put('/v1/job/{id}/dispatch', { id: parent.id }, {}),
     );
     const id = reply.DispatchedJobID;
-    const asked = (await client.get('/v1/job/{id}', { id })).Meta?.[META.memory];
+    const asked = (await client.get('/v1/job/{id}', { id })).Meta?.[APP_META.memory];
     if (asked === undefined || asked === `${memory}`) return reply;
     await client.delete('/v1/job/{id}', { id });
   }

@@ -1,21 +1,21 @@
 import type { AllocationListStub, Job } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import { APP_META, stepId } from '@steppe/domain/apps/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import { APP_TASK } from '../jobs/app-runtime.js';
 import { releaseJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { ReleaseAction } from '../plan/plan.js';
-import { stepDigest, stepLine } from '../plan/step-identity.js';
+import { needsStep, stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
-import { META, partId } from '../record/deployed-job.js';
+import { readJob } from '../record/deployed-job.js';
+import { serversOf } from '../servers/app-servers.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
-import { readPart, registerJob, requireRoom } from './register-job.js';
+import { readPart, registerAttempt, requireRoom } from './register-job.js';
 
-/** Makes a new version of the job for each attempt. */
-const STARTED = 'steppe_deploy_started';
 /** In this time, a command whose step has ended registers its service. */
 const POLL_MS = 2_000;
 
@@ -33,25 +33,24 @@ export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] 
 export async function runReleaseStep(
   session: Session,
   app: AppState,
-  { spec: { runtime }, build, runsStep }: ReleaseAction,
+  { spec, build }: ReleaseAction,
 ): Promise<Outcome | undefined> {
   const { client, report, signal } = session;
+  const { runtime } = spec;
   if (build === undefined) return undefined;
-  const [line, id] = [stepLine(build), partId(app.name, 'release')];
+  const [line, id] = [stepLine(build), stepId(app.name)];
   if (line === '') return undefined;
   // Its volumes may be new.
-  const record = app.isRecorded
-    ? await unlessMissing(client.get('/v1/steppe/app/{name}', { name: app.name }))
-    : undefined;
+  const record = await serversOf(app).readRecord(client, app);
   const digest = stepDigest(line, runtime, record?.Volumes ?? []);
   for (let hasWaited = false; ; ) {
-    const job = await readPart(client, runtime.name, id);
+    const job = await readPart(client, id);
     const allocs = job === undefined ? [] : await client.get('/v1/job/{id}/allocations', { id });
-    const isSame = job?.Meta?.[META.step] === digest;
+    const isSame = job?.Meta?.[APP_META.step] === digest;
     const isActive = job !== undefined && (job.Status !== 'dead' || !allocs.every(hasEnded));
     if (isSame && isActive && !job.Stop) return follow(session, job);
     const isDone = isSame && allocs.some((each) => each.JobVersion === job.Version && hasSucceeded(each));
-    if (isDone || (!isActive && runsStep === false)) {
+    if (isDone || (!isActive && !needsStep(app, spec, build))) {
       report({ type: 'step', state: 'skipped' });
       return undefined;
     }
@@ -63,25 +62,19 @@ export async function runReleaseStep(
     if (isActive || hasWaited) await sleep(clock, POLL_MS, signal && { signal });
     hasWaited = isActive;
     if (isActive) continue;
-    if ((await unlessMissing(client.get('/v1/job/{id}', { id: app.name })))?.JobModifyIndex !== app.job?.JobModifyIndex)
+    if ((await readJob(client, app.name))?.JobModifyIndex !== app.job?.JobModifyIndex)
       throw appError(
         'APP_CHANGED',
         'The app has changed since this command started. Nothing was deployed; run it again.',
       );
     const attempt = releaseJob(runtime, build.helper, line, {
-      [META.step]: digest,
-      [STARTED]: new Date().toISOString(),
+      [APP_META.step]: digest,
+      [APP_META.started]: new Date().toISOString(),
     });
-    await requireRoom(client, attempt.text);
+    await requireRoom(client, attempt.job);
     signal?.throwIfAborted();
-    try {
-      const { JobModifyIndex } = await registerJob(client, attempt.text, job?.JobModifyIndex ?? 0);
-      const { Versions } = await client.get('/v1/job/{id}/versions', { id });
-      const own = Versions?.find((each) => each.JobModifyIndex === JobModifyIndex);
-      if (own !== undefined) return await follow(session, own);
-    } catch (error) {
-      if (!isSteppeError(error, 'APP_CHANGED')) throw error;
-    }
+    const own = await registerAttempt(client, attempt, job);
+    if (own !== undefined) return follow(session, own);
   }
 }
 
@@ -98,7 +91,7 @@ async function follow(session: Session, { ID: id, Version }: Job): Promise<Outco
     isFollowed: boolean,
     signal: AbortSignal | undefined,
   ): Promise<void> => {
-    const query = { id: started.ID, task: 'app', ...log, follow: isFollowed, origin: 'start' } as const;
+    const query = { id: started.ID, task: APP_TASK, ...log, follow: isFollowed, origin: 'start' } as const;
     for await (const { Data } of client.stream('/v1/client/fs/logs/{id}', query, { signal })) {
       const bytes = Buffer.from(Data ?? '', 'base64');
       log.offset += bytes.length;
@@ -127,7 +120,7 @@ function describeEnd(alloc: AllocationListStub): string {
   if (alloc.ClientStatus === 'unknown')
     return 'The node of the pre-deploy step does not answer, so the step may still run.';
   if (!hasStarted(alloc)) return 'The pre-deploy step could not start.';
-  const exit = alloc.TaskStates?.['app']?.Events?.findLast(({ Type }) => Type === 'Terminated');
+  const exit = alloc.TaskStates?.[APP_TASK]?.Events?.findLast(({ Type }) => Type === 'Terminated');
   if (alloc.ClientStatus !== 'failed' || exit === undefined) return 'The pre-deploy step was stopped.';
   return `The pre-deploy step failed (${oneLine(exit.DisplayMessage)}).`;
 }

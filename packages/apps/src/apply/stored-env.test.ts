@@ -9,6 +9,9 @@ test('a changed value gets a new item; only old items that no version uses are d
   const kept = { [`A-${old}`]: 'used', [`B-${old}`]: 'same', [`C-${nowMs - 1}`]: 'recent', own: 'not ours' };
   const values = new Map(Object.entries({ A: 'changed', B: 'same' }));
   const items = Object.fromEntries(Object.entries(kept).map(([key, value]) => [key, new Secret(value)]));
-  expect(assignItems({ items, readAtMs: nowMs }, values).keys).toEqual({ A: `A-${nowMs}`, B: `B-${old}` });
+  expect(assignItems({ items, caller: 'command', readAtMs: nowMs }, values).keys).toEqual({
+    A: `A-${nowMs}`,
+    B: `B-${old}`,
+  });
   expect(withoutUnused({ ...kept, [`D-${old}`]: 'unused' }, new Set([`A-${old}`, `B-${old}`]), nowMs)).toEqual(kept);
 });

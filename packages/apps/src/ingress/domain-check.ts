@@ -10,11 +10,13 @@ export async function requireFreeDomains(client: ApiClient, route: Route, warn: 
   const { namespace, name, domains } = route;
   if (domains.length === 0) return route.sticky === true ? warn('"sticky" has no effect without a domain') : undefined;
   const ingress = await readIngress(client, { namespace });
-  const { Domains, Namespaces = [], isRecorded } = ingress;
+  const { Namespaces = [], unchecked } = ingress;
   // A namespace that the ingress leaves out must not block a domain.
-  const taken = Domains.filter(({ Name }) => !isRecorded && domains.includes(Name)).find(({ Namespace, App }) =>
-    Namespace === namespace ? App !== name : Namespaces.length === 0 || Namespaces.includes(Namespace),
-  );
+  const taken = unchecked
+    .filter(({ Name }) => domains.includes(Name))
+    .find(({ Namespace, App }) =>
+      Namespace === namespace ? App !== name : Namespaces.length === 0 || Namespaces.includes(Namespace),
+    );
   if (taken !== undefined)
     throw appError(
       'APP_REFUSED',

@@ -2,13 +2,18 @@
  * What the command line uses. Not a public API.
  * @packageDocumentation
  */
+export { applyAppPolicy, warnAboutOtherPolicies } from '../access/app-policy.js';
 export { applyAppPlan, checkPlan } from '../apply/apply-plan.js';
 export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
-export { deleteAppVolume, destroyApp, findRemains } from '../apply/destroy-app.js';
-export { exportRelease } from '../apply/export-release.js';
+export { deleteAppVolume, destroyApp, planDestruction } from '../apply/destroy-app.js';
+export { exportApp } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
 export type { Outcome } from '../apply/outcome.js';
 export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
+export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
+export type { AppChoice } from '../choice/choose-app.js';
+export { namesTarget } from '../choice/target-places.js';
+export { specOfJob } from '../earlier/spec-of-job.js';
 export type { AppEvent, Report } from '../events.js';
 export {
   accountPath,
@@ -47,7 +52,6 @@ export {
   servedBy,
 } from '../ingress/ingress-settings.js';
 export type { IngressSettings } from '../ingress/ingress-settings.js';
-export { leavesOutDomains, shareProblem, shareWarnings } from '../ingress/share-problems.js';
 export { readIngress } from '../ingress/ingress-status.js';
 export type { IngressView } from '../ingress/ingress-status.js';
 export {
@@ -59,53 +63,28 @@ export {
   SHARED_STORAGE,
 } from '../ingress/layout.js';
 export { routeTags } from '../ingress/routes.js';
+export { leavesOutDomains, shareProblem, shareWarnings } from '../ingress/share-problems.js';
 export { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from '../ingress/traefik-release.js';
-export { attributes, block, named } from '../jobs/hcl-text.js';
 export { splitStored } from '../jobs/task-env.js';
+export { describeAbsence, judgeCounts } from '../plan/change-warnings.js';
 export { planAppChange } from '../plan/plan-change.js';
 export type { ChangeOf, FullPlan } from '../plan/plan.js';
-export { findRules } from '../project/app-rules.js';
 export { buildProject } from '../project/build-project.js';
-export { parseDotenv } from '../project/dotenv.js';
-export { frameworkNamed } from '../project/frameworks.js';
-export {
-  PACKAGE_SETTINGS,
-  readPackageSettings,
-  settingsProblem,
-  targetsOf,
-  withoutOwnData,
-} from '../project/package-settings.js';
+export { parseDotenv, parseValuesFile } from '../project/dotenv.js';
+export { PACKAGE_SETTINGS, targetsOf } from '../project/package-settings.js';
 export type { PackageSettings } from '../project/package-settings.js';
-export type { BuildRequest } from '../project/project-build.js';
-export { PORT_IGNORED } from '../project/release-notices.js';
-export { checkTarget, placeOf, requireTarget } from '../project/target-places.js';
-export { isEmbedded } from '../project/value-warnings.js';
-export type { AppSpec, Strings } from '../record/app-spec.js';
-export { absentApp, noSuchApp, requireDeployed, requireNoOtherJob } from '../record/app-state.js';
+export { whyNoSandbox } from '../project/target-nodes.js';
+export { absentApp, requireDeployed } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
-export {
-  CRON_PREFIX,
-  isFromDeploy,
-  META,
-  partId,
-  runningProcesses,
-  taskOf,
-  variablePath,
-} from '../record/deployed-job.js';
+export { taskOf, variablePath } from '../record/deployed-job.js';
 export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
 export { readAppState } from '../record/read-app.js';
-export { checkSettings, requireName, requireOneNamespace } from '../record/settings.js';
-export { specOfJob } from '../record/spec-of-job.js';
-export { currentKeys, requireValues } from '../record/stored-values.js';
-export type { Values } from '../record/stored-values.js';
-export { isSameRelease } from '../record/unrecorded-releases.js';
+export { listValues } from '../record/stored-values.js';
 export { AllocationReleases } from '../status/allocation-releases.js';
-export { listAppAllocations, processOf, watchAppAllocations } from '../status/app-allocations.js';
+export { processOf } from '../status/app-allocations.js';
 export { listApps } from '../status/app-list.js';
+export { selectLogs } from '../status/app-logs.js';
 export { readAppStatus } from '../status/app-status.js';
 export type { AppStatus } from '../status/app-status.js';
-export { COMMAND_TERMS } from '../terms.js';
 export { createVolume } from '../volumes/app-volumes.js';
 export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';
-export { volumePrefix } from '../volumes/volume-names.js';
-export { whyNoSandbox } from '../project/target-nodes.js';

@@ -1,9 +1,10 @@
-import { formatDurationMs } from '@steppe/values/internal';
+import type { Constraint, JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
 import { posix } from 'node:path';
-import type { Artifact, Runtime, TaskCommand } from '../record/app-spec.js';
-import { attributes, block, constraint, named } from './hcl-text.js';
+import type { Artifact, Runtime, Strings, TaskCommand } from '../record/app-spec.js';
 import { withStored } from './task-env.js';
 
+/** The name of the task in each group. */
+export const APP_TASK = 'app';
 export const APP_DIRECTORY = 'local/app';
 export const HELPER_DIRECTORY = 'local/helper';
 export const NODE_DIRECTORY = 'local/node';
@@ -18,49 +19,71 @@ export const inTask = (...parts: readonly string[]): string =>
 export const codeOf = ({ artifacts }: Pick<Runtime, 'artifacts'>): readonly Artifact[] =>
   artifacts.filter(({ destination }) => destination === APP_DIRECTORY);
 
-export function constraintsText({ isolation, platform, libc, abi, node }: Runtime, run?: string): readonly string[] {
+/** The region and the namespace, if the user has chosen them. */
+export const scopeFields = ({ scope: { region, namespace } }: Runtime): JobInput => ({
+  ...(region !== undefined && { Region: region }),
+  ...(namespace !== undefined && { Namespace: namespace }),
+});
+
+export const nanoseconds = (ms: number): number => Math.round(ms * 1e6);
+
+/** What the nodes of an app must have. */
+export function constraintsOf({ isolation, platform, libc, abi, node }: Runtime, run?: string): readonly Constraint[] {
   const [kernel, arch] = platform?.split('/') ?? [];
-  return [
-    constraint('driver.node.isolation', 'set_contains', isolation),
-    constraint('driver.node.run', 'set_contains', run),
-    constraint('kernel.name', '=', kernel),
-    constraint('cpu.arch', '=', arch),
-    constraint('driver.node.libc', 'regexp', libc),
-    constraint('driver.node.modules', '=', abi),
-    constraint('driver.node.executable', '=', node && '1'),
-  ];
+  const all = [
+    ['driver.node.isolation', 'set_contains', isolation],
+    ['driver.node.run', 'set_contains', run],
+    ['kernel.name', '=', kernel],
+    ['cpu.arch', '=', arch],
+    ['driver.node.libc', 'regexp', libc],
+    ['driver.node.modules', '=', abi],
+    ['driver.node.executable', '=', node && '1'],
+  ] as const;
+  return all.flatMap(([name, Operand, RTarget]) =>
+    RTarget === undefined ? [] : { LTarget: `\${attr.${name}}`, Operand, RTarget },
+  );
 }
 
+export const VOLUME_ACCESS = { AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
+
 /** The volumes and the task of a group. @param variable - the path from which it reads the stored values */
-export function taskText(runtime: Runtime, command: TaskCommand, variable: string, ...more: readonly string[]): string {
+export function taskFields(
+  runtime: Runtime,
+  command: TaskCommand,
+  variable: string,
+  more: TaskInput = {},
+): TaskGroupInput {
   const { isolation, artifacts, storedKeys, volumes, node } = runtime;
   const { module, args, workDir, heartbeat, run, cpu, memory } = command;
   const config = { isolation, heartbeat, module, work_dir: workDir, run, args: args.length > 0 ? args : undefined };
-  const executable = { executable: node && `${NODE_DIRECTORY}/bin/node`, executable_version: node };
-  const access = { access_mode: 'single-node-multi-writer', attachment_mode: 'file-system' };
-  const task = named(
-    'task',
-    'app',
-    attributes({ driver: 'node', kill_signal: 'SIGTERM', kill_timeout: formatDurationMs(runtime.stopTimeoutMs) }),
-    block('config', attributes({ ...config, ...executable })),
-    ...artifacts.map(({ source, destination }) => block('artifact', attributes({ source, destination }))),
-    ...volumes.map(({ source, destination }) => block('volume_mount', attributes({ volume: source, destination }))),
-    Object.keys(storedKeys).length === 0
-      ? ''
-      : named(
-          'secret',
-          'env',
-          attributes({ provider: 'nomad', path: variable }),
-          block('config', attributes({ error_on_missing_key: true })),
-        ),
-    block('env =', attributes(withStored({ ...runtime.env, ...command.env }, storedKeys))),
-    block('resources', attributes({ cpu, memory })),
+  const task: TaskInput = {
+    Name: APP_TASK,
+    Driver: 'node',
+    KillSignal: 'SIGTERM',
+    KillTimeout: nanoseconds(runtime.stopTimeoutMs),
+    Config: { ...config, executable: node && `${NODE_DIRECTORY}/bin/node`, executable_version: node },
+    Artifacts: artifacts.map(({ source, destination }) => ({ GetterSource: source, RelativeDest: destination })),
+    VolumeMounts: volumes.map(({ source, destination }) => ({ Volume: source, Destination: destination })),
+    ...valueFields({ ...runtime.env, ...command.env }, storedKeys, variable),
+    Resources: { CPU: cpu, MemoryMB: memory },
     ...more,
-  );
-  return [
-    ...[...new Set(volumes.map(({ source }) => source))].map((source) =>
-      named('volume', source, attributes({ type: 'host', source, ...access })),
-    ),
-    task,
-  ].join('\n\n');
+  };
+  const requests = volumes.map(({ source }) => [
+    source,
+    { Name: source, Type: 'host', Source: source, ...VOLUME_ACCESS },
+  ]);
+  return { Volumes: Object.fromEntries(requests), Tasks: [task] };
 }
+
+/** How a task gets its environment. @param keys - for each stored value, the key of its item */
+export const valueFields = (defaults: Strings, keys: Strings, Path: string): Pick<TaskInput, 'Env' | 'Secrets'> => ({
+  Secrets:
+    Object.keys(keys).length === 0
+      ? null
+      : [{ Name: 'env', Provider: 'nomad', Path, Config: { error_on_missing_key: true } }],
+  Env: withStored(defaults, keys),
+});
+
+/** HCL composes the characters of all texts, and a job must equal its source. */
+export const composed = (job: JobInput): JobInput =>
+  JSON.parse(JSON.stringify(job), (_, value: unknown) => (typeof value === 'string' ? value.normalize() : value));

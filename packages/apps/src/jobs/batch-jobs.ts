@@ -1,10 +1,19 @@
 // The jobs of an app besides its service. The helper runs their commands in a shell.
+import type { JobInput, TaskInput } from '@steppe/api';
+import { APP_META, COMMAND_PART, CRON_PREFIX, partId, STEP_PART } from '@steppe/domain/apps/internal';
 import { posix } from 'node:path';
 import type { CronTask } from '../project/package-settings.js';
 import type { AppSpec, Artifact, Runtime, Strings } from '../record/app-spec.js';
-import { CRON_PREFIX, META, partId } from '../record/deployed-job.js';
-import { APP_DIRECTORY, constraintsText, HELPER_DIRECTORY, inTask, NODE_DIRECTORY, taskText } from './app-runtime.js';
-import { attributes, block, named } from './hcl-text.js';
+import {
+  APP_DIRECTORY,
+  composed,
+  constraintsOf,
+  HELPER_DIRECTORY,
+  inTask,
+  NODE_DIRECTORY,
+  scopeFields,
+  taskFields,
+} from './app-runtime.js';
 
 /** The helper as tasks get it. */
 export interface ShippedHelper {
@@ -20,8 +29,7 @@ export interface BatchJob {
   readonly id: string;
   /** The path of its copy of the stored values. */
   readonly variable: string;
-  /** The job in HCL. */
-  readonly text: string;
+  readonly job: JobInput;
 }
 
 /** The memory of the helper's own process. */
@@ -31,7 +39,7 @@ const HELPER_MEMORY_MB = 64;
 export const shellArgs = (line: string): readonly string[] => ['shell', line.replaceAll(/[%$]/g, encodeURIComponent)];
 
 export const releaseJob = (runtime: Runtime, helper: ShippedHelper, line: string, meta: Strings = {}): BatchJob =>
-  batchJob(runtime, helper, { part: 'release', args: shellArgs(line), meta });
+  batchJob(runtime, helper, { part: STEP_PART, args: shellArgs(line), meta });
 
 export const cronJobsOf = ({ runtime, cron }: AppSpec, helper: ShippedHelper): readonly BatchJob[] =>
   Object.entries(cron).map(([name, task]) => cronJob(runtime, helper, name, task));
@@ -40,15 +48,15 @@ const cronJob = (runtime: Runtime, helper: ShippedHelper, name: string, { at, ru
   batchJob(runtime, helper, {
     part: `${CRON_PREFIX}${name}`,
     args: shellArgs(run),
-    launch: block('periodic', attributes({ crons: [at], prohibit_overlap: true, time_zone: timeZone })),
+    launch: { Periodic: { Specs: [at], SpecType: 'cron', ProhibitOverlap: true, TimeZone: timeZone ?? null } },
   });
 
 export const oneOffJob = (runtime: Runtime, helper: ShippedHelper): BatchJob =>
   batchJob(runtime, helper, {
-    part: 'run',
+    part: COMMAND_PART,
     args: ['hold'],
-    launch: block('parameterized'),
-    meta: { [META.memory]: `${runtime.memory}` },
+    launch: { ParameterizedJob: {} },
+    meta: { [APP_META.memory]: `${runtime.memory}` },
   });
 
 /** The most that the job of a compilation can return. */
@@ -73,27 +81,23 @@ export const compileJob = (
     {
       part,
       args: ['compile', encodeURIComponent(directory)],
-      meta: { steppe_deploy_attempt: attempt },
+      meta: { [APP_META.attempt]: attempt },
       files: runtime.artifacts,
-      logs: block('logs', attributes({ max_files: 2, max_file_size: COMPILE_OUTPUT_MB })),
+      logs: { LogConfig: { MaxFiles: 2, MaxFileSizeMB: COMPILE_OUTPUT_MB } },
     },
   );
 
 interface Part {
   readonly part: string;
   readonly args: readonly string[];
-  readonly launch?: string;
+  readonly launch?: JobInput;
   readonly meta?: Strings;
   /** Default: the code and the Node.js of the app. */
   readonly files?: readonly Artifact[];
-  readonly logs?: string;
+  readonly logs?: TaskInput;
 }
 
-function batchJob(
-  runtime: Runtime,
-  helper: ShippedHelper,
-  { part, args, launch = '', meta, files, logs = '' }: Part,
-): BatchJob {
+function batchJob(runtime: Runtime, helper: ShippedHelper, { part, args, launch, meta, files, logs }: Part): BatchJob {
   const id = partId(runtime.name, part);
   const variable = `nomad/jobs/${id}`;
   const { workDir, cpu, memory } = runtime;
@@ -102,23 +106,23 @@ function batchJob(
   const command = { module, args, run, env: {}, workDir, heartbeat: '1m', cpu, memory: memory + HELPER_MEMORY_MB };
   const own = runtime.artifacts.filter(({ destination }) => [APP_DIRECTORY, NODE_DIRECTORY].includes(destination));
   const artifacts = [...(files ?? own), { source: helper.source, destination: HELPER_DIRECTORY }];
-  const text = named(
-    'job',
-    id,
-    attributes({ ...runtime.scope, type: 'batch' }),
-    block('meta', attributes({ [META.app]: runtime.name, ...meta })),
-    launch,
-    ...constraintsText(runtime, run),
-    named(
-      'group',
-      'command',
-
-      block('restart', attributes({ attempts: 0, mode: 'fail' })),
-      block('reschedule', attributes({ attempts: 0, unlimited: false })),
-      // A node that is cut off may still run the command. Only a cron task cannot wait for it, since later launches would wait too.
-      part.startsWith(CRON_PREFIX) ? '' : block('disconnect', attributes({ replace: false })),
-      taskText({ ...runtime, artifacts }, command, variable, logs),
-    ),
-  );
-  return { id, variable, text: `${text}\n` };
+  const group = {
+    Name: 'command',
+    RestartPolicy: { Attempts: 0, Mode: 'fail' },
+    ReschedulePolicy: { Attempts: 0, Unlimited: false },
+    // A node that is cut off may still run the command. Only a cron task cannot wait for it, since later launches would wait too.
+    Disconnect: launch?.Periodic === undefined ? { Replace: false } : null,
+    ...taskFields({ ...runtime, artifacts }, command, variable, logs),
+  };
+  const job = composed({
+    ID: id,
+    Name: id,
+    ...scopeFields(runtime),
+    Type: 'batch',
+    Meta: { [APP_META.app]: runtime.name, ...meta },
+    ...launch,
+    Constraints: constraintsOf(runtime, run),
+    TaskGroups: [group],
+  });
+  return { id, variable, job };
 }

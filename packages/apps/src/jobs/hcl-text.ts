@@ -25,9 +25,6 @@ export function attributes(values: Readonly<Record<string, Value | undefined>>, 
   return rows.map(({ key, value }) => `${key.padEnd(width)} = ${literal(value)}`).join('\n');
 }
 
-export const constraint = (name: string, operator: string, value: string | undefined): string =>
-  value === undefined ? '' : block('constraint', attributes({ attribute: `\${attr.${name}}`, operator, value }));
-
 function literal(value: Value): string {
   if (typeof value === 'object') return `[${value.map(literal).join(',')}]`;
   if (typeof value !== 'string') return `${value}`;

@@ -26,6 +26,7 @@ import { isFile } from '../project/node-command.js';
 import type { Targets } from '../project/target-nodes.js';
 import type { AppState } from '../record/app-state.js';
 import type { Trust } from '../record/trusted-releases.js';
+import { TERMS } from '../terms.js';
 import { findUpload, hasSameFiles } from '../uploads/earlier-upload.js';
 import { abiOfVersion, assumedSystem, libcFamily, libcMinor, readSystems, type NodeSystem } from './node-systems.js';
 
@@ -186,7 +187,7 @@ async function getNode(
       if ((await resolveNodeVersion('node', [platform], options).catch(() => undefined)) !== undefined)
         throw appError(
           'APP_DOWNLOAD_FAILED',
-          `The Node.js that another token has uploaded cannot be checked; -node chooses another version. ${error.message}`,
+          `The Node.js that another token has uploaded cannot be checked; ${TERMS[choice.app.caller].setting('node')} chooses another version. ${error.message}`,
         );
       warn(`the app keeps the Node.js ${version} that another token has uploaded, unchecked. ${error.message}`);
       return source;
@@ -210,7 +211,10 @@ function abiOfHeader({ entries: [file] }: FileTree): number | undefined {
 
 async function readAbleSystems({ client }: Session, { app, targets }: Choice): Promise<OwnNode['systems']> {
   const refuse = (need: string): Error =>
-    appError('APP_REFUSED', `An app's own Node.js needs ${need}. With -node="", the app has that of the nodes.`);
+    appError(
+      'APP_REFUSED',
+      `An app's own Node.js needs ${need}. With ${TERMS[app.caller].setting('node', '')}, the app has that of the nodes.`,
+    );
   if (targets.isolation !== 'sandbox') throw refuse('the sandbox');
   if (targets.nodes.length === 0) return [assumedSystem(app.spec?.runtime.platform ?? 'linux/amd64')];
   const nodes = targets.nodes.filter((each) => attributeOf(each, 'executable') !== undefined);

@@ -1,3 +1,4 @@
+import { uploadSource } from '#workstation';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { Compilation } from './compilation.js';
 
@@ -5,15 +6,14 @@ import type { Compilation } from './compilation.js';
 export function withCompiled(build: ProjectBuild, done: Compilation, source: string): ProjectBuild {
   const { compiling, sources, uploads } = build;
   if (compiling === undefined) return build;
-  const file = `${done.part}.tar.gz`;
-  const all = [...sources.filter((each) => !each.endsWith(`/${file}`)), source];
-  const isResult = (each: string): boolean => each.includes('/compiled-');
+  const replaced = uploads.filter(({ name }) => name === `${done.part}.tar.gz`);
   return {
     ...build,
     placement: compiling.appPlacement,
+    sources: sources.filter((each) => !replaced.map(uploadSource).includes(each)),
     // The job must not depend on which of them were known before.
-    sources: [...all.filter((each) => !isResult(each)), ...all.filter(isResult).toSorted()],
-    uploads: uploads.filter(({ name }) => name !== file),
+    compiled: [...build.compiled, source].toSorted(),
+    uploads: uploads.filter((each) => !replaced.includes(each)),
     compiling: { ...compiling, compilations: compiling.compilations.filter((each) => each !== done) },
   };
 }

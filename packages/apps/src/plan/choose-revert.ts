@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/api';
 import { appError } from '../errors.js';
 import { releaseAt, type DeployedApp } from '../record/app-state.js';
-import { isSameRelease } from '../record/unrecorded-releases.js';
+import { isSameReleaseJob } from '../record/deployed-job.js';
 
 interface Choice {
   readonly version: Job;
@@ -46,7 +46,7 @@ export function chooseRevert(app: DeployedApp, to: number | string | undefined):
 /** The newest deployed release that differs from the current one, and from which no user has gone back since. */
 function lastGoodRelease({ job, record, versions }: DeployedApp): number | undefined {
   const releases = record.Releases;
-  const same = [job, ...versions.filter((each) => isSameRelease(each, job))];
+  const same = [job, ...versions.filter((each) => isSameReleaseJob(each, job))];
   const unwanted = new Set(same.map(({ Version }) => releaseAt(record, Version)?.Origin));
   for (const [at, { Origin, Outcome }] of releases.entries()) {
     const next = releases[at - 1];

@@ -1,4 +1,4 @@
-import type { AppRelease, Job } from '@steppe/api';
+import type { AppRelease, JobInput } from '@steppe/api';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { AppSpec, Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
@@ -28,22 +28,21 @@ export interface FullPlan extends Plan {
   readonly remark?: string;
 }
 
-type Action =
+export type Action =
   | ReleaseAction
   | { readonly type: 'initial-values'; readonly keys: Strings; readonly items: Items }
-  /** Another version of the current release. */
-  | { readonly type: 'version'; readonly job: Job }
+  /** Another version of the current release. Scaling in needs no room, so that it works on a full cluster. */
+  | { readonly type: 'version'; readonly job: JobInput; readonly needsRoom: boolean }
   | { readonly type: 'none' | 'start' | 'stop' };
 
 export interface ReleaseAction {
   readonly type: 'release';
   readonly kind: AppRelease['Kind'];
   readonly spec: AppSpec;
-  /** A new job in HCL, or a changed copy of a version, which keeps what others have edited. */
-  readonly job: string | Job;
+  /** Without a build, it is a changed copy of a version, which keeps what others have edited. */
+  readonly job: JobInput;
   /** The values to store. */
   readonly items: Items;
   readonly build?: ProjectBuild;
-  readonly runsStep?: boolean;
   readonly revertOf?: number;
 }

@@ -1,6 +1,8 @@
+import { APP_META } from '@steppe/domain/apps/internal';
 import { join, posix } from 'node:path';
 import { relativeName } from '#workstation';
 import { APP_DIRECTORY, HELPER_DIRECTORY, inTask, NODE_DIRECTORY } from '../jobs/app-runtime.js';
+import { serviceJob } from '../jobs/service-job.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import {
   nodeLaunch,
@@ -15,16 +17,25 @@ import {
 import { needsHelper } from '../project/ship-files.js';
 import { processNamed, type AppSpec, type Process, type Strings } from '../record/app-spec.js';
 import { IDLE_GROUP } from '../record/deployed-job.js';
+import type { ReleaseAction } from './plan.js';
 
-/** @param storedKeys - for each value, the key of its item */
-export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
+/** What a build is deployed as. @param storedKeys - for each value, the key of its item */
+export function releaseOf(build: ProjectBuild, storedKeys: Strings): Pick<ReleaseAction, 'job' | 'spec'> {
+  const spec = specOfBuild(build, storedKeys);
+  const restarted = build.app.job?.Meta?.[APP_META.restarted];
+  const marks = { [APP_META.owner]: 'true', ...(restarted !== undefined && { [APP_META.restarted]: restarted }) };
+  // A job file of the user's is no app.
+  return { spec, job: serviceJob(spec, build.isStaged ? {} : marks) };
+}
+
+function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
   const { app, project, packaged, volumes, helper, previous, scope, isolation, placement, node, nodeSource } = build;
   const { root } = packaged.release;
   const layout = { project, root, directory: packaged.directory, helper: posix.join(HELPER_DIRECTORY, helper.module) };
   const { count, cpu, memory, stopTimeoutMs, isolation: _, ...settings } = build.settings;
   const { heartbeat, run } = settings;
   const artifacts = [
-    ...build.sources.map((source) => ({ source, destination: APP_DIRECTORY })),
+    ...[...build.sources, ...build.compiled].map((source) => ({ source, destination: APP_DIRECTORY })),
     ...(nodeSource === undefined ? [] : [{ source: nodeSource, destination: NODE_DIRECTORY }]),
     ...previous,
     ...(needsHelper(build, previous) ? [{ source: helper.source, destination: HELPER_DIRECTORY }] : []),
@@ -79,13 +90,7 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     ...each,
     run: run && (each.module === layout.helper ? 'program' : run),
   });
-  const {
-    domains,
-    entry,
-    target,
-    isLegacy,
-    commands: { cron, rules },
-  } = build;
+  const { domains, entry, target } = build;
   const framework = build.framework?.publicPrefix === undefined ? undefined : build.framework.name;
   return {
     format: 1,
@@ -93,17 +98,16 @@ export function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     settings,
     domains,
     processes: processes.map(withRun),
-    cron,
+    cron: build.commands.cron,
     entry,
     nodeSetting: build.nodeSetting,
     target,
     framework,
-    isLegacy,
-    rules,
+    rules: build.rules.version,
   };
 }
 
-function sharedEnv({ project, volumes, isLegacy, isolation }: ProjectBuild, layout: Layout): Strings {
+function sharedEnv({ project, volumes, rules, isolation }: ProjectBuild, layout: Layout): Strings {
   const local = (path: string): string =>
     posix.relative('local', shipped(layout, join(project.directory, layout.directory, path)));
   const links = Object.entries(volumes.links).map(([path, target]) => [local(path), target]);
@@ -113,14 +117,14 @@ function sharedEnv({ project, volumes, isLegacy, isolation }: ProjectBuild, layo
     npm_package_name: project.manifest.name,
     npm_package_version: project.manifest.version,
     // Without a sandbox, an app of 0.3.0 may have files in the home directory of the agent's user.
-    ...((!isLegacy || isolation === 'sandbox') && { HOME: volumes.home ?? '${NOMAD_ALLOC_DIR}/data' }),
+    ...((rules.preparesTasks || isolation === 'sandbox') && { HOME: volumes.home ?? '${NOMAD_ALLOC_DIR}/data' }),
     PATH: `${commands}:\${PATH}:/usr/bin:/bin`,
     ...(links.length > 0 && { STEPPE_APP_LINKS: JSON.stringify(Object.fromEntries(links)) }),
   };
 }
 
 function webLaunch(
-  { framework, packaged, isLegacy, host, previous, followsLinks }: ProjectBuild,
+  { framework, packaged, rules, host, previous, followsLinks }: ProjectBuild,
   layout: Layout,
   storedKeys: Strings,
 ): Launch | undefined {
@@ -130,10 +134,11 @@ function webLaunch(
     ? siteLaunch(layout, entry, framework, { assets, followsLinks })
     : nodeLaunch(layout, entry);
   const variables = ['HOST', 'FASTIFY_ADDRESS', ...(entry.isBuiltServer ? (framework?.addressVariables ?? []) : [])];
-  const isReplaced = ([name]: readonly string[]): boolean => isLegacy && name === 'NODE_OPTIONS' && name in storedKeys;
+  const isReplaced = ([name]: readonly string[]): boolean =>
+    !rules.preparesTasks && name === 'NODE_OPTIONS' && name in storedKeys;
   const env = {
     // An app of 0.3.0 runs without them, and may use these names for something else.
-    ...Object.fromEntries(isLegacy ? [] : variables.map((name) => [name, host])),
+    ...Object.fromEntries(rules.preparesTasks ? variables.map((name) => [name, host]) : []),
     ...Object.fromEntries(Object.entries(launch.env).filter((each) => !isReplaced(each))),
     PORT: '${NOMAD_PORT_http}',
     STEPPE_LISTEN_ADDRESS: '${NOMAD_ADDR_http}',

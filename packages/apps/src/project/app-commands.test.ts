@@ -1,15 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { readPackage } from '#workstation';
+import { rulesOf } from '../earlier/build-rules.js';
 import { readCommands } from './app-commands.js';
 import { readPackageSettings } from './package-settings.js';
 
 const project = (manifest: object, files: Record<string, string> = {}) =>
   readPackage(writeFiles(createTempDirectory(), { 'package.json': JSON.stringify(manifest), ...files }));
 
-function read(scripts: object, { steppe = {}, Procfile = '', hasEntry = false, isLegacy = false } = {}) {
+function read(scripts: object, { steppe = {}, Procfile = '', hasEntry = false, rules = 2 } = {}) {
   const own = project({ scripts, steppe }, Procfile === '' ? {} : { Procfile });
-  const commands = readCommands(own, readPackageSettings(own, undefined), { hasEntry, isLegacy, rules: undefined });
+  const commands = readCommands(own, readPackageSettings(own, undefined), { hasEntry, rules: rulesOf(rules) });
   return { ...commands, web: commands.start?.steps.at(-1)?.text, built: commands.buildSteps.map(({ text }) => text) };
 }
 
@@ -52,7 +53,7 @@ test('a directory is made where its volume is', () => {
   });
 });
 
-test.each([{ hasEntry: true }, { isLegacy: true }])('with %j, a step that does not run is named', (choice) => {
+test.each([{ hasEntry: true }, { rules: 1 }])('with %j, a step that does not run is named', (choice) => {
   expect(read({ start: 'reset-db && node a.js' }, choice)).toMatchObject({
     release: [],
     warnings: [expect.stringContaining('`reset-db`')],
@@ -74,7 +75,7 @@ test('a new app follows its Procfile, below its settings', () => {
 });
 
 test('an app of 0.3.0 is told of its Procfile, and can opt in', () => {
-  const options = { Procfile, isLegacy: true };
+  const options = { Procfile, rules: 1 };
   expect(read({ start: 'node dev.js' }, options)).toMatchObject({
     web: 'node dev.js',
     workers: [],

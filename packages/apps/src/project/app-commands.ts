@@ -1,15 +1,9 @@
 import { shellWord } from '@steppe/command-line';
 import { posix } from 'node:path';
 import type { Package } from '#workstation';
+import type { Rules } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
-import {
-  BUILD_RULES,
-  chooseBuild,
-  judgeBuildScripts,
-  judgeBuildSetting,
-  stepsOfBuild,
-  type BuildCommand,
-} from './build-choice.js';
+import { chooseBuild, judgeBuildScripts, judgeBuildSetting, stepsOfBuild, type BuildCommand } from './build-choice.js';
 import { judgeCommand } from './development-servers.js';
 import { findMain, isForDevelopment, readStart, type Start } from './entry-point.js';
 import { findFramework, type Framework } from './frameworks.js';
@@ -32,8 +26,6 @@ export interface AppCommands {
   /** `undefined` if the project has no command for its web process. */
   readonly start: Start | undefined;
   readonly framework: Framework | undefined;
-  /** The rules by which all this was chosen, for the record of the release. */
-  readonly rules: number | undefined;
   /** With `false`, the workspace dependencies are not built either. */
   readonly build: BuildCommand | false | undefined;
   /** These matter only if the build is not skipped. */
@@ -50,17 +42,12 @@ export interface AppCommands {
 interface Choice {
   /** Whether `-entry` replaces the start script. */
   readonly hasEntry: boolean;
-  readonly isLegacy: boolean;
-  readonly rules: number | undefined;
+  readonly rules: Rules;
 }
 
 /** Combines the settings, the `Procfile` and the start script, in this order. */
-export function readCommands(
-  project: Package,
-  settings: PackageSettings,
-  { hasEntry, isLegacy, rules }: Choice,
-): AppCommands {
-  const procfile = readProcfile(project.directory, settings.procfile, isLegacy);
+export function readCommands(project: Package, settings: PackageSettings, { hasEntry, rules }: Choice): AppCommands {
+  const procfile = readProcfile(project.directory, settings.procfile, rules.readsAllCommands);
   const { web: ofProcfile, release: releaseOfProcfile, ...others } = procfile.commands;
   // As on Heroku, the start script is the web process, unless the Procfile runs it as a worker.
   const script = readStart(project)?.steps.at(-1)?.text;
@@ -88,16 +75,17 @@ export function readCommands(
 
   const start = web === false ? undefined : readStart(project, web);
   const last = start?.steps.at(-1);
-  const isCurrent = (rules ?? 0) >= BUILD_RULES;
-  const named = chooseBuild(project, settings.build, isCurrent);
-  const mayBeSite = isCurrent && web !== false && (start !== undefined || findMain(project) === undefined);
+  const named = chooseBuild(project, settings.build, rules.findsBuilds);
+  const mayBeSite = rules.findsBuilds && web !== false && (start !== undefined || findMain(project) === undefined);
   const framework =
     (mayBeSite ? findSiteBuilder(project, last, stepsOfBuild(project, named)) : undefined) ?? findFramework(project);
   const build = named ?? framework?.build;
   const built = stepsOfBuild(project, build);
   // What precedes a development server may be meant for development, such as the reset of a database.
   const isSkipped =
-    hasEntry || (isLegacy && web === undefined) || (last !== undefined && isForDevelopment(framework, last));
+    hasEntry ||
+    (!rules.readsAllCommands && web === undefined) ||
+    (last !== undefined && isForDevelopment(framework, last));
   const earlier = sortEarlierSteps(project, start, { ...settings, release }, { built, isSkipped });
   const all = [...lines, ...earlier.release];
   const running = [...built, ...earlier.buildSteps, ...all.flatMap((line) => readLine(project, line))];
@@ -105,7 +93,6 @@ export function readCommands(
     hasWeb: web !== false,
     start,
     framework,
-    rules,
     build,
     buildWarnings:
       settings.build === undefined

@@ -1,10 +1,12 @@
 import { expect, test } from '@jest/globals';
+import { BUILD_RULES } from '@steppe/domain/apps/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { utimesSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { readPackage } from '#workstation';
+import { rulesOf } from '../earlier/build-rules.js';
+import { TERMS } from '../terms.js';
 import { readCommands } from './app-commands.js';
-import { BUILD_RULES } from './build-choice.js';
 import { findEntryPoint } from './entry-point.js';
 import { readPackageSettings } from './package-settings.js';
 
@@ -30,9 +32,9 @@ function read(scripts: object, { tool = 'other', files = {}, steppe = {}, isNew 
   });
   for (const [file, text] of Object.entries(files)) if (text === 'stale') utimesSync(join(directory, file), 1, 1);
   const project = readPackage(directory);
-  const choice = { hasEntry: false, isLegacy: false, rules: isNew ? BUILD_RULES : undefined };
+  const choice = { hasEntry: false, rules: rulesOf(isNew ? BUILD_RULES.recorded : BUILD_RULES.earlier) };
   const commands = readCommands(project, readPackageSettings(project, undefined), choice);
-  const entry = findEntryPoint(project, undefined, commands);
+  const entry = findEntryPoint(project, undefined, { ...commands, ...choice, terms: TERMS.command });
   return {
     ...commands,
     module: relative(project.directory, entry.module),

@@ -1,24 +1,10 @@
 import type { Package } from '#workstation';
-import type { AppSpec } from '../record/app-spec.js';
 import { readLine, readScript, type Step } from './start-script.js';
 
 /** A script of `package.json`, or a line for the shell. */
 export type BuildCommand = { readonly script: string } | { readonly line: string };
 
-/** Those of 0.3.0 and of 0.4.0. A release does not record them. */
-export const LEGACY_RULES = 1;
-export const EARLIER_RULES = 2;
-/** From these rules on, `heroku-postbuild` and the site builders count. */
-export const BUILD_RULES = 3;
-/** From these on, a build gets only listed or public values, and a site follows no link out of its directory. */
-export const STRICT_RULES = 4;
 const OF_HEROKU = 'heroku-postbuild';
-
-/** An app keeps the rules of its first release, until it leaves those of 0.3.0. `undefined` stands for those up to 0.4.0. */
-export function rulesAfter(earlier: AppSpec | undefined, isLegacy: boolean): number | undefined {
-  if (isLegacy) return undefined;
-  return earlier === undefined || earlier.isLegacy ? STRICT_RULES : earlier.rules;
-}
 
 /** The build that the project itself names. */
 export function chooseBuild(

@@ -1,6 +1,7 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { forgetDigests, messagesTo, type Package } from '#workstation';
+import { forgetDigests, messagesTo } from '#workstation';
+import { requireTarget } from '../choice/target-places.js';
+import { findRules, judgeOwnData, requireHistory, type AppRules } from '../earlier/app-rules.js';
 import { appError } from '../errors.js';
 import type { Report, Session } from '../events.js';
 import { fitRelease } from '../native/fit-release.js';
@@ -8,21 +9,18 @@ import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
 import type { AppState } from '../record/app-state.js';
 import { variablePath } from '../record/deployed-job.js';
-import { checkSettings, settingsOf, type Settings } from '../record/settings.js';
+import { settingsOf } from '../record/settings.js';
 import { currentKeys, valuesAt } from '../record/stored-values.js';
 import { readTrust } from '../record/trusted-releases.js';
+import { TERMS, type Terms } from '../terms.js';
 import { findUpload } from '../uploads/earlier-upload.js';
 import { planVolumes } from '../volumes/app-volumes.js';
-import { readCommands } from './app-commands.js';
-import { findRules, type AppRules } from './app-rules.js';
-import { BUILD_RULES, LEGACY_RULES, STRICT_RULES } from './build-choice.js';
-import { defaultAllowed } from './build-values.js';
+import { readCommands, type AppCommands } from './app-commands.js';
 import { runBuilds } from './build.js';
 import { readCommit } from './commit.js';
 import type { Start } from './entry-point.js';
 import { ensureIgnored } from './ignore-file.js';
 import { keptSettings } from './kept-settings.js';
-import { isFile } from './node-command.js';
 import { packageApp, type PackagedApp } from './package-app.js';
 import { readInstallation, type Installation } from './packages.js';
 import type { BuildRequest, ProjectBuild } from './project-build.js';
@@ -32,43 +30,33 @@ import { describeOutsideLinks } from './site-links.js';
 import { findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
-/** Builds a project and hashes its files. It only reads from the region. */
-export async function buildProject(
-  session: Session,
-  app: AppState,
-  project: Package,
-  request: BuildRequest,
-): Promise<ProjectBuild> {
-  const { report } = session;
-  const { settings: chosen, values: given, environment, terms, isStaged = false } = request;
-  const warn = messagesTo(report, 'warning');
-  checkSettings(chosen);
-  if (app.job !== undefined && app.spec === undefined && request.replacesJob !== true && !isStaged)
-    throw appError(
-      'APP_REFUSED',
-      `The job "${app.name}" exists, and \`steppe deploy\` did not create it. Choose ${terms.otherName}, or replace it with ${terms.force}.`,
-    );
-  const volumes = planVolumes(app, chosen.volumes ?? {}, isStaged);
-  const file = Object.keys(volumes.links).find((path) => isFile(join(project.directory, path)));
-  if (file !== undefined)
-    throw appError(
-      'APP_PROJECT_INVALID',
-      `A volume is a directory, but ${file} is a file. Move it into a directory, and name that.`,
-    );
+/** What the steps of a build share. */
+interface Context extends Session {
+  readonly app: AppState;
+  readonly request: BuildRequest;
+  readonly rules: AppRules;
+  readonly terms: Terms;
+  readonly warn: (text: string) => void;
+}
+
+/** Builds the project of an app, and hashes its files. It only reads from the region. */
+export async function buildProject(session: Session, app: AppState, request: BuildRequest): Promise<ProjectBuild> {
+  const { project, settings: chosen, values, environment, isStaged = false } = request;
+  const [rules, terms, warn] = [findRules(app, request), TERMS[app.caller], messagesTo(session.report, 'warning')];
+  const context = { ...session, app, request, rules, terms, warn };
+  requireReplaceable(context);
+  const volumes = planVolumes(app, chosen.volumes ?? {}, project.directory, isStaged);
   const installation = readInstallation(project);
   const commit = await readCommit(project.directory, environment);
-  if (request.valuesFile !== undefined) ignoreValuesFile(installation, request.valuesFile, report);
-  const targets = await readTargets(session, settingsOf(chosen, app.spec), request);
+  if (request.valuesFile !== undefined) ignoreValuesFile(installation, request.valuesFile, session.report);
+  const targets = await readTargets(context);
   if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
     throw appError('APP_REFUSED', 'Volumes need the sandbox. Without it, the app can use any directory of its node.');
-
-  const appRules = findRules(app, project, request);
-  const { earlier, isLegacy, rules } = appRules;
-  const isNew = earlier === undefined;
   const entry = (chosen.entry ?? (chosen.web === undefined ? app.spec?.entry : '')) || undefined;
-  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, isLegacy, rules });
+  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, rules });
   const domains = [chosen.domain ?? []].flat();
   if (domains.length > 0 && !commands.hasWeb) throw appError('APP_PROJECT_INVALID', 'A domain needs a web process.');
+
   const caveats: string[] = [];
   const addCaveat = (text: string): void => {
     caveats.push(text);
@@ -77,102 +65,111 @@ export async function buildProject(
   const trusts = await readTrust(session.client, app);
   const kept = keptSettings(app, trusts, request);
   kept.warnings.forEach(addCaveat);
-  const context = { app, targets, isStaged, environment };
+  const place = { app, targets, isStaged, environment };
   const nodeSetting = chosen.node ?? app.spec?.nodeSetting;
   // A job file of the user's would lack the files of a Node.js that it has not asked for.
-  const node = await chooseNode(
-    session,
-    {
-      ...context,
-      trusts,
-      project,
-      setting: nodeSetting,
-      mayFollow: (isNew || (rules ?? 0) >= BUILD_RULES) && !isStaged,
-    },
-    addCaveat,
-  );
-  const { framework } = commands;
-  const values = given ?? valuesAt(app, currentKeys(app));
-  const allowed = chosen.buildEnv ?? defaultAllowed(appRules, given !== undefined);
-  if (values === undefined && (allowed === 'public' || allowed.length > 0))
-    warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
-  const notes = [
-    ...commands.warnings,
-    ...judgeValues(given ?? new Map()),
-    ...(values === undefined ? [] : judgeEnvFiles(project.directory, values, framework)),
-  ];
-  notes.forEach(warn);
-  if (!request.skipsBuild)
-    await runBuilds(installation, {
-      ...session,
-      values: values ?? new Map(),
-      allowed,
-      commands,
-      environment,
-    });
+  const mayFollow = (rules.before === undefined || rules.followsEngines) && !isStaged;
+  const node = await chooseNode(session, { ...place, trusts, project, setting: nodeSetting, mayFollow }, addCaveat);
+  await runScripts(context, installation, commands);
 
-  const hasNodeOptions = given?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
+  const hasNodeOptions = values?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
   const replaced = Object.keys(volumes.links);
-  const packaged = packageApp(installation, commands, { entry, isLegacy, replaced, hasNodeOptions });
-  if (isLegacy && chosen.legacy === undefined) requireLegacyHistory(packaged, app, appRules);
-  const isProgram = isNew && !isLegacy && isKnownProgram(packaged, entry === undefined ? commands.start : undefined);
-  const setsRun = isProgram && targets.nodes.length > 0 && targets.nodes.every(knowsRun);
-  const settings = settingsOf({ ...chosen, run: chosen.run ?? (setsRun ? 'program' : undefined) }, kept.spec);
+  const packaged = packageApp(installation, commands, { entry, rules, terms, replaced, hasNodeOptions });
+  requireHistory(rules, app, request, packaged.release.localData);
+  const run = chosen.run ?? chooseRun(rules, targets, packaged, entry === undefined ? commands.start : undefined);
+  const settings = settingsOf({ ...chosen, run }, kept.spec);
   if (settings.isolation === 'process' && chosen.isolation === undefined)
-    warn('the app keeps running without isolation, as its job does; -isolation=sandbox changes that');
-  const { release, placement, compiling, warnings } = await fitRelease(session, packaged.release, {
-    ...context,
+    warn(
+      `the app keeps running without isolation, as its job does; ${terms.setting('isolation', 'sandbox')} changes that`,
+    );
+  const { release, warnings, ...fitted } = await fitRelease(session, packaged.release, {
+    ...place,
     installation,
     node,
   });
-  const subject = { app, project, packaged: { ...packaged, release }, commands, settings, volumes, isLegacy, node };
-  describeRelease({ ...subject, hasNodeOptions, isNew }, report);
+  const subject = { app, project, packaged: { ...packaged, release }, commands, settings, volumes, rules, node };
+  describeRelease({ ...subject, hasNodeOptions }, session.report);
   warnings.forEach(addCaveat);
-  if (earlier?.isLegacy === true && !isLegacy && packaged.release.localData.length > 0)
+  if (rules.before?.filtersFiles === false && rules.filtersFiles && packaged.release.localData.length > 0)
     warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
-  const links = describeOutsideLinks(subject);
-  const followsLinks = links !== '' && appRules.leastRules < STRICT_RULES;
-  if (followsLinks) warn(`the site publishes files outside of its directory through these links: ${links}`);
-  else if (links !== '')
-    warn(`the site follows no link out of its directory. Copy the files of these into it: ${links}`);
+  const followsLinks = judgeOutsideLinks(subject, warn);
+
   let build: ProjectBuild = {
     ...subject,
-    ...(isStaged ? stageFiles(subject, appRules) : await hashFiles(subject, request)),
+    ...(isStaged ? stageFiles(subject, rules) : await hashFiles(subject, request)),
     scope: request.scope,
-    target: request.target,
+    target: request.claimedTarget ?? (request.keepsTarget === true ? app.spec?.target : undefined),
     isolation: targets.isolation,
     host: targets.nodes.some(({ Address }) => Address?.includes(':')) ? '::' : '0.0.0.0',
-    placement,
-    compiling,
+    placement: fitted.placement,
+    compiled: [],
+    compiling: fitted.compiling,
     caveats,
     nodeSetting,
-    framework,
+    framework: commands.framework,
     domains,
     entry,
     followsLinks,
     commit,
     isStaged,
-    values: given && (() => given),
+    values: values && (() => values),
     forgetDigests: () => forgetDigests(environment),
   };
-  for (const compilation of compiling?.compilations ?? []) {
+  for (const compilation of fitted.compiling?.compilations ?? []) {
     const source = await findUpload(session, app, compilation.name, trusts);
     if (source !== undefined) build = withCompiled(build, compilation, source);
   }
   return build;
 }
 
-/** Whoever may submit the job can make it look like one of 0.3.0, whose releases include the keys and databases of this machine. */
-function requireLegacyHistory(
-  { release }: PackagedApp,
-  { name }: AppState,
-  { leastRules, isAttested }: AppRules,
-): void {
-  if (release.localData.length === 0 || (leastRules === LEGACY_RULES && isAttested)) return;
-  throw appError(
-    'APP_REFUSED',
-    `Only the job "${name}" says that the app has the rules of 0.3.0, which would upload keys or databases such as ${release.localData[0]?.path}. Pass -legacy=false to leave them out, or -legacy to upload them.`,
-  );
+/** Refuses to build for an app or a job that the caller has not meant. */
+function requireReplaceable({ app, request, rules, terms, warn }: Context): void {
+  const { force = false, isStaged = false, ownData } = request;
+  if (app.spec !== undefined && !force) requireTarget(request, app.spec);
+  judgeOwnData(ownData, rules.version).forEach(warn);
+  if (app.job !== undefined && app.spec === undefined && !force && !isStaged)
+    throw appError(
+      'APP_REFUSED',
+      `The job "${app.name}" exists, and \`steppe deploy\` did not create it. Choose ${terms.otherName}, or replace it with ${terms.force}.`,
+    );
+}
+
+async function runScripts(context: Context, installation: Installation, commands: AppCommands): Promise<void> {
+  const { app, request, rules, terms, warn } = context;
+  const { project, settings, values: given, environment } = request;
+  const values = given ?? valuesAt(app, currentKeys(app));
+  const allowed = settings.buildEnv ?? rules.allowedValues;
+  if (values === undefined && (allowed === 'public' || allowed.length > 0))
+    warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
+  commands.warnings.forEach(warn);
+  judgeValues(given ?? new Map()).forEach(warn);
+  if (values !== undefined) judgeEnvFiles(project.directory, values, commands.framework, terms).forEach(warn);
+  if (request.skipsBuild !== true)
+    await runBuilds(installation, { ...context, values: values ?? new Map(), allowed, commands, environment });
+}
+
+/** @returns whether the site follows any */
+function judgeOutsideLinks(
+  subject: Parameters<typeof describeOutsideLinks>[0] & { readonly rules: AppRules },
+  warn: Context['warn'],
+): boolean {
+  const links = describeOutsideLinks(subject);
+  if (links === '') return false;
+  if (subject.rules.followsLinks)
+    warn(`the site publishes files outside of its directory through these links: ${links}`);
+  else warn(`the site follows no link out of its directory. Copy the files of these into it: ${links}`);
+  return subject.rules.followsLinks;
+}
+
+/** The setting `run` of a new app. */
+function chooseRun(
+  rules: AppRules,
+  { nodes }: Targets,
+  packaged: PackagedApp,
+  start: Start | undefined,
+): 'program' | undefined {
+  const isProgram = rules.before === undefined && rules.preparesTasks && isKnownProgram(packaged, start);
+  return isProgram && nodes.length > 0 && nodes.every(knowsRun) ? 'program' : undefined;
 }
 
 /** A module that no command starts may be written for the node driver, and rely on the call of its default export. */
@@ -189,12 +186,9 @@ function ignoreValuesFile({ local }: Installation, path: string, report: Report)
     report({ type: 'notice', message: `Added ${path} to ${file}, so that no release includes it` });
 }
 
-async function readTargets(
-  { client, report }: Session,
-  { isolation, run }: Settings,
-  { isOffline }: BuildRequest,
-): Promise<Targets> {
-  if (isOffline === true) return { isolation: isolation ?? 'sandbox', nodes: [] };
-  const targets = await findTargets(client, isolation, messagesTo(report, 'warning'));
-  return run === undefined ? targets : withRunSetting(targets);
+async function readTargets({ client, app, request, terms, warn }: Context): Promise<Targets> {
+  const { isolation, run } = settingsOf(request.settings, app.spec);
+  if (request.isOffline === true) return { isolation: isolation ?? 'sandbox', nodes: [] };
+  const targets = await findTargets(client, isolation, terms, warn);
+  return run === undefined ? targets : withRunSetting(targets, terms);
 }

@@ -1,8 +1,6 @@
 import type { Environment } from '@steppe/runtime/internal';
 import { messagesTo } from '#workstation';
 import type { Report } from '../events.js';
-import type { AppRules } from './app-rules.js';
-import { STRICT_RULES } from './build-choice.js';
 import type { Framework } from './frameworks.js';
 import { isEmbedded } from './value-warnings.js';
 
@@ -22,12 +20,6 @@ const SETTING = '"buildEnv" under "steppe" in package.json';
 export type AllowedValues = readonly string[] | 'public';
 
 export const controlsPrograms = (name: string): boolean => OF_THE_MACHINE.some((pattern) => pattern.test(name));
-
-/** What the build of a project without `buildEnv` gets. @param areGiven - whether the values come with the deployment */
-export function defaultAllowed({ isLegacy, leastRules, isAttested }: AppRules, areGiven: boolean): AllowedValues {
-  if (isLegacy) return [];
-  return leastRules < STRICT_RULES && (isAttested || areGiven) ? ['*'] : 'public';
-}
 
 /** The values of a deployment that its build gets. */
 export function chooseBuildValues(

@@ -6,11 +6,13 @@ import { delimiter, join } from 'node:path';
 import { ancestorsOf, findPackageManager, messagesTo } from '#workstation';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import type { Terms } from '../terms.js';
 import type { AppCommands } from './app-commands.js';
 import { chooseBuildValues, type AllowedValues } from './build-values.js';
 import type { Installation } from './packages.js';
 
 interface BuildOptions extends Session {
+  readonly terms: Terms;
   /** The values of the deployment. */
   readonly values: ReadonlyMap<string, string>;
   /** Those of them that the build may get. */
@@ -67,7 +69,7 @@ async function runBuild(
   program: string,
   args: readonly string[],
   options: { readonly cwd: string; readonly env: Environment; readonly shell: boolean },
-  { report, signal }: Session,
+  { report, signal, terms }: Pick<BuildOptions, 'report' | 'signal' | 'terms'>,
 ): Promise<void> {
   const child = startProgram(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   for (const stream of [child.stdout, child.stderr])
@@ -76,7 +78,7 @@ async function runBuild(
   await once(child, 'close')
     .finally(release)
     .catch((error: unknown) => {
-      const advice = 'Install it, or build the project yourself and use -skip-build.';
+      const advice = `Install it, or build the project yourself and use ${terms.skipBuild}.`;
       throw appError('APP_BUILD_FAILED', `Cannot run ${program}: ${errorMessage(error)}. ${advice}`, { cause: error });
     });
   signal?.throwIfAborted();

@@ -1,4 +1,8 @@
 import { appError } from '../errors.js';
+import type { Report } from '../events.js';
+import type { Values } from '../record/stored-values.js';
+import { TERMS } from '../terms.js';
+import { portIgnored } from './release-notices.js';
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', '"': '"', '\\': '\\' };
 
@@ -36,3 +40,10 @@ export function parseDotenv(text: string): Map<string, string> {
 }
 
 const isBlank = (line: string): boolean => /^\s*(?:#|$)/.test(line);
+
+/** The values for a deployment, which sets `PORT` itself. */
+export function parseValuesFile(text: string, report: Report): Values {
+  const values = parseDotenv(text);
+  if (values.delete('PORT')) report({ type: 'warning', message: portIgnored(TERMS.command) });
+  return values;
+}

@@ -2,6 +2,8 @@ import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { relative } from 'node:path';
 import { readPackage } from '#workstation';
+import { rulesOf } from '../earlier/build-rules.js';
+import { TERMS } from '../terms.js';
 import { findEntryPoint } from './entry-point.js';
 
 const directory = writeFiles(createTempDirectory(), {
@@ -15,11 +17,13 @@ const directory = writeFiles(createTempDirectory(), {
   'node_modules/tsx/loader.js': '',
 });
 
-function find(start: string, main = 'dist/main.js', given?: string, isLegacy = false) {
+const optionsOf = (isOf03 = false) => ({ rules: rulesOf(isOf03 ? 1 : 4), terms: TERMS.command });
+
+function find(start: string, main = 'dist/main.js', given?: string, isOf03 = false) {
   const scripts = { start, serve: 'node server', outer: 'yarn serve' };
   const manifest = { main, scripts, dependencies: { next: '*' }, devDependencies: { tsx: '4' } };
   const project = readPackage(writeFiles(directory, { 'package.json': `\uFEFF${JSON.stringify(manifest)}` }));
-  const entry = findEntryPoint(project, given, { isLegacy });
+  const entry = findEntryPoint(project, given, optionsOf(isOf03));
   return { ...entry, module: relative(project.directory, entry.module) };
 }
 
@@ -89,7 +93,7 @@ test.each([
     '.next/required-server-files.json': JSON.stringify({ config }),
   };
   const project = readPackage(writeFiles(createTempDirectory(), files));
-  expect(relative(project.directory, findEntryPoint(project).module)).toBe(module);
+  expect(relative(project.directory, findEntryPoint(project, undefined, optionsOf()).module)).toBe(module);
 });
 
 test('an old export of Next.js is not deployed for want of a start script', () => {
@@ -99,5 +103,5 @@ test('an old export of Next.js is not deployed for want of a start script', () =
     '.next/required-server-files.json': JSON.stringify({ config: {} }),
   };
   const project = readPackage(writeFiles(createTempDirectory(), files));
-  expect(() => findEntryPoint(project)).toThrow('package.json has no start script');
+  expect(() => findEntryPoint(project, undefined, optionsOf())).toThrow('package.json has no start script');
 });

@@ -1,7 +1,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { isWorkspaceRoot, type Package } from '#workstation';
+import type { Rules } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
+import type { Terms } from '../terms.js';
 import { IN_WORKSPACE, judgeCommand } from './development-servers.js';
 import { findFramework, findOutput, isLauncher, type Framework } from './frameworks.js';
 import {
@@ -37,12 +39,11 @@ export interface Start {
 interface EntryOptions {
   readonly start?: Start | undefined;
   readonly framework?: Framework | undefined;
-  /** Whether the choices of 0.3.0 apply. */
-  readonly isLegacy?: boolean;
+  readonly rules: Rules;
+  readonly terms: Terms;
 }
 
-const ADVICE = 'Name the file to run with -entry.';
-const NAME_OUTPUT = 'Name the server to run, or the directory of the built site, with -entry';
+const nameFile = ({ setting }: Terms): string => `Name the file to run with ${setting('entry')}.`;
 const DEFAULT_FILES = ['server.js', 'index.js', 'app.js', 'dist/server.js', 'dist/index.js', 'dist/main.js'];
 const SITES = ['dist', 'build', 'out', '_site', 'public'];
 const PLAIN = { args: [], env: {}, directory: '.', warnings: [], isSite: false, isBuiltServer: false, tools: [] };
@@ -72,10 +73,10 @@ export const findMain = (project: Package): string | undefined =>
     .find((path) => path !== undefined);
 
 /** The directory in which the commands of a project run, relative to it. */
-export function commandDirectory(project: Package, isLegacy: boolean): string {
+export function commandDirectory(project: Package, rules: Rules): string {
   const { directory } = findFramework(project) ?? {};
   const isBuilt = directory !== undefined && existsSync(join(project.directory, directory, 'package.json'));
-  return isBuilt && !isLegacy ? directory : '.';
+  return isBuilt && rules.followsFrameworks ? directory : '.';
 }
 
 /** Moves a command into the directory that its framework requires, unless it goes there itself. */
@@ -85,13 +86,14 @@ export function inDirectory(step: Step, directory: string): Step {
   return isThere === true ? step : { ...step, directory };
 }
 
-/** Call it after the build. @param given - the value of `-entry` */
+/** Call it after the build. @param given - the setting `entry` */
 export function findEntryPoint(
   project: Package,
-  given?: string,
-  { start = readStart(project), framework = findFramework(project), isLegacy = false }: EntryOptions = {},
+  given: string | undefined,
+  { start = readStart(project), framework = findFramework(project), rules, terms }: EntryOptions,
 ): EntryPoint {
-  const entry = given === undefined ? chooseEntry(project, framework, { start, isLegacy }) : givenEntry(project, given);
+  const entry =
+    given === undefined ? chooseEntry(project, framework, { start, rules, terms }) : givenEntry(project, given, terms);
   const server = findOutput(project, framework?.servers?.(project.directory));
   const needed = Object.entries(framework?.tools ?? {}).filter(([file]) => existsSync(join(project.directory, file)));
   const isBuiltServer = server !== undefined && realpathSync(server) === entry.module;
@@ -100,20 +102,22 @@ export function findEntryPoint(
   return { ...entry, isBuiltServer, tools: [...entry.tools, ...tools] };
 }
 
-function givenEntry({ directory }: Package, path: string): EntryPoint {
+function givenEntry({ directory }: Package, path: string, terms: Terms): EntryPoint {
   // The release remembers it, also for colleagues who do not use Windows.
   const given = path.replaceAll('\\', '/');
   const site = findFile(directory, given) === undefined ? findSite(directory, [given]) : undefined;
   if (site !== undefined && dirname(site.module) === directory)
     throw appError('APP_PROJECT_INVALID', 'A site needs a directory of its own, because all files in it are public.');
-  return site ?? { ...PLAIN, module: requireFile(directory, given, '-entry, which lasts until -entry= resets it,') };
+  return site ?? { ...PLAIN, module: requireFile(directory, given, terms.givenEntry) };
 }
 
 function chooseEntry(
   project: Package,
   framework: Framework | undefined,
-  { start, isLegacy = false }: EntryOptions,
+  { start, rules, terms }: EntryOptions,
 ): EntryPoint {
+  const { followsFrameworks } = rules;
+  const nameOutput = `Name the server to run, or the directory of the built site, with ${terms.setting('entry')}`;
   const { directory } = project;
   const server = findOutput(project, framework?.servers?.(directory));
   const built = server === undefined ? undefined : { ...PLAIN, module: realpathSync(server) };
@@ -122,22 +126,23 @@ function chooseEntry(
   const site = findSite(directory, pages === undefined || isStale ? [] : [pages]);
   const last = start?.steps.at(-1);
   if (start !== undefined && last !== undefined) {
-    const output = isLauncher(framework, last) && !isLegacy ? (built ?? site) : undefined;
+    const output = isLauncher(framework, last) && followsFrameworks ? (built ?? site) : undefined;
     if (output !== undefined) return { ...output, env: last.env };
-    if (!isLegacy && isForDevelopment(framework, last))
+    if (followsFrameworks && isForDevelopment(framework, last))
       throw appError(
         'APP_PROJECT_INVALID',
-        `${capitalized(start.subject)} runs a development server. ${framework?.advice ?? `${NAME_OUTPUT}.`}`,
+        `${capitalized(start.subject)} runs a development server. ${framework?.advice ?? `${nameOutput}.`}`,
       );
-    const step = inDirectory(last, commandDirectory(project, isLegacy));
-    const command = readNodeCommand(project, step, { subject: start.subject, keepsLauncher: isLegacy });
-    if (command === undefined) throw appError('APP_PROJECT_INVALID', refusal(project, start.subject, step));
-    const warnings = [...command.warnings, ...judgeCommand(project, step, start.subject, NAME_OUTPUT)];
+    const step = inDirectory(last, commandDirectory(project, rules));
+    const command = readNodeCommand(project, step, { subject: start.subject, keepsLauncher: !followsFrameworks });
+    if (command === undefined)
+      throw appError('APP_PROJECT_INVALID', refusal(project, start.subject, step, nameFile(terms)));
+    const warnings = [...command.warnings, ...judgeCommand(project, step, start.subject, nameOutput)];
     return { ...PLAIN, ...command, warnings, tools: findTools(project, [step]) };
   }
   const module = findMain(project);
   const main = module === undefined ? undefined : { ...PLAIN, module };
-  const found = (isLegacy ? (main ?? built) : (built ?? main)) ?? site;
+  const found = (followsFrameworks ? (built ?? main) : (main ?? built)) ?? site;
   if (found !== undefined) return found;
   if (framework?.advice !== undefined)
     throw appError(
@@ -149,7 +154,7 @@ function chooseEntry(
   if (isWorkspaceRoot(directory)) throw appError('APP_PROJECT_INVALID', IN_WORKSPACE);
   throw appError(
     'APP_PROJECT_INVALID',
-    `package.json has no start script, and none of ${mainFiles(project).join(', ')} exists. ${ADVICE}`,
+    `package.json has no start script, and none of ${mainFiles(project).join(', ')} exists. ${nameFile(terms)}`,
   );
 }
 
@@ -159,15 +164,15 @@ function findSite(project: string, directories: readonly string[]): EntryPoint |
   return index === undefined ? undefined : { ...PLAIN, module: realpathSync(index), isSite: true };
 }
 
-function refusal({ directory, manifest }: Package, subject: string, { text, words }: Step): string {
+function refusal({ directory, manifest }: Package, subject: string, { text, words }: Step, remedy: string): string {
   const start = `${capitalized(subject)} runs \`${text}\`, which`;
-  if (words === undefined) return `${start} needs a shell, but the service runs a single module. ${ADVICE}`;
+  if (words === undefined) return `${start} needs a shell, but the service runs a single module. ${remedy}`;
   const [program = ''] = words;
   const [, script] = /^(?:p?npm|yarn) run(?:-script)? (\w\S*)$/.exec(text) ?? [];
   if (script !== undefined && !Object.hasOwn(manifest.scripts, script) && !isWorkspaceRoot(directory))
-    return `${start} needs the script "${script}", and the app's package.json has none of that name. ${ADVICE}`;
+    return `${start} needs the script "${script}", and the app's package.json has none of that name. ${remedy}`;
   if (/^(?:bun|deno)$/.test(program))
-    return `${start} needs ${program}, but nodes run Node.js. Use node or tsx. ${ADVICE}`;
-  const advice = isWorkspaceRoot(directory) && /^(?:p?npm|yarn|turbo)$/.test(program) ? IN_WORKSPACE : ADVICE;
+    return `${start} needs ${program}, but nodes run Node.js. Use node or tsx. ${remedy}`;
+  const advice = isWorkspaceRoot(directory) && /^(?:p?npm|yarn|turbo)$/.test(program) ? IN_WORKSPACE : remedy;
   return `${start} needs ${program}, and that is neither node nor an installed dependency. ${advice}`;
 }

@@ -1,8 +1,8 @@
 // A deployment keeps the settings and values that it does not name, and a weaker token may have chosen them.
+import { specOfJob } from '../earlier/spec-of-job.js';
 import type { AppSpec } from '../record/app-spec.js';
 import { releaseAt, type AppState } from '../record/app-state.js';
-import { specOf } from '../record/read-app.js';
-import { specOfJob } from '../record/spec-of-job.js';
+import { specOf } from '../record/release-spec.js';
 import type { Trust } from '../record/trusted-releases.js';
 import { controlsPrograms } from './build-values.js';
 import type { BuildRequest } from './project-build.js';

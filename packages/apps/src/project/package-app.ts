@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isWithin, relativeName, type Listing, type Package } from '#workstation';
+import type { Rules } from '../earlier/build-rules.js';
+import type { Terms } from '../terms.js';
 import type { AppCommands, Worker } from './app-commands.js';
 import { commandDirectory, findEntryPoint, type EntryPoint } from './entry-point.js';
 import { findTools, type NodeCommand } from './node-command.js';
@@ -23,7 +25,8 @@ export interface PackagedApp {
 
 interface Choices {
   readonly entry: string | undefined;
-  readonly isLegacy: boolean;
+  readonly rules: Rules;
+  readonly terms: Terms;
   /** Directories of the project that volumes replace. */
   readonly replaced: readonly string[];
   /** Whether stored options of Node.js may load packages. */
@@ -32,30 +35,30 @@ interface Choices {
 
 export function packageApp(installation: Installation, commands: AppCommands, choices: Choices): PackagedApp {
   const { project } = installation;
-  const { isLegacy } = choices;
+  const { rules, terms } = choices;
   const { framework } = commands;
   const inProject = (path: string): string => join(project.directory, path);
-  const directory = commandDirectory(project, isLegacy);
+  const directory = commandDirectory(project, rules);
   const entry = commands.hasWeb
-    ? findEntryPoint(project, choices.entry, { start: commands.start, framework, isLegacy })
+    ? findEntryPoint(project, choices.entry, { start: commands.start, framework, rules, terms })
     : undefined;
   const workers = commands.workers.map((each) => ({ ...each, command: readWorker(project, each, directory) }));
   const lines = [...commands.release, ...[...workers, ...Object.values(commands.cron)].map(({ run }) => run)];
   const steps = lines.flatMap((line) => stepsOf(project, line));
 
-  const isBundle = !isLegacy && entry?.isBuiltServer === true && framework?.isSelfContained === true;
+  const isBundle = rules.followsFrameworks && entry?.isBuiltServer === true && framework?.isSelfContained === true;
   const hasOptions = choices.hasNodeOptions || entry?.env['NODE_OPTIONS'] !== undefined;
   const links = isBundle ? Object.entries(framework.links?.(relativeName(project.directory, entry.module)) ?? {}) : [];
   const release = listRelease(installation, {
     module: entry?.module ?? workers[0]?.command?.module ?? inProject('package.json'),
     tools: [...(entry?.tools ?? []), ...findTools(project, steps)],
     isSelfContained: (isBundle || entry?.isSite === true) && lines.length === 0 && !hasOptions,
-    unneeded: isLegacy ? [] : (framework?.caches ?? []).map(inProject),
+    unneeded: rules.followsFrameworks ? (framework?.caches ?? []).map(inProject) : [],
     replaced: choices.replaced.map((path) => join(project.directory, directory, path)),
     links: links
       .map(([path, target]) => [inProject(path), inProject(target)] as const)
       .filter(([, target]) => existsSync(target)),
-    isLegacy,
+    rules,
   });
   // A project can have the output of an earlier build of the other kind.
   const fits = (path: string): boolean =>

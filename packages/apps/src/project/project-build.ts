@@ -1,36 +1,32 @@
 import type { Environment } from '@steppe/runtime/internal';
 import type { Package, Upload } from '#workstation';
+import type { AppChoice } from '../choice/choose-app.js';
+import type { AppRules } from '../earlier/app-rules.js';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import type { Compiling, Placement } from '../native/fit-release.js';
 import type { OwnNode } from '../native/own-node.js';
-import type { AppSpec, Artifact, Runtime, Strings } from '../record/app-spec.js';
+import type { AppSpec, Artifact, Runtime } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import type { Settings } from '../record/settings.js';
 import type { Values } from '../record/stored-values.js';
-import type { Terms } from '../terms.js';
 import type { VolumePlan } from '../volumes/app-volumes.js';
 import type { AppCommands } from './app-commands.js';
 import type { Framework } from './frameworks.js';
 import type { PackagedApp } from './package-app.js';
-import type { PackageSettings } from './package-settings.js';
 
-export interface BuildRequest {
-  /** Those of `package.json`, with what overrides them. */
-  readonly settings: PackageSettings;
-  /** The `region` and `namespace` for the jobs, if the user has chosen them. */
-  readonly scope: Strings;
+/** What the caller of a build can choose, besides the app and its settings. */
+export interface BuildChoices {
   /** Replace all values of the app. */
-  readonly values: Values | undefined;
+  readonly values?: Values | undefined;
   /** The file of these values, which no release may include. */
   readonly valuesFile?: string | undefined;
-  /** The target to record. */
-  readonly target?: string | undefined;
   /** That of the build scripts. */
   readonly environment: Environment;
-  readonly skipsBuild: boolean;
-  readonly terms: Terms;
-  /** Whether a job that is no app may be replaced. */
-  readonly replacesJob?: boolean;
+  readonly skipsBuild?: boolean | undefined;
+  /** Whether to replace a job that is no app, or an app that has not recorded the target. */
+  readonly force?: boolean | undefined;
+  /** Whether the app keeps its recorded target if none is given. */
+  readonly keepsTarget?: boolean;
   /** Whether the files are copied into the project, instead of uploaded. */
   readonly isStaged?: boolean;
   /** Whether no agent answers. */
@@ -38,6 +34,8 @@ export interface BuildRequest {
   /** Names the program that packs, so that it can keep the digests of dependencies. */
   readonly cacheKey?: string;
 }
+
+export type BuildRequest = AppChoice & BuildChoices & { readonly project: Package };
 
 /** Where the tasks of a release get their files. */
 export interface ShippedFiles {
@@ -54,10 +52,11 @@ export interface ShippedFiles {
 export interface ProjectBuild
   extends ShippedFiles,
     Pick<Runtime, 'scope' | 'isolation'>,
-    Pick<AppSpec, 'domains' | 'entry' | 'target' | 'isLegacy'> {
+    Pick<AppSpec, 'domains' | 'entry' | 'target'> {
   /** The state that it was built for. */
   readonly app: AppState;
   readonly project: Package;
+  readonly rules: AppRules;
   readonly framework: Framework | undefined;
   readonly commands: AppCommands;
   readonly packaged: PackagedApp;
@@ -65,6 +64,8 @@ export interface ProjectBuild
   readonly volumes: VolumePlan;
   readonly node: OwnNode | undefined;
   readonly placement: Placement;
+  /** The sources of the modules that a node has compiled. */
+  readonly compiled: readonly string[];
   /** What no earlier release has had compiled. */
   readonly compiling: Compiling | undefined;
   /** Warnings that the app may fail although it is healthy. The outcome repeats them. */

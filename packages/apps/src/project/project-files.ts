@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isPrivateName, isWithin, listTree, readPackage, type Listing } from '#workstation';
+import type { Rules } from '../earlier/build-rules.js';
 import { readIgnoreFile, readWanted } from './ignore-file.js';
 import { belongsTo, findLocalData, type LocalData } from './local-data.js';
 
@@ -15,7 +16,7 @@ export interface OwnFiles extends Listing {
   readonly localData: readonly LocalData[];
 }
 
-export interface FileRules {
+export interface FileRules extends Pick<Rules, 'filtersFiles'> {
   /** The directories of the project and its workspace dependencies. */
   readonly packages: readonly string[];
   /** The entry point. */
@@ -24,11 +25,13 @@ export interface FileRules {
   readonly unneeded: readonly string[];
   /** Paths that are always left out. */
   readonly replaced: readonly string[];
-  readonly isLegacy: boolean;
 }
 
 /** Lists a package's directory, or another path that the user has added, without its installed packages. */
-export function listOwnFiles(path: string, { packages, module, unneeded, replaced, isLegacy }: FileRules): OwnFiles {
+export function listOwnFiles(
+  path: string,
+  { packages, module, unneeded, replaced, filtersFiles }: FileRules,
+): OwnFiles {
   const ignores = packages.map(readIgnoreFile);
   const wants = packages.map(readWanted);
   const isWanted = (each: string): boolean => each === path || wants.some((wanted) => wanted(each));
@@ -40,17 +43,19 @@ export function listOwnFiles(path: string, { packages, module, unneeded, replace
     PROFILE.test(basename(each)) ||
     isOwnedByManager(each) ||
     replaced.includes(each) ||
-    ((unneeded.includes(each) || (!isLegacy && YARN_FILES.test(each))) && !isWanted(each)) ||
+    ((unneeded.includes(each) || (filtersFiles && YARN_FILES.test(each))) && !isWanted(each)) ||
     ignores.some((ignored) => ignored(each, isDirectory));
   // Releases of the old rules never had private files, whatever the ignore file says.
   const listing = statSync(path).isDirectory()
-    ? listTree(path, isIgnored, (each) => !isLegacy && isWanted(each))
+    ? listTree(path, isIgnored, (each) => filtersFiles && isWanted(each))
     : listTree(dirname(path), (each) => each !== path, isWanted);
   const found = findLocalData(listing.entries).filter(
     (each) => !isWanted(each.path) && !isPrivateName(basename(each.path)),
   );
   const localData = found.filter((each) => !found.some((other) => other !== each && belongsTo(other, each.path)));
-  const entries = listing.entries.filter((entry) => isLegacy || !localData.some((each) => belongsTo(each, entry.path)));
+  const entries = listing.entries.filter(
+    (entry) => !filtersFiles || !localData.some((each) => belongsTo(each, entry.path)),
+  );
   return { ...listing, entries, localData };
 }
 

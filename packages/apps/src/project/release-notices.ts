@@ -1,21 +1,25 @@
 import { dirname } from 'node:path';
 import { listingText, messagesTo, relativeName } from '#workstation';
+import { judgeUnfiltered } from '../earlier/app-rules.js';
 import type { Report } from '../events.js';
+import { TERMS, type Terms } from '../terms.js';
 import type { LocalData } from './local-data.js';
 import type { ProjectBuild } from './project-build.js';
 
-export const PORT_IGNORED = 'the value for PORT is ignored, because the job sets it; -port chooses a static port';
 const MAX_NAMES = 10;
 
+export const portIgnored = ({ setting }: Terms): string =>
+  `the value for PORT is ignored, because the job sets it; ${setting('port')} chooses a static port`;
+
 interface Subject
-  extends Pick<ProjectBuild, 'project' | 'packaged' | 'commands' | 'settings' | 'volumes' | 'isLegacy'> {
-  readonly isNew: boolean;
+  extends Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'settings' | 'volumes' | 'rules'> {
   readonly hasNodeOptions: boolean;
 }
 
 /** Tells the user what the release runs and contains. */
 export function describeRelease(subject: Subject, report: Report): void {
-  const { project, packaged, commands, settings, volumes, isLegacy } = subject;
+  const { project, packaged, commands, settings, volumes, rules } = subject;
+  const terms = TERMS[subject.app.caller];
   const { entry, workers, release } = packaged;
   const say = messagesTo(report, 'notice');
   const detail = messagesTo(report, 'detail');
@@ -37,27 +41,19 @@ export function describeRelease(subject: Subject, report: Report): void {
     );
   };
   const [databases, credentials] = [namesOf('database'), namesOf('credentials')];
-  const remedy = isLegacy
-    ? 'To leave a file out, list it in .steppeignore'
-    : 'To ship a file, add the line !PATH to .steppeignore';
-  if (databases !== '' && isLegacy)
-    warn(`each release replaces the app's database with the one of this machine: ${databases}. ${remedy}`);
-  else if (databases !== '') warn(`the release leaves out the database of this machine: ${databases}. ${remedy}`);
-  if (credentials !== '' && isLegacy)
-    warn(`uploads are stored unencrypted, and a key or token is in ${credentials}. ${remedy}`);
-  else if (credentials !== '') warn(`the release leaves out files with a key or token: ${credentials}. ${remedy}`);
-  if (isLegacy && !subject.isNew)
-    warn(
-      'the app keeps the entry point and the files that 0.3.0 chose; -legacy=false switches it to the present rules',
-    );
-  if ((subject.isNew || databases !== '') && volumes.mounts.length === 0 && entry?.isSite !== true)
+  const remedy = 'To ship a file, add the line !PATH to .steppeignore';
+  if (rules.filtersFiles) {
+    if (databases !== '') warn(`the release leaves out the database of this machine: ${databases}. ${remedy}`);
+    if (credentials !== '') warn(`the release leaves out files with a key or token: ${credentials}. ${remedy}`);
+  } else judgeUnfiltered(rules, { databases, credentials }, terms).forEach(warn);
+  if ((rules.before === undefined || databases !== '') && volumes.mounts.length === 0 && entry?.isSite !== true)
     say(
       'Files that the app writes do not outlast a release. To keep a directory, add it to "volumes" under "steppe" in package.json.',
     );
 
   if (entry === undefined) return;
-  if (/^\d/.test(entry.env['PORT'] ?? '')) warn(PORT_IGNORED);
-  if (isLegacy && subject.hasNodeOptions && 'NODE_OPTIONS' in entry.env)
+  if (/^\d/.test(entry.env['PORT'] ?? '')) warn(portIgnored(terms));
+  if (!rules.preparesTasks && subject.hasNodeOptions && 'NODE_OPTIONS' in entry.env)
     warn('the stored NODE_OPTIONS replaces the options of the start script');
   if (!settings.hasCanary && settings.count === 1)
     warn('with one instance and no canary, the service is down during each update');

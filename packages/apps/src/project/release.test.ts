@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join, relative } from 'node:path';
 import { readPackage } from '#workstation';
+import { rulesOf } from '../earlier/build-rules.js';
 import { findNativeModules, runsOn } from '../native/native-modules.js';
 import { ReleaseFiles } from '../native/release-files.js';
 import { readInstallation } from './packages.js';
@@ -9,11 +10,14 @@ import { listRelease } from './release.js';
 
 const MANIFEST = { dependencies: { a: '1' }, optionalDependencies: { absent: '1' }, devDependencies: { tool: '1' } };
 
-function list(files: Record<string, string | Uint8Array>, isLegacy = false) {
+function list(files: Record<string, string | Uint8Array>, isOf03 = false) {
   const own = { 'package.json': JSON.stringify(MANIFEST), 'main.js': '', 'node_modules/tool/package.json': '{}' };
   const project = readPackage(writeFiles(createTempDirectory(), { ...own, ...files }));
   const installation = readInstallation(project);
-  const release = listRelease(installation, { module: join(project.directory, 'main.js'), isLegacy });
+  const release = listRelease(installation, {
+    module: join(project.directory, 'main.js'),
+    rules: rulesOf(isOf03 ? 1 : 4),
+  });
   const names = (part: string) =>
     release.parts
       .get(part)
@@ -163,7 +167,7 @@ test('each kind of database is left out with its journals, but not files that on
 test.each([
   [false, '.env.public'],
   [true, '.yarn/cache/a.zip'],
-])('private files, profiles and staged releases stay here (0.3.0: %s)', (isLegacy, shipped) => {
+])('private files, profiles and staged releases stay here (0.3.0: %s)', (isOf03, shipped) => {
   const files = [
     '.env',
     'api/.env.local',
@@ -176,7 +180,7 @@ test.each([
   ];
   const { names } = list(
     { ...Object.fromEntries(files.map((name) => [name, ''])), 'package.json': '{}', '.steppeignore': '!.env.public' },
-    isLegacy,
+    isOf03,
   );
   expect(names('app')).toEqual(['.steppeignore', 'main.js', 'package.json', shipped].toSorted());
 });

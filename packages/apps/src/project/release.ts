@@ -3,7 +3,6 @@ import {
   copyFileSync,
   existsSync,
   mkdirSync,
-  readFileSync,
   realpathSync,
   rmSync,
   symlinkSync,
@@ -21,8 +20,8 @@ import {
   type Listing,
   type TreeEntry,
 } from '#workstation';
+import { PRESENT_RULES, type Rules } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
-import { EARLIER_RULES, LEGACY_RULES } from './build-choice.js';
 import { readAdditions } from './ignore-file.js';
 import type { LocalData } from './local-data.js';
 import { commandsOf, findPackage, isInstalled, readInstallation, type Installation } from './packages.js';
@@ -53,23 +52,11 @@ export interface ReleaseOptions {
   readonly replaced?: readonly string[];
   /** Symlinks to add, with their targets. */
   readonly links?: readonly (readonly [path: string, target: string])[];
-  /** Whether the files are chosen as 0.3.0 did. */
-  readonly isLegacy?: boolean;
+  readonly rules?: Rules;
 }
-
-export interface Staging {
-  readonly isLegacy: boolean;
-  /** The newest rules that the app is known to have had. */
-  readonly leastRules: number;
-  /** False if only its job says so. */
-  readonly isAttested: boolean;
-}
-
-/** Tells staged files of the present rules from those of 0.3.0. */
-const STAGING_MARK = '# Written by steppe deploy -output.\n';
 
 export function listRelease(declared: Installation, options: ReleaseOptions): Release {
-  const { module, tools = [], links = [], isLegacy = false } = options;
+  const { module, tools = [], links = [], rules: { filtersFiles } = PRESENT_RULES } = options;
   const { directory, manifest } = declared.project;
   const bare = {
     directory,
@@ -80,14 +67,16 @@ export function listRelease(declared: Installation, options: ReleaseOptions): Re
   const { unneeded = [] } = options;
   const replaced = [...(options.replaced ?? []), ...links.map(([path]) => path)];
   const list = (path: string): OwnFiles =>
-    listOwnFiles(path, { packages: [...packages, path], module, unneeded, replaced, isLegacy });
+    listOwnFiles(path, { packages: [...packages, path], module, unneeded, replaced, filtersFiles });
   const own = packages.map(list);
 
   const hasLoader = [...base.installed.map((each) => each.directory), ...tools].some((path) =>
     TYPESCRIPT_LOADERS.includes(basename(path)),
   );
   // A file above the former root would move the others, whose paths are in users' job files.
-  const additions = isLegacy ? [] : [...packages.map(readAdditions), ...(hasLoader ? [findExtended(packages)] : [])];
+  const additions = filtersFiles
+    ? [...packages.map(readAdditions), ...(hasLoader ? [findExtended(packages)] : [])]
+    : [];
   const further = [...tools, ...findLinkedPackages(own), ...additions.flatMap((each) => each.packages)];
   const installation = further.length === 0 ? base : readInstallation(base.project, further);
   const added = [...installation.local.map((each) => each.directory), ...additions.flatMap((each) => each.paths)];
@@ -181,29 +170,16 @@ function merge(root: string, listings: readonly Listing[]): Listing {
   return { root, entries: [...entries.values()], omitted: [...new Set(listings.flatMap((each) => each.omitted))] };
 }
 
-/** The rules by which the project was last staged, for a job file that names the paths of their choice. */
-export function readStaging(project: string): Staging | undefined {
-  const file = join(project, STAGING, '.gitignore');
-  if (!existsSync(file)) return undefined;
-  const text = readFileSync(file, 'utf8');
-  const isLegacy = !text.startsWith(STAGING_MARK);
-  const [, least = isLegacy ? LEGACY_RULES : EARLIER_RULES, doubt] = /^# Rules: (\d{1,3})(\?)?$/m.exec(text) ?? [];
-  return { isLegacy, leastRules: Number(least), isAttested: doubt === undefined };
-}
-
 /** Copies the parts of a release into the project, for `job run`. @returns the directory of each part */
 export function stageRelease(
   parts: ReadonlyMap<string, FileTree>,
   project: string,
-  { isLegacy, leastRules, isAttested }: Staging,
+  gitignore: string,
 ): ReadonlyMap<string, string> {
   const staging = join(project, STAGING);
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging);
-  writeFileSync(
-    join(staging, '.gitignore'),
-    `${isLegacy ? '' : STAGING_MARK}# Rules: ${leastRules}${isAttested ? '' : '?'}\n*\n`,
-  );
+  writeFileSync(join(staging, '.gitignore'), gitignore);
   for (const [name, { root, entries }] of parts) {
     for (const entry of entries) {
       const copy = join(staging, name, relativeName(root, entry.path));

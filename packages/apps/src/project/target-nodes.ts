@@ -2,6 +2,7 @@ import { UnexpectedResponse, type ApiClient, type NodeListStub } from '@steppe/a
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import { appError } from '../errors.js';
+import type { Terms } from '../terms.js';
 
 const MAX_NAMED = 3;
 const DEV_AGENT = v.object({ config: v.object({ DevMode: v.literal(true) }) });
@@ -15,7 +16,12 @@ export interface Targets {
 }
 
 /** Without a choice of the user, only a development agent runs a service outside of the sandbox. */
-export async function findTargets(client: ApiClient, chosen: string | undefined, warn: Warn): Promise<Targets> {
+export async function findTargets(
+  client: ApiClient,
+  chosen: string | undefined,
+  { setting }: Terms,
+  warn: Warn,
+): Promise<Targets> {
   const isolation = chosen ?? 'sandbox';
   const all = await client.get('/v1/nodes', {}).catch((error: unknown) => {
     if (error instanceof UnexpectedResponse && error.status === 403) return undefined;
@@ -29,7 +35,10 @@ export async function findTargets(client: ApiClient, chosen: string | undefined,
     ready.filter(({ Drivers }) => Drivers['node']?.Attributes?.['driver.node.isolation']?.split(',').includes(mode));
   if (having(isolation).length > 0) return { isolation, nodes: having(isolation) };
   if (isolation !== 'sandbox')
-    throw appError('APP_REFUSED', `No node allows the isolation "${isolation}"; use -isolation=sandbox.`);
+    throw appError(
+      'APP_REFUSED',
+      `No node allows the isolation "${isolation}"; use ${setting('isolation', 'sandbox')}.`,
+    );
   const nodes = having('process');
   const self = await client.get('/v1/agent/self', {}).catch(() => undefined);
   if (chosen === undefined && nodes.length > 0 && tryDecodeValue(DEV_AGENT, self) !== undefined) {
@@ -37,7 +46,9 @@ export async function findTargets(client: ApiClient, chosen: string | undefined,
     return { isolation: 'process', nodes };
   }
   const advice =
-    nodes.length > 0 ? [" With -isolation=process, the service runs as the agent's user, without isolation."] : [];
+    nodes.length > 0
+      ? [` With ${setting('isolation', 'process')}, the service runs as the agent's user, without isolation.`]
+      : [];
   throw appError(
     'APP_REFUSED',
     `No node has the sandbox of the node driver. ${[...causesOf(ready), ...advice].join('')}`,
@@ -69,11 +80,11 @@ export const knowsRun = ({ Drivers }: NodeListStub): boolean =>
   Drivers['node']?.Attributes?.['driver.node.run'] !== undefined;
 
 /** The targets whose driver knows the setting `run`. */
-export function withRunSetting({ isolation, nodes }: Targets): Targets {
+export function withRunSetting({ isolation, nodes }: Targets, { setting }: Terms): Targets {
   const able = nodes.filter(knowsRun);
   if (able.length > 0 || nodes.length === 0) return { isolation, nodes: able };
   throw appError(
     'APP_REFUSED',
-    'No node knows the setting run, which needs Steppe 0.4.0. Upgrade a node, or pass -run="".',
+    `No node knows the setting run, which needs Steppe 0.4.0. Upgrade a node, or pass ${setting('run', '')}.`,
   );
 }

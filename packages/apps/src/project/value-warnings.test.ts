@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { TERMS } from '../terms.js';
 import { frameworkNamed } from './frameworks.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
@@ -16,8 +17,10 @@ test('values that only this machine has are named', () => {
   const directory = writeFiles(createTempDirectory(), {
     '.env.local': 'NEXT_PUBLIC_A=1\nNEXT_PUBLIC_B=1\nKEY=1\nPORT=1',
   });
-  expect(judgeEnvFiles(directory, new Map([['NEXT_PUBLIC_B', '2']]), frameworkNamed('Next.js'))).toEqual([
-    expect.stringContaining('the build takes NEXT_PUBLIC_A from .env.local'),
-    expect.stringContaining('the app will not have KEY of .env.local'),
-  ]);
+  expect(judgeEnvFiles(directory, new Map([['NEXT_PUBLIC_B', '2']]), frameworkNamed('Next.js'), TERMS.command)).toEqual(
+    [
+      expect.stringContaining('the build takes NEXT_PUBLIC_A from .env.local'),
+      expect.stringContaining('the app will not have KEY of .env.local'),
+    ],
+  );
 });

@@ -1,6 +1,7 @@
 import { decodeText } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Terms } from '../terms.js';
 import type { Framework } from './frameworks.js';
 import { isFile } from './node-command.js';
 
@@ -28,6 +29,7 @@ export function judgeEnvFiles(
   directory: string,
   values: ReadonlyMap<string, string>,
   framework: Framework | undefined,
+  terms: Terms,
 ): readonly string[] {
   return ENV_FILES.filter((file) => isFile(join(directory, file))).flatMap((file) => {
     const lines = decodeText(readFileSync(join(directory, file))).split('\n');
@@ -40,7 +42,7 @@ export function judgeEnvFiles(
         file !== '.env.production' &&
         `the build takes ${embedded.join(', ')} from ${file}, because the deployment has no such value`,
       others.length > 0 &&
-        `the app will not have ${others.join(', ')} of ${file}, which is not shipped; -env-file stores values`,
+        `the app will not have ${others.join(', ')} of ${file}, which is not shipped; ${terms.values} stores values`,
     ].filter((text) => text !== false);
   });
 }

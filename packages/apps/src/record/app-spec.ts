@@ -1,4 +1,4 @@
-// What a release consists of. The servers store it, so a new member must be optional.
+// What a release consists of. The servers store it, in the form of `earlier/stored-spec.ts`, so a new member must be optional.
 import * as v from 'valibot';
 import { CRON_TASKS } from '../project/package-settings.js';
 
@@ -74,10 +74,8 @@ export const APP_SPEC = v.object({
   target: v.optional(v.string()),
   /** A framework that embeds values in its pages. */
   framework: v.optional(v.string()),
-  /** Whether the entry point and the files are chosen as 0.3.0 did. */
-  isLegacy: v.boolean(),
-  /** The version of the rules that choose the build. Missing for an app that began with 0.4.0 or earlier. */
-  rules: v.optional(v.number()),
+  /** The version of the rules by which it was built. */
+  rules: v.number(),
 });
 
 export type Strings = Readonly<Record<string, string>>;

@@ -1,6 +1,7 @@
 import type { App, AppRelease, HostVolumeStub, Job } from '@steppe/api';
 import type { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
+import type { Caller } from '../terms.js';
 import type { AppSpec } from './app-spec.js';
 
 /** What the region has of an app. Plans need nothing else. */
@@ -9,14 +10,16 @@ export interface AppState {
   readonly namespace: string;
   /** Has no releases before the first deployment. */
   readonly record: App;
-  /** False for servers of 0.4.0 and earlier, which keep no records. */
-  readonly isRecorded: boolean;
+  /** Chooses the terms of messages. */
+  readonly caller: Caller;
+  /** The key for `serversOf`. */
+  readonly servers: 'present' | 'earlier';
   /** The job of that name, even if it is no app. */
   readonly job: Job | undefined;
   /** Its versions, newest first. */
   readonly versions: readonly Job[];
-  /** The job of the last pre-deploy step, if it still exists. */
-  readonly step: Job | undefined;
+  /** Whether its last rollout or pre-deploy step has failed, so that the servers record a release even if nothing changes. */
+  readonly hasFailed: boolean;
   /** That of the current version; `undefined` unless the job is an app. */
   readonly spec: AppSpec | undefined;
   /** The stored values of all releases, by their keys; `undefined` if the token may not read them. */
@@ -29,8 +32,9 @@ export interface AppState {
 export type DeployedApp = AppState & { readonly job: Job; readonly spec: AppSpec };
 
 /** An app of which nothing is known. */
-export const absentApp = (namespace: string, name: string): AppState => ({
+export const absentApp = (namespace: string, { name, caller }: Pick<AppState, 'name' | 'caller'>): AppState => ({
   name,
+  caller,
   namespace,
   record: {
     Namespace: namespace,
@@ -47,10 +51,10 @@ export const absentApp = (namespace: string, name: string): AppState => ({
     SucceededSteps: [],
     CronTasks: [],
   },
-  isRecorded: false,
+  servers: 'earlier',
   job: undefined,
   versions: [],
-  step: undefined,
+  hasFailed: false,
   spec: undefined,
   items: {},
   volumes: undefined,
@@ -81,7 +85,7 @@ export function requireDeployed(app: AppState): DeployedApp {
 export const noSuchApp = ({ name, namespace }: AppState): Error =>
   appError('APP_NOT_FOUND', `The namespace "${namespace}" has no app "${name}".`);
 
-/** @throws APP_REFUSED */
-export function requireRecords({ isRecorded }: AppState, subject: string): void {
-  if (!isRecorded) throw appError('APP_REFUSED', `${subject} needs Steppe 0.5.0 on all servers.`);
+/** For an app that need not have a job, but values or a failed first deployment. @throws APP_NOT_FOUND */
+export function requireKnown(app: AppState): void {
+  if (app.job === undefined && app.record.ModifyIndex === 0) throw noSuchApp(app);
 }

@@ -1,8 +1,8 @@
 // An app keeps the helper with which it was deployed, also across `app env set` and reverts.
 import type { Job } from '@steppe/api';
+import { APP_META } from '@steppe/domain/apps/internal';
 import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
 import type { Strings } from './app-spec.js';
-import { META } from './deployed-job.js';
 
 /** That of 0.4.0 counts as 1, and exits on some requests. */
 export const HELPER_VERSION = 2;
@@ -24,7 +24,7 @@ export const servesFiles = ({ module, args }: Command, env: Strings): boolean =>
 
 /** Whether a job must be deployed again. It may also come from `steppe deploy -output`. */
 export const hasFaultyHelper = ({ Meta, TaskGroups }: Job): boolean =>
-  Number(Meta?.[META.helper] ?? 1) < HELPER_VERSION &&
+  Number(Meta?.[APP_META.helper] ?? 1) < HELPER_VERSION &&
   (TaskGroups ?? []).some(({ Tasks }) => Tasks?.some(({ Config, Env }) => servesFiles(Config ?? {}, Env ?? {})));
 
 export function warnOfFaultyHelper(job: Job, warn: (text: string) => void): void {

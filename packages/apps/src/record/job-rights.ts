@@ -2,11 +2,10 @@
 // whatever grants access comes from its job, which the servers have checked, and never from its specification, which they have not.
 import type { Job } from '@steppe/api';
 import { appError } from '../errors.js';
-import { APP_DIRECTORY, NODE_DIRECTORY } from '../jobs/app-runtime.js';
+import { APP_DIRECTORY, APP_TASK, codeOf, NODE_DIRECTORY } from '../jobs/app-runtime.js';
 import { splitStored } from '../jobs/task-env.js';
 import { PART_NAME } from '../project/package-settings.js';
-import { isVolumeOf } from '../volumes/app-volumes.js';
-import { volumePrefix } from '../volumes/volume-names.js';
+import { isVolumeOf, volumePrefix } from '../volumes/volume-names.js';
 import type { Artifact, Runtime, VolumeMount } from './app-spec.js';
 import { taskOf } from './deployed-job.js';
 
@@ -37,7 +36,7 @@ export function requireDerivable(job: Job): readonly string[] {
 
 /** The names of its groups become paths of variables. @throws APP_REFUSED */
 export function requireProcesses(job: Job): void {
-  const odd = job.TaskGroups?.find(({ Name, Tasks }) => !PART_NAME.test(Name) || Tasks?.[0]?.Name !== 'app');
+  const odd = job.TaskGroups?.find(({ Name, Tasks }) => !PART_NAME.test(Name) || Tasks?.[0]?.Name !== APP_TASK);
   if (odd !== undefined) throw editedJob(job, `a group "${odd.Name}" that is no process of an app`);
 }
 
@@ -77,3 +76,6 @@ const ownVolumesOf = (job: Job): readonly VolumeMount[] =>
       ? { source: request.Source, destination: Destination }
       : [];
   });
+
+/** What the jobs of one release have in common. */
+export const codeAndValuesOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];

@@ -1,22 +1,19 @@
 import { UnexpectedResponse, type ApiClient, type App, type Job } from '@steppe/api';
 import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { tryDecodeValue } from '@steppe/domain/decoding/internal';
+import { APP_META, stepId } from '@steppe/domain/apps/internal';
 import { Secret } from '@steppe/values';
-import { STRICT_RULES } from '../project/build-choice.js';
-import { listAppVolumes } from '../volumes/app-volumes.js';
-import { volumePrefix } from '../volumes/volume-names.js';
-import { APP_SPEC, type AppSpec } from './app-spec.js';
-import { absentApp, releaseAt, type AppState } from './app-state.js';
-import { isFromDeploy, partId, variablePath } from './deployed-job.js';
-import { rightsOf } from './job-rights.js';
-import { specOfJob } from './spec-of-job.js';
-import { readUnrecordedReleases } from './unrecorded-releases.js';
+import { recordOfJob } from '../earlier/record-of-job.js';
+import { listAppVolumes, volumePrefix } from '../volumes/volume-names.js';
+import { absentApp, type AppState } from './app-state.js';
+import { isAppJob, readJob, variablePath } from './deployed-job.js';
+import { specOf } from './release-spec.js';
 
 /** @param client - sends its requests to the namespace of the app */
-export async function readAppState(client: ApiClient, name: string): Promise<AppState> {
-  const absent = absentApp(client.namespace, name);
+export async function readAppState(client: ApiClient, wanted: Pick<AppState, 'name' | 'caller'>): Promise<AppState> {
+  const { name } = wanted;
+  const absent = absentApp(client.namespace, wanted);
   // The job comes first, so that all else is at least as new as the index that a change enforces.
-  const job = await unlessMissing(client.get('/v1/job/{id}', { id: name }));
+  const job = await readJob(client, name);
   const [stored, history, variable, volumes] = await Promise.all([
     client.get('/v1/steppe/app/{name}', { name }).catch((error: unknown) => {
       // An extension that had this code first decides its status.
@@ -32,37 +29,31 @@ export async function readAppState(client: ApiClient, name: string): Promise<App
     unlessDenied(listAppVolumes(client, volumePrefix(name))),
   ]);
   const versions = history?.Versions ?? [];
-  const own = job !== undefined && isFromDeploy(job) ? job : undefined;
-  let record = stored ?? absent.record;
-  if (own !== undefined && record.Releases.length === 0)
-    record = {
-      ...record,
-      Stopped: own.Stop,
-      Releases: await readUnrecordedReleases(client, versions),
-      // Servers with records have one for each real app.
-      ...(stored !== undefined && { LeastRules: STRICT_RULES }),
-    };
+  const own = job !== undefined && isAppJob(job) ? job : undefined;
+  const base = stored ?? absent.record;
+  const record =
+    own === undefined || base.Releases.length > 0
+      ? base
+      : await recordOfJob(client, own, versions, { base, isStored: stored !== undefined });
   const items =
     variable && Object.entries<string>(variable.Items ?? {}).map(([key, value]) => [key, new Secret(value)] as const);
+  const step = stored && own && (await readJob(client, stepId(name)));
   return {
     ...absent,
     record,
-    isRecorded: stored !== undefined,
+    servers: stored === undefined ? 'earlier' : 'present',
     job,
     versions,
-    step: stored && own && (await unlessMissing(client.get('/v1/job/{id}', { id: partId(name, 'release') }))),
+    hasFailed: stored !== undefined && endsInFailure(record, step),
     spec: own && specOf(record, own),
     items: items && Object.fromEntries(items),
     volumes,
   };
 }
 
-/** The specification of a version of the service, with the counts that it has. */
-export function specOf(record: App, job: Job): AppSpec {
-  const spec = tryDecodeValue(APP_SPEC, releaseAt(record, job.Version)?.Spec) ?? specOfJob(job);
-  const processes = spec.processes.flatMap((process) => {
-    const group = job.TaskGroups?.find(({ Name }) => Name === process.name);
-    return group === undefined ? [] : { ...process, count: group.Count ?? 1 };
-  });
-  return { ...spec, processes, runtime: { ...spec.runtime, ...rightsOf(job) } };
+function endsInFailure({ Releases: [newest], KeepStopped, SucceededSteps }: App, step: Job | undefined): boolean {
+  if (newest === undefined) return false;
+  if (newest.Automatic || (newest.Outcome === 'failed' && !KeepStopped)) return true;
+  const digest = step?.Meta?.[APP_META.step];
+  return digest !== undefined && (step?.SubmitTime ?? 0) > newest.Time && !SucceededSteps.includes(digest);
 }

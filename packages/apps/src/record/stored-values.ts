@@ -2,8 +2,11 @@
 import { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
 import { splitStored } from '../jobs/task-env.js';
+import { frameworkNamed } from '../project/frameworks.js';
+import { isEmbedded } from '../project/value-warnings.js';
+import { TERMS } from '../terms.js';
 import type { Strings } from './app-spec.js';
-import type { AppState } from './app-state.js';
+import { requireKnown, type AppState } from './app-state.js';
 import { variablePath } from './deployed-job.js';
 
 /** An item's key is the name of the environment variable, and the time at which it got this value. */
@@ -26,7 +29,7 @@ export function currentKeys({ name, job, spec, record }: AppState): Strings {
 
 /** Gives each changed value a new item. @throws APP_SETTING_INVALID */
 export function assignItems(
-  { items: stored = {}, readAtMs }: Pick<AppState, 'items' | 'readAtMs'>,
+  { items: stored = {}, readAtMs, caller }: Pick<AppState, 'items' | 'readAtMs' | 'caller'>,
   values: Values,
 ): { readonly keys: Strings; readonly items: Items } {
   const known = new Map(
@@ -36,7 +39,7 @@ export function assignItems(
   );
   const all = Array.from(values, ([name, value]) => {
     if (name === 'PORT')
-      throw appError('APP_SETTING_INVALID', 'The job sets PORT. `steppe deploy -port` chooses a static port');
+      throw appError('APP_SETTING_INVALID', `The job sets PORT. ${TERMS[caller].staticPort} chooses a static port`);
     if (!/^[\w.-]+$/.test(name) || typeof value !== 'string')
       throw appError(
         'APP_SETTING_INVALID',
@@ -51,13 +54,13 @@ export function assignItems(
 }
 
 /** The values with these keys; `undefined` if the token may not read them. @throws APP_REFUSED if the variable has lost some */
-export function valuesAt({ name, items }: AppState, keys: Strings): Values | undefined {
+export function valuesAt({ name, items, caller }: AppState, keys: Strings): Values | undefined {
   if (items === undefined) return Object.keys(keys).length === 0 ? new Map() : undefined;
   const lost = Object.entries(keys).flatMap(([each, key]) => (Object.hasOwn(items, key) ? [] : each));
   if (lost.length > 0)
     throw appError(
       'APP_REFUSED',
-      `The variable ${variablePath(name)} has lost the stored ${lost.join(', ')}. Pass all values with -env-file.`,
+      `The variable ${variablePath(name)} has lost the stored ${lost.join(', ')}. Pass all values with ${TERMS[caller].values}.`,
     );
   return new Map(Object.entries(keys).map(([each, key]) => [each, items[key]?.reveal() ?? '']));
 }
@@ -67,4 +70,17 @@ export function requireValues(app: AppState, keys: Strings): Values {
   const values = valuesAt(app, keys);
   if (values !== undefined) return values;
   throw appError('APP_REFUSED', `Error reading the variable ${variablePath(app.name)}: Permission denied`);
+}
+
+/** Any value can be a secret, so those are `undefined` that the build does not make public. @throws APP_NOT_FOUND, APP_REFUSED */
+export function listValues(app: AppState, revealsAll: boolean): readonly (readonly [string, string | undefined])[] {
+  requireKnown(app);
+  const keys = currentKeys(app);
+  const shown = Object.entries(keys).filter(
+    ([name]) => revealsAll || name === 'NODE_ENV' || isEmbedded(name, frameworkNamed(app.spec?.framework)),
+  );
+  const values = requireValues(app, Object.fromEntries(shown));
+  return Object.keys(keys)
+    .toSorted()
+    .map((name) => [name, values.get(name)]);
 }

@@ -1,40 +1,26 @@
-import type { AllocationListStub, ApiClient, App, AppRelease, Job } from '@steppe/api';
+import type { AllocationListStub, ApiClient, AppRelease, Job } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { CRON_PREFIX, STEP_PART } from '@steppe/domain/apps/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { codeOf } from '../jobs/app-runtime.js';
 import { shellArgs } from '../jobs/batch-jobs.js';
 import { releaseAt, type AppState } from '../record/app-state.js';
-import { CRON_PREFIX, taskOf } from '../record/deployed-job.js';
-import { rightsOf } from '../record/job-rights.js';
-import { readAppState, specOf } from '../record/read-app.js';
+import { taskOf } from '../record/deployed-job.js';
+import { codeAndValuesOf } from '../record/job-rights.js';
+import { readAppState } from '../record/read-app.js';
+import { specOf } from '../record/release-spec.js';
 import { processOf } from './app-allocations.js';
-
-const contentOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];
-
-/** The record lacks the release of a cron job that 0.4.0 has registered, so its code and values tell. */
-export async function withCronReleases(client: ApiClient, { name, record, versions }: AppState): Promise<App> {
-  const serving = versions.find(({ Version }) => releaseAt(record, Version)?.Version === record.Serving);
-  const complete = async (task: App['CronTasks'][number]): Promise<App['CronTasks'][number]> => {
-    if (task.Release !== null || serving === undefined) return task;
-    const job = await unlessMissing(client.get('/v1/job/{id}', { id: `${name}/${CRON_PREFIX}${task.Name}` }));
-    return job !== undefined && isDeepStrictEqual(contentOf(job), contentOf(serving))
-      ? { ...task, Release: record.Serving }
-      : task;
-  };
-  return { ...record, CronTasks: await Promise.all(record.CronTasks.map(complete)) };
-}
 
 /** The release of a cron run or a pre-deploy step; `undefined` if none has its code and values. @param job - as the allocation has it */
 function releaseOfRun({ record, versions }: AppState, alloc: AllocationListStub, job: Job): number | undefined {
   const process = processOf(alloc);
   const matches = (release: AppRelease): boolean => {
     const version = versions.find(({ Version }) => releaseAt(record, Version) === release);
-    if (version === undefined || !isDeepStrictEqual(contentOf(version), contentOf(job))) return false;
-    if (process === 'release') return true;
+    if (version === undefined || !isDeepStrictEqual(codeAndValuesOf(version), codeAndValuesOf(job))) return false;
+    if (process === STEP_PART) return true;
     const line = specOf(record, version).cron[process.slice(CRON_PREFIX.length)]?.run;
     return line !== undefined && isDeepStrictEqual(shellArgs(line), taskOf(job)?.Config?.['args']);
   };
-  if (process === 'release') {
+  if (process === STEP_PART) {
     // A release gets its number only after its step has succeeded.
     const next = record.Releases.findLast(({ Time }) => Time >= job.SubmitTime);
     return alloc.ClientStatus === 'complete' && next !== undefined && matches(next) ? next.Version : undefined;
@@ -47,12 +33,12 @@ function releaseOfRun({ record, versions }: AppState, alloc: AllocationListStub,
 /** Knows the releases of the allocations of an app, while those come and go. */
 export class AllocationReleases {
   readonly #client: ApiClient;
-  readonly #name: string;
+  readonly #app: AppState;
   #known = new Map<string, { readonly jobVersion: number; readonly release: number | undefined }>();
 
-  constructor(client: ApiClient, name: string) {
+  constructor(client: ApiClient, app: AppState) {
     this.#client = client;
-    this.#name = name;
+    this.#app = app;
   }
 
   of(id: string): number | undefined {
@@ -64,7 +50,7 @@ export class AllocationReleases {
     let app: AppState | undefined;
     for (const alloc of allocs) {
       if (this.#known.get(alloc.ID)?.jobVersion === alloc.JobVersion) continue;
-      app ??= await readAppState(this.#client, this.#name);
+      app ??= await readAppState(this.#client, this.#app);
       this.#known.set(alloc.ID, { jobVersion: alloc.JobVersion, release: await this.#find(app, alloc) });
     }
     const ids = new Set(allocs.map(({ ID }) => ID));

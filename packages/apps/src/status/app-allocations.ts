@@ -1,10 +1,11 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
+import { COMMAND_PART, CRON_PREFIX, splitJobId, STEP_PART } from '@steppe/domain/apps/internal';
 
 type Allocs = readonly AllocationListStub[];
 
 /** The name of an app has no character that a pattern would take for more. */
 const queryOf = (app: string): { readonly filter: string } => ({
-  filter: `JobID matches "^${app}($|/release$|/run/|/cron-)"`,
+  filter: `JobID matches "^${app}($|/${STEP_PART}$|/${COMMAND_PART}/|/${CRON_PREFIX})"`,
 });
 
 /** Those of all jobs of an app. It needs only `read-job`. */
@@ -18,4 +19,4 @@ export const watchAppAllocations = (
 ): AsyncIterable<Allocs> => client.watch('/v1/allocations', queryOf(app), options);
 
 /** Such as `web`, `cron-report`, `release` or `run`. */
-export const processOf = ({ JobID, TaskGroup }: AllocationListStub): string => JobID.split('/')[1] ?? TaskGroup;
+export const processOf = ({ JobID, TaskGroup }: AllocationListStub): string => splitJobId(JobID).part ?? TaskGroup;

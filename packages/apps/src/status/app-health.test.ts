@@ -29,7 +29,11 @@ test.each<[string, object, object, RegExp]>([
   ['a stop', { ...cron({ Paused: true }), Stopped: true }, {}, /^stopped$/],
   ['no evidence', {}, { shop: undefined }, /^unknown$/],
 ])('the health of an app with %s', (_, changes, jobs, expected) => {
-  const record = { ...absentApp('default', 'shop').record, Releases: [RELEASE], ...changes } as unknown as App;
+  const record = {
+    ...absentApp('default', { name: 'shop', caller: 'command' }).record,
+    Releases: [RELEASE],
+    ...changes,
+  } as unknown as App;
   const all = { shop: { Status: 'healthy' } as JobHealth, ...jobs };
   const { Health, Problems } = judgeApp(record, new Map(Object.entries(all)));
   expect([Health, ...Problems.map(({ Message }) => Message)].join()).toMatch(expected);

@@ -1,5 +1,5 @@
 import type { App, JobHealth } from '@steppe/api';
-import { CRON_PREFIX, partId } from '../record/deployed-job.js';
+import { cronId, stepId } from '@steppe/domain/apps/internal';
 
 export interface AppProblem {
   readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron';
@@ -24,7 +24,7 @@ export function judgeApp(
   const { Name: name, Releases, Stopped, CronTasks } = record;
   const Problems = [...others];
   const add = (Kind: AppProblem['Kind'], Message: string): void => void Problems.push({ Kind, Message });
-  const [service, step] = [jobs.get(name), jobs.get(partId(name, 'release'))];
+  const [service, step] = [jobs.get(name), jobs.get(stepId(name))];
   if (needsAttention(service)) add('process', service.Reason);
   const [newest, previous] = Releases;
   const tried = newest?.Automatic === true && newest.Outcome !== 'failed' ? previous : newest;
@@ -37,7 +37,7 @@ export function judgeApp(
   if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
     add('release-step', `The pre-deploy step is ${step.Status}: ${step.Reason}`);
   for (const { Name, Paused, Problem } of Stopped ? [] : CronTasks) {
-    const health = jobs.get(partId(name, `${CRON_PREFIX}${Name}`));
+    const health = jobs.get(cronId(name, Name));
     if (Problem !== '') add('cron', `The cron task ${Name} does not follow the release: ${Problem}`);
     if (Paused) add('cron', `The cron task ${Name} is paused. \`steppe app start\` resumes it`);
     else if (needsAttention(health)) add('cron', `The cron task ${Name} is ${health.Status}: ${health.Reason}`);

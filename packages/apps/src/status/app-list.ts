@@ -1,6 +1,6 @@
 import type { ApiClient, App, JobHealth } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { isFromDeploy } from '../record/deployed-job.js';
+import { isAppJob } from '../record/deployed-job.js';
 import { readAppState } from '../record/read-app.js';
 import { judgeApp, type AppHealth } from './app-health.js';
 import { readAppStatus } from './app-status.js';
@@ -23,14 +23,15 @@ export async function listApps(
   );
 }
 
+/** Servers of 0.4.0 and earlier have no list of apps. */
 async function listUnrecorded(
   client: ApiClient,
   clientFor: (namespace: string) => ApiClient,
 ): Promise<readonly AppSummary[]> {
   const apps: AppSummary[] = [];
-  for (const { ID, Namespace } of (await client.get('/v1/jobs', { meta: true })).filter(isFromDeploy)) {
+  for (const { ID, Namespace } of (await client.get('/v1/jobs', { meta: true })).filter(isAppJob)) {
     const own = clientFor(Namespace);
-    const app = await unlessDenied(readAppState(own, ID));
+    const app = await unlessDenied(readAppState(own, { name: ID, caller: 'command' }));
     if (app?.spec !== undefined) apps.push(summaryOf(await readAppStatus(own, app)));
   }
   return apps;

@@ -1,15 +1,17 @@
 import type { AllocationListStub, ApiClient, App, AppRelease, JobHealth } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { CRON_PREFIX, cronId, STEP_PART, stepId } from '@steppe/domain/apps/internal';
 import { listAddresses } from '../apply/await-rollout.js';
 import { hasEnded } from '../apply/batch-allocation.js';
+import { APP_TASK } from '../jobs/app-runtime.js';
 import { noSuchApp, releaseAt, type AppState } from '../record/app-state.js';
-import { CRON_PREFIX, partId, runningProcesses } from '../record/deployed-job.js';
-import { specOf } from '../record/read-app.js';
+import { runningProcesses } from '../record/deployed-job.js';
+import { specOf } from '../record/release-spec.js';
+import { serversOf } from '../servers/app-servers.js';
 import { problemText, volumeProblem } from '../volumes/own-volumes.js';
 import { keyOf, volumesNamed } from '../volumes/volume-names.js';
 import { listAppAllocations, processOf } from './app-allocations.js';
 import { judgeApp, type AppHealth, type AppProblem } from './app-health.js';
-import { withCronReleases } from './allocation-releases.js';
 
 type Allocs = readonly AllocationListStub[];
 type Run = Readonly<{ AllocID: string; Status: string; Time: number }>;
@@ -39,7 +41,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
     spec === undefined ? [] : listAddresses(client, name),
     readHealth(client, app),
   ]);
-  const record = app.isRecorded ? await withCronReleases(client, app) : completeRecord(app, jobs);
+  const record = await serversOf(app).completeRecord(client, app, jobs);
   const { Name, Namespace, Stopped, Serving, Domains } = record;
   const instances = allocs.filter((each) => each.JobID === name && !hasEnded(each));
   const mounts = (spec?.runtime.volumes ?? []).map((mount) => ({
@@ -59,7 +61,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
     NewestRelease: newestOf(record),
     Domains,
     Addresses,
-    ReleaseStep: lastRun(runs, 'release'),
+    ReleaseStep: lastRun(runs, STEP_PART),
     Processes: (spec === undefined ? [] : runningProcesses(spec)).map((process) => {
       const running = instances.filter((each) => each.TaskGroup === process.name && isRunning(each));
       const Releases = [...new Set(running.map(({ JobVersion }) => releaseAt(record, JobVersion)?.Version ?? null))];
@@ -90,28 +92,12 @@ async function readHealth(
 ): Promise<ReadonlyMap<string, JobHealth>> {
   const crons = new Set([...record.CronTasks.map(({ Name }) => Name), ...Object.keys(spec?.cron ?? {})]);
   const jobs = new Map<string, JobHealth>();
-  for (const id of [
-    name,
-    partId(name, 'release'),
-    ...[...crons].map((cron) => partId(name, `${CRON_PREFIX}${cron}`)),
-  ]) {
+  for (const id of [name, stepId(name), ...[...crons].map((cron) => cronId(name, cron))]) {
     const health = await unlessMissing(client.get('/v1/job/{id}/health', { id }));
     if (health?.Reason !== undefined) jobs.set(id, health);
   }
   return jobs;
 }
-
-/** Servers without records do not know which release a cron task has. */
-const completeRecord = ({ name, record, spec }: AppState, jobs: ReadonlyMap<string, JobHealth>): App => ({
-  ...record,
-  Serving: record.Releases.find(({ Outcome }) => Outcome === 'deployed')?.Version ?? null,
-  Domains: [...(spec?.domains ?? [])],
-  CronTasks: Object.keys(spec?.cron ?? {}).map((Name) => {
-    const isOff =
-      jobs.has(name) && (jobs.get(partId(name, `${CRON_PREFIX}${Name}`))?.Status ?? 'stopped') === 'stopped';
-    return { Name, Release: null, Paused: false, Problem: isOff ? 'it is not scheduled; deploy again' : '' };
-  }),
-});
 
 /** During a rollout, a task still has the schedule of the release that serves. */
 function scheduleOf({ record, versions, spec }: AppState, { Name, Release }: App['CronTasks'][number]): string {
@@ -120,7 +106,7 @@ function scheduleOf({ record, versions, spec }: AppState, { Name, Release }: App
 }
 
 const isRunning = ({ DesiredStatus, ClientStatus, TaskStates }: AllocationListStub): boolean =>
-  DesiredStatus === 'run' && ClientStatus === 'running' && TaskStates?.['app']?.State === 'running';
+  DesiredStatus === 'run' && ClientStatus === 'running' && TaskStates?.[APP_TASK]?.State === 'running';
 
 const drainsOf = (instances: Allocs): readonly AppProblem[] =>
   instances

@@ -14,14 +14,14 @@ import type { Trust } from '../record/trusted-releases.js';
 /** The source of a tree with this name that a trusted release of the app has. Edits of the job do not count, because a deployment undoes them. */
 export async function findUpload(
   { client, signal }: Session,
-  { versions, record, isRecorded }: AppState,
+  { versions, record }: AppState,
   name: string,
   trusts: Trust = () => true,
 ): Promise<string | undefined> {
   const source = versions
     .filter(({ Version }) => {
       const release = releaseAt(record, Version);
-      return trusts(release) && (!isRecorded || (release?.Spec ?? null) !== null);
+      return trusts(release) && (release?.Spec ?? null) !== null;
     })
     .flatMap((job) => rightsOf(job).artifacts)
     .find((each) => each.source.endsWith(`/${name}.tar.gz`))?.source;

@@ -1,16 +1,19 @@
-import { UnexpectedResponse, type ApiClient, type HostVolumeStub } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type Constraint, type HostVolumeStub } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
-import { posix } from 'node:path';
+import { join, posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { untilReady } from '#workstation';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
-import { attributes, block, constraint } from '../jobs/hcl-text.js';
+import { constraintsOf, VOLUME_ACCESS } from '../jobs/app-runtime.js';
+import { attributes, block } from '../jobs/hcl-text.js';
+import { isFile } from '../project/node-command.js';
 import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
+import { serversOf } from '../servers/app-servers.js';
 import { problemText, volumeProblem } from './own-volumes.js';
-import { chooseSource, keyOf, randomSource, volumePrefix, volumesNamed } from './volume-names.js';
+import { chooseSource, keyOf, listAppVolumes, randomSource, volumePrefix, volumesNamed } from './volume-names.js';
 
 /** The user of sandboxed tasks. */
 const NOBODY = '65534';
@@ -26,7 +29,9 @@ export interface VolumePlan {
 }
 
 /** @param volumes - the setting: absolute paths, directories of the project or `~`, by name */
-export function planVolumes(app: AppState, volumes: Strings, isStaged = false): VolumePlan {
+export function planVolumes(app: AppState, volumes: Strings, project: string, isStaged: boolean): VolumePlan {
+  // The command line of 0.4.0 knows only plain names, and would create such a twin.
+  const isPlain = app.namespace === 'default' || isStaged || !serversOf(app).guardsVolumes;
   const all = Object.entries(volumes).map(([name, given]) => {
     const path = posix.normalize(given).replace(/\/$/, '');
     if (name.includes('--'))
@@ -39,7 +44,7 @@ export function planVolumes(app: AppState, volumes: Strings, isStaged = false): 
     return {
       name,
       path,
-      source: chooseSource(app, name, isStaged),
+      source: chooseSource(app, name, isPlain),
       destination: path.startsWith('/') ? path : `/volumes/${name}`,
     };
   });
@@ -49,6 +54,12 @@ export function planVolumes(app: AppState, volumes: Strings, isStaged = false): 
       throw appError('APP_REFUSED', `The volume "${each.name}" cannot be inside of the volume "${outer.name}".`);
   }
   const inProject = all.filter(({ path }) => !/^[/~]/.test(path));
+  const file = inProject.find(({ path }) => isFile(join(project, path)))?.path;
+  if (file !== undefined)
+    throw appError(
+      'APP_PROJECT_INVALID',
+      `A volume is a directory, but ${file} is a file. Move it into a directory, and name that.`,
+    );
   return {
     mounts: all.map(({ source, destination }) => ({ source, destination })),
     links: Object.fromEntries(inProject.map(({ path, destination }) => [path, destination])),
@@ -56,41 +67,20 @@ export function planVolumes(app: AppState, volumes: Strings, isStaged = false): 
   };
 }
 
-export const isVolumeOf = (prefix: string, name: string): boolean =>
-  name.startsWith(prefix) && !/^-|--/.test(name.slice(prefix.length));
-
-export const listAppVolumes = async (client: ApiClient, prefix: string): Promise<readonly HostVolumeStub[]> =>
-  (await client.get('/v1/volumes', { type: 'host' })).filter(({ Name }) => isVolumeOf(prefix, Name));
-
-/** The attributes that a node must have, with an operator and a value for each. */
-export type Requirements = readonly (readonly [attribute: string, operator: string, value: string])[];
-
-export const requirementsOf = ({ isolation, platform, libc, abi, node }: Runtime): Requirements => [
-  ['driver.node.isolation', 'set_contains', isolation],
-  ...(platform?.split('/').map((value, at) => [at === 0 ? 'kernel.name' : 'cpu.arch', '=', value] as const) ?? []),
-  ...(libc === undefined ? [] : [['driver.node.libc', 'regexp', libc] as const]),
-  ...(abi === undefined ? [] : [['driver.node.modules', '=', abi] as const]),
-  ...(node === undefined ? [] : [['driver.node.executable', '=', '1'] as const]),
-];
-
 interface Creation {
   readonly name: string;
-  readonly requirements: Requirements;
+  readonly constraints: readonly Constraint[];
   readonly nodeId?: string | undefined;
 }
 
 /** Creates a volume for a sandboxed task, and waits for it. @returns the ID of its node */
-export function createVolume(client: ApiClient, { name, requirements, nodeId }: Creation): Promise<string> {
+export function createVolume(client: ApiClient, { name, constraints, nodeId }: Creation): Promise<string> {
   const Volume = {
     Name: name,
     PluginID: 'mkdir',
     NodeID: nodeId ?? '',
-    Constraints: requirements.map(([attribute, Operand, RTarget]) => ({
-      LTarget: `\${attr.${attribute}}`,
-      Operand,
-      RTarget,
-    })),
-    RequestedCapabilities: [{ AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' }],
+    Constraints: constraints,
+    RequestedCapabilities: [VOLUME_ACCESS],
     Parameters: { mode: '0700', uid: NOBODY, gid: NOBODY },
   } as const;
   return withErrorPrefix(`Error creating the volume ${name}: `, async () => {
@@ -128,7 +118,7 @@ export async function ensureVolumes(
   for (const planned of absent) {
     const at = sources.indexOf(planned);
     const create = (name: string): Promise<string> =>
-      createVolume(client, { name, requirements: requirementsOf(runtime), nodeId });
+      createVolume(client, { name, constraints: constraintsOf(runtime), nodeId });
     const announce = async (name: string): Promise<string> => {
       sources[at] = name;
       now = await recordVolumes(client, now, sources);
@@ -139,7 +129,7 @@ export async function ensureVolumes(
     } catch (error) {
       // Names are unique on a node, and a token cannot see those of other namespaces.
       now = await withCurrentVolumes(client, now);
-      if (!app.isRecorded || !isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
+      if (!serversOf(app).guardsVolumes || !isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
       nodeId = await create(await announce(randomSource(planned))).catch(async (second: unknown) => {
         if (!isRefused(second)) throw second;
         await announce(planned);
@@ -175,8 +165,8 @@ async function recordVolumes(client: ApiClient, app: AppState, sources: readonly
     }),
     ...app.record.Volumes.filter(({ Source, ID }) => ID !== '' && !sources.includes(Source)).slice(0, MAX_FORMER),
   ];
-  if (!app.isRecorded || isDeepStrictEqual(Volumes, app.record.Volumes)) return app;
-  await client.put('/v1/steppe/app/{name}', { name: app.name }, { Volumes });
+  if (isDeepStrictEqual(Volumes, app.record.Volumes)) return app;
+  await serversOf(app).updateRecord(client, app, { Volumes });
   return { ...app, record: { ...app.record, Volumes } };
 }
 
@@ -195,10 +185,15 @@ async function giveUp({ client, report }: Session, { ID: id, Name, Namespace, No
 }
 
 /** A volume as a file for `steppe volume create`. */
-export const volumeText = (name: string, requirements: Requirements): string =>
+export const volumeText = (name: string, constraints: readonly Constraint[]): string =>
   `${[
     attributes({ name, type: 'host', plugin_id: 'mkdir' }),
-    ...requirements.map((each) => constraint(...each)),
-    block('capability', attributes({ access_mode: 'single-node-multi-writer', attachment_mode: 'file-system' })),
+    ...constraints.map(({ LTarget: attribute, Operand: operator, RTarget: value }) =>
+      block('constraint', attributes({ attribute, operator, value })),
+    ),
+    block(
+      'capability',
+      attributes({ access_mode: VOLUME_ACCESS.AccessMode, attachment_mode: VOLUME_ACCESS.AttachmentMode }),
+    ),
     block('parameters', attributes({ mode: '0700', uid: NOBODY, gid: NOBODY })),
   ].join('\n\n')}\n`;

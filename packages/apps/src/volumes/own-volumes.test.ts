@@ -2,16 +2,16 @@ import { expect, test } from '@jest/globals';
 import type { ApiClient } from '@steppe/api';
 import type { AppSpec } from '../record/app-spec.js';
 import { absentApp, type AppState } from '../record/app-state.js';
-import { ensureVolumes, isVolumeOf } from './app-volumes.js';
+import { ensureVolumes } from './app-volumes.js';
 import { judgeVolumes } from './own-volumes.js';
-import { chooseSource, keyOf } from './volume-names.js';
+import { chooseSource, isVolumeOf, keyOf } from './volume-names.js';
 
 const DATA = 'steppe-shop--data';
 const READY = { ID: 'v', Name: DATA, NodeID: 'n', State: 'ready', PluginID: 'mkdir' };
 const JOB = { Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Volumes: { data: { Source: DATA } } }] };
-const ABSENT = absentApp('team', 'shop');
+const ABSENT = absentApp('team', { name: 'shop', caller: 'command' });
 const recorded = (ID: string) => ({ ...ABSENT.record, Volumes: [{ Name: 'data', Source: DATA, ID, NodeID: 'n' }] });
-const appWith = (changes: object): AppState => ({ ...ABSENT, isRecorded: true, volumes: [], ...changes });
+const appWith = (changes: object): AppState => ({ ...ABSENT, servers: 'present', volumes: [], ...changes });
 const specWith = (source: string, path = 'uploads') =>
   ({
     runtime: {
@@ -68,6 +68,6 @@ test('only new volumes have names that differ between namespaces', () => {
   const sources = ['default', 'a', 'b'].map((namespace) => chooseSource(appWith({ namespace }), 'data', false));
   expect(new Set(sources).size).toBe(3);
   for (const source of sources) expect([isVolumeOf('steppe-shop--', source), keyOf(source)]).toEqual([true, 'data']);
-  for (const changes of [{ versions: [JOB] }, { volumes: [READY] }, { record: recorded('v') }, { isRecorded: false }])
+  for (const changes of [{ versions: [JOB] }, { volumes: [READY] }, { record: recorded('v') }, { servers: 'earlier' }])
     expect(chooseSource(appWith(changes), 'data', false)).toBe(DATA);
 });

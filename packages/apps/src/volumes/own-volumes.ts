@@ -4,7 +4,9 @@ import { appError } from '../errors.js';
 import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { isFromDeploy } from '../record/deployed-job.js';
+import { isAppJob } from '../record/deployed-job.js';
+import { serversOf } from '../servers/app-servers.js';
+import { TERMS } from '../terms.js';
 import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
 
 interface VolumeProblem {
@@ -20,12 +22,13 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
   const [volume, ...others] = volumesNamed(app, source);
   const restore = `\`steppe app volume restore -replace ${shellWord(keyOf(source))} FILE\``;
+  const { deployAnew } = TERMS[app.caller];
   const anew =
-    app.isRecorded && app.spec !== undefined
-      ? `To continue from a saved archive, run \`steppe app stop\`, \`steppe deploy -new-volumes\`, ${restore} and \`steppe app start\`. To start without the data, run only \`steppe deploy -new-volumes\`.`
-      : 'To start without the data, run `steppe deploy -new-volumes`.';
+    serversOf(app).keepsStopped && app.spec !== undefined
+      ? `To continue from a saved archive, run \`steppe app stop\`, ${deployAnew}, ${restore} and \`steppe app start\`. To start without the data, run only ${deployAnew}.`
+      : `To start without the data, run ${deployAnew}.`;
   if (volume === undefined) {
-    const wasMounted = app.versions.some((job) => isFromDeploy(job) && sourcesOf(job).includes(source));
+    const wasMounted = app.versions.some((job) => isAppJob(job) && sourcesOf(job).includes(source));
     if (recorded === undefined && !wasMounted) return undefined;
     return { kind: 'missing', cause: `the volume ${source} no longer exists`, remedy: anew };
   }
@@ -53,7 +56,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   return {
     kind: 'replaced',
     cause: `the volume ${source} has been replaced by another of that name, on the node ${node}`,
-    remedy: 'To use that one with whatever it holds, run `steppe deploy -new-volumes`.',
+    remedy: `To use that one with whatever it holds, run ${deployAnew}.`,
   };
 }
 
@@ -80,6 +83,7 @@ export function judgeVolumes(
   { allowsNew }: { readonly allowsNew: boolean },
 ): readonly string[] {
   if (!allowsNew) requireVolumes(app, spec);
+  const terms = TERMS[app.caller];
   const wanted = spec.runtime.volumes.map(({ source }) => source);
   const isAbsent = (source: string): boolean => app.volumes !== undefined && volumesNamed(app, source).length === 0;
   // A destroyed app has left its volumes.
@@ -90,7 +94,7 @@ export function judgeVolumes(
     if (old !== undefined)
       throw appError(
         'APP_REFUSED',
-        `The app would get the empty volume "${keyOf(added)}" in place of "${keyOf(old)}". Data belongs to the name of a volume, so keep "${keyOf(old)}", whose path may change. To start without the data, run \`steppe deploy -new-volumes\`.`,
+        `The app would get the empty volume "${keyOf(added)}" in place of "${keyOf(old)}". Data belongs to the name of a volume, so keep "${keyOf(old)}", whose path may change. To start without the data, run ${terms.deployAnew}.`,
       );
   }
   return [
@@ -98,7 +102,7 @@ export function judgeVolumes(
       .flatMap((source) => volumeProblem(app, source) ?? [])
       .map(({ kind, cause }) => {
         const isLost = kind === 'missing' || kind === 'unavailable';
-        return `${cause}${isLost ? '. A deployment with -new-volumes gets an empty one in its place' : ''}`;
+        return `${cause}${isLost ? `. A deployment with ${terms.newVolumes} gets an empty one in its place` : ''}`;
       }),
     ...dropped
       .filter((source) => !isAbsent(source))

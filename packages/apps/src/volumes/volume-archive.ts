@@ -1,3 +1,4 @@
+import { COMMAND_PART, partId } from '@steppe/domain/apps/internal';
 import { abortable } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import { execIn } from '#workstation';
@@ -5,9 +6,10 @@ import { hasEnded } from '../apply/batch-allocation.js';
 import { withOneOff, type OneOff } from '../apply/one-off-command.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import { APP_TASK } from '../jobs/app-runtime.js';
 import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
-import { partId } from '../record/deployed-job.js';
+import { serversOf } from '../servers/app-servers.js';
 import { listAppAllocations } from '../status/app-allocations.js';
 import { compressWithLabel, readLabel, type Chunks } from './archive-label.js';
 import { keyOf } from './volume-names.js';
@@ -40,13 +42,13 @@ interface Restoring {
   readonly allowsForeign: boolean;
 }
 
-/** Changes the volume only after the whole archive has been unpacked. */
+/** Changes the volume only after the whole archive has been unpacked. @returns the command that starts the app */
 export async function restoreVolume(
   session: Session,
   app: DeployedApp,
   name: string,
   { archive, replaces, allowsForeign }: Restoring,
-): Promise<void> {
+): Promise<string> {
   const { destination } = mountNamed(app, name);
   await requireUnused(session, app);
   const { label, chunks } = await (session.signal ? abortable(readLabel(archive), session.signal) : readLabel(archive));
@@ -63,6 +65,7 @@ export async function restoreVolume(
     const input = beforeLast(chunks, () => requireUnused(session, app, oneOff.allocation.ID));
     for await (const _ of runHelper(session, oneOff, args, input));
   });
+  return serversOf(app).commandTo('start', app.name);
 }
 
 const labelOf = (app: DeployedApp, name: string): string => `${app.namespace}/${app.name}/${name}`;
@@ -74,16 +77,18 @@ function mountNamed({ spec: { runtime } }: DeployedApp, name: string): VolumeMou
   throw appError('APP_SETTING_INVALID', `The app has no volume "${name}"; it has ${names || 'none'}`);
 }
 
-async function requireUnused({ client }: Session, { name, isRecorded }: DeployedApp, own?: string): Promise<void> {
+async function requireUnused({ client }: Session, app: DeployedApp, own?: string): Promise<void> {
+  const { name } = app;
   if (!(await client.get('/v1/job/{id}', { id: name })).Stop)
     throw appError(
       'APP_REFUSED',
-      `Files cannot be restored under a running app. Stop it with \`steppe ${isRecorded ? 'app stop' : `job stop ${name}`}\` first.`,
+      `Files cannot be restored under a running app. Stop it with ${serversOf(app).commandTo('stop', name)} first.`,
     );
   for (const { ID, JobID, ClientStatus } of await listAppAllocations(client, name)) {
     if (ID === own || !['pending', 'running'].includes(ClientStatus)) continue;
     // The allocation of a command outlasts it for a moment.
-    if (JobID.startsWith(partId(name, 'run/')) && (await client.get('/v1/job/{id}', { id: JobID })).Stop) continue;
+    if (JobID.startsWith(partId(name, `${COMMAND_PART}/`)) && (await client.get('/v1/job/{id}', { id: JobID })).Stop)
+      continue;
     throw appError('APP_REFUSED', `The job "${JobID}" still uses the volume. Try again when it has ended.`);
   }
 }
@@ -108,5 +113,5 @@ async function* runHelper(
   const { ID: id, Namespace } = allocation;
   if (hasEnded(allocation))
     throw new Error(`Its allocation could not start; see \`steppe alloc status -namespace=${Namespace} ${id}\`.`);
-  yield* execIn(session, { id, task: 'app', words: helperCommandOf(args) }, input);
+  yield* execIn(session, { id, task: APP_TASK, words: helperCommandOf(args) }, input);
 }

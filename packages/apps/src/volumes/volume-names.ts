@@ -1,4 +1,4 @@
-import type { HostVolumeStub, Job } from '@steppe/api';
+import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
 import { parseAppVolume } from '@steppe/domain/internal';
 import { createHash, randomBytes } from 'node:crypto';
 import type { AppState } from '../record/app-state.js';
@@ -16,7 +16,7 @@ export const volumesNamed = ({ volumes = [] }: AppState, source: string): readon
   volumes.filter(({ Name }) => Name === source);
 
 /** The host volume for a name in the settings. Names are unique on a node, so new ones include their namespace. */
-export function chooseSource(app: AppState, name: string, isStaged: boolean): string {
+export function chooseSource(app: AppState, name: string, isPlain: boolean): string {
   const plain = `${volumePrefix(app.name)}${name}`;
   const scoped = `${plain}.${createHash('sha256').update(app.namespace).digest('hex').slice(0, 8)}`;
   const known = [
@@ -24,10 +24,14 @@ export function chooseSource(app: AppState, name: string, isStaged: boolean): st
     ...(app.volumes ?? []).map(({ Name }) => Name),
     ...app.record.Volumes.map(({ Source }) => Source),
   ].filter((source) => source === plain || (source.startsWith(`${plain}.`) && parseAppVolume(source) !== undefined));
-  // The command line of 0.4.0 knows only plain names, and only servers with records keep it from creating such a twin.
-  const isPlain = app.namespace === 'default' || !app.isRecorded || isStaged;
   return known.find((source) => volumesNamed(app, source).length > 0) ?? known[0] ?? (isPlain ? plain : scoped);
 }
 
 /** Another name for a new volume, which no other namespace can foresee. */
 export const randomSource = (source: string): string => `${source.split('.', 1)[0]}.${randomBytes(4).toString('hex')}`;
+
+export const isVolumeOf = (prefix: string, name: string): boolean =>
+  name.startsWith(prefix) && !/^-|--/.test(name.slice(prefix.length));
+
+export const listAppVolumes = async (client: ApiClient, prefix: string): Promise<readonly HostVolumeStub[]> =>
+  (await client.get('/v1/volumes', { type: 'host' })).filter(({ Name }) => isVolumeOf(prefix, Name));

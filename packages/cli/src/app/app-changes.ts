@@ -1,4 +1,4 @@
-import { planAppChange } from '@steppe/apps/internal';
+import { judgeCounts, planAppChange } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
@@ -27,13 +27,10 @@ export const appScale = defineCommand({
       if (counts.has(name)) throw new UsageError(`The count of ${name} is given twice`);
       counts.set(name, Number(count));
     }
-    const { client, app, settings } = await findApp(flags, io);
-    const plan = planAppChange(app, { kind: 'scale', counts: Object.fromEntries(counts) });
-    for (const [name, count] of counts) {
-      const process = name === 'web' ? settings : settings.processes?.[name];
-      if (typeof process === 'object' && (process.count ?? count) !== count)
-        warnTo(io)(`the next deployment returns ${name} to the count ${process.count} of package.json`);
-    }
+    const { client, app, choice } = await findApp(flags, io);
+    const change = { kind: 'scale', counts: Object.fromEntries(counts) } as const;
+    const plan = planAppChange(app, change);
+    judgeCounts(choice, change.counts).forEach(warnTo(io));
     return runPlan(client, plan, { flags, io });
   },
 });

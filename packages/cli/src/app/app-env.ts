@@ -1,15 +1,4 @@
-import type { ApiClient } from '@steppe/api';
-import {
-  currentKeys,
-  frameworkNamed,
-  isEmbedded,
-  noSuchApp,
-  parseDotenv,
-  planAppChange,
-  requireValues,
-  type AppState,
-} from '@steppe/apps/internal';
-import { goQuote, similarWord } from '@steppe/values';
+import { describeAbsence, listValues, parseDotenv, planAppChange } from '@steppe/apps/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { formatKeyValues } from '../format/columns.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -17,7 +6,7 @@ import { defineCommand, UsageError } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
 import { tryQuery } from '../shared/try-query.js';
 import { warnTo } from './event-printer.js';
-import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
+import { COMMON_FLAGS, openApp } from './find-app.js';
 import { CHANGE_FLAGS, changeApp, runPlan } from './run-plan.js';
 
 export const appEnvList = defineCommand({
@@ -25,15 +14,8 @@ export const appEnvList = defineCommand({
   takes: '',
   help: 'Lists the stored values of an app. Any of them can be a secret, so it shows only those that the build makes public, and NODE_ENV.',
   run: async ({ flags, io }) => {
-    const app = await readChosenApp(chooseApp(flags, io), io);
-    if (app.job === undefined && app.record.ModifyIndex === 0) throw noSuchApp(app);
-    const keys = currentKeys(app);
-    const isShown = (each: string): boolean =>
-      flags.reveal === true || each === 'NODE_ENV' || isEmbedded(each, frameworkNamed(app.spec?.framework));
-    const values = requireValues(app, Object.fromEntries(Object.entries(keys).filter(([each]) => isShown(each))));
-    const rows = Object.keys(keys)
-      .toSorted()
-      .map((each) => [each, values.get(each) ?? '(hidden)'] as const);
+    const { app } = await openApp(flags, io);
+    const rows = listValues(app, flags.reveal === true).map(([name, value = '(hidden)']) => [name, value] as const);
     io.writeOut(rows.length === 0 ? 'The app has no stored values.\n' : `${formatKeyValues(rows)}\n`);
     return 0;
   },
@@ -56,11 +38,13 @@ export const appEnvSet = defineCommand({
         );
       else values.set(name, arg.slice(start.length));
     }
-    const identity = chooseApp(flags, io);
-    const app = await readChosenApp(identity, io);
+    const { client, app } = await openApp(flags, io);
     const plan = planAppChange(app, { kind: 'values', set: Object.fromEntries(values) });
-    if (app.job === undefined) warnTo(io)(await describeAbsence(identity.client, app));
-    return runPlan(identity.client, plan, { flags, io });
+    if (app.job === undefined)
+      warnTo(io)(
+        describeAbsence(app, (await tryQuery((signal) => client.get('/v1/steppe/apps', {}, { signal }))) ?? []),
+      );
+    return runPlan(client, plan, { flags, io });
   },
 });
 
@@ -73,14 +57,6 @@ export const appEnvUnset = defineCommand({
     return changeApp({ kind: 'values', unset: args }, { flags, io });
   },
 });
-
-/** Values can be set before the first deployment, so a mistyped name is no error. */
-async function describeAbsence(client: ApiClient, { name, namespace }: AppState): Promise<string> {
-  const apps = (await tryQuery((signal) => client.get('/v1/steppe/apps', {}, { signal }))) ?? [];
-  const similar = apps.filter(({ Name }) => Name !== name && similarWord(name, [Name]) !== undefined);
-  const names = similar.map(({ Name }) => goQuote(Name)).join(' or ');
-  return `no app "${name}" exists in the namespace "${namespace}", so nothing gets the values now${names === '' ? '' : `; did you mean ${names}?`}`;
-}
 
 async function readLines(io: CliIo): Promise<ReadonlyMap<string, string>> {
   const text = await readText('-', io);

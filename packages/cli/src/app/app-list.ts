@@ -1,15 +1,16 @@
-import { listApps } from '@steppe/apps/internal';
+import { listApps, namespaceOf } from '@steppe/apps/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { formatTable } from '../format/columns.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
-import { findProjectNamespace } from './find-app.js';
+import { findProject } from './find-app.js';
 
 export const appList = defineCommand({
   flags: { ...CLIENT_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
   help: 'Lists the apps of a namespace, by default that of the project, or of all with -namespace=*, with their health and the release that serves.',
   run: async ({ flags: given, io }) => {
-    const chosen = given.namespace || findProjectNamespace();
+    const project = given.namespace ? undefined : findProject();
+    const chosen = project && namespaceOf(project);
     const flags = { ...given, ...(chosen !== undefined && { namespace: chosen }) };
     const client = createCommandClient({ flags, io });
     const apps = await withErrorPrefix('Error listing the apps: ', () =>

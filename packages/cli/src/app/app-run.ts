@@ -3,7 +3,6 @@ import { withErrorPrefix } from '@steppe/values/internal';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
 import { explainFailure } from '../deploy/failure-report.js';
 import { defineCommand, UsageError } from '../shared/command.js';
-import { eventPrinter } from './event-printer.js';
 import { COMMON_FLAGS, findApp, findAppFlag } from './find-app.js';
 
 export const appRun = defineCommand({
@@ -24,8 +23,8 @@ export const appRun = defineCommand({
       (flags.target ?? flags.name) === undefined ? findAppFlag(isAfterDashes ? ['--', ...args] : args) : undefined;
     if (late !== undefined)
       throw new UsageError(`Put ${late} before the command. If it is a flag of the command, quote the whole command`);
-    const { client, app } = await findApp(flags, io);
-    return withOneOff({ client, report: eventPrinter(io) }, app, flags.memory, async ({ allocation, commandOf }) => {
+    const { client, report, app } = await findApp(flags, io);
+    return withOneOff({ client, report }, app, flags.memory, async ({ allocation, commandOf }) => {
       if (hasEnded(allocation))
         throw new Error(`${await explainFailure(client, allocation)}\nThe command could not start.`);
       const parameters = { id: allocation.ID, task: 'app', command: JSON.stringify(commandOf(words)) };

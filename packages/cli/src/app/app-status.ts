@@ -1,8 +1,8 @@
 import type { ApiClient, Job } from '@steppe/api';
 import {
   ingressWarnings,
-  PRIVATE_PORT,
   leavesOutDomains,
+  PRIVATE_PORT,
   privateHost,
   readAppStatus,
   readIngress,
@@ -26,16 +26,14 @@ import {
 import { buildJobFailureSections } from '../job/job-failures.js';
 import { defineCommand } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
-import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
+import { COMMON_FLAGS, openApp } from './find-app.js';
 
 export const appStatus = defineCommand({
   flags: { ...COMMON_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
   help: 'Shows the health of an app with the causes of its problems, and its release, addresses, processes, pre-deploy step, cron tasks and volumes.',
   run: async ({ flags, io }) => {
-    const identity = chooseApp(flags, io);
-    const { client } = identity;
-    const app = await readChosenApp(identity, io);
+    const { client, app } = await openApp(flags, io);
     const { job } = app;
     const [own, ingress] = await Promise.all([
       readAppStatus(client, app),

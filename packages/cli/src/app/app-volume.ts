@@ -6,7 +6,6 @@ import { dirname } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { eventPrinter } from './event-printer.js';
 import { COMMON_FLAGS, findApp } from './find-app.js';
 
 export const appVolumeSave = defineCommand({
@@ -17,9 +16,9 @@ export const appVolumeSave = defineCommand({
     const [name, file] = requireBoth(args);
     if (file === '-' && io.isTerminal) throw new UsageError('An archive cannot go to a terminal: name a file');
     if (file !== '-') requireNewFile(file);
-    const { client, app } = await findApp(flags, io);
+    const { client, report, app } = await findApp(flags, io);
     await transfer(io, 'Error saving the volume: ', (signal) =>
-      saveVolume({ client, report: eventPrinter(io), signal }, app, name, async (archive) => {
+      saveVolume({ client, report, signal }, app, name, async (archive) => {
         if (file !== '-') return replaceFile(file, archive, { temporary: `${file}.${process.pid}.partial` });
         for await (const chunk of archive) {
           io.writeOut(chunk);
@@ -44,18 +43,16 @@ export const appVolumeRestore = defineCommand({
     const [name, file] = requireBoth(args);
     if (file === '-' && io.isInputTerminal === true)
       throw new UsageError('An archive cannot come from a terminal: name a file');
-    const { client, app } = await findApp(flags, io);
+    const { client, report, app } = await findApp(flags, io);
     // The file is opened only when somebody listens for its errors.
     async function* read(): AsyncIterable<Uint8Array> {
       yield* file === '-' ? io.input() : createReadStream(file);
     }
     const options = { archive: read(), replaces: flags.replace === true, allowsForeign: flags.foreign === true };
-    await transfer(io, 'Error restoring the volume: ', (signal) =>
-      restoreVolume({ client, report: eventPrinter(io), signal }, app, name, options),
+    const start = await transfer(io, 'Error restoring the volume: ', (signal) =>
+      restoreVolume({ client, report, signal }, app, name, options),
     );
-    io.writeOut(
-      `Restored the volume ${name}. \`steppe ${app.isRecorded ? 'app start' : `job start ${app.name}`}\` starts the app.\n`,
-    );
+    io.writeOut(`Restored the volume ${name}. ${start} starts the app.\n`);
     return 0;
   },
 });
@@ -73,8 +70,9 @@ function requireNewFile(file: string): void {
     throw new UsageError(`${file} exists already. Name a new file, or "-" for standard output`);
 }
 
-const transfer = (io: CliIo, prefix: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
+const transfer = <T>(io: CliIo, prefix: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
   withErrorPrefix(prefix, async () => {
-    if ((await untilInterrupted(io, (signal) => work(signal).then(() => true))) !== true)
-      throw new Error('interrupted');
+    const done = await untilInterrupted(io, async (signal) => ({ result: await work(signal) }));
+    if (done === undefined) throw new Error('interrupted');
+    return done.result;
   });

@@ -14,7 +14,7 @@ import { buildFailureReport, explainFailure } from '../deploy/failure-report.js'
 import { reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { eventPrinter, warnTo } from './event-printer.js';
-import { chooseApp, COMMON_FLAGS, readChosenApp } from './find-app.js';
+import { COMMON_FLAGS, openApp } from './find-app.js';
 
 export const CHANGE_FLAGS = {
   ...COMMON_FLAGS,
@@ -30,8 +30,8 @@ interface Context {
 
 /** Changes the app that the flags name. @returns the exit code */
 export async function changeApp(change: ChangeOf<never>, { flags, io }: Context): Promise<number> {
-  const identity = chooseApp(flags, io);
-  return runPlan(identity.client, planAppChange(await readChosenApp(identity, io), change), { flags, io });
+  const { client, app } = await openApp(flags, io);
+  return runPlan(client, planAppChange(app, change), { flags, io });
 }
 
 /** Prints a plan, applies it, and prints the outcome. @returns the exit code */

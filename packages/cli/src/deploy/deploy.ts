@@ -1,35 +1,24 @@
 import { versionText } from '@steppe/agent';
-import { ConnectionFailed } from '@steppe/api';
 import {
-  absentApp,
   buildProject,
-  checkSettings,
-  COMMAND_TERMS,
-  currentKeys,
-  exportRelease,
-  findRules,
-  parseDotenv,
+  exportApp,
+  parseValuesFile,
   planAppChange,
-  PORT_IGNORED,
   readAppState,
-  requireTarget,
-  variablePath,
-  type BuildRequest,
-  type Values,
+  warnAboutOtherPolicies,
+  type Report,
 } from '@steppe/apps/internal';
 import type { FlagTable } from '@steppe/values';
-import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { resolve } from 'node:path';
 import { readPackage } from '#workstation';
-import { warnAboutOtherPolicies } from '../app/app-policy.js';
-import { warnTo } from '../app/event-printer.js';
+import { connectToApp } from '../app/find-app.js';
 import { CHANGE_FLAGS, runPlan } from '../app/run-plan.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
-import { checkOwnData, identifyApp } from './app-identity.js';
 import { printBuild } from './print-build.js';
-import { SETTING_FLAGS, withFlags } from './setting-flags.js';
+import { SETTING_FLAGS, settingsOfFlags } from './setting-flags.js';
 
 const FLAGS = {
   ...CHANGE_FLAGS,
@@ -52,59 +41,32 @@ export const deploy = defineCommand({
     );
     if (output && idle !== undefined) throw new UsageError(`-${idle} cannot be used with -output`);
     const project = readPackage(resolve(directory));
-    const identity = identifyApp(project, flags, io);
-    const { client, name, scope } = identity;
-    const settings = withFlags(identity.settings, flags);
-    checkSettings(settings);
-    const values = file === undefined ? undefined : await readEnvFile(file, io);
-    const known = await readAppState(client, name).catch((error: unknown) => {
-      if (!(error instanceof ConnectionFailed) || !output || file !== undefined) throw error;
-      warnTo(io)('no agent answers, so the job lacks the settings of earlier deployments');
-      return undefined;
-    });
-    const app = known ?? absentApp(client.namespace, name);
-    if (app.spec !== undefined && !force) requireTarget(identity, app.spec, COMMAND_TERMS);
-    if (app.job === undefined && !output)
-      await warnAboutOtherPolicies(client, { app: name, namespace: app.namespace }, io);
-    const request: BuildRequest = {
-      settings,
-      scope,
-      values,
+    const { client, report, choice } = connectToApp(flags, io, project, settingsOfFlags(flags));
+    const request = {
+      ...choice,
+      project,
+      values: file === undefined ? undefined : await readEnvFile(file, io, report),
       valuesFile: file === '-' ? undefined : file,
-      target: identity.claimedTarget,
       environment: io.environment,
-      skipsBuild: flags['skip-build'] === true,
-      terms: COMMAND_TERMS,
-      replacesJob: force,
-      isStaged: output,
-      isOffline: known === undefined,
+      skipsBuild: flags['skip-build'],
+      force,
       cacheKey: versionText(),
     };
-    checkOwnData(identity, findRules(app, project, request).isLegacy, io);
-    const build = await printBuild(io, verbose || output, (report) =>
-      buildProject({ client, report }, app, project, request),
-    );
-    // A job file of the user's has volumes of the user's.
-    const plan = planAppChange(app, { kind: 'code', build, newVolumes: output || flags['new-volumes'] });
-    if (!output) return runPlan(client, plan, { flags, io });
-
-    plan.warnings.forEach(warnTo(io));
-    const files = await exportRelease(client, plan);
-    const names = oneLine([...(values?.keys() ?? Object.keys(currentKeys(app)))].join(', '));
-    if (names !== '')
-      io.writeError(`${values === undefined ? 'Keeping' : 'Stored'} ${names} in the variable ${variablePath(name)}\n`);
-    const advice = files.length === 1 ? 'Save the job' : 'Save each job and volume as a file';
-    io.writeError(
-      `Copied the files to ${[...build.sources, build.nodeSource, build.helper.source].filter(Boolean).join(' and ')}. ${advice} in the current directory.\n`,
-    );
-    io.writeOut(files.join('\n'));
-    return 0;
+    if (output) {
+      io.writeOut((await printBuild(io, true, (print) => exportApp({ client, report: print }, request))).join('\n'));
+      return 0;
+    }
+    const app = await readAppState(client, choice);
+    await warnAboutOtherPolicies({ client, report }, app);
+    const build = await printBuild(io, verbose, (print) => buildProject({ client, report: print }, app, request));
+    return runPlan(client, planAppChange(app, { kind: 'code', build, newVolumes: flags['new-volumes'] }), {
+      flags,
+      io,
+    });
   },
 });
 
-async function readEnvFile(path: string, io: CliIo): Promise<Values> {
+async function readEnvFile(path: string, io: CliIo, report: Report): Promise<ReadonlyMap<string, string>> {
   const text = await readText(path, io);
-  const values = await withErrorPrefix(`Error reading ${path}: `, () => Promise.resolve(parseDotenv(text)));
-  if (values.delete('PORT')) warnTo(io)(PORT_IGNORED);
-  return values;
+  return withErrorPrefix(`Error reading ${path}: `, () => Promise.resolve(parseValuesFile(text, report)));
 }

@@ -35,8 +35,8 @@ export const SETTING_FLAGS = {
   },
 } as const satisfies FlagTable;
 
-/** The settings of `package.json`, overridden by the flags. @throws UsageError */
-export function withFlags(settings: PackageSettings, flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings {
+/** @throws UsageError */
+export function settingsOfFlags(flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings {
   const { count, cpu, memory, port, heartbeat, canary, isolation, run, node, entry, legacy } = flags;
   if (!['sandbox', 'process', undefined].includes(isolation))
     throw new UsageError(`-isolation must be sandbox or process, got ${isolation}`);
@@ -63,5 +63,5 @@ export function withFlags(settings: PackageSettings, flags: FlagValues<typeof SE
     legacy,
     ...renamed,
   });
-  return { ...settings, ...Object.fromEntries(given.filter(([, value]) => value !== undefined)) };
+  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }

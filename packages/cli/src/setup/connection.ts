@@ -6,7 +6,8 @@ import { importConnection, parseServers, type PortableConnection } from '@steppe
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import * as v from 'valibot';
-import { applyAppPolicy } from '../app/app-policy.js';
+import { eventPrinter } from '../app/event-printer.js';
+import { applyAppPolicy } from '@steppe/apps/internal';
 import { unsavedFlags } from '../login/save-token.js';
 import type { CliIo } from '../shared/cli-io.js';
 import {
@@ -167,7 +168,12 @@ async function createToken(client: ApiClient, flags: FlagValues<typeof FLAGS>, i
   const own =
     app === undefined
       ? []
-      : [await applyAppPolicy(client, { app, namespace, mayShare: flags['shared-namespace'] === true }, io)];
+      : [
+          await applyAppPolicy(
+            { client, report: eventPrinter(io) },
+            { app, namespace, mayShare: flags['shared-namespace'] === true },
+          ),
+        ];
   const policy = [...(flags.policy ?? []), ...own];
   const body = {
     Name: name,

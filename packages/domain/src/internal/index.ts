@@ -144,6 +144,8 @@ export { compareVersionTexts } from '../values/version.js';
 export { EXTENSION_CHECK } from '../member/extension-check.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
+export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
+export { writtenName } from '../job/file/schema-shapes.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';

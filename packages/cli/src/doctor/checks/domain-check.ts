@@ -18,7 +18,7 @@ function judgeIngress({
   Namespaces: [namespace] = [],
   Address,
   HasController,
-  isRecorded,
+  supportsController,
 }: DomainFacts): readonly Outcome[] {
   if (namespace === undefined) return [];
   const subject = 'ingress';
@@ -26,7 +26,7 @@ function judgeIngress({
     const remedy = `\`steppe job status -namespace=${INGRESS} ${INGRESS}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
     return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
   }
-  if (HasController || !isRecorded) return [];
+  if (HasController || !supportsController) return [];
   const cause = 'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain';
   return [
     {

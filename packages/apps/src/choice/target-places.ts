@@ -1,10 +1,11 @@
 // Keeps the settings of a target away from the other deployments of its project.
 import type { Package } from '#workstation';
 import { appError } from '../errors.js';
+import { readPackageSettings, targetsOf, withoutOwnData } from '../project/package-settings.js';
 import type { AppSpec } from '../record/app-spec.js';
-import { serviceName } from '../record/settings.js';
-import type { Terms } from '../terms.js';
-import { readPackageSettings, targetsOf } from './package-settings.js';
+import { TERMS, type Terms } from '../terms.js';
+import { serviceName } from './app-name.js';
+import type { AppChoice } from './choose-app.js';
 
 /** Where a deployment of a project is. */
 interface Place {
@@ -53,15 +54,25 @@ export function checkTarget(
   return undefined;
 }
 
-/** @param claimedTarget - the result of `checkTarget` @throws APP_REFUSED unless the app has recorded that target */
-export function requireTarget(
-  { name, claimedTarget }: { readonly name: string; readonly claimedTarget: string | undefined },
-  spec: AppSpec | undefined,
-  terms: Terms,
-): void {
+/** @throws APP_REFUSED unless the app has recorded the claimed target */
+export function requireTarget({ name, claimedTarget, caller }: AppChoice, spec: AppSpec | undefined): void {
   if (claimedTarget === undefined || spec?.target === claimedTarget) return;
   throw appError(
     'APP_REFUSED',
-    `Nothing shows that the app "${name}" belongs to the target "${claimedTarget}". ${terms.separateOrAdopt}`,
+    `Nothing shows that the app "${name}" belongs to the target "${claimedTarget}". ${TERMS[caller].separateOrAdopt}`,
   );
+}
+
+/** Whether a word is the name of a target, or the app or namespace that sets one apart from the project. */
+export function namesTarget(written: Package, word: string): boolean {
+  const project = withoutOwnData(written);
+  const { name, namespace } = placeOf(project, undefined);
+  return targetsOf(project)
+    .map((target) => placeOf(project, target))
+    .some(
+      (each) =>
+        word === each.target ||
+        (word === each.name && word !== name) ||
+        (word === each.namespace && word !== namespace),
+    );
 }

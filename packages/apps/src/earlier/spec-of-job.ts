@@ -1,14 +1,15 @@
 import type { Job, TaskGroup } from '@steppe/api';
+import { APP_META } from '@steppe/domain/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { domainsInTags } from '@steppe/domain/internal';
 import { isSticky, withoutRouteTags } from '../ingress/routes.js';
 import { splitStored } from '../jobs/task-env.js';
-import { BUILD_RULES, STRICT_RULES } from '../project/build-choice.js';
 import { CRON_TASKS } from '../project/package-settings.js';
-import type { AppSpec, Process } from './app-spec.js';
-import { META, taskOf } from './deployed-job.js';
-import { rightsOf } from './job-rights.js';
-import { STOP_TIMEOUT_MS } from './settings.js';
+import type { AppSpec, Process } from '../record/app-spec.js';
+import { taskOf } from '../record/deployed-job.js';
+import { rightsOf } from '../record/job-rights.js';
+import { STOP_TIMEOUT_MS } from '../record/settings.js';
+import { rulesInMark } from './build-rules.js';
 
 const SHARED_ENV = /^(?:NODE_ENV|HOME|PATH|STEPPE_APP_LINKS|npm_package_\w+)$/;
 const NS_PER_MS = 1e6;
@@ -26,10 +27,9 @@ export function specOfJob(job: Job): AppSpec {
   );
   const [cpu = processes[0]?.cpu ?? 100, memory = processes[0]?.memory ?? 256] =
     /^(\d{1,9}) (\d{1,9})$/
-      .exec(meta[META.resources] ?? '')
+      .exec(meta[APP_META.resources] ?? '')
       ?.slice(1)
       .map(Number) ?? [];
-  const rules = [STRICT_RULES, BUILD_RULES].find((each) => Number(meta[META.rules]) >= each);
   return {
     format: 1,
     runtime: {
@@ -38,7 +38,7 @@ export function specOfJob(job: Job): AppSpec {
       platform: kernel === undefined || arch === undefined ? undefined : `${kernel}/${arch}`,
       libc,
       abi,
-      workDir: meta[META.directory] ?? processes[0]?.workDir ?? '',
+      workDir: meta[APP_META.directory] ?? processes[0]?.workDir ?? '',
       env: Object.fromEntries(
         Object.entries(splitStored(task?.Env).defaults).filter(([name]) => SHARED_ENV.test(name)),
       ),
@@ -53,20 +53,19 @@ export function specOfJob(job: Job): AppSpec {
       healthyDeadlineMs: (groups[0]?.Update?.HealthyDeadline ?? 0) / NS_PER_MS || 60_000,
       heartbeat: processes[0]?.heartbeat ?? '10s',
       hasCanary: web?.Update?.Canary !== 0,
-      workersWait: groups.some(({ Meta }) => Meta?.[META.updateAfter] !== undefined),
+      workersWait: groups.some(({ Meta }) => Meta?.[APP_META.updateAfter] !== undefined),
       ...(isSticky(tags) && { sticky: true }),
       // The helper is always a program, so the first task may not have the app's setting.
       run: ['function', 'program'].find((run) => processes.some((each) => each.run === run)),
     },
     domains: domainsInTags(tags),
     processes,
-    cron: tryDecodeJson(CRON_TASKS, meta[META.cron] ?? '{}') ?? {},
-    entry: meta[META.entry],
-    nodeSetting: meta[META.node],
-    target: meta[META.target],
-    framework: meta[META.framework],
-    isLegacy: meta[META.rules] === undefined,
-    ...(rules !== undefined && { rules }),
+    cron: tryDecodeJson(CRON_TASKS, meta[APP_META.cron] ?? '{}') ?? {},
+    entry: meta[APP_META.entry],
+    nodeSetting: meta[APP_META.node],
+    target: meta[APP_META.target],
+    framework: meta[APP_META.framework],
+    rules: rulesInMark(meta),
   };
 }
 

@@ -1,9 +1,12 @@
-import type { ApiClient } from '@steppe/api';
-import { attributes, block, COMMAND_TERMS, named, partId, requireName, volumePrefix } from '@steppe/apps/internal';
+import { partId } from '@steppe/domain/apps/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
-import type { CliIo } from '../shared/cli-io.js';
-import { UsageError } from '../shared/command.js';
-import { warnTo } from './event-printer.js';
+import { requireName } from '../choice/app-name.js';
+import { appError } from '../errors.js';
+import type { Session } from '../events.js';
+import { attributes, block, named } from '../jobs/hcl-text.js';
+import type { AppState } from '../record/app-state.js';
+import { TERMS } from '../terms.js';
+import { volumePrefix } from '../volumes/volume-names.js';
 
 interface App {
   readonly app: string;
@@ -29,14 +32,14 @@ const policyName = ({ app, namespace }: App): string => `deploy-${namespace}-${a
 
 /** Creates the policy with which `steppe deploy` and `steppe app` work for one app. @returns its name */
 export async function applyAppPolicy(
-  client: ApiClient,
+  session: Session,
   { app, namespace, mayShare }: App & { readonly mayShare: boolean },
-  io: CliIo,
 ): Promise<string> {
-  if (namespace === '*') throw new UsageError('An app runs in one namespace: name it with -namespace');
+  const { client } = session;
+  if (namespace === '*') throw appError('APP_SETTING_INVALID', 'An app runs in one namespace: name it with -namespace');
 
-  const name = policyName({ app: requireName(app, COMMAND_TERMS), namespace });
-  if (!mayShare) await requireOwnNamespace(client, { app, namespace }, io);
+  const name = policyName({ app: requireName(app, TERMS.command), namespace });
+  if (!mayShare) await requireOwnNamespace(session, { app, namespace });
   const variables = block(
     'variables',
     named('path', `nomad/jobs/${app}/*`, attributes({ capabilities: ['read', 'write', 'destroy'] })),
@@ -54,7 +57,11 @@ export async function applyAppPolicy(
 }
 
 /** Warns if the credential of another app reaches a new one. Only a management token sees all policies. */
-export async function warnAboutOtherPolicies(client: ApiClient, { app, namespace }: App, io: CliIo): Promise<void> {
+export async function warnAboutOtherPolicies(
+  { client, report }: Session,
+  { name: app, namespace, job }: AppState,
+): Promise<void> {
+  if (job !== undefined) return;
   const prefix = `deploy-${namespace}-`;
   const policies = await client.get('/v1/acl/policies', { prefix }).catch(() => []);
   const other = policies.find(({ Name }) => {
@@ -62,11 +69,14 @@ export async function warnAboutOtherPolicies(client: ApiClient, { app, namespace
     return owner !== app && Name === policyName({ app: owner, namespace });
   });
   if (other !== undefined)
-    warnTo(io)(`tokens with the policy ${other.Name} can change this app and read its values. ${OWN_NAMESPACE}`);
+    report({
+      type: 'warning',
+      message: `tokens with the policy ${other.Name} can change this app and read its values. ${OWN_NAMESPACE}`,
+    });
 }
 
 /** Refuses a namespace in which the token would reach other jobs. Without the safeguard, it only warns. */
-async function requireOwnNamespace(client: ApiClient, { app, namespace }: App, io: CliIo): Promise<void> {
+async function requireOwnNamespace({ client, report }: Session, { app, namespace }: App): Promise<void> {
   const jobs = (await client.get('/v1/jobs', {})).map(({ ID }) => ID);
   // An app can have values before it has a job.
   const paths = (await client.get('/v1/vars', { prefix: JOB_PATHS })).map(({ Path }) => Path.slice(JOB_PATHS.length));
@@ -75,6 +85,7 @@ async function requireOwnNamespace(client: ApiClient, { app, namespace }: App, i
   const example = other === undefined ? '' : `, such as ${oneLine(other)}`;
   const problem = `a policy cannot name single jobs, so the token can change all in the namespace "${namespace}"${example}, and read their values. ${OWN_NAMESPACE}, or pass -shared-namespace`;
   const { SchedulerConfig } = await client.get('/v1/operator/scheduler/configuration');
-  if (SchedulerConfig.Safeguards?.StrictNamespaces === true) throw new Error(`Nothing was created: ${problem}.`);
-  warnTo(io)(problem);
+  if (SchedulerConfig.Safeguards?.StrictNamespaces === true)
+    throw appError('APP_REFUSED', `Nothing was created: ${problem}.`);
+  report({ type: 'warning', message: problem });
 }

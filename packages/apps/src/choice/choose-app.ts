@@ -1,0 +1,100 @@
+// Which app a command or a program means.
+import { messagesTo, type Package } from '#workstation';
+import { judgeOwnData } from '../earlier/app-rules.js';
+import { appError } from '../errors.js';
+import type { Report, Session } from '../events.js';
+import {
+  readPackageSettings,
+  settingsProblem,
+  withoutOwnData,
+  type PackageSettings,
+} from '../project/package-settings.js';
+import type { Strings } from '../record/app-spec.js';
+import { requireNoOtherJob, type AppState } from '../record/app-state.js';
+import { readAppState } from '../record/read-app.js';
+import { checkSettings } from '../record/settings.js';
+import { TERMS, type Caller } from '../terms.js';
+import { requireName, requireOneNamespace } from './app-name.js';
+import { checkTarget, placeOf, requireTarget } from './target-places.js';
+
+export interface AppRequest {
+  readonly caller: Caller;
+  /** May be missing if the name is given. */
+  readonly project: Package | undefined;
+  readonly name?: string | undefined;
+  readonly target?: string | undefined;
+  /** Overrides that of `package.json`. */
+  readonly namespace?: string | undefined;
+  /** Where requests go unless something overrides it. Both are empty if nobody has chosen. */
+  readonly usual: { readonly region: string; readonly namespace: string };
+  /** Only for a build: what overrides the settings of `package.json`. */
+  readonly overrides?: PackageSettings | undefined;
+}
+
+export interface AppChoice {
+  readonly caller: Caller;
+  readonly name: string;
+  readonly settings: PackageSettings;
+  /** The `region` and `namespace`, if the user has chosen them. */
+  readonly scope: Strings;
+  /** The target, if only the job can tell whether the name is a deployment of it. */
+  readonly claimedTarget: string | undefined;
+  /** The usual namespace, if `package.json` overrides it. */
+  readonly ignoredNamespace: string | undefined;
+  /** Describes what `package.json` has under `steppe` besides settings. */
+  readonly ownData: string | undefined;
+}
+
+/** @throws APP_PROJECT_INVALID, APP_SETTING_INVALID */
+export function chooseApp(request: AppRequest, report: Report): AppChoice {
+  const { caller, project: written, target, usual, overrides } = request;
+  const [terms, warn] = [TERMS[caller], messagesTo(report, 'warning')];
+  const project = written !== undefined && target === undefined ? withoutOwnData(written) : written;
+  const own = project === undefined ? {} : readPackageSettings(project, target);
+  const name = request.name ?? (project && placeOf(project, target).name);
+  if (name === undefined)
+    throw appError(
+      'APP_SETTING_INVALID',
+      `Run this in the directory of the project, or name the app with ${terms.name}`,
+    );
+  // A script passes an empty flag if its variable is not set.
+  const chosen = request.namespace || own.namespace;
+  const namespace = chosen || usual.namespace;
+  // A program has read the app with its client already.
+  if (caller === 'program' && (own.namespace ?? usual.namespace) !== usual.namespace)
+    throw appError(
+      'APP_SETTING_INVALID',
+      `package.json names the namespace "${own.namespace}", but the client has "${usual.namespace}"`,
+    );
+  requireOneNamespace(namespace, terms);
+  const ignoredNamespace = ['', '*', namespace].includes(usual.namespace) ? undefined : usual.namespace;
+  if (ignoredNamespace !== undefined)
+    warn(`the namespace "${namespace}" of package.json overrides "${ignoredNamespace}" of the environment`);
+  requireName(name, terms);
+  const claimedTarget = project && checkTarget(project, { target, name, namespace: chosen }, terms, warn);
+  const settings = { ...own, ...overrides };
+  if (overrides !== undefined)
+    checkSettings(settings, (key) => (key in overrides ? terms : TERMS.program).setting(key));
+  return {
+    caller,
+    name,
+    settings,
+    scope: { ...(usual.region !== '' && { region: usual.region }), ...(namespace !== '' && { namespace }) },
+    claimedTarget,
+    ignoredNamespace,
+    ownData: written && settingsProblem(written),
+  };
+}
+
+/** The namespace that a project names for itself. */
+export const namespaceOf = (project: Package): string | undefined =>
+  placeOf(withoutOwnData(project), undefined).namespace;
+
+/** Reads the app for anything but a build. It may not have been deployed. @throws APP_REFUSED if it is not the one that is meant */
+export async function readChosenApp({ client, report }: Session, choice: AppChoice): Promise<AppState> {
+  const app = await readAppState(client, choice);
+  requireNoOtherJob(app);
+  judgeOwnData(choice.ownData, app.spec?.rules).forEach(messagesTo(report, 'warning'));
+  if (app.spec !== undefined) requireTarget(choice, app.spec);
+  return app;
+}

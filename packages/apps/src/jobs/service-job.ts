@@ -1,0 +1,125 @@
+import type { Job, JobInput, TaskGroupInput, UpdateStrategyInput } from '@steppe/api';
+import { JOB_WIRE } from '@steppe/domain';
+import { APP_META } from '@steppe/domain/apps/internal';
+import { withImplicitConstraints } from '@steppe/domain/internal';
+import { rulesMark } from '../earlier/build-rules.js';
+import { INGRESS } from '../ingress/ingress-settings.js';
+import { routeTags } from '../ingress/routes.js';
+import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '../record/app-spec.js';
+import { variablePath } from '../record/deployed-job.js';
+import { HELPER_VERSION, servesFiles } from '../record/helper-version.js';
+import { MIN_HEALTHY_MS } from '../record/settings.js';
+import { APP_TASK, composed, constraintsOf, nanoseconds, scopeFields, taskFields, valueFields } from './app-runtime.js';
+import { splitStored } from './task-env.js';
+
+const RESTARTS: TaskGroupInput = {
+  RestartPolicy: { Attempts: 2, Interval: nanoseconds(60_000), Delay: nanoseconds(1_000) },
+  ReschedulePolicy: { Delay: nanoseconds(5_000), MaxDelay: nanoseconds(60_000) },
+};
+
+/** The job with the processes of an app. @param marks - further keys of its `meta` */
+export function serviceJob(spec: AppSpec, marks: Strings): JobInput {
+  const { runtime, settings, domains, processes } = spec;
+  const waits = settings.workersWait && processNamed(spec, 'web') !== undefined;
+  const worker = {
+    Meta: waits ? { [APP_META.updateAfter]: 'web' } : null,
+    Update: updateOf(settings, false),
+    ...RESTARTS,
+  };
+  return composed({
+    ID: runtime.name,
+    Name: runtime.name,
+    ...scopeFields(runtime),
+    Meta: { ...marks, ...metaOf(spec) },
+    UI: domains.length === 0 ? null : { Links: domains.map((domain) => ({ Label: domain, URL: `https://${domain}` })) },
+    Constraints: constraintsOf(runtime, settings.run),
+    TaskGroups: processes.map((process) => ({
+      Name: process.name,
+      Count: process.count,
+      ...(process.name === 'web' ? webFields(spec) : worker),
+      ...taskFields(runtime, process, variablePath(runtime.name, process.name)),
+    })),
+  });
+}
+
+/**
+ * A version of that job with other values. All else stays as the servers have checked it, because a weaker token may have written
+ * its specification, and an edit or an earlier release must not be undone unseen.
+ */
+export function withValues(job: Job, keys: Strings): JobInput {
+  const decoded = JOB_WIRE.decode(job, 'Job');
+  const bare = { ...decoded, taskGroups: decoded.taskGroups.map((group) => ({ ...group, constraints: [] })) };
+  const derived = withImplicitConstraints(bare).taskGroups.map(({ constraints }) => constraints);
+  const TaskGroups = (job.TaskGroups ?? []).map((group, at) => ({
+    ...group,
+    // The servers derive these anew, as for a deployment.
+    Constraints: (group.Constraints ?? []).filter(
+      ({ LTarget, Operand, RTarget }) =>
+        !derived[at]?.some(({ left, operand, right }) => left === LTarget && operand === Operand && right === RTarget),
+    ),
+    Tasks: (group.Tasks ?? []).map((task) =>
+      task.Name === APP_TASK
+        ? { ...task, ...valueFields(splitStored(task.Env).defaults, keys, variablePath(job.ID, group.Name)) }
+        : task,
+    ),
+  }));
+  return { ...job, TaskGroups };
+}
+
+/** What earlier command lines read, and all that remains of the specification in a job file of the user's. */
+function metaOf({ runtime, processes, entry, nodeSetting, target, framework, cron, rules }: AppSpec): Strings {
+  const { workDir, cpu, memory } = runtime;
+  return {
+    ...(entry !== undefined && { [APP_META.entry]: entry }),
+    ...(nodeSetting === '' && { [APP_META.node]: nodeSetting }),
+    ...rulesMark(rules),
+    ...(target !== undefined && { [APP_META.target]: target }),
+    ...(processes.some((each) => servesFiles(each, each.env)) && { [APP_META.helper]: `${HELPER_VERSION}` }),
+    ...(framework !== undefined && { [APP_META.framework]: framework }),
+    ...(Object.keys(cron).length > 0 && { [APP_META.cron]: JSON.stringify(cron) }),
+    ...(processes[0]?.workDir !== workDir && { [APP_META.directory]: workDir }),
+    ...((processes[0]?.cpu !== cpu || processes[0].memory !== memory) && { [APP_META.resources]: `${cpu} ${memory}` }),
+  };
+}
+
+function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): TaskGroupInput {
+  const { checkPath, hasCanary, port, sticky } = settings;
+  const tags = [...settings.tags, ...routeTags({ namespace: scope['namespace'] ?? 'default', name, domains, sticky })];
+  const [domain] = checkPath === '' ? [] : domains;
+  const check = {
+    ...(checkPath === '' ? { Type: 'tcp' } : { Type: 'http', Path: checkPath }),
+    TaskName: APP_TASK,
+    Interval: nanoseconds(2_000),
+    Timeout: nanoseconds(2_000),
+    Header: domain === undefined ? null : proxyHeaders(domain),
+  };
+  // Proxies that route by tags may not know the results of checks.
+  const tagging = tags.length === 0 ? {} : { Tags: tags, CanaryTags: hasCanary ? ['canary'] : null };
+  return {
+    Meta: hasCanary && checkPath !== '' ? { [APP_META.check]: `${domain ?? ''}${checkPath}` } : null,
+    ShutdownDelay: nanoseconds(5_000),
+    Update: updateOf(settings, hasCanary),
+    ...RESTARTS,
+    Networks: [
+      port === 0 ? { DynamicPorts: [{ Label: 'http' }] } : { ReservedPorts: [{ Label: 'http', Value: port }] },
+    ],
+    Services: [{ Name: name, Provider: 'nomad', PortLabel: 'http', ...tagging, Checks: [check] }],
+  };
+}
+
+const proxyHeaders = (domain: string): Readonly<Record<string, readonly string[]>> => ({
+  Host: [domain],
+  'X-Forwarded-Host': [domain],
+  'X-Forwarded-Proto': ['https'],
+  'X-Forwarded-Port': ['443'],
+  'X-Forwarded-Server': [INGRESS],
+});
+
+const updateOf = ({ healthyDeadlineMs }: ServiceSettings, hasCanary: boolean): UpdateStrategyInput => ({
+  ...(hasCanary && { Canary: 1, AutoPromote: true }),
+  MaxParallel: 1,
+  AutoRevert: true,
+  MinHealthyTime: nanoseconds(MIN_HEALTHY_MS),
+  HealthyDeadline: nanoseconds(healthyDeadlineMs),
+  ProgressDeadline: 0,
+});

@@ -1,0 +1,16 @@
+import type { App, Job } from '@steppe/api';
+import { specOfJob } from '../earlier/spec-of-job.js';
+import { decodeSpec } from '../earlier/stored-spec.js';
+import type { AppSpec } from './app-spec.js';
+import { releaseAt } from './app-state.js';
+import { rightsOf } from './job-rights.js';
+
+/** The specification of a version of the service, with the counts that it has. */
+export function specOf(record: App, job: Job): AppSpec {
+  const spec = decodeSpec(releaseAt(record, job.Version)?.Spec) ?? specOfJob(job);
+  const processes = spec.processes.flatMap((process) => {
+    const group = job.TaskGroups?.find(({ Name }) => Name === process.name);
+    return group === undefined ? [] : { ...process, count: group.Count ?? 1 };
+  });
+  return { ...spec, processes, runtime: { ...spec.runtime, ...rightsOf(job) } };
+}
