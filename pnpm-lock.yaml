@@ -800,9 +800,18 @@ importers:
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7
+      semver:
+        specifier: 7.8.6
+        version: 7.8.6
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*

@@ -45,9 +45,7 @@ export async function writeCommonJs({ directory, modules, target }) {
         if (kind === 'entry-point') return { path: located(path) };
         if (path.startsWith('./cjs/')) return { path: path.replace('cjs/', ''), external: true };
         if (path.startsWith('.')) return { path: path.replace(/\.m?js$/, '.cjs'), external: true };
-        if (isBuiltin(path) || /^(@steppe\/|#)/.test(path) || !isOnlyEsModule(path, importer)) {
-          return { path, external: true };
-        }
+        if (!isOnlyEsModule(path, importer)) return { path, external: true };
         if (!vendored.has(path)) vendored.set(path, { importer, names: new Set() });
         for (const name of namesImported(texts.get(importer), path)) vendored.get(path).names.add(name);
         const from = dirname(relative(join(directory, 'dist'), importer));
@@ -109,7 +107,9 @@ function namesImported(text, library) {
     .filter((name) => name !== '');
 }
 
-function isOnlyEsModule(library, importer) {
+/** Whether CommonJS needs a copy of a library, because it cannot require it. */
+export function isOnlyEsModule(library, importer) {
+  if (isBuiltin(library) || /^(@steppe\/|#)/.test(library)) return false;
   const file = createRequire(importer).resolve(library);
   if (extname(file) !== '.js') return extname(file) === '.mjs';
   for (let directory = dirname(file); ; directory = dirname(directory)) {

@@ -18,7 +18,9 @@ export const directImports = {
   setup: ({ onLoad }) =>
     onLoad({ filter: /[\\/](packages|apps)[\\/][\w-]+[\\/]src[\\/].*\.ts$/ }, ({ path }) => {
       const text = readFileSync(path, 'utf8');
-      return text.includes("from '@steppe/") ? { loader: 'ts', contents: withDirectImports(text) } : undefined;
+      return /from '(@steppe\/|#workstation')/.test(text)
+        ? { loader: 'ts', contents: withDirectImports(text) }
+        : undefined;
     }),
 };
 
@@ -66,8 +68,9 @@ export function namesIn(list) {
     .map(([name, as = name]) => ({ name, as }));
 }
 
-/** Path of a package's index file, from `@steppe/state` or `@steppe/state/di`. */
+/** Path of a package's index file, from `@steppe/state`, `@steppe/state/di` or `#workstation`. */
 export function indexOf(specifier) {
+  if (specifier === '#workstation') return indexOf('@steppe/workstation/internal');
   const [, name, entry = ''] = /^@steppe\/([\w-]+)(?:\/(\w+))?$/.exec(specifier) ?? [];
   if (name === undefined) return undefined;
   const file = join(root, 'packages', name, 'src', entry, 'index.ts');

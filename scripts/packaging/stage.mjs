@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { COMMONJS, commonJsPath, writeCommonJs } from './commonjs.mjs';
+import { COMMONJS, commonJsPath, isOnlyEsModule, writeCommonJs } from './commonjs.mjs';
 import { copyDeclarations } from './declarations.mjs';
 import { isIncluded } from './included-libraries.mjs';
 import { inlineOptionalPeers } from './inline-peers.mjs';
@@ -122,7 +122,7 @@ const REQUIRE =
  * Bundles a library that users cannot install as it is, in both module formats.
  * @param directory - the package that uses it
  * @param external - the dependencies of that package, which the bundle shares with it
- * @returns the entry of the package's `imports` that replaces the library, and what esbuild knows about the bundle
+ * @returns the entry of the package's `imports` that replaces the library, and what esbuild knows about the larger bundle
  */
 async function bundleLibrary({ library, directory, target, external }) {
   const common = {
@@ -142,6 +142,10 @@ async function bundleLibrary({ library, directory, target, external }) {
     outfile: join(target, `${file}.mjs`),
     banner: { js: REQUIRE },
   });
-  await build({ ...common, ...COMMONJS, outfile: join(target, `${file}.cjs`) });
-  return { entry: { import: `${file}.mjs`, require: `${file}.cjs` }, metafile };
+  const imported = new Set(Object.values(metafile.outputs).flatMap(({ imports }) => imports.map(({ path }) => path)));
+  const required = external.filter(
+    (name) => !imported.has(name) || !isOnlyEsModule(name, join(directory, 'package.json')),
+  );
+  const commonJs = await build({ ...common, ...COMMONJS, external: required, outfile: join(target, `${file}.cjs`) });
+  return { entry: { import: `${file}.mjs`, require: `${file}.cjs` }, metafile: commonJs.metafile };
 }
