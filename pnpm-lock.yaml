@@ -576,6 +576,9 @@ importers:
 
   packages/api:
     devDependencies:
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime

@@ -1,4 +1,5 @@
 import type { Job as JobObject, JobHealth } from '@steppe/api';
+import { isAppPart, isAppService, marksOf, splitJobId } from '@steppe/api/internal';
 import type { ComponentChildren } from 'preact';
 import { Link } from 'wouter-preact';
 import { usePathname } from 'wouter-preact/use-browser-location';
@@ -108,7 +109,8 @@ function Loaded({ of, job, live, health }: LoadedProps) {
 function factsOf(job: JobObject): readonly Fact[] {
   const { ID, Name, Type, Periodic, Namespace, NodePool, Version, Priority, SubmitTime, ParentID } = job;
   const kinds = [Type, ...(Periodic === null ? [] : ['periodic']), ...(isParameterized(job) ? ['parameterized'] : [])];
-  const app = job.Meta?.['steppe_deploy'] === 'true' ? ID : job.Meta?.['steppe_deploy_app'];
+  const marks = marksOf(job);
+  const app = isAppService(marks) || isAppPart(marks) ? splitJobId(ID).app : undefined;
   return [
     [
       'App',

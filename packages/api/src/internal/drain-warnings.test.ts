@@ -2,7 +2,12 @@ import { expect, test } from '@jest/globals';
 import { readDrainWarnings } from './drain-warnings.js';
 
 test('a drain names the ingress and each running app with a volume, once', async () => {
-  const Job = { Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Volumes: { data: { Type: 'host' } } }] };
+  const Job = {
+    ID: 'shop',
+    Type: 'service',
+    Meta: { steppe_deploy: 'true' },
+    TaskGroups: [{ Volumes: { data: { Type: 'host' } } }],
+  };
   const all = [
     { JobID: 'shop' },
     { JobID: 'shop' },

@@ -154,7 +154,7 @@ test.each([
     Env: { A: '${secret.env.A-1700000000000}' },
     Secrets: [{ Name, Provider: 'nomad', Path: 'shop' }],
   };
-  const Job = { Meta, TaskGroups: [{ Name: 'app', Tasks: [task] }] };
+  const Job = { ID: 'web', Type: 'service', Meta, TaskGroups: [{ Name: 'app', Tasks: [task] }] };
   const { run } = await start([alloc], { [`GET /v1/allocation/${idOf(0)}`]: { Job } });
   expect((await run('job status', ['web'])).out).toContain(command);
 });

@@ -1,5 +1,6 @@
 import type { Job } from '@steppe/api';
-import { isSameRelease } from '@steppe/apps/internal';
+import { JOB_WIRE } from '@steppe/domain';
+import { isSameRelease } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { formatTime } from '../format/time.js';
 
@@ -20,7 +21,7 @@ export function lastStableVersion([current, ...earlier]: readonly Job[]): Revert
   if (current === undefined) throw new Error('The job has no versions');
   const stable = earlier.filter(({ Stable, Stop }) => Stable && !Stop);
   const target = stable.find((version, at) => {
-    if (current.Stop || !isSameRelease(version, current)) return true;
+    if (current.Stop || !isSameRelease(JOB_WIRE.decode(version, 'Job'), JOB_WIRE.decode(current, 'Job'))) return true;
     // A change of counts that has not become stable is itself the change to undo.
     return at === 0 && !current.Stable && countChanges(current, version).length > 0;
   });

@@ -1,6 +1,6 @@
 import type { ApiClient, NodeEviction, NodeExposure } from '@steppe/api';
 import { sendSteppeOnly } from '@steppe/api/internal';
-import { isFromDeploy, variablePath } from '@steppe/apps/internal';
+import { isAppService, marksOf, variablePath } from '@steppe/domain/apps/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { goQuote } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
@@ -48,7 +48,7 @@ async function adviceFor({ Kind, Namespace: namespace, Name }: NodeExposure, cli
   const id = Name.split('/')[2] ?? '';
   if (Kind !== 'variable' || Name !== variablePath(id)) return REMEDIES[Kind];
   const job = await client.get('/v1/job/{id}', { id, namespace }).catch(() => undefined);
-  return job !== undefined && isFromDeploy(job)
+  return job !== undefined && isAppService(marksOf(job))
     ? 'deploy new values with `steppe deploy -env-file=FILE`'
     : REMEDIES[Kind];
 }

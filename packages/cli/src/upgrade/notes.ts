@@ -2,6 +2,7 @@ import type { Job, Task, TaskGroup } from '@steppe/api';
 import { hasFaultyHelper, type IngressSettings } from '@steppe/apps/internal';
 import type { AgentConfig } from '@steppe/config';
 import { JOB_WIRE } from '@steppe/domain';
+import { APP_META, BUILD_RULES, isAppService, marksOf } from '@steppe/domain/apps/internal';
 import { ingressTagProblems, isIngress, termsOf } from '@steppe/domain/internal';
 import { join } from 'node:path';
 
@@ -45,7 +46,7 @@ function hasTagProblems(job: Job, ingress: IngressSettings | undefined): boolean
   const namespace = job.Namespace ?? '';
   if (ingress?.namespaces.includes(namespace) !== true) return false;
   const terms = termsOf(ingress.terms ?? [], namespace);
-  return ingressTagProblems(JOB_WIRE.decode(job, 'Job'), terms, job.Meta?.['steppe_deploy'] === 'true').length > 0;
+  return ingressTagProblems(JOB_WIRE.decode(job, 'Job'), terms, isAppService(marksOf(job))).length > 0;
 }
 
 /** The most harmful are first. */
@@ -63,7 +64,8 @@ export const JOB_NOTES: readonly Note<Job, [ingress: IngressSettings | undefined
   },
   {
     version: '0.6.0',
-    applies: (job) => ['2', '3'].includes(job.Meta?.['steppe_deploy_rules'] ?? ''),
+    applies: ({ Meta }) =>
+      [BUILD_RULES.earlier, BUILD_RULES.recorded].map(String).includes(Meta?.[APP_META.rules] ?? ''),
     text: 'Unless package.json has "buildEnv", the build of this app keeps getting all stored values, so whoever can store one may run code on the machine that deploys. List what it needs. With -output, do so before you upgrade, because a fresh checkout gets only the public ones.',
   },
   {

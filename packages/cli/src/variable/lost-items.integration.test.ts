@@ -9,7 +9,12 @@ const NodeID = '64c0ed24-51a8-4a5c-8d0e-3f6f8d4b2a71';
 let agent: ScriptedAgent;
 beforeAll(async () => {
   agent = await startScriptedAgent({
-    'GET /v1/job/shop': { Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Tasks: [task] }] },
+    'GET /v1/job/shop': {
+      ID: 'shop',
+      Type: 'service',
+      Meta: { steppe_deploy: 'true' },
+      TaskGroups: [{ Tasks: [task] }],
+    },
     [`PUT /v1/var/${Path}`]: ({ body }) => ({ body }),
     [`DELETE /v1/var/${Path}`]: {},
     [`PUT /v1/node/${NodeID}/evict`]: {

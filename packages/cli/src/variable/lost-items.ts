@@ -1,5 +1,14 @@
 import type { ApiClient, Job, Task } from '@steppe/api';
-import { isFromDeploy, META, splitStored, taskOf, variablePath } from '@steppe/apps/internal';
+import { splitStored, taskOf } from '@steppe/apps/internal';
+import {
+  CRON_PREFIX,
+  hasAppMark,
+  isAppPart,
+  isAppService,
+  marksOf,
+  partId,
+  variablePath,
+} from '@steppe/domain/apps/internal';
 
 interface Written {
   readonly path: string;
@@ -16,7 +25,7 @@ export async function lostItemsWarning(client: ApiClient, { path, namespace, key
   if (job === undefined || job.Stop) return '';
   const lost = keysOf(job, path).filter((key) => !keys.includes(key));
   if (lost.length === 0) return '';
-  const remedy = isFromDeploy(job)
+  const remedy = isAppService(marksOf(job))
     ? 'Store its values with `steppe deploy -env-file=FILE`.'
     : 'Put them back, or change the job.';
   return `Warning: the job "${id}" names items that ${path} does not have: ${lost.join(', ')}. Its running tasks keep their old values, and new ones lack these. ${remedy}\n`;
@@ -24,10 +33,12 @@ export async function lostItemsWarning(client: ApiClient, { path, namespace, key
 
 /** Refuses a write to a variable of an app that would keep its tasks from starting. */
 export async function requireAppItems(client: ApiClient, { path, namespace, keys }: Written): Promise<void> {
-  const [, app, cron = ''] = /^nomad\/jobs\/([^/]+)(?:\/[\w-]+\/app|(\/cron-[\w-]+))$/.exec(path) ?? [];
-  if (app === undefined) return;
-  const job = await client.get('/v1/job/{id}', { id: `${app}${cron}`, namespace }).catch(() => undefined);
-  if (job === undefined || !(isFromDeploy(job) || job.Meta?.[META.app] === app)) return;
+  const [, app, part = '', task] = /^nomad\/jobs\/([^/]+)\/([\w-]+)(\/app)?$/.exec(path) ?? [];
+  if (app === undefined || (task === undefined && !part.startsWith(CRON_PREFIX))) return;
+  const id = task === undefined ? partId(app, part) : app;
+  const job = await client.get('/v1/job/{id}', { id, namespace }).catch(() => undefined);
+  // The mark is enough, because a job that was copied from an app needs its items too.
+  if (job === undefined || !(hasAppMark(marksOf(job)) || isAppPart(marksOf(job)))) return;
   // This one is the source of all copies, also for an app without a web process.
   const needed = path === variablePath(app) ? Object.values(splitStored(taskOf(job)?.Env).keys) : keysOf(job, path);
   if (needed.every((key) => keys.includes(key))) return;

@@ -53,9 +53,12 @@ export const marksOf = (job: {
   readonly Meta?: MarkedJob['meta'] | null | undefined;
 }): MarkedJob => ({ id: job.ID, type: job.Type, meta: job.Meta ?? {} });
 
+/** Also true of jobs that are no apps, because any job can copy the mark. Prefer {@link isAppService}. */
+export const hasAppMark = ({ meta }: Pick<MarkedJob, 'meta'>): boolean => meta[APP_META.owner] === 'true';
+
 /** Whether a job has the processes of an app, whose name is then its ID. */
 export const isAppService = (job: MarkedJob | undefined): boolean =>
-  job?.meta[APP_META.owner] === 'true' && job.type === 'service' && !job.id.includes('/');
+  job !== undefined && hasAppMark(job) && job.type === 'service' && !job.id.includes('/');
 
 /** The parts of an app that have one job each: the pre-deploy step, and the parent of one-off commands. */
 export const STEP_PART = 'release';
@@ -69,6 +72,9 @@ export const partId = (app: string, part: string): string => `${app}/${part}`;
 export const stepId = (app: string): string => partId(app, STEP_PART);
 
 export const cronId = (app: string, task: string): string => partId(app, `${CRON_PREFIX}${task}`);
+
+/** The variable with the values of an app. The task of its web process can read it without a policy. */
+export const variablePath = (app: string, process = 'web'): string => `nomad/jobs/${app}/${process}/app`;
 
 /** The app and the part that an ID names. A launch has those of its parent. */
 export function splitJobId(id: string): { readonly app: string; readonly part: string | undefined } {
@@ -89,3 +95,5 @@ export const BUILD_RULES = {
   recorded: 3,
   present: 4,
 } as const;
+
+export const namesBuildRules = ({ meta }: Pick<MarkedJob, 'meta'>): boolean => meta[APP_META.rules] !== undefined;

@@ -1,5 +1,6 @@
 /**
  * What servers, the command line and the console know about the jobs of apps. Not a public API.
+ * `@steppe/api` bundles this entry, so its modules import nothing.
  * @packageDocumentation
  */
 export {
@@ -8,11 +9,15 @@ export {
   COMMAND_PART,
   CRON_PREFIX,
   cronId,
+  hasAppMark,
   isAppPart,
   isAppService,
   marksOf,
+  namesBuildRules,
   partId,
   splitJobId,
   STEP_PART,
   stepId,
+  variablePath,
 } from './app-marks.js';
+export { isIngress } from './ingress-job.js';

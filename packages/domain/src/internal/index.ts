@@ -146,6 +146,7 @@ export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.j
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
 export { writtenName } from '../job/file/schema-shapes.js';
+export { INGRESS_JOB, isIngress } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';
@@ -179,9 +180,7 @@ export {
   domainsInTags,
   domainsOfJob,
   hostsInTags,
-  INGRESS_JOB,
   INGRESS_META,
-  isIngress,
   isRoutedJob,
   isRouteTag,
   isTraefikTag,

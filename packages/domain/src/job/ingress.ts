@@ -1,14 +1,9 @@
+import { hasAppMark } from '../apps/app-marks.js';
 import type { Job } from './job.js';
 import type { Service } from './service.js';
 import type { TaskGroup } from './task-group.js';
 
-/** The job of `steppe ingress`. Its namespace identifies it, because any job can copy an ID or metadata. */
-export const INGRESS_JOB = { id: 'steppe-ingress', namespace: 'steppe-ingress' } as const;
-
-export const isIngress = (namespace: string, jobId: string): boolean =>
-  namespace === INGRESS_JOB.namespace && jobId === INGRESS_JOB.id;
-
-/** The key in the meta of that job whose value is its settings, as JSON. */
+/** The key in the meta of the ingress whose value is its settings, as JSON. */
 export const INGRESS_META = 'steppe_ingress';
 
 /** Whether `steppe deploy` has written the tag of a service, to route the domains of an app. */
@@ -43,7 +38,7 @@ export function domainsOfJob(job: Job): readonly string[] {
   return domains;
 }
 
-/** Whether a job may be an app, or has tags for Traefik. */
-export const isRoutedJob = ({ meta, taskGroups }: Job): boolean =>
-  meta['steppe_deploy'] === 'true' ||
-  taskGroups.flatMap(servicesOfGroup).some(({ tags, canaryTags }) => [...tags, ...canaryTags].some(isTraefikTag));
+/** Whether a job may be an app, or has tags for Traefik. The mark is enough, because this defines an index, whose readers narrow it. */
+export const isRoutedJob = (job: Job): boolean =>
+  hasAppMark(job) ||
+  job.taskGroups.flatMap(servicesOfGroup).some(({ tags, canaryTags }) => [...tags, ...canaryTags].some(isTraefikTag));

@@ -1,9 +1,10 @@
 import { goQuote } from '@steppe/values';
+import { APP_META } from '../apps/app-marks.js';
 import type { Job } from './job.js';
 import type { TaskGroup } from './task-group.js';
 
 /** The key in the meta of a group that names the group for whose canaries it waits. */
-export const UPDATE_AFTER = 'steppe_update_after';
+export const UPDATE_AFTER = APP_META.updateAfter;
 
 /**
  * The groups that wait for the canaries of another, with the name of that one. Each comes after the group that it

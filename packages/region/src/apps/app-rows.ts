@@ -1,9 +1,10 @@
 import { JOB_WIRE, type Allocation, type Job, type JobKey } from '@steppe/domain';
+import { isAppService, splitJobId, STEP_PART } from '@steppe/domain/apps/internal';
 import { JOB_VERSIONS, jobKey, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
 import { APP_CONTENTS, APPS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { jobVersion, jobVersions, readJob } from '../scheduling/job-rows.js';
-import { appKeyOf, cronKey, cronNameOf, isAppService, MAX_CRON_TASKS, succeededStep } from './app-jobs.js';
+import { appKeyOf, cronKey, cronNameOf, MAX_CRON_TASKS, succeededStep } from './app-jobs.js';
 import { NONE } from './cron-tasks.js';
 import { emptyApp, readApp, readContent, withStep, type ReleaseContent } from './read-app.js';
 import { pruned } from './releases.js';
@@ -103,7 +104,7 @@ export function recordRollout(tx: StateTransaction, key: JobKey): void {
 /** Records a reported allocation, if it is a pre-deploy step that has succeeded. */
 export function recordStep(tx: StateTransaction, allocation: Allocation): void {
   const { namespace, jobId: id, jobModifyIndex } = allocation;
-  if (!id.endsWith('/release')) return;
+  if (splitJobId(id).part !== STEP_PART) return;
   const step = succeededStep(jobVersion(tx, { namespace, id }, jobModifyIndex), allocation);
   if (step === undefined) return;
   const key = appKeyOf({ namespace, id });

@@ -1,4 +1,6 @@
 import { warningText, type Job, type JobKey } from '@steppe/domain';
+import { APP_META, cronId, isAppPart, isAppService, partId } from '@steppe/domain/apps/internal';
+import { isSameJob } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock } from '@steppe/runtime';
 import { jobKey, JOBS, type StateReader, type StateStore } from '@steppe/state';
 import { APPS, type AppRecord } from '@steppe/state/internal';
@@ -11,7 +13,7 @@ import type { JobRegistry, JobWrite, RegisterOptions } from '../jobs/job-registr
 import type { JobSettings } from '../jobs/job-settings.js';
 import { readNamespace, requireRegistration, type JobAuthor } from '../jobs/store-job.js';
 import { jobOfRow, readJob } from '../scheduling/job-rows.js';
-import { appKeyOf, cronNameOf, isAppPart, isAppService, isSameJob, partKey } from './app-jobs.js';
+import { appKeyOf, cronNameOf } from './app-jobs.js';
 import { deleteApp, fitsRelease, MAX_CRON_BYTES, MAX_UNDEPLOYED_APPS, newApp, putApp, syncApp } from './app-rows.js';
 import type { CronFollower } from './cron-follower.js';
 import { requireOwnJob, type HandedRelease } from './handed-release.js';
@@ -124,7 +126,7 @@ export class Apps {
     });
     await follower.follow(key);
     const snapshot = state.snapshot();
-    for (const row of snapshot.range(JOBS, { prefix: jobKey(partKey(key, '')) })) {
+    for (const row of snapshot.range(JOBS, { prefix: jobKey({ ...key, id: partId(key.id, '') }) })) {
       const job = jobOfRow(snapshot, row);
       if (job.status !== 'dead' && !job.stop && job.parentId !== '' && isAppPart(job)) await jobs.deregister(job, STOP);
     }
@@ -175,7 +177,7 @@ function requireCronJob(service: Job, job: Job, others: readonly Job[]): void {
   const subject = `the cron job ${goQuote(job.id)}`;
   if (cronNameOf(job) === undefined || jobKey(appKeyOf(job)) !== jobKey(service))
     throw invalid(
-      `${subject} must be a periodic job ${service.id}/cron-NAME in the app's namespace, with the meta steppe_deploy_app = ${goQuote(service.id)}`,
+      `${subject} must be a periodic job ${cronId(service.id, 'NAME')} in the app's namespace, with the meta ${APP_META.app} = ${goQuote(service.id)}`,
     );
   if (job.stop) throw invalid(`${subject} must not be stopped`);
   if (others.some(({ id }) => id === job.id)) throw invalid(`${subject} occurs twice`);

@@ -1,5 +1,6 @@
 import { DENY_ALL_ACL, type TokenResolver } from '@steppe/acl';
 import type { Job, JobKey } from '@steppe/domain';
+import { isSameJob } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { ACL_TOKENS, jobKey, type StateStore, type StateTransaction } from '@steppe/state';
 import type { AppRecord, StoredCronTask, StoredRelease } from '@steppe/state/internal';
@@ -14,7 +15,7 @@ import type { JobSettings } from '../jobs/job-settings.js';
 import { putJob, sourceOf, stopJob } from '../jobs/put-job.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
-import { cronKey, cronNameOf, isSameJob } from './app-jobs.js';
+import { cronKey, cronNameOf } from './app-jobs.js';
 import { putApp, syncApp } from './app-rows.js';
 import { cronTaskOf, NONE, planCronTask, withCronTask } from './cron-tasks.js';
 import { requireOwnJob } from './handed-release.js';

@@ -1,7 +1,7 @@
 // What becomes of the cron tasks of an app, as pure functions.
 import type { Job } from '@steppe/domain';
+import { isSameJob } from '@steppe/domain/internal';
 import type { AppRecord, StoredCronTask } from '@steppe/state/internal';
-import { isSameJob } from './app-jobs.js';
 import { servingRelease } from './releases.js';
 
 export const NONE = -1;

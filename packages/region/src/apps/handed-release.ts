@@ -1,11 +1,13 @@
 import type { Job } from '@steppe/domain';
+import { APP_META, isAppService } from '@steppe/domain/apps/internal';
+import { isSameRelease } from '@steppe/domain/internal';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { checkJobWrite, type JobAuthor } from '../jobs/store-job.js';
 import { jobVersions, readJob } from '../scheduling/job-rows.js';
 import { adoptUploads } from '../uploads/upload-rows.js';
-import { cronNameOf, isAppService, isSameRelease } from './app-jobs.js';
+import { cronNameOf } from './app-jobs.js';
 
 /** What a submitter hands in with the service job of an app. */
 export interface HandedRelease {
@@ -29,7 +31,7 @@ export function acceptRelease(
   if (!isAppService(service))
     throw regionError(
       'APP_REQUEST_INVALID',
-      'Job must be a service with the meta steppe_deploy = "true", and no slash in its ID',
+      `Job must be a service with the meta ${APP_META.owner} = "true", and no slash in its ID`,
     );
   for (const job of cronJobs) {
     requireOwnJob(tx, job);

@@ -1,8 +1,9 @@
 import { DEFAULT_NAMESPACE, type JobKey } from '@steppe/domain';
+import { isAppService } from '@steppe/domain/apps/internal';
 import { jobKey, NAMESPACES, type StateReader } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { readJob } from '../scheduling/job-rows.js';
-import { appKeyOf, cronNameOf, isAppService } from './app-jobs.js';
+import { appKeyOf, cronNameOf } from './app-jobs.js';
 
 /** Whether garbage collection must leave a job, because its app can be started again. */
 export function isKeptForApp(reader: StateReader, key: JobKey): boolean {

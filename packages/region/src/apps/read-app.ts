@@ -1,19 +1,13 @@
 import type { Job, JobKey } from '@steppe/domain';
+import { isAppService } from '@steppe/domain/apps/internal';
+import { isSameRelease } from '@steppe/domain/internal';
 import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader } from '@steppe/state';
 import { APP_CONTENTS, APPS, type AppRecord, type StoredCronTask, type StoredRelease } from '@steppe/state/internal';
 import { readNamespace } from '../jobs/store-job.js';
 import { newestDeployments, waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob, jobOfRow, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
-import {
-  cronKey,
-  cronNameOf,
-  isAppService,
-  isSameRelease,
-  MAX_CRON_TASKS,
-  partKey,
-  succeededStep,
-} from './app-jobs.js';
+import { cronKey, cronNameOf, MAX_CRON_TASKS, stepKey, succeededStep } from './app-jobs.js';
 import { afterStop, cronTaskOf, NONE, type CronSituation } from './cron-tasks.js';
 import { withProvenance } from './provenance.js';
 import {
@@ -162,7 +156,7 @@ export function readCronSituation(reader: StateReader, app: AppRecord, name: str
 }
 
 function readLastStep(reader: StateReader, app: JobKey): string | undefined {
-  const job = readJob(reader, partKey(app, 'release'));
+  const job = readJob(reader, stepKey(app));
   if (job === undefined) return undefined;
   const own = [...allocationsOfJob(reader, job)].filter(({ jobVersion }) => jobVersion === job.version);
   return own.map((each) => succeededStep(job, each)).find(Boolean);

@@ -1,10 +1,12 @@
 import type { Job } from '@steppe/domain';
+import { APP_META, isAppPart, isAppService } from '@steppe/domain/apps/internal';
+import { isSameJob, isSameRelease } from '@steppe/domain/internal';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import type { AppRecord, StoredRelease } from '@steppe/state/internal';
 import { recordOwnersBefore } from '../domains/domain-owners.js';
 import { storeStoppedJob, type JobAuthor } from '../jobs/store-job.js';
 import { jobVersions, readJob } from '../scheduling/job-rows.js';
-import { appKeyOf, cronNameOf, isAppPart, isAppService, isSameJob, isSameRelease, partKey } from './app-jobs.js';
+import { appKeyOf, cronNameOf, stepKey } from './app-jobs.js';
 import { putApp, putContent, rememberCronJobs, syncApp } from './app-rows.js';
 import { afterRegistration, afterStop, NONE, withCronTask } from './cron-tasks.js';
 import type { HandedRelease } from './handed-release.js';
@@ -106,9 +108,9 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
 
 /** The job of a pre-deploy step that began after the newest release, and has not succeeded. */
 function readOpenStep(reader: StateReader, app: AppRecord): Job | undefined {
-  const step = readJob(reader, partKey(app, 'release'));
+  const step = readJob(reader, stepKey(app));
   if (step === undefined || !isAppPart(step) || step.submitTimeMs <= (app.releases[0]?.timeMs ?? 0)) return undefined;
-  return app.succeededSteps.includes(step.meta['steppe_deploy_release'] ?? '') ? undefined : step;
+  return app.succeededSteps.includes(step.meta[APP_META.step] ?? '') ? undefined : step;
 }
 
 function detailsOf(

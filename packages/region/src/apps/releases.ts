@@ -1,8 +1,8 @@
 // The history of an app, as pure functions. In every list of releases, the newest comes first.
 import type { Deployment, Job } from '@steppe/domain';
-import { parseRollback } from '@steppe/domain/internal';
+import { isSameCode, isSameJob, isSameRelease, parseRollback } from '@steppe/domain/internal';
 import type { StoredRelease } from '@steppe/state/internal';
-import { declaredCronNames, isSameCode, isSameJob, isSameRelease, needsRollout } from './app-jobs.js';
+import { declaredCronNames, needsRollout } from './app-jobs.js';
 
 type Releases = readonly StoredRelease[];
 

@@ -1,8 +1,9 @@
 import type { Job } from '@steppe/domain';
+import { isAppPart, isAppService } from '@steppe/domain/apps/internal';
 import type { StateTransaction } from '@steppe/state';
 import type { AppRecord } from '@steppe/state/internal';
 import { stopJob, type PutJobOptions } from '../jobs/put-job.js';
-import { appKeyOf, cronNameOf, isAppPart, isAppService, partKey } from './app-jobs.js';
+import { appKeyOf, cronNameOf, stepKey } from './app-jobs.js';
 import { deleteApp, putApp, syncApp } from './app-rows.js';
 import { afterStop, cronTaskOf, NONE, withCronTask } from './cron-tasks.js';
 import { readCronJob } from './read-app.js';
@@ -32,7 +33,7 @@ export function recordPurge(tx: StateTransaction, job: Job, stamp: Stamp): void 
   } else if (app.releases.length > 0) {
     if (name === undefined) return;
     putApp(tx, withCronTask(app, { ...afterStop(app, cronTaskOf(app, name)), jobVersion: NONE, release: NONE }));
-  } else if (job.id === partKey(key, 'release').id) {
+  } else if (job.id === stepKey(key).id) {
     // This is how old command lines destroy an app that never got its service.
     if (app.volumes.length + Object.keys(app.initialValues).length === 0) deleteApp(tx, key);
     else putApp(tx, { ...app, succeededSteps: [] });

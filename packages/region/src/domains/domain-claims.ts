@@ -1,9 +1,9 @@
 // What the submitter of a job learns about the domains of others. The ingress enforces the same for running jobs.
 import type { Job } from '@steppe/domain';
+import { isAppService } from '@steppe/domain/apps/internal';
 import { hostsInTags, tagsOfJob } from '@steppe/domain/internal';
 import { shellQuote } from '@steppe/runtime/internal';
 import { SERVICE_INSTANCES, type StateReader } from '@steppe/state';
-import { isAppService } from '../apps/app-jobs.js';
 import { regionError } from '../errors.js';
 import { DomainOwners, domainsOf, isGranted, readClaim } from './domain-owners.js';
 import { shareRefusal, shareWarnings } from './share-admission.js';

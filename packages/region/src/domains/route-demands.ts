@@ -1,5 +1,6 @@
 // What the jobs of a namespace ask of the ingress: by their specifications, and by the instances that they have.
 import { isLaunchedOnly, type Allocation, type Job, type StoredService, type TaskGroup } from '@steppe/domain';
+import { isAppService } from '@steppe/domain/apps/internal';
 import {
   appPart,
   combineUse,
@@ -22,7 +23,6 @@ import {
   SERVICE_INSTANCES,
   type StateReader,
 } from '@steppe/state';
-import { isAppService } from '../apps/app-jobs.js';
 import { domainsOf, findJob, findServing, readClaim, type Claim } from './domain-owners.js';
 
 export interface RoutedInstance {

@@ -1,10 +1,10 @@
 import type { DynamicVolume } from '@steppe/domain';
+import { isAppService } from '@steppe/domain/apps/internal';
 import { parseAppVolume } from '@steppe/domain/internal';
 import { HOST_VOLUMES, jobKey, JOBS, NAMESPACES, type StateReader } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { isAppService } from '../apps/app-jobs.js';
 import { jobOfRow } from '../scheduling/job-rows.js';
 
 /** Jobs find volumes by name, so an app would start on a new one in place of its own. @returns why it must not be added */

@@ -1,4 +1,5 @@
 import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, type Job, type JobKey } from '@steppe/domain';
+import { hasAppMark } from '@steppe/domain/apps/internal';
 import { domainsOfJob, isRoutedJob, uploadDigestsOf, VERSION_TAG_WIRE } from '@steppe/domain/internal';
 import { fields, list, plainSchema, record, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
@@ -99,7 +100,8 @@ export const JOB_VERSIONS = defineTable<Job>({
         uploadDigestsOf(taskGroups).map((digest) => uploadKey({ namespace, digest })),
     },
     routed: { values: (job) => (isRoutedJob(job) ? job.namespace : undefined) },
-    domain: { values: (job) => (job.meta['steppe_deploy'] === 'true' ? domainsOfJob(job) : undefined) },
+    // The mark is enough, as in earlier releases: a narrower index could change who owns a domain.
+    domain: { values: (job) => (hasAppMark(job) ? domainsOfJob(job) : undefined) },
     csiPlugin: { values: csiPluginIdsOf },
     system: { values: ({ type, stop }) => (type === 'system' && !stop ? 'true' : undefined) },
   },

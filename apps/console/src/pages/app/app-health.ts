@@ -1,4 +1,5 @@
 import type { App, JobHealth } from '@steppe/api';
+import { cronId, stepId } from '@steppe/api/internal';
 import { TROUBLED } from '../overview/job-problems.js';
 
 export interface AppHealth {
@@ -18,8 +19,6 @@ export function healthFinder(healths: readonly JobHealth[] = []): FindHealth {
   return (namespace, id) => byKey.get(`${namespace}/${id}`);
 }
 
-export const cronJobId = ({ Name }: App, task: string): string => `${Name}/cron-${task}`;
-
 /** A reason of a job in the terms of apps, whose users never named its tasks and groups. */
 export const inAppTerms = (reason: string): string =>
   reason.replace('Task "app" of group "command": ', '').replace('Task "app" of group', 'Process');
@@ -34,13 +33,13 @@ export function appHealth(app: App, find: FindHealth): AppHealth {
   const { Name, Namespace, Stopped, Releases, CronTasks } = app;
   const [newest] = Releases;
   const service = find(Namespace, Name);
-  const lastStep = find(Namespace, `${Name}/release`);
+  const lastStep = find(Namespace, stepId(Name));
   const step = (lastStep?.SubmitTime ?? 0) > (newest?.Time ?? 0) ? lastStep : undefined;
   const recorded = (lead: string, Reason: string): readonly JobHealth[] =>
     Reason === ''
       ? []
       : [{ ID: Name, Namespace, ParentID: '', Type: 'service', Status: 'degraded', Reason: lead + Reason }];
-  const tasks = CronTasks.map((task) => ({ ...task, health: find(Namespace, cronJobId(app, task.Name)) }));
+  const tasks = CronTasks.map((task) => ({ ...task, health: find(Namespace, cronId(Name, task.Name)) }));
   const ofService = troubleOf(service);
   const causes = [
     ...ofService,

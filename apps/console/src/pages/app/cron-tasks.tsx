@@ -1,4 +1,5 @@
 import type { App } from '@steppe/api';
+import { cronId } from '@steppe/api/internal';
 import { CalendarClock } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { jobLink } from '../../data/job-link.js';
@@ -10,7 +11,7 @@ import { Label } from '../../parts/label.js';
 import { Shown } from '../../parts/shown.js';
 import { Launches } from '../job/launches.js';
 import { Schedule } from '../job/schedule.js';
-import { cronJobId, inAppTerms, type FindHealth } from './app-health.js';
+import { inAppTerms, type FindHealth } from './app-health.js';
 import { appLink } from './app-link.js';
 
 type CronTask = App['CronTasks'][number];
@@ -29,7 +30,7 @@ export function CronTasks({ app, find }: { readonly app: App; readonly find: Fin
       name: 'Health',
       isProse: true,
       show: ({ Name, Paused, Problem }) => {
-        const { Status = 'unknown', Reason = '' } = find(Namespace, cronJobId(app, Name)) ?? {};
+        const { Status = 'unknown', Reason = '' } = find(Namespace, cronId(app.Name, Name)) ?? {};
         const label = Status === 'healthy' ? <Label status="scheduled" tone="neutral" /> : <Label status={Status} />;
         return (
           <>
@@ -42,7 +43,9 @@ export function CronTasks({ app, find }: { readonly app: App; readonly find: Fin
     {
       name: 'Job',
       isMinor: true,
-      show: ({ Name }) => <Link href={jobLink({ ID: cronJobId(app, Name), Namespace })}>{cronJobId(app, Name)}</Link>,
+      show: ({ Name }) => (
+        <Link href={jobLink({ ID: cronId(app.Name, Name), Namespace })}>{cronId(app.Name, Name)}</Link>
+      ),
     },
   ];
   return (
@@ -63,7 +66,7 @@ export function CronTasks({ app, find }: { readonly app: App; readonly find: Fin
 }
 
 function Runs({ app, task }: { readonly app: App; readonly task: string }) {
-  const of = { id: cronJobId(app, task), namespace: app.Namespace };
+  const of = { id: cronId(app.Name, task), namespace: app.Namespace };
   const live = useLive('/v1/job/{id}', of);
   const { value: health } = useLive('/v1/job/{id}/health', of);
   return (

@@ -1,4 +1,5 @@
 import type { AllocationListStub, App } from '@steppe/api';
+import { splitJobId, STEP_PART } from '@steppe/api/internal';
 import { client } from '../../data/client.js';
 import { equals, startsWith } from '../../data/filter.js';
 import { useEachOnce } from '../../data/use-each-once.js';
@@ -26,7 +27,7 @@ export function AppLogs({ app }: { readonly app: App }) {
   );
   const labelOf = (allocation: AllocationListStub): string => {
     const { JobID, JobVersion, TaskGroup, CreateTime: time } = allocation;
-    const run = { content: contentOfRun(allocation) ?? '', time, isStep: TaskGroup === 'release' };
+    const run = { content: contentOfRun(allocation) ?? '', time, isStep: TaskGroup === STEP_PART };
     const release = JobID === id ? releaseOfVersion(app, JobVersion) : releaseOfRun(app, contents, run);
     return release === undefined ? TaskGroup : `${TaskGroup} v${release}`;
   };
@@ -39,7 +40,7 @@ function byProcess(app: string, allocations: readonly AllocationListStub[]): rea
   const runs = new Map<string, number>();
   return newestFirst(allocations).flatMap((each) => {
     if (each.JobID === app) return each;
-    const [TaskGroup = ''] = each.JobID.slice(app.length + 1).split('/');
+    const { part: TaskGroup = '' } = splitJobId(each.JobID);
     const count = (runs.get(TaskGroup) ?? 0) + 1;
     runs.set(TaskGroup, count);
     return count <= MAX_RUNS_OF_PROCESS ? { ...each, TaskGroup } : [];

@@ -1,5 +1,6 @@
 import type { ApiClient, Job, Task } from '@steppe/api';
-import { isFromDeploy, splitStored } from '@steppe/apps/internal';
+import { splitStored } from '@steppe/apps/internal';
+import { isAppService, marksOf } from '@steppe/domain/apps/internal';
 import type { AllocationCause } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
@@ -129,7 +130,7 @@ function secretRemedy(
   if (secret?.Provider !== 'nomad') return [];
   if (name === 'env' && Object.keys(splitStored(task?.Env).keys).length > 0) {
     return [
-      isFromDeploy(job)
+      isAppService(marksOf(job))
         ? 'Store the values again with: steppe deploy -env-file=FILE'
         : 'Store the values again, and copy the printed env block into the job file: steppe deploy -output -env-file=FILE',
     ];

@@ -13,7 +13,8 @@ import {
   type SchedulerConfiguration,
 } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { hasFaultyHelper, isFromDeploy, META } from '@steppe/apps/internal';
+import { hasFaultyHelper } from '@steppe/apps/internal';
+import { hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
@@ -160,14 +161,15 @@ export class RegionReader {
       this.#client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
     );
     if ('missing' in jobs) return jobs;
-    const apps = jobs.value.filter((job) => !job.Stop && (isFromDeploy(job) || job.Meta?.[META.rules] !== undefined));
+    // A job that was copied from an app has its helper too, whatever its type or ID.
+    const apps = jobs.value.filter((job) => !job.Stop && (hasAppMark(marksOf(job)) || namesBuildRules(marksOf(job))));
     const value = await mapLimit(apps, APPS_AT_ONCE, async (app): Promise<AppFacts> => {
       const key = { namespace: app.Namespace, id: app.ID };
       const isFaulty = await this.#read('read-job', async (options) => {
         const job = await unlessMissing(this.#client.get('/v1/job/{id}', { ...key, stale: true }, options));
         return job !== undefined && hasFaultyHelper(job);
       });
-      return { ...key, hasJobFile: !isFromDeploy(app), hasFaultyHelper: isFaulty };
+      return { ...key, hasJobFile: !isAppService(marksOf(app)), hasFaultyHelper: isFaulty };
     });
     return { value };
   }
