@@ -9,6 +9,7 @@ import {
   type SchedulerConfiguration,
   type TaskGroup,
 } from '@steppe/domain';
+import { isIngress } from '@steppe/domain/internal';
 import type { CoreState, CsiState, SchedulingState, VolumeState } from '@steppe/scheduler';
 import type { CoreLookup } from '@steppe/scheduler/internal';
 import {
@@ -69,6 +70,11 @@ export class SchedulingStateView implements SchedulingState, CoreState {
   get ingress(): IngressPlace | undefined {
     this.#ingress ??= { place: readIngressPlace(this.#reader) };
     return this.#ingress.place;
+  }
+
+  /** @internal */
+  holdsPlace(namespace: string, id: string): boolean {
+    return isIngress(namespace, id);
   }
 
   /** @internal */

@@ -1,5 +1,5 @@
 import { allPortsOf, totalsOf, type Allocation, type JobKey, type TaskGroup } from '@steppe/domain';
-import { isIngress, staticPortsOf } from '@steppe/domain/internal';
+import { staticPortsOf } from '@steppe/domain/internal';
 import { NO_CORES } from '../rank/assign-cores.js';
 import { NO_PORTS } from '../rank/assign-ports.js';
 import { usedBy, withUsage, type Usage } from '../resources/node-fit.js';
@@ -11,6 +11,8 @@ export interface IngressHold {
   /** On all addresses, because it listens on all. */
   readonly ports: readonly number[];
   readonly usage: Usage;
+  /** Whether it is kept for this allocation. */
+  readonly isFor: (allocation: Allocation) => boolean;
 }
 
 /** What a job must leave to the ingress on a node; `undefined` if nothing. */
@@ -20,20 +22,22 @@ export function ingressHold(
   job: JobKey,
   allocations: readonly Allocation[],
 ): IngressHold | undefined {
-  const group = isIngress(job.namespace, job.id) ? undefined : state.ingressOn?.(nodeId);
+  const group = state.holdsPlace?.(job.namespace, job.id) === false ? state.ingressOn?.(nodeId) : undefined;
   if (group === undefined) return undefined;
   const totals = totalsOf(resourcesOf(group, { ports: NO_PORTS, cores: NO_CORES }, state.configuration));
-  const assigned = portsOf(allocations.filter(({ namespace, jobId }) => isIngress(namespace, jobId)));
-  return { ports: [...staticPortsOf(group), ...assigned], usage: { ...totals, allocations: 1 } };
+  const isFor = ({ namespace, jobId }: Allocation): boolean => state.holdsPlace?.(namespace, jobId) === true;
+  const assigned = portsOf(allocations.filter(isFor));
+  return { ports: [...staticPortsOf(group), ...assigned], usage: { ...totals, allocations: 1 }, isFor };
 }
 
 /** The ports that a job gets on no address of a node. The ingress shares the number of a dynamic port with nobody. */
 export function withheldPorts(
+  state: SchedulingState,
   job: JobKey,
   group: TaskGroup,
   { allocations, hold }: { readonly allocations: readonly Allocation[]; readonly hold?: IngressHold | undefined },
 ): readonly number[] | undefined {
-  if (!isIngress(job.namespace, job.id)) return hold?.ports;
+  if (state.holdsPlace?.(job.namespace, job.id) !== true) return hold?.ports;
   const asked = staticPortsOf(group);
   return portsOf(allocations).filter((port) => !asked.includes(port));
 }
@@ -45,6 +49,4 @@ const portsOf = (allocations: readonly Allocation[]): readonly number[] =>
 
 /** Total resources of allocations, and of the ingress unless it is among them. */
 export const usedWithHold = (allocations: readonly Allocation[], hold: IngressHold | undefined): Usage =>
-  hold === undefined || allocations.some(({ namespace, jobId }) => isIngress(namespace, jobId))
-    ? usedBy(allocations)
-    : withUsage(usedBy(allocations), hold.usage);
+  hold === undefined || allocations.some(hold.isFor) ? usedBy(allocations) : withUsage(usedBy(allocations), hold.usage);

@@ -96,7 +96,7 @@ export class NodeScorer {
     group: TaskGroup,
     { allocations: proposed, used: others, hold }: ProposedOnNode,
   ): (Assigned & { readonly used: Usage }) | string {
-    const withheld = withheldPorts(this.#job, group, { allocations: proposed, hold });
+    const withheld = withheldPorts(this.#context.state, this.#job, group, { allocations: proposed, hold });
     const ports = assignPorts(node, group, { proposed, withheld, random: this.#random });
     if (typeof ports === 'string') return ports;
     const cores = assignCores(node, group, { proposed });

@@ -1,5 +1,5 @@
 import { allPortsOf, isServerTerminal, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
-import { isIngress, staticPortsOf } from '@steppe/domain/internal';
+import { staticPortsOf } from '@steppe/domain/internal';
 import { assignPorts } from '../rank/assign-ports.js';
 import { preemptionScore } from '../rank/preemption-score.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
@@ -96,7 +96,7 @@ export class Preemptor {
   #preemptible(allocation: Allocation): Preemptible | undefined {
     const { namespace, jobId, taskGroup } = allocation;
     if (namespace === this.#job.namespace && jobId === this.#job.id) return undefined;
-    if (isIngress(namespace, jobId)) return undefined;
+    if (this.#deps.context.state.holdsPlace?.(namespace, jobId) === true) return undefined;
     const job = this.#jobOf(allocation);
     if (job === undefined || job.priority > this.#job.priority - PRIORITY_GAP) return undefined;
     const lost = this.#deps.context.preemptions.countOf(allocation);

@@ -1,5 +1,4 @@
 import { allPortsOf, type Allocation, type Node, type Plan } from '@steppe/domain';
-import { isIngress } from '@steppe/domain/internal';
 import { ingressHold, usedWithHold } from '../placement/ingress-hold.js';
 import { capacityOf, exceededLimit } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -16,8 +15,7 @@ export function ingressProblem(
 ): string | undefined {
   const hold = ingressHold(state, node.id, plan.job, live);
   if (hold === undefined) return undefined;
-  if (live.some((each) => isIngress(each.namespace, each.jobId) && !staying.includes(each)))
-    return 'the ingress cannot be evicted';
+  if (live.some((each) => hold.isFor(each) && !staying.includes(each))) return 'the ingress cannot be evicted';
   const port = added
     .flatMap(({ allocatedResources }) => (allocatedResources === undefined ? [] : allPortsOf(allocatedResources)))
     .find(({ value }) => hold.ports.includes(value));

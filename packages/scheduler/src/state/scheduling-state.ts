@@ -37,7 +37,12 @@ export interface SchedulingState {
   readonly volumes?: VolumeState;
   /** By default, there are no CSI volumes. */
   readonly csi?: CsiState;
-  /** The group of the ingress, if that is enabled and this node has its volume. @internal */
+  /**
+   * Whether a job holds its place, as the ingress does: it is never preempted, and shares no port. Nothing that its
+   * submitter writes may decide this. By default, no job does. @internal
+   */
+  holdsPlace?(namespace: string, id: string): boolean;
+  /** The group of that job, if it is enabled and this node has its volume. Ignored without `holdsPlace`. @internal */
   ingressOn?(nodeId: string): TaskGroup | undefined;
 }
 

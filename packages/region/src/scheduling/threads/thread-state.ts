@@ -87,6 +87,7 @@ export class ThreadState {
       allocationsOfJob: (namespace, id) => (isOwn(namespace, id) ? allocations : []),
       deploymentsOfJob: (namespace, id) => (isOwn(namespace, id) ? deployments : []),
       allocationsOfNode: (nodeId) => occupancy.ofNode(nodeId) as readonly Allocation[],
+      holdsPlace: (namespace, id) => tables.holdsPlace(namespace, id),
       ingressOn: (nodeId) => groupOn(ingress, nodeId),
       nodes: () => tables.nodes(),
       node: (id) => tables.node(id),
