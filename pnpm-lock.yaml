@@ -816,6 +816,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@steppe/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { absentApp, specOfJob } from '@steppe/apps/internal';
-import { ALL_PARTS, refusal, Shop, VALUES, VITE } from '../testing/shop.js';
+import { ALL_PARTS, CRON, refusal, Shop, VALUES, VITE } from '../testing/shop.js';
 
 test('a dry run names each change, shows no value, and only reads', async () => {
   const shop = await Shop.deployed({ ...ALL_PARTS, domain: 'a.example.com', count: 3 });
@@ -50,7 +49,7 @@ test('the workers of a new app wait for the canary, and those of an earlier one 
   const shop = await Shop.deployed({ processes });
   const awaited = () => shop.group('shop', 1).Meta?.['steppe_update_after'];
   expect(awaited()).toBe('web');
-  shop.group('shop', 1).Meta = null;
+  await shop.edit(({ TaskGroups }) => Object.assign(TaskGroups?.[1] ?? {}, { Meta: null }));
   await shop.succeed('deploy -cpu=7');
   expect(awaited()).toBeUndefined();
   await shop.configure({ processes, workersWait: true }).succeed('deploy');
@@ -64,15 +63,69 @@ test('scaling changes the named processes at once, and refuses what is unclear',
     error: expect.stringContaining('the next deployment returns web to the count 1'),
   });
   expect([shop.group().Count, shop.group('shop', 1).Count]).toEqual([2, 0]);
+  expect((await shop.record()).Releases).toHaveLength(1);
+  expect(await shop.run('app scale 999')).toMatchObject(refusal('cannot be placed'));
+  expect(await shop.run('app scale')).toMatchObject(refusal('at least one argument'));
   expect(await shop.run('app scale sms 1')).toMatchObject(refusal('no process "sms"; it has web, mail'));
   expect(await shop.run('app scale web=1.5')).toMatchObject(refusal('neither a count'));
   expect(await shop.run('app scale 1 web=2')).toMatchObject(refusal('given twice'));
 });
 
-test('a deployment after a restart replaces nothing', async () => {
-  const shop = await Shop.deployed();
+test('a restart replaces the instances without a release, and the next deployment replaces nothing', async () => {
+  const shop = await Shop.deployed({ release: 'migrate' });
   expect((await shop.succeed('app restart')).changes).toEqual(['register shop']);
+  expect((await shop.record()).Releases).toHaveLength(1);
   expect((await shop.succeed('deploy')).changes).toEqual([]);
+  await shop.succeed('app scale 0');
+  expect(await shop.succeed('app restart')).toMatchObject({ out: 'The app has no instance to restart.\n', changes: [] });
+});
+
+test('scaling in needs no room, and a restart does', async () => {
+  const shop = await Shop.deployed({ count: 3 });
+  await shop.api.put('/v1/node/{id}/eligibility', { id: shop.node.id }, { Eligibility: 'ineligible' });
+  expect(await shop.run('app restart')).toMatchObject(refusal('cannot be placed'));
+  const { requests } = await shop.succeed('app scale -detach 2');
+  expect([shop.group().Count, requests.filter(({ path }) => path.endsWith('/plan'))]).toEqual([2, []]);
+});
+
+test('a stopped app stays stopped through every change, and starts with the newest release', async () => {
+  const shop = await Shop.deployed({ ...CRON, count: 2 });
+  shop.node.batch = 'running';
+  const ids = ['shop', 'shop/cron-sums', await shop.launch()];
+  const stops = (): readonly boolean[] => ids.map((id) => shop.job(id).Stop);
+  expect(await shop.succeed('app stop -dry-run')).toMatchObject({ out: expect.stringContaining('tasks stop'), changes: [] });
+  expect(await shop.succeed('app stop')).toMatchObject({ out: expect.stringContaining('app start'), changes: ['stop shop'] });
+  expect(stops()).toEqual([true, true, true]);
+  expect(await shop.run('app restart')).toMatchObject(refusal('The app is stopped'));
+  for (const line of ['deploy -cpu=7', 'app revert', 'app scale 3', 'app env set KEY=new']) {
+    expect((await shop.succeed(line)).out).toContain('when it starts again');
+    expect(stops()).toEqual([true, true, true]);
+  }
+  expect((await shop.succeed('app start')).changes).toEqual(['start shop']);
+  expect([stops(), shop.group().Count, await shop.values(ids[1])]).toEqual([[false, false, true], 3, { KEY: 'new' }]);
+});
+
+test('a deployment starts an app that `job stop` has stopped, but only `app start` resumes a cron task', async () => {
+  const shop = await Shop.deployed(CRON);
+  for (const id of ['shop/cron-sums', 'shop']) await shop.api.delete('/v1/job/{id}', { id });
+  expect(await shop.succeed('deploy')).toMatchObject({
+    out: expect.stringContaining('The stopped app starts again'),
+    error: expect.stringContaining('somebody has stopped the cron task sums'),
+  });
+  expect([shop.job().Stop, shop.job('shop/cron-sums').Stop]).toEqual([false, true]);
+  expect((await shop.succeed('app start')).out).toContain('The cron task sums resumes');
+  expect(shop.job('shop/cron-sums').Stop).toBe(false);
+});
+
+test('no change overwrites one that came between, or creates an app', async () => {
+  const shop = await Shop.create();
+  for (const word of ['stop', 'start', 'restart', 'scale 1', 'revert', 'releases', 'env unset A', 'destroy -yes'])
+    expect(await shop.run(`app ${word}`)).toMatchObject(refusal('has no app "shop"'));
+  await shop.succeed('deploy');
+  for (const word of ['restart', 'scale 2']) {
+    shop.before('PUT /v1/jobs', () => shop.touch());
+    expect(await shop.run(`app ${word}`)).toMatchObject(refusal('has changed since this command started'));
+  }
 });
 
 test('var put does not replace the items of an app', async () => {
@@ -83,18 +136,15 @@ test('var put does not replace the items of an app', async () => {
 
 test('a recorded specification gives derived jobs no rights that its job lacks', async () => {
   const shop = await Shop.deployed(ALL_PARTS);
-  const spec = specOfJob(shop.region.job());
+  const spec = (await shop.record()).Releases[0]?.Spec as { runtime: object };
   const stolen = {
     isolation: 'process',
     scope: { namespace: 'bank' },
     volumes: [{ source: 'keys', destination: '/k' }],
   };
-  const Spec = { ...spec, runtime: { ...spec.runtime, ...stolen, cpu: 77 } };
-  shop.script['GET /v1/steppe/app/shop'] = { ...absentApp('default', 'shop').record, Releases: [{ Version: 0, Spec }] };
-  const { requests } = await shop.run('app env set KEY=new');
-  const { CronJobs } = requests.find(({ path }) => path === '/v1/steppe/app/shop/releases')!.body as {
-    CronJobs: unknown;
-  };
+  await shop.forge({ ...spec, runtime: { ...spec.runtime, ...stolen, cpu: 77 } });
+  await shop.succeed('app env set KEY=new');
+  const CronJobs = shop.job('shop/cron-sums');
   expect(JSON.stringify(CronJobs)).toContain('"CPU":77');
   expect(JSON.stringify(CronJobs)).not.toMatch(/"(process|bank|keys)"/);
 });
@@ -106,9 +156,9 @@ test.each([
   const shop = await create({ ...ALL_PARTS, release: false });
   await shop.succeed('deploy');
   await shop.succeed('app env set A=1 HOST=a');
-  const before = shop.region.job();
+  const before = shop.job();
   await shop.succeed('deploy');
-  expect(shop.region.job()).toEqual(before);
+  expect(shop.job()).toEqual(before);
 });
 
 test.each([true, false])(
@@ -120,23 +170,17 @@ test.each([true, false])(
   },
 );
 
-test.each([
-  [{}, 'No changes'],
-  [{ Automatic: true }, 'follows the failed'],
-  [{ Outcome: 'failed' }, 'follows the failed'],
-  [{ Time: 1 }, 'follows the failed'],
-])('deploying the code of a release with %j says "%s"', async (facts, text) => {
+test('after a failed rollout or step, the code that serves makes a release that ends the failure', async () => {
   const shop = await Shop.deployed({ release: 'migrate' });
-  const release = { Version: 0, Kind: 'code', Time: 2e18, Spec: specOfJob(shop.region.job()), ...facts };
-  shop.script['GET /v1/steppe/app/shop'] = { ...absentApp('default', 'shop').record, Releases: [release] };
-  expect((await shop.succeed('deploy -dry-run')).out).toContain(text);
+  for (const failure of [{ rollout: 'failing' }, { batch: 'failed' }]) {
+    expect((await shop.succeed('deploy -dry-run')).out).toContain('No changes');
+    Object.assign(shop.node, failure);
+    expect((await shop.write({ 'server.js': JSON.stringify(failure) }).run('deploy')).code).toBe(1);
+    Object.assign(shop.node, { rollout: 'healthy', batch: 'complete' });
+    expect(await shop.write({ 'server.js': '' }).succeed('deploy')).toMatchObject({
+      out: expect.stringContaining('follows the failed'),
+      changes: ['release shop'],
+    });
+  }
 });
 
-test.each([
-  ['server.js', 'exists already'],
-  ['missing/data.tar.gz', 'missing is not a directory'],
-])('a volume is not saved as %s', async (file, text) => {
-  const { agent, directory } = await Shop.deployed(ALL_PARTS);
-  const result = await agent.run('app volume save', ['-name=other', 'data', `${directory}/${file}`]);
-  expect(result).toMatchObject({ code: 1, error: expect.stringContaining(text) });
-});

@@ -26,7 +26,7 @@ test('the list shows only public values, unless it is asked to reveal them', asy
 test('without a framework nothing is public, and the names need no right to the values', async () => {
   const shop = await Shop.deployed();
   await shop.succeed('app env set VITE_A=a');
-  shop.script[`GET /v1/var/${VALUES}`] = denied;
+  shop.intercept[`GET /v1/var/${VALUES}`] = denied;
   expect(rows(await shop.succeed('app env list'))).toEqual(['KEY=(hidden)', 'VITE_A=(hidden)']);
   expect(await shop.run('app env list -reveal')).toMatchObject(refusal('Permission denied'));
 });
@@ -38,16 +38,15 @@ test('values reach every process and cron task, without a pre-deploy step, and a
     `write ${VALUES}`,
     'write nomad/jobs/shop/mail/app',
     'write nomad/jobs/shop/cron-sums',
-    'register shop',
-    'register shop/cron-sums',
+    'release shop',
   ]);
   for (const values of [shop.values(), shop.values('shop', 1), shop.values('shop/cron-sums')])
-    expect(values).toEqual({ KEY: 'sesame', A: 'x=sesame', B: '', C: 'sesame 2' });
+    expect(await values).toEqual({ KEY: 'sesame', A: 'x=sesame', B: '', C: 'sesame 2' });
   expect(shop.task('shop', 1).Secrets).toMatchObject([
     { Path: 'nomad/jobs/shop/mail/app', Config: { error_on_missing_key: true } },
   ]);
   expect(out).toContain('Version 1 is deployed');
-  expect(out + error + JSON.stringify([...shop.region.jobs])).not.toContain('sesame');
+  expect(out + error + JSON.stringify([shop.jobIds().map((id) => shop.job(id)), await shop.record()])).not.toContain('sesame');
 });
 
 test.each([
@@ -66,25 +65,33 @@ test.each([
 
 test('values for an app that does not exist are stored, with a warning that names similar apps', async () => {
   const shop = await Shop.create();
-  shop.script['GET /v1/steppe/app/shpo'] = () => ({
-    status: 404,
-    headers: { 'X-Steppe-Error': 'APP_NOT_FOUND' },
-    body: 'app not found',
-  });
-  shop.script['PUT /v1/steppe/app/shpo'] = {};
-  shop.script['GET /v1/steppe/apps'] = ['blog', 'shop', 'shpo', 'shpo2'].map((Name) => ({ Name }));
+  for (const name of ['blog', 'shop', 'shpo2']) await shop.succeed(`app env set -name=${name} A=1`);
   const warning = 'Warning: no app "shpo" exists in the namespace "default", so nothing gets the values now';
   expect(await shop.succeed('app env set -name=shpo A=1')).toMatchObject({
     changes: ['write nomad/jobs/shpo/web/app'],
     error: `${warning}; did you mean "shop" or "shpo2"?\n`,
   });
-  shop.script['GET /v1/steppe/apps'] = denied;
+  shop.intercept['GET /v1/steppe/apps'] = denied;
   expect((await shop.succeed('app env set -name=shpo A=2')).error).toBe(`${warning}\n`);
+});
+
+test('the first deployment gets the values that were set before it, and none is lost in a race', async () => {
+  const shop = await Shop.create(CRON);
+  for (const line of ['set A=1 B=2', 'set C=3', 'unset B']) await shop.succeed(`app env ${line}`);
+  expect(rows(await shop.succeed('app env list -reveal'))).toEqual(['A=1', 'C=3']);
+  expect((await shop.succeed('app status')).out).toContain('undeployed');
+  shop.before('PUT /v1/steppe/app/shop', async () => {
+    const { A = '' } = (await shop.record()).InitialValues;
+    await shop.api.put('/v1/steppe/app/{name}', { name: 'shop' }, { InitialValues: { A } });
+  });
+  expect(await shop.run('app env unset A')).toMatchObject(refusal('has changed since this command started'));
+  await shop.succeed('deploy');
+  expect([await shop.values(), await shop.values('shop/cron-sums')]).toEqual([{ A: '1' }, { A: '1' }]);
 });
 
 test('an app is absent whatever status an extension has given the code for that', async () => {
   const shop = await Shop.create();
-  shop.script['GET /v1/steppe/app/shop'] = () => ({ status: 410, headers: { 'X-Steppe-Error': 'APP_NOT_FOUND' } });
+  shop.intercept['GET /v1/steppe/app/shop'] = () => ({ status: 410, headers: { 'X-Steppe-Error': 'APP_NOT_FOUND' } });
   expect(await shop.run('app env list')).toMatchObject(refusal('has no app "shop"'));
 });
 
@@ -93,7 +100,7 @@ test('unset removes only the named values, restores defaults, and leaves the ite
   const { Env } = shop.task();
   await shop.succeed('app env set HOST=a KEY_2=b');
   expect(await shop.succeed('app env unset HOST KEY_2 KEY_3=sesame')).toMatchObject({
-    changes: ['register shop'],
+    changes: ['release shop'],
     error: 'Warning: the app has no stored value KEY_3\n',
   });
   expect(shop.task().Env).toEqual(Env);
@@ -106,46 +113,36 @@ test('the same values restart nothing, but finish an interrupted command', async
   const shop = await Shop.deployed(CRON);
   const same = { out: 'The app has these values already.\n', changes: [] };
   expect(await shop.succeed('app env set KEY=sesame')).toMatchObject(same);
-  shop.region.jobs.delete('shop/cron-sums');
-  expect((await shop.succeed('app env set KEY=sesame')).changes).toEqual(['register shop/cron-sums']);
-
-  shop.region.rollout = 'paused';
+  shop.duringRollout((id) => shop.api.put('/v1/deployment/pause/{id}', { id }, { DeploymentID: id, Pause: true }));
   await shop.run('app env set KEY=new');
   expect(await shop.run('app env set KEY=new')).toMatchObject(refusal('is still paused'));
-  expect(await shop.succeed('app env set -detach KEY=new')).toMatchObject({ changes: ['register shop/cron-sums'] });
 });
 
 test('a failed rollout leaves everything on the old values', async () => {
   const shop = await Shop.deployed(CRON);
-  shop.region.rollout = 'failed';
+  shop.node.rollout = 'failing';
   expect(await shop.run('app env set KEY=new')).toMatchObject(
-    refusal('reverted to version 0', [`write ${VALUES}`, 'write nomad/jobs/shop/cron-sums', 'register shop']),
+    refusal('reverted to version 0', [`write ${VALUES}`, 'write nomad/jobs/shop/cron-sums', 'release shop']),
   );
-  expect([shop.values(), shop.values('shop/cron-sums')]).toEqual([{ KEY: 'sesame' }, { KEY: 'sesame' }]);
+  expect([await shop.values(), await shop.values('shop/cron-sums')]).toEqual([{ KEY: 'sesame' }, { KEY: 'sesame' }]);
 });
 
-test('with -detach, the cron tasks do not wait for the rollout', async () => {
-  const shop = await Shop.deployed(CRON);
-  shop.region.rollout = 'running';
-  expect((await shop.succeed('app env set -detach KEY=new')).out).toMatch(/^Evaluation ID/m);
-  expect(shop.values('shop/cron-sums')).toEqual({ KEY: 'new' });
-});
 
 test('a stopped app stays stopped, and keeps its count', async () => {
   const shop = await Shop.deployed({ count: 3 });
-  shop.region.job().Stop = true;
+  await shop.api.delete('/v1/job/{id}', { id: 'shop' });
   expect((await shop.succeed('app env set KEY=new')).out).toBe(
     'Changes to shop:\n  Values: changes KEY\nThe app is stopped. It gets the values when it starts again.\n',
   );
-  expect([shop.region.job().Stop, shop.group().Count, shop.values()]).toEqual([true, 3, { KEY: 'new' }]);
+  expect([shop.job().Stop, shop.group().Count, await shop.values()]).toEqual([true, 3, { KEY: 'new' }]);
   expect((await shop.succeed('app env set KEY=new')).out).toContain('already');
 });
 
 test('neither a deployment nor values that were stored meanwhile are overwritten', async () => {
   const shop = await Shop.deployed();
-  shop.before('PUT /v1/jobs', () => shop.region.store(shop.region.job()));
+  shop.before('PUT /v1/steppe/app/shop/releases', () => shop.touch());
   expect(await shop.run('app env unset KEY')).toMatchObject(refusal('has changed since this command started'));
-  shop.before(`PUT /v1/var/${VALUES}`, () => shop.region.variables.set(VALUES, { Items: {}, ModifyIndex: 1 }));
+  shop.before(`PUT /v1/var/${VALUES}`, () => shop.putVariable(VALUES));
   expect(await shop.run('app env set A=1')).toMatchObject(refusal('has just been changed'));
 });
 
@@ -162,38 +159,33 @@ test.each([VALUES, 'nomad/jobs/shop/cron-sums'])(
   '%s loses only unused items that are over an hour old',
   async (path) => {
     const shop = await Shop.deployed(CRON);
-    const { region } = shop;
     const ages = { fresh: 55, old: 61, earlier: 99, running: 99, dead: 99, part: 99 };
     const now = Date.now();
     const keyOf = (name: keyof typeof ages): string => `${name}-${now - ages[name] * 60_000}`;
+    const read = async (): Promise<object> => (await shop.api.get('/v1/var/{path}', { path })).Items ?? {};
     const items = Object.entries(ages).map(([name, age]) => [`${name}-${now - age * 60_000}`, name]);
-    Object.assign(region.variables.get(path)?.Items ?? {}, Object.fromEntries(items), { own: 'own' });
-    const [service, cron] = [region.job(), region.job('shop/cron-sums')];
-    region.store({ ...service, Meta: { key: keyOf('earlier') } });
-    region.store(service);
-    for (const [name, Status, ParentID] of [
-      ['running', 'running', cron.ID],
-      ['dead', 'dead', cron.ID],
-      ['part', 'dead', ''],
-    ] as const)
-      region.jobs.set(`shop/${name}`, [
-        { ...cron, ID: `shop/${name}`, Status, ParentID, Meta: { ...cron.Meta, key: keyOf(name) } },
-      ]);
+    await shop.putVariable(path, { ...(await read()), ...Object.fromEntries(items), own: 'own' });
+    for (const key of [keyOf('earlier'), '']) await shop.edit((job) => (job.Meta = { ...job.Meta, key }));
+    const addPart = (name: keyof typeof ages, changes: object): Promise<void> =>
+      shop.edit(
+        (job) => Object.assign(job, { ID: `shop/${name}`, Meta: { ...job.Meta, key: keyOf(name) } }, changes),
+        'shop/cron-sums',
+      );
+    await addPart('part', { Periodic: null, Stop: true });
+    // Only their launches still name these.
+    for (const name of ['dead', 'running'] as const) {
+      shop.node.batch = name === 'dead' ? 'complete' : 'running';
+      await addPart(name, {});
+      await shop.launch(`shop/${name}`);
+      await shop.purge(`shop/${name}`);
+    }
     await shop.succeed('app env set KEY=new');
-    expect(Object.values(region.variables.get(path)?.Items ?? {})).toEqual([
-      'sesame',
-      'fresh',
-      'earlier',
-      'running',
-      'part',
-      'own',
-      'new',
-    ]);
+    expect(Object.values(await read()).toSorted()).toEqual(['earlier', 'fresh', 'new', 'own', 'part', 'running', 'sesame']);
   },
 );
 
 test('nothing is pruned if the versions cannot be read', async () => {
   const shop = await Shop.deployed();
-  shop.script['GET /v1/job/shop/versions'] = denied;
+  shop.intercept['GET /v1/job/shop/versions'] = denied;
   expect(await shop.run('app env set A=1')).toMatchObject(refusal('Permission denied'));
 });

@@ -1,29 +1,24 @@
 import { expect, test } from '@jest/globals';
-import { denied, refusal, Shop } from '../testing/shop.js';
+import { ALL_PARTS, denied, refusal, Shop } from '../testing/shop.js';
 
-const POLICY = 'PUT /v1/acl/policy/deploy-team-shop-4';
-
-const SETTINGS = 'GET /v1/operator/scheduler/configuration';
-const STRICT = { [SETTINGS]: { SchedulerConfig: { Safeguards: { StrictNamespaces: true } } } };
-
-async function exportWith(flags: string, script: object = {}) {
-  const shop = await Shop.create();
-  Object.assign(shop.script, {
-    [POLICY]: {},
-    'PUT /v1/acl/policy/deploy-default-shop-4': {},
-    [SETTINGS]: { SchedulerConfig: {} },
-    'PUT /v1/acl/token': { AccessorID: 'a', SecretID: 'new' },
-    'GET /v1/jobs': [{ ID: 'shop' }, { ID: 'shop/run' }],
-    ...script,
-  });
-  const result = await shop.run(`connection export ${flags}`);
-  return { ...result, bodies: result.requests.filter(({ method }) => method === 'PUT').map(({ body }) => body) };
+async function createStrict(settings: object = {}, StrictNamespaces = true): Promise<Shop> {
+  const shop = await Shop.create(settings);
+  const { SchedulerConfig } = await shop.api.get('/v1/operator/scheduler/configuration');
+  const Safeguards = { ...SchedulerConfig.Safeguards, StrictNamespaces };
+  await shop.api.put('/v1/operator/scheduler/configuration', {}, { ...SchedulerConfig, Safeguards });
+  return shop;
 }
 
-test('the credential of an app has exactly these rights', async () => {
-  const { code, error, bodies } = await exportWith('-app=shop -namespace=team', STRICT);
-  expect([code, error]).toEqual([0, expect.not.stringContaining('Warning: a policy')]);
-  expect((bodies[0] as { Rules: string }).Rules.replaceAll(/\s+/g, ' ').trim()).toBe(
+const CREATED = ['PUT /v1/acl/policy/deploy-team-shop-4', 'PUT /v1/acl/token'];
+const EXPORT = 'connection export -app=shop -namespace=team';
+
+test('the credential of an app has exactly these rights, which suffice for its commands', async () => {
+  const shop = await createStrict({ ...ALL_PARTS, namespace: 'team', domain: 'shop.example.com' });
+  await shop.succeed('app env set A=1');
+  const { error, changes } = await shop.succeed(EXPORT);
+  expect([changes, error]).toEqual([CREATED, expect.not.stringContaining('Warning: a policy')]);
+  const { Rules } = await shop.api.get('/v1/acl/policy/{name}', { name: 'deploy-team-shop-4' });
+  expect(Rules.replaceAll(/\s+/g, ' ').trim()).toBe(
     [
       'namespace "team" {',
       'capabilities = ["list-jobs","read-job","submit-job","dispatch-job","read-logs","alloc-exec","host-volume-create","host-volume-read"]',
@@ -32,29 +27,60 @@ test('the credential of an app has exactly these rights', async () => {
       'node { policy = "read" }',
     ].join(' '),
   );
-  expect(bodies[1]).toEqual({ Name: 'deploy shop', Type: 'client', Policies: ['deploy-team-shop-4'] });
+  const id = (await shop.api.get('/v1/acl/tokens', {})).find(({ Name }) => Name === 'deploy shop')?.AccessorID ?? '';
+  const token = await shop.api.get('/v1/acl/token/{id}', { id });
+  expect(token).toMatchObject({ Type: 'client', Policies: ['deploy-team-shop-4'] });
+
+  shop.environment['NOMAD_TOKEN'] = token.SecretID;
+  for (const line of ['deploy', 'app env set A=2', 'app revert', 'app scale 2', 'app stop', 'app start', 'app status'])
+    await shop.succeed(line);
+  for (const line of ['deploy -namespace=default', 'app env set -name=blog A=1', 'app destroy -yes -volumes'])
+    expect(await shop.run(line)).toMatchObject({ code: 1, changes: [] });
+  await shop.succeed('app destroy -yes');
+  expect([shop.jobIds(), await shop.api.get('/v1/vars', { namespace: 'team' })]).toEqual([[], []]);
+});
+
+test('a token that may only read changes nothing, and sees no value', async () => {
+  const shop = await Shop.deployed();
+  await shop.succeed('deploy -cpu=7');
+  await shop.useToken('namespace "default" { capabilities = ["list-jobs", "read-job"] }');
+  for (const word of ['stop', 'start', 'restart', 'scale 0', 'revert', 'env unset KEY', 'env list -reveal', 'destroy -yes'])
+    expect({ word, ...(await shop.run(`app ${word}`)) }).toMatchObject({ word, code: 1, changes: [] });
+  expect(await shop.run('deploy -cpu=8')).toMatchObject(refusal('Permission denied'));
+  for (const word of ['status', 'releases', 'list', 'env list']) await shop.succeed(`app ${word}`);
+  const release = { Job: shop.job(), Kind: 'code', JobModifyIndex: 0 } as const;
+  const client = shop.client();
+  for (const write of [
+    () => client.put('/v1/steppe/app/{name}', { name: 'blog' }, {}),
+    () => client.put('/v1/steppe/app/{name}/releases', { name: 'shop' }, release),
+    () => client.delete('/v1/steppe/app/{name}', { name: 'shop' }),
+  ])
+    await expect(write()).rejects.toMatchObject({ status: 403 });
 });
 
 test('another job in its reach is named', async () => {
-  const { error } = await exportWith('-app=shop -namespace=team', { 'GET /v1/jobs': [{ ID: 'shop-staging' }] });
-  expect(error).toContain('such as shop-staging');
+  const shop = await createStrict({}, false);
+  await shop.succeed('deploy -name=shop-staging -namespace=team');
+  expect((await shop.succeed(EXPORT)).error).toContain('such as shop-staging');
 });
 
 test.each([
-  ['default', {}],
-  ['team', { 'GET /v1/jobs': [{ ID: 'blog' }] }],
-  ['team', { 'GET /v1/vars': [{ Path: 'nomad/jobs/shop/run' }, { Path: 'nomad/jobs/blog/web/app' }] }],
-])('with strict_namespaces, the namespace %s with %j needs -shared-namespace', async (namespace, others) => {
-  const run = (flag: string) => exportWith(`-app=shop -namespace=${namespace}${flag}`, { ...STRICT, ...others });
-  expect(await run('')).toMatchObject({ ...refusal('-shared-namespace'), bodies: [] });
-  expect(await run(' -shared-namespace')).toMatchObject({ code: 0, bodies: [{}, {}] });
+  ['default', 'app list'],
+  ['team', 'deploy -name=blog -namespace=team'],
+  ['team', 'app env set -name=blog -namespace=team A=1'],
+])('with strict_namespaces, the namespace %s needs -shared-namespace after `%s`', async (namespace, before) => {
+  const shop = await createStrict();
+  await shop.succeed(before);
+  const line = `connection export -app=shop -namespace=${namespace}`;
+  expect(await shop.run(line)).toMatchObject(refusal('-shared-namespace'));
+  expect((await shop.succeed(`${line} -shared-namespace`)).changes).toHaveLength(2);
 });
 
 test('the first deployment of an app names the credentials of others that reach it', async () => {
   const shop = await Shop.create();
-  const names = ['deploy-default-shop-4', 'deploy-default-b-wiki-4', 'deploy-default-my-blog-7'];
-  shop.script['GET /v1/acl/policies'] = names.map((Name) => ({ Name }));
-  expect((await shop.succeed('deploy')).error).toContain('the policy deploy-default-my-blog-7');
+  for (const name of ['deploy-default-b-wiki-4', 'deploy-default-shop-4', 'deploy-default-the-blog-8'])
+    await shop.api.put('/v1/acl/policy/{name}', { name }, { Name: name, Rules: 'node { policy = "read" }' });
+  expect((await shop.succeed('deploy')).error).toContain('the policy deploy-default-the-blog-8');
   expect((await shop.succeed('deploy')).error).not.toContain('the policy');
 });
 
@@ -65,12 +91,11 @@ test.each([
   ['-app=', 'cannot name a service'],
   ['-app=shop -management', 'cannot be combined'],
 ])('%s creates nothing', async (flags, text) => {
-  expect(await exportWith(flags)).toMatchObject({ ...refusal(text), bodies: [] });
+  expect(await (await Shop.create()).run(`connection export ${flags}`)).toMatchObject(refusal(text));
 });
 
 test('without its policy, no token is created', async () => {
-  expect(await exportWith('-app=shop -namespace=team', { [POLICY]: denied })).toMatchObject({
-    ...refusal('Error applying the policy'),
-    bodies: [{}],
-  });
+  const shop = await Shop.create();
+  shop.intercept['PUT /v1/acl/policy/deploy-team-shop-4'] = denied;
+  expect(await shop.run(EXPORT)).toMatchObject(refusal('Error applying the policy'));
 });

@@ -1,73 +1,101 @@
 import { expect, test } from '@jest/globals';
-import { ALL_PARTS, CRON, refusal, Shop } from '../testing/shop.js';
+import { ALL_PARTS, CRON, refusal, Shop, VALUES } from '../testing/shop.js';
 
-/** Deploys a release for each outcome, after the first one. */
-async function withHistory(settings: object, ...rollouts: readonly string[]): Promise<Shop> {
+/** Deploys a release with `KEY=1`, `KEY=2` and so on for each course, after the first one. */
+async function withHistory(settings: object, ...courses: readonly Shop['node']['rollout'][]): Promise<Shop> {
   const shop = await Shop.deployed(settings);
-  for (const [at, rollout] of rollouts.entries()) {
-    shop.region.rollout = rollout;
-    await shop.write({ 'server.js': `// ${at}` }).run('deploy -env-file=-', `KEY=${at}`);
+  for (const [at, course] of courses.entries()) {
+    shop.node.rollout = course;
+    const line = `deploy -env-file=- -detach=${course === 'starting'}`;
+    await shop.write({ 'server.js': `// ${at}` }).run(line, `KEY=${at + 1}`);
   }
-  shop.region.rollout = 'successful';
+  shop.node.rollout = 'healthy';
   return shop;
 }
 
+/** Reverts. @returns the value that the app has then */
+async function revert(shop: Shop, to = ''): Promise<string | undefined> {
+  expect((await shop.succeed(`app revert ${to}`)).changes).toEqual(['release shop']);
+  return (await shop.values())['KEY'];
+}
+
 test('the cron tasks return with the service, and no pre-deploy step runs', async () => {
-  const shop = await withHistory(ALL_PARTS, 'successful');
-  const { changes, requests } = await shop.succeed('app revert');
-  expect(changes).toEqual(['revert shop to 0', 'register shop/cron-sums']);
-  expect(requests.find(({ path }) => path.endsWith('/revert'))?.body).toMatchObject({ EnforcePriorVersion: 1 });
-  expect(shop.values('shop/cron-sums')).toEqual({ KEY: 'sesame' });
+  const shop = await withHistory(ALL_PARTS, 'healthy');
+  expect(await revert(shop)).toBe('sesame');
+  expect(await shop.values('shop/cron-sums')).toEqual({ KEY: 'sesame' });
   expect(shop.task('shop/cron-sums').Artifacts?.[0]).toEqual(shop.task().Artifacts?.[0]);
 });
 
-test.each([false, true])(
-  'a repetition only finishes the revert, and a named version goes further (collected: %s)',
-  async (isCollected) => {
-    const shop = await withHistory(CRON, 'successful');
-    await shop.succeed('app revert');
-    shop.region.jobs.delete('shop/cron-sums');
-    if (isCollected) shop.region.deployments.length = 0;
-    expect(await shop.succeed('app revert')).toMatchObject({
-      out: expect.stringContaining('already been reverted from version 1 to version 0'),
-      changes: ['register shop/cron-sums'],
-    });
-    expect((await shop.succeed('app revert 1')).changes).toContain('revert shop to 1');
-  },
-);
+test('a repetition only finishes the revert, a named version goes further, and a release that was taken back is skipped', async () => {
+  const shop = await withHistory({}, 'healthy', 'healthy');
+  expect(await revert(shop)).toBe('1');
+  expect(await shop.succeed('app revert')).toMatchObject({
+    out: expect.stringContaining('already been reverted from version 2 to version 1'),
+    changes: [],
+  });
+  await shop.succeed('app env set KEY=3');
+  expect(await revert(shop)).toBe('1');
+  expect(await revert(shop, '2')).toBe('2');
+});
 
-test.each([false, true])(
-  'an automatic revert does not count as that of the user (collected: %s)',
-  async (isCollected) => {
-    const shop = await withHistory({}, 'successful', 'failed');
-    if (isCollected) shop.region.deployments.length = 0;
-    expect((await shop.succeed('app revert')).changes).toEqual(['revert shop to 0']);
-  },
-);
+test('an automatic revert does not count as that of the user, and the releases tell them apart', async () => {
+  const shop = await withHistory({}, 'healthy', 'failing');
+  expect((await shop.succeed('app status')).out).toMatch(/degraded/);
+  shop.environment['USER'] = 'ada';
+  expect(await revert(shop)).toBe('sesame');
+  const { out } = await shop.succeed('app releases');
+  expect(out.trim().split('\n').slice(1).map((row) => row.split(/ {2,}/).toSpliced(1, 1).slice(0, 3).join('|'))).toEqual([
+    '4|revert to 0|deployed, serving',
+    '3|automatic revert to 1|deployed',
+    '2|code|failed',
+    '1|code|deployed',
+    '0|code|deployed',
+  ]);
+  expect(out.split('\n')[1]).toContain('ada');
+  expect((await shop.succeed('app releases -json')).out).not.toMatch(/sesame|"Spec"|"Builder"/);
+});
 
-test('versions that never became stable, or differ only in their counts, are skipped', async () => {
-  const shop = await withHistory({}, 'cancelled', 'successful');
-  await shop.succeed('deploy -count=2');
-  expect((await shop.succeed('app revert')).changes).toEqual(['revert shop to 0']);
+test('releases that never served are skipped, and only a named version brings its counts', async () => {
+  const shop = await withHistory({}, 'starting', 'healthy');
+  await shop.succeed('app scale 2');
+  expect([await revert(shop), shop.group().Count]).toEqual(['sesame', 2]);
+  expect([await revert(shop, '2'), shop.group().Count]).toEqual(['2', 1]);
 });
 
 test('an app with only cron tasks goes back, although no version is stable', async () => {
-  const shop = await withHistory({ ...CRON, web: false }, 'successful', 'successful');
-  expect((await shop.succeed('app revert')).changes).toEqual(['revert shop to 1', 'register shop/cron-sums']);
+  const shop = await withHistory({ ...CRON, web: false }, 'healthy', 'healthy');
+  expect((await shop.succeed('app revert')).changes).toEqual(['release shop']);
+  expect(await shop.values('shop/cron-sums')).toEqual({ KEY: '1' });
   expect((await shop.succeed('app revert')).changes).toEqual([]);
 });
 
-test('a missing version and a failed rollout are failures', async () => {
+test('what cannot be reverted to is refused, and a failed rollout is a failure', async () => {
   const shop = await Shop.deployed();
-  expect(await shop.run('app revert')).toMatchObject(refusal('no earlier stable version'));
-  expect(await shop.run('app revert gold')).toMatchObject(refusal('no version with the tag "gold"'));
+  for (const [to, text] of Object.entries({
+    '': 'no earlier stable version',
+    gold: 'no version with the tag "gold"',
+    7: 'keeps no version 7',
+    0: 'is the current version',
+  }))
+    expect(await shop.run(`app revert ${to}`)).toMatchObject(refusal(text));
   await shop.succeed('app env unset KEY');
-  shop.region.rollout = 'failed';
-  expect(await shop.run('app revert')).toMatchObject(refusal('version 2 failed', ['revert shop to 0']));
+  shop.before('PUT /v1/steppe/app/shop/releases', () => shop.touch());
+  expect(await shop.run('app revert 0')).toMatchObject(refusal('has changed since this command started'));
+  shop.node.rollout = 'failing';
+  expect(await shop.run('app revert 0')).toMatchObject(refusal('version 3 failed', ['release shop']));
+  await shop.putVariable(VALUES);
+  expect(await shop.run('app revert 0')).toMatchObject(refusal('has lost the stored KEY'));
+});
+
+test('a version that is no app is left to `job revert`', async () => {
+  const shop = await Shop.deployed();
+  await shop.edit((job) => (job.Meta = null));
+  await shop.succeed('deploy -force');
+  expect(await shop.run('app revert 1')).toMatchObject(refusal('steppe job revert'));
 });
 
 test('a revert that has cancelled a rollout does not go further when it is repeated', async () => {
-  const shop = await withHistory({}, 'successful', 'cancelled');
-  expect((await shop.succeed('app revert')).changes).toEqual(['revert shop to 1']);
+  const shop = await withHistory({}, 'healthy', 'starting');
+  expect(await revert(shop)).toBe('1');
   expect((await shop.succeed('app revert')).changes).toEqual([]);
 });

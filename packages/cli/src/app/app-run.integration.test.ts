@@ -1,22 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { WebSocketServer } from 'ws';
-import { taskState } from '../testing/app-region.js';
-import { EVAL_ID, evalOf } from '../testing/job-shapes.js';
-import type { SeenRequest } from '../testing/scripted-agent.js';
 import { broken, denied, refusal, Shop } from '../testing/shop.js';
 
 const PREPARED = ['write nomad/jobs/shop/run', 'register shop/run'];
-const STOPPED = [...PREPARED, 'dispatch shop/run', 'stop shop/run/dispatch-0'];
+const STOPPED = [...PREPARED, 'dispatch shop/run', 'stop shop/run/dispatch'];
 
-/** A command prints the URL that has started it, and exits with 3. */
 async function withExec(settings: object = {}): Promise<Shop> {
   const shop = await Shop.deployed(settings);
-  shop.region.batch = taskState('running', 'Started');
-  new WebSocketServer({ server: shop.agent.server }).on('connection', (socket, { url = '' }) =>
-    socket.send(
-      JSON.stringify({ stdout: { data: btoa(decodeURIComponent(url)) }, exited: true, result: { exit_code: 3 } }),
-    ),
-  );
+  shop.node.batch = 'running';
   return shop;
 }
 
@@ -25,12 +15,12 @@ test('a command has the release in an allocation of its own, which is stopped af
   expect(await shop.run('app run -- ls -l')).toMatchObject({
     code: 3,
     out: expect.stringMatching(
-      /allocation\/shop\/run\/dispatch-0.command\/exec\?task=app.*"sh","helper\/[^"]+","run","ls","-l"]/,
+      /allocation\/[\w-]{36}\/exec\?task=app.*"sh","helper\/[^"]+","run","ls","-l"]/,
     ),
     changes: STOPPED,
   });
-  expect(shop.values('shop/run')).toEqual({ KEY: 'sesame' });
-  expect(shop.region.job('shop/run').ParameterizedJob).toBeTruthy();
+  expect(await shop.values('shop/run')).toEqual({ KEY: 'sesame' });
+  expect(shop.job('shop/run').ParameterizedJob).toBeTruthy();
   expect(shop.task('shop/run')).toMatchObject({
     Config: { isolation: 'sandbox', args: ['hold'], work_dir: '${NOMAD_TASK_DIR}/app' },
     Resources: { CPU: 70, MemoryMB: 364 },
@@ -57,61 +47,44 @@ test.each([
 test('a launch with the memory of another command is stopped, and repeated', async () => {
   const shop = await withExec();
   shop.before('PUT /v1/job/shop/run/dispatch', () =>
-    Object.assign(shop.region.job('shop/run').Meta ?? {}, { steppe_deploy_memory: '999' }),
+    shop.edit((job) => (job.Meta = { ...job.Meta, steppe_deploy_memory: '999' }), 'shop/run'),
   );
-  expect((await shop.run('app run -memory=64 ls')).changes).toEqual([
-    ...STOPPED,
-    'register shop/run',
-    'dispatch shop/run',
-    'stop shop/run/dispatch-1',
-  ]);
-  expect(shop.task('shop/run/dispatch-1').Resources?.MemoryMB).toBe(128);
+  expect((await shop.run('app run -memory=64 ls')).changes).toEqual([...STOPPED, ...STOPPED.slice(1)]);
+  expect(shop.task('shop/run').Resources?.MemoryMB).toBe(128);
 });
 
-test.each([
-  [
-    'cannot be placed',
-    { [`GET /v1/evaluation/${EVAL_ID}`]: evalOf({ FailedTGAllocs: { command: {} } }) },
-    'running',
-    STOPPED,
-  ],
-  ['could not start', {}, 'failed', STOPPED],
-  ['could not start', {}, 'lost', STOPPED],
-  [
-    'Error running the command',
-    { 'GET /v1/client/allocation/shop/run/dispatch-0.command/exec': denied },
-    'running',
-    STOPPED,
-  ],
-  ['Error starting the command', { 'PUT /v1/job/shop/run/dispatch': denied }, 'running', PREPARED],
-])('nothing is left running after "%s"', async (text, script, status, changes) => {
-  const shop = await Shop.deployed();
-  Object.assign(shop.script, script);
-  shop.region.batch = taskState(status, status === 'running' ? 'Started' : 'Received');
-  expect(await shop.run('app run ls')).toMatchObject(refusal(text, changes));
+test.each<[string, string, (shop: Shop) => unknown, readonly string[]]>([
+  ['cannot be placed', '-memory=99999', () => undefined, STOPPED],
+  ['could not start', '', ({ node }) => (node.batch = 'unstarted'), STOPPED],
+  ['Error running the command', '', ({ node }) => (node.allowsExec = false), STOPPED],
+  ['Error starting the command', '', ({ intercept }) => (intercept['PUT /v1/job/shop/run/dispatch'] = denied), PREPARED],
+])('nothing is left running after "%s"', async (text, flag, prepare, changes) => {
+  const shop = await withExec();
+  prepare(shop);
+  expect(await shop.run(`app run ${flag} ls`)).toMatchObject(refusal(text, changes));
 });
 
 test('the exit code outlasts a failure to stop the job', async () => {
   const shop = await withExec();
-  shop.script['DELETE /v1/job/shop/run/dispatch-0'] = broken;
+  shop.intercept['*'] = ({ method }) => (method === 'DELETE' ? broken() : undefined);
   expect((await shop.run('app run ls')).code).toBe(3);
 });
 
 test('a pending evaluation is awaited', async () => {
-  const shop = await Shop.deployed();
-  shop.script[`GET /v1/evaluation/${EVAL_ID}`] = ({ query }: SeenRequest) =>
-    query['index'] === '1'
-      ? { body: evalOf({ FailedTGAllocs: { command: {} } }) }
-      : { index: 1, body: evalOf({ Status: 'pending' }) };
-  expect(await shop.run('app run ls')).toMatchObject(refusal('cannot be placed', STOPPED));
+  const shop = await withExec();
+  shop.intercept['*'] = ({ path, query }) =>
+    path.startsWith('/v1/evaluation/') && query['index'] !== '1' ? { index: 1, body: { Status: 'pending' } } : undefined;
+  expect(await shop.run('app run -memory=99999 ls')).toMatchObject(refusal('cannot be placed', STOPPED));
 });
 
 test('a command keeps the isolation and the platform of the app, and cannot write where that only reads', async () => {
   const shop = await Shop.deployed({ volumes: { data: '/data' } });
-  for (const [name, RTarget] of Object.entries({ 'kernel.name': 'linux', 'cpu.arch': 'arm64' }))
-    shop.region.job().Constraints?.push({ LTarget: `\${attr.${name}}`, Operand: '=', RTarget });
-  Object.assign(shop.task().VolumeMounts?.[0] ?? {}, { ReadOnly: true });
+  await shop.edit((job, _, task) => {
+    for (const [name, RTarget] of Object.entries({ 'kernel.name': 'linux', 'cpu.arch': 'arm64' }))
+      job.Constraints?.push({ LTarget: `\${attr.${name}}`, Operand: '=', RTarget });
+    Object.assign(task.VolumeMounts?.[0] ?? {}, { ReadOnly: true });
+  });
   await shop.run('app run ls');
-  expect(shop.region.job('shop/run').Constraints).toEqual(shop.region.job().Constraints);
+  expect(shop.job('shop/run').Constraints).toEqual(shop.job().Constraints);
   expect(shop.task('shop/run').VolumeMounts).toBeNull();
 });

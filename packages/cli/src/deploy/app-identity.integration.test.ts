@@ -11,6 +11,8 @@ const APP_COMMANDS = [
   'app revert @',
   'app run @ ls',
   'app status @',
+  'app stop @',
+  'app scale @ 0',
 ];
 const TARGETS = { targets: { staging: {}, demo: { name: 'show' }, apart: { name: 'shop', namespace: 'test' } } };
 
@@ -38,8 +40,7 @@ test.each([
 ])('%j means the app %s in the namespace %s', async (flags, name, namespace) => {
   const shop = await Shop.create(TARGETS);
   const deployed = await shop.succeed(`deploy ${flags}`);
-  expect(shop.region.job(name).Namespace).toBe(namespace ?? 'default');
-  expect(shop.region.job(name).Meta).toEqual({ steppe_deploy: 'true', steppe_deploy_rules: '4' });
+  expect(shop.job(name, namespace).Meta).toEqual({ steppe_deploy: 'true', steppe_deploy_rules: '4' });
   const { changes, requests, error } = await shop.succeed(`app destroy -yes ${flags}`);
   expect([changes, error]).toEqual([[`purge ${name}`], '']);
   expect(new Set([...deployed.requests, ...requests].map(({ query }) => query['namespace']))).toEqual(
@@ -124,7 +125,7 @@ test('a target inherits the settings, except the name and the domain', async () 
   const shop = await Shop.create({ name: 'store', domain: 'shop.example.com', cpu: 70, memory: 99, targets });
   await shop.succeed('deploy -target=staging');
   expect(shop.task('store-staging').Resources).toMatchObject({ CPU: 50, MemoryMB: 99 });
-  expect(JSON.stringify(shop.region.job('store-staging'))).not.toContain('example.com');
+  expect(JSON.stringify(shop.job('store-staging'))).not.toContain('example.com');
   expect((await shop.succeed('deploy -target=live')).error).toContain('names the same app as the project');
 });
 
@@ -147,9 +148,9 @@ test('outside of a project, only -name finds an app', async () => {
 
 test('no command takes a job that is not an app, or one that it cannot read', async () => {
   const shop = await Shop.deployed();
-  shop.region.job().Meta = { steppe_deploy: 'false' };
+  await shop.edit((job) => (job.Meta = { steppe_deploy: 'false' }));
   await expectAllRefuse(shop, '', 'did not create');
-  shop.script['GET /v1/job/shop'] = broken;
+  shop.intercept['GET /v1/job/shop'] = broken;
   await expectAllRefuse(shop, '', 'broken');
 });
 

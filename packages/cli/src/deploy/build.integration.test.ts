@@ -66,9 +66,9 @@ test('after a failed build nothing is stored, and -skip-build runs none', async 
 test('a token that may not read the values builds without them, and the app keeps them', async () => {
   const shop = await create();
   await shop.succeed('deploy -env-file=-', 'URL=live');
-  shop.script[`GET /v1/var/${VALUES}`] = denied;
+  shop.intercept[`GET /v1/var/${VALUES}`] = denied;
   expect((await shop.succeed('deploy')).error).toMatch(/the build lacks the stored values[^]*got test,/);
-  expect(shop.values()).toEqual({ URL: 'live' });
+  expect(await shop.values()).toEqual({ URL: 'live' });
 });
 
 test('a command of the start script that writes files runs here, except for an app of 0.3.0', async () => {

@@ -1,6 +1,5 @@
 // `@steppe/apps` has no region for its tests, and these compare it with the command.
 import { expect, test } from '@jest/globals';
-import { ApiClient } from '@steppe/api';
 import { applyPlan, buildApp, planChange, readApp, type BuildOptions } from '@steppe/apps';
 import { Shop } from '../testing/shop.js';
 
@@ -9,10 +8,11 @@ const TARGETS = {
 };
 
 async function deploy(shop: Shop, name: string, options: Partial<BuildOptions>, namespace?: string): Promise<void> {
-  const client = new ApiClient({ address: shop.agent.address, namespace });
+  const client = shop.client(namespace);
   const app = await readApp(client, name);
   const build = await buildApp(client, app, { directory: shop.directory, ...options });
   await applyPlan(client, planChange(app, { kind: 'code', build }), { detach: true });
+  await shop.server.settle();
 }
 
 const refused = (code: string, text: string): Record<string, unknown> => ({
@@ -32,7 +32,7 @@ test.each([
   await expect(deploy(shop, name, { target, force: true }, namespace)).rejects.toMatchObject(
     refused('APP_SETTING_INVALID', text),
   );
-  expect(shop.region.changes).toEqual([]);
+  expect(shop.changes).toEqual([]);
 });
 
 test('an app with another name belongs to the target that either of them has recorded', async () => {
@@ -53,7 +53,7 @@ test('an app with another name belongs to the target that either of them has rec
 
 test('only force replaces a job that is no app', async () => {
   const shop = await Shop.deployed();
-  shop.region.job().Meta = {};
+  await shop.edit((job) => (job.Meta = {}));
   await expect(deploy(shop, 'shop', {})).rejects.toMatchObject(refused('APP_REFUSED', 'with the option "force"'));
   await deploy(shop, 'shop', { force: true });
   await shop.succeed('app status');

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeNodeMirror } from '@steppe/testing';
-import { nodeOf } from '../testing/app-region.js';
 import { ALL_PARTS, broken, refusal, Shop } from '../testing/shop.js';
 
 const platforms = ['linux-arm64'];
@@ -10,7 +9,6 @@ const mirror = writeNodeMirror([
   { version: '22.3.0', lts: 'Jod', platforms },
 ]);
 const NEEDS_24 = { engines: { node: '>=24' } };
-const OLD_NODE = { 'driver.node.version': '20.20.2', 'kernel.name': 'linux', 'cpu.arch': 'arm64' };
 const ADDON = {
   'node_modules/a/package.json': '{ "name": "a" }',
   'node_modules/a/binding.gyp': '',
@@ -20,8 +18,6 @@ const ADDON = {
 async function create(settings: object = {}, manifest: object = {}): Promise<Shop> {
   const shop = await Shop.create(settings, manifest);
   Object.assign(shop.environment, { STEPPE_NODE_MIRROR: mirror, HOME: createTempDirectory() });
-  shop.script['GET /v1/nodes'] = [nodeOf({ ...OLD_NODE, 'driver.node.executable': '1' })];
-  shop.script[`GET /v1/node/${nodeOf().ID}`] = { Attributes: OLD_NODE };
   return shop;
 }
 
@@ -33,7 +29,7 @@ test('all jobs of an app have its Node.js, and avoid nodes that cannot run it', 
   for (const id of ['shop', 'shop/release', 'shop/cron-sums']) {
     expect(versionOf(shop, id)).toBe('24.2.0');
     expect(JSON.stringify(shop.task(id).Artifacts)).toContain('node-v24.2.0-linux-arm64');
-    expect(JSON.stringify(shop.region.job(id).Constraints)).toMatch(/arm64.*glibc.*driver\.node\.executable/);
+    expect(JSON.stringify(shop.job(id).Constraints)).toMatch(/arm64.*glibc.*driver\.node\.executable/);
   }
 });
 
@@ -43,7 +39,7 @@ test('a version stays while it fits, and needs the mirror again only if the regi
   shop.environment['STEPPE_NODE_MIRROR'] = createTempDirectory();
   const { changes, requests } = await shop.succeed('deploy -node=24');
   expect(changes).toEqual([]);
-  shop.script[`GET ${requests.find(({ path }) => path.startsWith('/v1/upload/'))?.path}`] = broken;
+  shop.intercept[`GET ${requests.find(({ path }) => path.startsWith('/v1/upload/'))?.path}`] = broken;
   expect(await shop.run('deploy')).toMatchObject(refusal('STEPPE_NODE_MIRROR'));
   expect((await shop.succeed('deploy -node=')).out).toContain('changes from 24.1.0 to that of the nodes');
 });
@@ -76,12 +72,12 @@ test.each(['-node=', '-legacy'])('an app with %s keeps the Node.js of the nodes'
 });
 
 test.each<[string, (shop: Shop) => unknown]>([
-  ['Steppe 0.5.0', (shop) => (shop.script['GET /v1/nodes'] = [nodeOf(OLD_NODE)])],
+  ['Steppe 0.5.0', (shop) => shop.node.register({ 'driver.node.executable': undefined })],
   ['STEPPE_NODE_MIRROR', (shop) => (shop.environment['STEPPE_NODE_MIRROR'] = createTempDirectory())],
   ['the sandbox', (shop) => shop.configure({ isolation: 'process' }, NEEDS_24)],
 ])('without %s, the setting is refused, and engines gets a repeated warning', async (cause, prepare) => {
   const shop = await create({}, NEEDS_24);
-  prepare(shop);
+  await prepare(shop);
   expect(await shop.run('deploy -node=24')).toMatchObject(refusal(cause));
   expect((await shop.succeed('deploy')).error.match(/asks for Node\.js >=24/g)).toHaveLength(2);
 });
@@ -107,7 +103,7 @@ test('a dry run compiles nothing, and nothing is compiled outside of the sandbox
   });
   expect(await shop.succeed('deploy -isolation=process')).toMatchObject({
     error: expect.stringContaining('a is built for windows'),
-    changes: ['register shop'],
+    changes: ['release shop'],
   });
 });
 

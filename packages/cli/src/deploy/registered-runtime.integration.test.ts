@@ -1,5 +1,6 @@
 // A token that may only submit jobs has edited the app. Then an administrator runs a command.
 import { expect, test } from '@jest/globals';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { CRON, refusal, Shop, VITE } from '../testing/shop.js';
 
 const DATA = 'steppe-shop--data';
@@ -9,19 +10,21 @@ test.each([
   [DATA, { Source: 'postgres' }, []],
   [DATA, { Source: 'steppe-shop--b--data' }, []],
   [DATA, { ReadOnly: true }, []],
-  [DATA, { Type: 'csi' }, []],
+  [DATA, { Type: 'csi', AccessMode: 'single-node-writer', AttachmentMode: 'file-system' }, []],
   [DATA, { PerAlloc: true }, []],
 ])('the label %s with %j gives other jobs the volumes %j', async (label, changes, sources) => {
   const shop = await Shop.deployed({ ...CRON, volumes: { data: '/data' } });
-  Object.assign(shop.group(), { Volumes: { [label]: { ...shop.group().Volumes?.[DATA], Name: label, ...changes } } });
-  Object.assign(shop.task().VolumeMounts?.[0] ?? {}, { Volume: label });
-  for (const [line, id] of Object.entries({
-    'app env set A=1': 'shop/cron-sums',
-    'app revert': 'shop/cron-sums',
-    'app run ls': 'shop/run',
-  })) {
-    const { error } = await shop.run(line);
-    expect(Object.values(shop.group(id).Volumes ?? {}).map((each) => each?.Source)).toEqual(sources);
+  await shop.edit((job, group, task) => {
+    // The node lacks most of these volumes.
+    job.Stop = true;
+    Object.assign(group, { Volumes: { [label]: { ...group.Volumes?.[DATA], Name: label, ...changes } } });
+    Object.assign(task.VolumeMounts?.[0] ?? {}, { Volume: label });
+  });
+  for (const line of ['app env set A=1', 'app revert -detach 1', 'app run ls']) {
+    const { error, requests } = await shop.run(line);
+    const sent = requests.findLast(({ method, path }) => method === 'PUT' && /\/(?:jobs|releases)$/.test(path));
+    const { Job, CronJobs = [Job] } = sent?.body as { Job: object; CronJobs?: readonly object[] };
+    expect(JSON.stringify(CronJobs).match(/(?<="Source":")[\w-]+/g) ?? []).toEqual(sources);
     expect(error.includes('lack the volume at /data')).toBe(sources.length === 0);
   }
   expect((await shop.succeed('deploy')).error).not.toContain('volume delete');
@@ -34,7 +37,7 @@ test.each([
   { Artifacts: [{ GetterSource: 'https://example.com/app.tar.gz', RelativeDest: 'local/app' }] },
 ])('no job is derived from a task with %j, and a deployment undoes that', async (changes) => {
   const shop = await Shop.deployed(CRON);
-  Object.assign(shop.task(), changes);
+  await shop.edit((_, __, task) => Object.assign(task, changes));
   for (const line of ['app env set A=1', 'app env unset KEY', 'app run ls'])
     expect(await shop.run(line)).toMatchObject(refusal('has been edited'));
   await shop.succeed('app status');
@@ -44,33 +47,32 @@ test.each([
 
 test('the name of a group does not choose the path of a variable', async () => {
   const shop = await Shop.deployed();
-  shop.group().Name = '../blog/web';
+  await shop.edit((_, group) => (group.Name = '../blog/web'));
   expect(await shop.run('app env set A=1')).toMatchObject(refusal('has been edited'));
 });
 
 test('an added task is not given the values', async () => {
   const shop = await Shop.deployed();
-  shop.group().Tasks?.push({ ...shop.task(), Name: 'side', Env: null, Secrets: null });
+  await shop.edit((_, group, task) => group.Tasks?.push({ ...task, Name: 'side', Env: null, Secrets: null }));
   await shop.succeed('app env set A=1');
   expect(JSON.stringify(shop.group().Tasks?.[1])).not.toContain('secret.env');
 });
 
 test('a secret does not become public under another name', async () => {
   const shop = await Shop.deployed({}, VITE);
-  const env = shop.task().Env ?? {};
-  Object.assign(env, { NODE_ENV: env['KEY'], VITE_A: env['KEY'] });
+  await shop.edit((_, __, { Env }) => Object.assign(Env ?? {}, { NODE_ENV: Env?.['KEY'], VITE_A: Env?.['KEY'] }));
   expect((await shop.succeed('app env list')).out).toBe('KEY = (hidden)\n');
 });
 
 test('meta names no other job, no file outside of the release, and no odd resources', async () => {
   const shop = await Shop.deployed();
-  const other = await Shop.create();
-  Object.assign(shop.region.job().Meta ?? {}, {
+  const other = writeFiles(createTempDirectory(), { 'server.js': '' });
+  await shop.edit(({ Meta }) => Object.assign(Meta ?? {}, {
     steppe_deploy_cron: JSON.stringify({ '/../../blog': CRON.cron.sums }),
-    steppe_deploy_entry: `../${other.directory.split('/').at(-1)}/server.js`,
+    steppe_deploy_entry: `../${other.split('/').at(-1)}/server.js`,
     steppe_deploy_resources: 'many -1',
-  });
-  expect((await shop.succeed('app env unset KEY')).changes).toEqual(['register shop']);
+  }));
+  expect((await shop.succeed('app env unset KEY')).changes).toEqual(['release shop']);
   expect(await shop.run('deploy')).toMatchObject(refusal('outside of the project'));
   await shop.succeed('deploy -entry=');
   expect(shop.task().Resources).toMatchObject({ CPU: 100, MemoryMB: 256 });
@@ -78,14 +80,14 @@ test('meta names no other job, no file outside of the release, and no odd resour
 
 test('only uploads are carried over as earlier assets', async () => {
   const shop = await Shop.deployed({}, VITE);
-  Object.assign(shop.task().Artifacts?.[0] ?? {}, { GetterSource: 'https://example.com/assets.tar.gz' });
+  await shop.edit((_, __, { Artifacts }) => Object.assign(Artifacts?.[0] ?? {}, { GetterSource: 'https://example.com/assets.tar.gz' }));
   await shop.write({ 'dist/assets/a.js': '' }).succeed('deploy');
   expect(JSON.stringify(shop.task())).not.toContain('example.com');
 });
 
 test('a job that turns into one of 0.3.0 does not get the keys of this machine', async () => {
   const shop = await Shop.deployed();
-  shop.region.store({ ...shop.region.job(), Meta: { steppe_deploy: 'true' } });
+  await shop.edit((job) => (job.Meta = { steppe_deploy: 'true' }));
   await shop.succeed('deploy');
   const result = await shop.write({ 'key.pem': '-----BEGIN PRIVATE KEY-----' }).run('deploy');
   expect(result).toMatchObject(refusal('key.pem. Pass -legacy=false'));

@@ -1,17 +1,14 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { taskState } from '../testing/app-region.js';
-import { allocOf } from '../testing/job-shapes.js';
-import type { SeenRequest } from '../testing/scripted-agent.js';
-import { denied, refusal, Shop, skipPauses } from '../testing/shop.js';
+import { denied, refusal, replying, Shop, skipPauses } from '../testing/shop.js';
 
 const STEP = { release: 'migrate $URL' };
-const BOTH = ['register shop/release', 'register shop'];
-const LOGS = 'GET /v1/client/fs/logs/shop/release.command';
+const STARTED = 'register shop/release';
+const BOTH = [STARTED, 'release shop'];
 beforeAll(skipPauses);
 
 test('the step runs once for the same code and values, and the servers never repeat it', async () => {
   const shop = await Shop.deployed(STEP);
-  expect(shop.region.job('shop/release').Type).toBe('batch');
+  expect(shop.job('shop/release').Type).toBe('batch');
   expect(shop.group('shop/release')).toMatchObject({
     RestartPolicy: { Attempts: 0, Mode: 'fail' },
     ReschedulePolicy: { Attempts: 0, Unlimited: false },
@@ -22,43 +19,56 @@ test('the step runs once for the same code and values, and the servers never rep
     out: expect.stringContaining('already succeeded'),
     changes: [],
   });
+  // The record remembers that after the job has been collected.
+  await shop.purge('shop/release');
+  expect((await shop.succeed('deploy')).changes).toEqual([]);
   expect((await shop.write({ 'server.js': '// 2' }).succeed('deploy -detach')).changes).toEqual(BOTH);
   expect((await shop.succeed('deploy -env-file=-', 'KEY=new')).changes.slice(-2)).toEqual(BOTH);
-  expect(shop.values('shop/release')).toEqual({ KEY: 'new' });
+  expect(await shop.values('shop/release')).toEqual({ KEY: 'new' });
 });
 
-test.each([
-  ['failed (Terminated here).', taskState('failed', 'Started', 'Terminated')],
-  ['was stopped.', taskState('complete', 'Started', 'Killing', 'Terminated')],
-  ['was stopped.', taskState('lost', 'Started')],
-  ['could not start.', taskState('complete')],
-])('a step that %s is repeated, although an earlier one has succeeded', async (text, state) => {
-  const shop = await Shop.deployed(STEP);
-  shop.write({ 'server.js': '// 2' }).region.batch = state;
-  for (const line of ['deploy', 'deploy -detach'])
-    expect(await shop.run(line)).toMatchObject(refusal(`${text} Nothing was rolled out`, ['register shop/release']));
+test('a step that has not succeeded is repeated, although an earlier one has', async () => {
+  const shop = (await Shop.deployed(STEP)).write({ 'server.js': '// 2' });
+  for (const [fate, text, flag] of [
+    ['failed', 'failed (Terminated here).', ''],
+    ['killed', 'was stopped.', '-detach'],
+    ['skipped', 'could not start.', ''],
+    ['failed', 'failed (Terminated here).', '-detach'],
+  ] as const) {
+    shop.node.batch = fate;
+    expect(await shop.run(`deploy ${flag}`)).toMatchObject(refusal(`${text} Nothing was rolled out`, [STARTED]));
+  }
 });
 
 test('a step on a silent node is neither a success nor started again', async () => {
   const shop = await Shop.create(STEP);
-  shop.region.batch = taskState('unknown', 'Started');
-  expect(await shop.run('deploy')).toMatchObject(refusal('may still run', ['register shop/release']));
+  shop.node.batch = 'running';
+  shop.intercept['*'] = async ({ path, query }) => {
+    if (path.includes('/fs/logs/') && query['type'] === 'stdout') await shop.node.setStatus('disconnected');
+    return undefined;
+  };
+  expect(await shop.run('deploy')).toMatchObject(refusal('may still run', [STARTED]));
+  delete shop.intercept['*'];
+  await shop.server.addNode();
   expect(await shop.run('deploy')).toMatchObject(refusal('may still run'));
 });
 
-test.each(['job', 'allocation'])('the step of another release is awaited while its %s is active', async (kind) => {
+test.each([false, true])('the step of another release is awaited until it has ended (stopped: %s)', async (isStopped) => {
   const shop = await Shop.deployed(STEP);
-  const route = `GET /v1/job/shop/release${kind === 'job' ? '' : '/allocations'}`;
-  const body =
-    kind === 'job' ? { ...shop.region.job('shop/release'), Status: 'pending' } : [allocOf({ JobVersion: 0 })];
+  Object.assign(shop.node, { batch: 'running', lingers: true });
+  await shop.touch('shop/release');
+  if (isStopped) await shop.api.delete('/v1/job/{id}', { id: 'shop/release' });
   const changesWhileActive: number[] = [];
-  shop.script[route] = () => {
-    if (changesWhileActive.push(shop.region.changes.length) === 3) Reflect.deleteProperty(shop.script, route);
-    return { body };
+  shop.intercept['GET /v1/job/shop/release'] = async () => {
+    if (changesWhileActive.push(shop.changes.length) < 4) return undefined;
+    Object.assign(shop.node, { batch: 'complete', lingers: false });
+    await shop.server.settle();
+    delete shop.intercept['GET /v1/job/shop/release'];
+    return undefined;
   };
   const { changes, error } = await shop.write({ 'server.js': '// 2' }).succeed('deploy');
   expect([changesWhileActive, changes, error.match(/Waiting for the pre-deploy step/g)?.length]).toEqual([
-    [0, 0, 0],
+    [0, 0, 0, 0],
     BOTH,
     1,
   ]);
@@ -66,43 +76,47 @@ test.each(['job', 'allocation'])('the step of another release is awaited while i
 
 test('of two commands with one release, only the first starts the step', async () => {
   const shop = await Shop.deployed(STEP);
-  const step = shop.region.job('shop/release');
-  shop.region.jobs.clear();
-  shop.before('PUT /v1/jobs', () => shop.region.store(step));
-  expect((await shop.succeed('deploy -env-file=-', 'KEY=sesame')).changes).toEqual(['register shop']);
+  shop.write({ 'server.js': '// 2' }).node.batch = 'failed';
+  await shop.run('deploy');
+  shop.node.batch = 'complete';
+  shop.before('PUT /v1/jobs', () => shop.touch('shop/release'));
+  expect((await shop.succeed('deploy')).changes).toEqual(['release shop']);
 });
 
 test('no step runs for an app that has changed meanwhile, without room, or over a job of the user', async () => {
   const shop = (await Shop.deployed(STEP)).write({ 'server.js': '// 2' });
-  shop.before('GET /v1/job/shop/release', () => shop.region.store(shop.region.job()));
+  shop.before('PUT /v1/job/shop/plan', () => shop.touch());
   expect(await shop.run('deploy')).toMatchObject(refusal('The app has changed'));
-  shop.script['PUT /v1/jobs'] = denied;
+  shop.intercept['PUT /v1/jobs'] = denied;
   expect(await shop.run('deploy')).toMatchObject(refusal('Permission denied'));
-  shop.script['PUT /v1/job/shop/release/plan'] = { FailedTGAllocs: { command: {} } };
+  shop.intercept['PUT /v1/job/shop/release/plan'] = replying({ FailedTGAllocs: { command: {} } });
   expect(await shop.run('deploy')).toMatchObject(refusal('cannot be placed'));
-  shop.region.job('shop/release').Meta = { steppe_deploy_app: 'blog' };
+  await shop.edit((job) => (job.Meta = { steppe_deploy_app: 'blog' }), 'shop/release');
   expect(await shop.run('deploy -force')).toMatchObject(refusal('"shop/release" exists'));
 });
 
 test('its output is printed once, and is not needed for its success', async () => {
   const shop = await Shop.create(STEP);
-  shop.script[LOGS] = ({ query }: SeenRequest) => ({
-    body: query['offset'] === '0' ? { Data: btoa(`<${query['type']}>`) } : '',
-  });
+  shop.node.logs = { stdout: '<stdout>', stderr: '<stderr>' };
   const { out, error } = await shop.succeed('deploy');
   expect([out, error].map((text) => text.match(/<\w+>/g))).toEqual([['<stdout>'], ['<stderr>']]);
-  shop.script[LOGS] = denied;
+  shop.intercept['*'] = ({ path }) => (path.includes('/fs/logs/') ? denied() : undefined);
   shop.write({ 'server.js': '// 2' });
   expect((await shop.succeed('deploy')).error).toContain('cannot read the output');
 });
 
 test('a step that is being stopped is awaited, and then repeated', async () => {
-  const shop = await Shop.create(STEP);
-  const { batch } = shop.region;
-  shop.region.batch = taskState('complete', 'Started', 'Killing');
+  const shop = await Shop.deployed(STEP);
+  shop.write({ 'server.js': '// 2' }).node.batch = 'failed';
   await shop.run('deploy');
-  shop.region.batch = batch;
-  const step = Object.assign(shop.region.job('shop/release'), { Stop: true, Status: 'running' });
-  shop.before('GET /v1/job/shop/release/allocations', () => Object.assign(step, { Status: 'dead' }));
+  Object.assign(shop.node, { batch: 'running', lingers: true });
+  await shop.touch('shop/release');
+  await shop.api.delete('/v1/job/{id}', { id: 'shop/release' });
+  shop.before('GET /v1/job/shop/release/allocations', () =>
+    shop.before('GET /v1/job/shop/release', () => {
+      Object.assign(shop.node, { batch: 'complete', lingers: false });
+      return shop.server.settle();
+    }),
+  );
   expect((await shop.succeed('deploy')).changes).toEqual(BOTH);
 });

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { nodeOf } from '../testing/app-region.js';
-import { ALL_PARTS, CRON, denied, refusal, Shop, VALUES, VITE } from '../testing/shop.js';
+import { ALL_PARTS, CRON, denied, refusal, replying, Shop, VALUES, VITE } from '../testing/shop.js';
 
 const SECOND = 1e9;
 
@@ -18,7 +17,7 @@ test('an app without settings has the documented defaults', async () => {
     RestartPolicy: { Attempts: 2, Interval: 60 * SECOND, Delay: SECOND },
     ReschedulePolicy: { Delay: 5 * SECOND, MaxDelay: 60 * SECOND },
   };
-  expect(shop.region.job().TaskGroups).toMatchObject([
+  expect(shop.job().TaskGroups).toMatchObject([
     {
       ...common,
       ShutdownDelay: 5 * SECOND,
@@ -39,7 +38,7 @@ test('an app without settings has the documented defaults', async () => {
     Secrets: [{ Path: VALUES, Config: { error_on_missing_key: true } }],
     Env: { NODE_ENV: 'production', HOST: '0.0.0.0', PORT: '${NOMAD_PORT_http}', HOME: '${NOMAD_ALLOC_DIR}/data' },
   });
-  expect(shop.region.job().Constraints?.map(({ RTarget }) => RTarget)).toEqual(['sandbox', 'program']);
+  expect(shop.job().Constraints?.map(({ RTarget }) => RTarget)).toEqual(['sandbox', 'program']);
 });
 
 test('flags at their limits last until others replace them, and so do scaled counts', async () => {
@@ -47,8 +46,7 @@ test('flags at their limits last until others replace them, and so do scaled cou
   await shop.succeed(
     'deploy -count=1 -cpu=1 -memory=64 -port=65535 -tag=a -check-path=/up -healthy-deadline=5001ms -heartbeat=1s -canary -isolation=process -run=function -entry=other.js',
   );
-  shop.group().Count = 4;
-  shop.group('shop', 1).Count = 0;
+  await shop.succeed('app scale 0 mail=4');
   expect(await shop.succeed('deploy')).toMatchObject({
     changes: [],
     error: expect.stringContaining('keeps running without isolation'),
@@ -107,13 +105,13 @@ test('the resources and the directory of a worker do not become those of the app
 
 test('a job that -force replaces passes on its values, but no settings', async () => {
   const shop = await Shop.deployed({ count: 3, isolation: 'process' });
-  shop.region.job().Meta = null;
+  await shop.edit((job) => (job.Meta = null));
   await shop.configure({}).succeed('deploy -force');
   expect(shop.group()).toMatchObject({
     Count: 1,
     Tasks: [{ Config: { isolation: 'sandbox' }, Env: { HOST: '0.0.0.0' } }],
   });
-  expect(shop.values()).toEqual({ KEY: 'sesame' });
+  expect(await shop.values()).toEqual({ KEY: 'sesame' });
 });
 
 test('an app of 0.3.0 keeps its environment', async () => {
@@ -170,47 +168,47 @@ test.each([
 describe('nodes', () => {
   test('only a development agent runs an app without a sandbox unasked', async () => {
     const shop = await Shop.create();
-    shop.script['GET /v1/nodes'] = [nodeOf({ 'driver.node.isolation': 'process' }, { Address: '2001:db8::1' })];
-    for (const self of [denied, { config: { DevMode: false } }]) {
-      shop.script['GET /v1/agent/self'] = self;
+    await shop.node.register({ 'driver.node.isolation': 'process' }, '2001:db8::1');
+    for (const self of [denied, replying({ config: { DevMode: false } })]) {
+      shop.intercept['GET /v1/agent/self'] = self;
       expect(await shop.run('deploy')).toMatchObject(refusal('With -isolation=process'));
     }
-    shop.script['GET /v1/agent/self'] = { config: { DevMode: true } };
+    delete shop.intercept['GET /v1/agent/self'];
     expect(await shop.run('deploy -isolation=sandbox')).toMatchObject(refusal('No node has the sandbox'));
     expect((await shop.succeed('deploy')).error).toContain('this development agent has no sandbox');
     expect(shop.task()).toMatchObject({ Config: { isolation: 'process' }, Env: { HOST: '::' } });
   });
 
-  test.each([
-    [nodeOf({}, { Status: 'down' }), 'no node that is ready'],
-    [nodeOf({}, { SchedulingEligibility: 'ineligible' }), 'no node that is ready'],
-    [nodeOf({ 'driver.node.isolation': 'sandbox' }), 'No node allows the isolation'],
-  ])('an unfit node does not count (%#)', async (node, text) => {
-    const shop = await Shop.create();
-    shop.script['GET /v1/nodes'] = [node];
-    expect(await shop.run('deploy -isolation=process')).toMatchObject(refusal(text));
-  });
+test.each<[string, (shop: Shop) => Promise<unknown>]>([
+  ['no node that is ready', ({ node }) => node.setStatus('down')],
+  ['no node that is ready', ({ api, node: { id } }) => api.put('/v1/node/{id}/eligibility', { id }, { Eligibility: 'ineligible' })],
+  ['No node allows the isolation', ({ node }) => node.register({ 'driver.node.isolation': 'sandbox' })],
+])('an unfit node does not count (%#)', async (text, spoil) => {
+  const shop = await Shop.create();
+  await spoil(shop);
+  expect(await shop.run('deploy -isolation=process')).toMatchObject(refusal(text));
+});
 });
 
 describe('the setting run', () => {
-  const runs = ({ region }: Shop): readonly unknown[] =>
-    [...region.jobs.values()].flatMap(([job]) => job?.TaskGroups ?? []).map(({ Tasks }) => Tasks?.[0]?.Config?.['run']);
+  const runs = (shop: Shop): readonly unknown[] =>
+    shop.jobIds().flatMap((id) => shop.job(id).TaskGroups ?? []).map(({ Tasks }) => Tasks?.[0]?.Config?.['run']);
 
   test('all tasks of a new app are programs', async () => {
     expect(runs(await Shop.deployed(ALL_PARTS))).toEqual(['program', 'program', 'program', 'program']);
   });
 
-  test.each([[[nodeOf(), nodeOf({ 'driver.node.run': 'program' })]], [denied]])(
-    'it needs all nodes, and an existing app does not get it later (%#)',
-    async (nodes) => {
-      const shop = await Shop.create(CRON);
-      shop.script['GET /v1/nodes'] = nodes;
-      await shop.succeed('deploy');
-      delete shop.script['GET /v1/nodes'];
-      await shop.succeed('deploy');
-      expect(runs(shop)).toEqual([undefined, undefined]);
-    },
-  );
+test.each([false, true])('it needs all nodes, and an existing app does not get it later (hidden: %s)', async (isHidden) => {
+  const shop = await Shop.create(CRON);
+  const other = await shop.server.addNode();
+  if (isHidden) shop.intercept['GET /v1/nodes'] = denied;
+  else await other.register({ 'driver.node.run': 'program' });
+  await shop.succeed('deploy');
+  delete shop.intercept['GET /v1/nodes'];
+  await other.register({ 'driver.node.run': 'program,function' });
+  await shop.succeed('deploy');
+  expect(runs(shop)).toEqual([undefined, undefined]);
+});
 
   test.each([
     ['', {}, undefined],

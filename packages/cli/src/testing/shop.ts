@@ -1,18 +1,24 @@
-import { expect, jest } from '@jest/globals';
+// The fixture for the commands of apps: a project, and a real server whose requests a test can watch and intercept.
+import { afterAll, expect, jest } from '@jest/globals';
+import { ApiClient, type App, type Job } from '@steppe/api';
+import { JOB_WIRE } from '@steppe/domain';
+import { readJob } from '@steppe/region';
 import { SystemClock } from '@steppe/runtime';
-import { createTempDirectory, writeFiles } from '@steppe/testing';
-import { AppRegion, type StoredJob } from './app-region.js';
-import {
-  startScriptedAgent,
-  type CliResult,
-  type Script,
-  type ScriptedAgent,
-  type ScriptedReply,
-  type SeenRequest,
-} from './scripted-agent.js';
+import { JOBS } from '@steppe/state';
+import { createTempDirectory, MockServer, writeFiles } from '@steppe/testing';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { WebSocketServer } from 'ws';
+import { describeWrite, watchRequest } from './app-writes.js';
+import { MemoryServer } from './memory-server.js';
+import { runInMemory, type CliResult, type ScriptedReply, type SeenRequest } from './scripted-agent.js';
+import type { SimulatedNode } from './simulated-node.js';
 
 type Strings = Readonly<Record<string, string>>;
-type Group = NonNullable<StoredJob['TaskGroups']>[number];
+type Mutable<T> = unknown extends T ? T : { -readonly [Key in keyof T]: Mutable<T[Key]> };
+export type Group = NonNullable<Mutable<Job>['TaskGroups']>[number];
+type Task = NonNullable<Group['Tasks']>[number];
+/** Without a reply, the request goes on to the server. */
+type Interceptor = (request: SeenRequest) => ScriptedReply | undefined | Promise<ScriptedReply | undefined>;
 
 export const VALUES = 'nomad/jobs/shop/web/app';
 export const CRON = { cron: { sums: { at: '@daily', run: 'node sums.js' } } };
@@ -23,9 +29,17 @@ export const ALL_PARTS = {
   processes: { mail: 'node server.js' },
   volumes: { data: '/data' },
 };
+const TEAM_RULES = `
+  namespace "default" {
+    policy = "write"
+    variables { path "*" { capabilities = ["read", "write", "destroy"] } }
+  }
+  host_volume "*" { policy = "write" }
+  node { policy = "read" }`;
 export const VITE = { devDependencies: { vite: '*' } };
 
 export const denied = (): ScriptedReply => ({ status: 403, body: 'Permission denied' });
+export const replying = (body: unknown) => (): ScriptedReply => ({ body });
 export const broken = (): ScriptedReply => ({ status: 500, body: 'broken' });
 /** Matches the result of a command that has failed, after only these changes. */
 export const refusal = (text: string, changes: readonly string[] = []): Record<string, unknown> => ({
@@ -35,23 +49,43 @@ export const refusal = (text: string, changes: readonly string[] = []): Record<s
 });
 
 interface Result extends CliResult {
+  /** The writes that the server has accepted, such as `purge shop/run`. What the leader does in turn is not among them. */
   readonly changes: readonly string[];
   readonly requests: readonly SeenRequest[];
 }
 
-/** A project named `shop`, and a region for it. */
+/** The tests of a file share it. */
+let shared: Promise<MemoryServer> | undefined;
+afterAll(async () => (await shared)?.agent.stop());
+
+/** A project named `shop`, and an empty region with one node. A new one takes the region from the last. */
 export class Shop {
   readonly directory = createTempDirectory();
-  readonly environment: Record<string, string | undefined> = {};
-  readonly region: AppRegion;
-  /** Its entries replace replies of the region. */
-  readonly script: Record<string, Script[string]>;
-  readonly agent: ScriptedAgent;
+  readonly environment: Record<string, string | undefined>;
+  /** By method and path, such as `GET /v1/jobs`, or `*` for all others. */
+  readonly intercept: Record<string, Interceptor> = {};
+  readonly server: MemoryServer;
+  /** Has a management token, and is not intercepted. */
+  readonly api: ApiClient;
+  readonly node: SimulatedNode;
+  address = '';
+  /** Those of the last command. */
+  changes: string[] = [];
+  #requests: SeenRequest[] = [];
 
   static async create(settings: unknown = {}, manifest: object = {}): Promise<Shop> {
-    const region = new AppRegion();
-    const script: Script = { '*': (request) => region.answer(request) };
-    const shop = new Shop(region, script, await startScriptedAgent(script));
+    const server = await (shared ??= new MemoryServer().start());
+    await server.reset();
+    const shop = new Shop(server, await server.addNode());
+    const front = await MockServer.start((request, response) => void shop.#serve(request, response));
+    shop.address = front.url;
+    // A command that runs in a task prints the URL that has started it, and exits with 3.
+    const verifyClient = (): boolean => shop.node.allowsExec;
+    new WebSocketServer({ server: front.raw, verifyClient }).on('connection', (socket, { url = '' }) =>
+      socket.send(
+        JSON.stringify({ stdout: { data: btoa(decodeURIComponent(url)) }, exited: true, result: { exit_code: 3 } }),
+      ),
+    );
     return shop.write({ 'server.js': '' }).configure(settings, manifest);
   }
 
@@ -62,10 +96,11 @@ export class Shop {
     return shop;
   }
 
-  private constructor(region: AppRegion, script: Script, agent: ScriptedAgent) {
-    this.region = region;
-    this.script = script;
-    this.agent = agent;
+  private constructor(server: MemoryServer, node: SimulatedNode) {
+    this.server = server;
+    this.api = server.api;
+    this.node = node;
+    this.environment = { NOMAD_TOKEN: server.token };
   }
 
   write(files: Strings): this {
@@ -77,17 +112,17 @@ export class Shop {
     return this.write({ 'package.json': JSON.stringify({ name: 'shop', steppe, ...manifest }) });
   }
 
-  /** Runs a command in the directory of the project. */
+  /** Runs a command in the directory of the project, and lets the region come to rest. */
   async run(line: string, input = ''): Promise<Result> {
-    const [words = ''] = /^(?:deploy|doctor|app env \w+|\w+ \w+)/.exec(line) ?? [];
-    const args = line.slice(words.length).split(' ').filter(Boolean);
-    const [directory, seen] = [process.cwd(), this.agent.requests.length];
-    this.region.changes = [];
+    const directory = process.cwd();
+    const environment = { ...this.environment, NOMAD_ADDR: this.address };
+    [this.changes, this.#requests] = [[], []];
     process.chdir(this.directory);
-    const result = await this.agent
-      .run(words, args, input, { environment: this.environment })
-      .finally(() => process.chdir(directory));
-    return { ...result, changes: this.region.changes, requests: this.agent.requests.slice(seen) };
+    const result = await runInMemory(line.split(' ').filter(Boolean), input, { environment }).finally(() =>
+      process.chdir(directory),
+    );
+    await this.server.settle();
+    return { ...result, changes: this.changes, requests: this.#requests };
   }
 
   async succeed(line: string, input = ''): Promise<Result> {
@@ -96,34 +131,147 @@ export class Shop {
     return result;
   }
 
-  /** Lets something happen just before the region answers the next request of this kind. */
+  /** Is intercepted, and has the token of the commands. */
+  client(namespace?: string): ApiClient {
+    return new ApiClient({ address: this.address, token: this.environment['NOMAD_TOKEN'], namespace });
+  }
+
+  /** Lets something happen just before the server gets the next request of this kind. */
   before(route: string, act: () => unknown): void {
-    this.script[route] = (request: SeenRequest) => {
-      Reflect.deleteProperty(this.script, route);
-      act();
-      return this.region.answer(request);
+    this.intercept[route] = async () => {
+      Reflect.deleteProperty(this.intercept, route);
+      await act();
+      return undefined;
     };
   }
 
-  group(id = 'shop', at = 0): Group {
-    return this.region.job(id).TaskGroups?.[at] as Group;
+  /** Holds the next rollout, and lets something happen while a command waits for it. */
+  duringRollout(act: (deploymentId: string) => unknown): void {
+    this.node.rollout = 'starting';
+    this.before('GET /v1/job/shop/deployments', async () => {
+      await this.server.settle();
+      this.node.rollout = 'healthy';
+      await act((await this.api.get('/v1/job/{id}/deployment', { id: 'shop' }))?.ID ?? '');
+    });
   }
 
-  task(id = 'shop', at = 0): NonNullable<Group['Tasks']>[number] {
-    return this.group(id, at).Tasks?.[0] as NonNullable<Group['Tasks']>[number];
+  /** Gives later commands a new token with this policy, or by default with all rights to the namespace `default`. */
+  async useToken(Rules = TEAM_RULES): Promise<void> {
+    const name = crypto.randomUUID();
+    await this.api.put('/v1/acl/policy/{name}', { name }, { Name: name, Rules });
+    const { SecretID } = await this.api.put('/v1/acl/token', {}, { Name: 'ci', Type: 'client', Policies: [name] });
+    this.environment['NOMAD_TOKEN'] = SecretID;
+  }
+
+  /** Registers a changed copy of a job, as whoever may submit jobs can. */
+  async edit(change: (job: Mutable<Job>, group: Group, task: Task) => unknown, id = 'shop'): Promise<void> {
+    const job = this.job(id);
+    const group = job.TaskGroups?.[0] as Group;
+    change(job, group, group.Tasks?.[0] as Task);
+    await this.api.put('/v1/jobs', {}, { Job: job });
+    await this.server.settle();
+  }
+
+  /** Hands in the job as a release with a specification of any content, as whoever may submit jobs can. */
+  async forge(Spec: object, Job = this.job()): Promise<void> {
+    const release = { Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } }, Kind: 'code', Spec } as const;
+    await this.client().put('/v1/steppe/app/{name}/releases', { name: 'shop' }, { ...release, JobModifyIndex: Job.JobModifyIndex });
+    await this.server.settle();
+  }
+
+  /** Registers another version of a job, which differs only in its meta. */
+  touch(id = 'shop'): Promise<void> {
+    return this.edit((job) => (job.Meta = { ...job.Meta, touched: `${job.Version}` }), id);
+  }
+
+  async purge(id: string): Promise<void> {
+    await this.api.delete('/v1/job/{id}', { id, purge: true });
+    await this.server.settle();
+  }
+
+  /** Starts a cron task now. @returns the ID of its launch */
+  async launch(id = 'shop/cron-sums'): Promise<string> {
+    await this.api.put('/v1/job/{id}/periodic/force', { id });
+    await this.server.settle();
+    return this.jobIds().findLast((each) => each.startsWith(`${id}/`)) ?? '';
+  }
+
+  /** Creates a volume behind the back of the app. @returns its ID */
+  async addVolume(Name: string, { id: NodeID } = this.node, Namespace = 'default'): Promise<string> {
+    const Volume = { Name, NodeID, Namespace };
+    return (await this.api.put('/v1/volume/host/create', { namespace: Namespace }, { Volume })).Volume.ID;
+  }
+
+  /** Deletes the first volume of an app that is stopped. */
+  async loseVolume(): Promise<void> {
+    await this.api.delete('/v1/volume/host/{id}', { id: (await this.record()).Volumes[0]?.ID ?? '' });
+  }
+
+  async putVariable(path: string, Items: Strings = { own: 'own' }): Promise<void> {
+    await this.api.put('/v1/var/{path}', { path }, { Items });
+  }
+
+  record(namespace = 'default'): Promise<App> {
+    return this.api.get('/v1/steppe/app/{name}', { name: 'shop', namespace });
+  }
+
+  jobIds(): readonly string[] {
+    return this.server.state
+      .snapshot()
+      .rows(JOBS)
+      .map(({ id }) => id);
+  }
+
+  job(id = 'shop', namespace = 'default'): Mutable<Job> {
+    const job = readJob(this.server.state.snapshot(), { namespace, id });
+    if (job === undefined) throw new Error(`no job ${id}`);
+    return JSON.parse(JSON.stringify(JOB_WIRE.encode(job))) as Mutable<Job>;
+  }
+
+  group(id = 'shop', at = 0): Group {
+    return this.job(id).TaskGroups?.[at] as Group;
+  }
+
+  task(id = 'shop', at = 0): Task {
+    return this.group(id, at).Tasks?.[0] as Task;
   }
 
   /** The stored values that a task would get. */
-  values(id = 'shop', at = 0): Readonly<Record<string, string>> {
+  async values(id = 'shop', at = 0): Promise<Strings> {
     const { Env, Secrets } = this.task(id, at);
-    const items = this.region.variables.get(Secrets?.[0]?.Path ?? '')?.Items ?? {};
+    const path = Secrets?.[0]?.Path;
+    const items = path === undefined ? {} : (await this.api.get('/v1/var/{path}', { path })).Items;
     const keys = Object.entries(Env ?? {}).map(
       ([name, text]) => [name, text.split('${secret.env.')[1]?.slice(0, -1)] as const,
     );
     return Object.fromEntries(
-      keys.flatMap(([name, key]) => (key === undefined ? [] : [[name, items[key] ?? '(lost)']])),
+      keys.flatMap(([name, key]) => (key === undefined ? [] : [[name, items?.[key] ?? '(lost)']])),
     );
   }
+
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const seen = watchRequest(request);
+    const { method, path, query } = seen;
+    this.#requests.push(seen);
+    const reply = await (this.intercept[`${method} ${path}`] ?? this.intercept['*'])?.(seen);
+    if (reply !== undefined) return send(response, reply);
+    if (path.startsWith('/v1/client/fs/logs/')) {
+      const text = this.node.logs[query['type'] as 'stdout' | 'stderr'].slice(Number(query['offset'] ?? 0));
+      return send(response, { body: text && { Data: btoa(text) } });
+    }
+    const before = this.server.state.snapshot();
+    response.once('finish', () => {
+      if (method === 'GET' || response.statusCode >= 300) return;
+      const change = describeWrite(seen, before, this.server.state.snapshot());
+      if (change !== undefined) this.changes.push(change);
+    });
+    this.server.agent.requestHandler(request, response);
+  }
+}
+
+function send(response: ServerResponse, { status = 200, index = 7, headers, body = {} }: ScriptedReply): void {
+  response.writeHead(status, { 'X-Nomad-Index': `${index}`, ...headers });
+  response.end(typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body));
 }
 
 /** Ends the pauses between a command's attempts at once. Its time limits are longer, and stay. */
